@@ -30,6 +30,8 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
   return {
     isDifference: true,
     etcdPrefixes,
+    range: (request, options) => later.range(request, options),
+    ranges: (requests, options) => later.ranges(requests, options),
     readWrites: async ({ prefix, signal, progress, ...asked }, take) => {
       const since = asked.since ?? (await currentRevision(earlier, { signal }));
       const until = asked.until ?? (await currentRevision(later, { signal }));

@@ -21,6 +21,8 @@ export interface RenewalsAround {
  * seconds.
  */
 export class StoryClock {
+  /** The time of the first renewal in the span. */
+  first: number | undefined;
   private time: number | undefined;
   private unread: Write | undefined;
   private renewals = 0;
@@ -44,6 +46,11 @@ export class StoryClock {
     }
   }
 
+  /** Takes the time of a Lease at the end of the span. */
+  sawTime(time: number | undefined): void {
+    this.time = time === undefined ? this.now() : Math.max(time, this.now() ?? time);
+  }
+
   /** If there are no Leases, takes the time from the responses of the cluster in which a revision was seen. */
   sawRevision(write: Write): void {
     if (this.responses && this.renewals === 0) {
@@ -54,6 +61,7 @@ export class StoryClock {
   now(): number | undefined {
     if (this.unread) {
       this.time = renewalTime(this.unread) ?? this.time;
+      this.first ??= this.time;
       this.unread = undefined;
     }
     return this.time;

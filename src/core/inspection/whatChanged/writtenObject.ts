@@ -2,7 +2,7 @@
 
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodePartly } from '../../kubernetes/decodeValue';
-import { equalJson, fieldAt, type JsonObject, listAt, textAt } from '../../kubernetes/json';
+import { equalJson, fieldAt, type JsonObject, type JsonValue, listAt, objectAt, textAt } from '../../kubernetes/json';
 import { ProblemError } from '../../kubernetes/problem';
 import { managedFieldsBytes, type OmitsField } from '../../kubernetes/protobuf/decodeMessage';
 import { hasEnvelope, readerOfMessage } from '../../kubernetes/protobuf/envelope';
@@ -18,7 +18,8 @@ export const without = {
   managedFields: name => name === 'managedFields',
   metadata: name => name === 'metadata',
   status: (name, depth) => name === 'fieldsV1' || (depth === 1 && name === 'status'),
-  content: (name, depth) => name === 'fieldsV1' || (depth === 1 && name !== 'metadata' && name !== 'webhooks'),
+  templates: (name, depth) => name === 'fieldsV1' || (depth === 2 && /^(template|containers|volumes)$/.test(name)),
+  content: (name, depth) => name === 'fieldsV1' || (depth === 1 && name !== 'metadata'),
 } satisfies Record<string, OmitsField>;
 
 export function decodedIn(value: Uint8Array | undefined, omits: OmitsField): DecodedValue | undefined {
@@ -103,12 +104,11 @@ export interface Readiness {
   readonly isReady: boolean;
   /** True for a Pod or a Job that has done its work. */
   readonly isFinished: boolean;
-  readonly reason?: string | undefined;
+  /** True if the status of a Pod can name a problem, so that it is worth decoding. */
+  readonly hasReason: boolean;
 }
 
-/** The reasons with which kubelet and scheduler report a Pod that does not run. */
-const podProblem =
-  /CrashLoopBackOff|ImagePullBackOff|ErrImage(?:Never)?Pull|InvalidImageName|CreateContainer(?:Config)?Error|OOMKilled|Evicted|Unschedulable/;
+const podProblem = /BackOff|ErrImage|InvalidImageName|Error|OOMKilled|Evicted|Unschedulable|SchedulingGated|CannotRun/;
 /** In protobuf: a condition begins with its type and its status, and the status of a Pod with its phase. */
 const [ready, succeeded, complete] = ['\n\x05Ready\x12\x04True', '\n\x09Succeeded', '\n\x08Complete\x12\x04True'];
 
@@ -118,26 +118,121 @@ export function readinessOf(value: Uint8Array): Readiness {
     const status = sections.bytes.toString('latin1', ...sections.status);
     const isReady = status.includes(ready);
     const isFinished = !isReady && (status.startsWith(succeeded) || status.includes(complete));
-    return { isReady, isFinished, reason: isReady ? undefined : podProblem.exec(status)?.[0] };
+    return {
+      isReady,
+      isFinished,
+      hasReason: status.includes('DisruptionTarget') || (!isReady && podProblem.test(status)),
+    };
   }
-  return readinessOfObject(objectIn(value));
-}
-
-export function readinessOfObject(object: JsonObject | undefined): Readiness {
-  const condition = (type: string) =>
-    listAt(object, 'status', 'conditions').find(each => textAt(each, 'type') === type);
-  const main = condition('Ready') ?? condition('Available');
-  const isReady = textAt(main, 'status') === 'True';
+  const object = objectIn(value);
+  const isFinished =
+    textAt(object, 'status', 'phase') === 'Succeeded' || conditionOf(object, 'Complete', 'True') !== undefined;
+  const isReady = conditionOf(object, 'Ready', 'True') !== undefined;
   return {
     isReady,
-    isFinished: textAt(object, 'status', 'phase') === 'Succeeded' || textAt(condition('Complete'), 'status') === 'True',
-    reason: isReady ? undefined : reasonIn(textAt(main, 'reason')),
+    isFinished,
+    hasReason: !(isReady || isFinished) || conditionOf(object, 'DisruptionTarget') !== undefined,
   };
 }
 
-/** Returns the names of the Pods that receive traffic through an EndpointSlice. An endpoint that is not a Pod has an empty name. */
-export function readyEndpoints(slice: JsonObject | undefined): readonly string[] {
-  return listAt(slice, 'endpoints')
-    .filter(each => fieldAt(each, ['conditions', 'ready']) !== false)
-    .map(each => textAt(each, 'targetRef', 'name') ?? '');
+/** Returns true if a container of a Pod has failed before, even if it is ready now. */
+export function hasFailed(value: Uint8Array): boolean {
+  const sections = sectionsOf(value);
+  return sections !== undefined && podProblem.test(sections.bytes.toString('latin1', ...sections.status));
+}
+
+/** Returns a condition in the status of an object, optionally only if it has a certain status. */
+export function conditionOf(object: JsonObject | undefined, type: string, status?: string): JsonValue | undefined {
+  return listAt(object, 'status', 'conditions').find(
+    each => textAt(each, 'type') === type && (status === undefined || textAt(each, 'status') === status),
+  );
+}
+
+/** Returns the labels of a Pod, or those that a workload gives to its Pods. */
+export function podLabelsOf(object: JsonObject | undefined): JsonValue | undefined {
+  return fieldAt(object, [...(object?.kind === 'Pod' ? [] : ['spec', 'template']), 'metadata', 'labels']);
+}
+
+/** What the rules need of a changed object, from before and after the change. */
+export interface Traits {
+  /** Other names by which a message can mention it: its webhooks, its taints, its policy. */
+  readonly aliases?: readonly string[];
+  /** The Pod selectors of a NetworkPolicy. */
+  readonly selectors?: readonly JsonValue[];
+  /** The labels of a Pod, or of the Pods of a workload. */
+  readonly labels?: readonly JsonValue[];
+  /** The subjects of a binding, as `namespace/name` of a service account or as the name of a group. */
+  readonly subjects?: readonly string[];
+  /** True for a NetworkPolicy that allows everything. */
+  readonly isPermissive?: boolean;
+  /** The addresses and paths in a ConfigMap whose former values are unknown. They are only compared with messages. */
+  readonly values?: readonly string[];
+  /** The workload that an autoscaler scales. */
+  readonly target?: { readonly kind: string; readonly name: string } | undefined;
+  readonly owner?: Traits['target'];
+  /** How the number of replicas has changed. */
+  readonly scaled?: 'up' | 'down' | 'toZero' | undefined;
+}
+
+const maxTraits = 50;
+/** The maximum size of a selector or of labels, in characters of JSON. */
+const maxTrait = 4096;
+
+/** See `Traits.subjects`. */
+export function subjectsOf(binding: JsonObject | undefined): readonly string[] {
+  return listAt(binding, 'subjects').map(subject => {
+    const [kind, name = '', namespace] = ['kind', 'name', 'namespace'].map(field => textAt(subject, field));
+    return kind === 'ServiceAccount'
+      ? `${namespace || textAt(binding, 'metadata', 'namespace')}/${name}`
+      : name.replace(/^system:serviceaccount:(.*):/, '$1/');
+  });
+}
+
+export function traitsOf(kind: string, before: JsonObject | undefined, after: JsonObject | undefined): Traits {
+  const both = <T extends JsonValue>(read: (object: JsonObject) => readonly (T | undefined)[]) =>
+    [before, after]
+      .flatMap(object => (object ? read(object).slice(0, maxTraits) : []))
+      .filter((each): each is T => each !== undefined && jsonOf(each).length <= maxTrait);
+  const [from, to] = [before, after].map(each => fieldAt(each, ['spec', 'replicas']));
+  const isScaled = typeof from === 'number' && typeof to === 'number' && from !== to;
+  const labels = both(object => [podLabelsOf(object)]);
+  const [targetKind, target] = ['kind', 'name'].map(field =>
+    textAt(after, 'spec', 'scaleTargetRef', field)?.slice(0, 253),
+  );
+  const [ownerKind, owner] = ['kind', 'name'].map(field =>
+    textAt(after, 'metadata', 'ownerReferences', 0, field)?.slice(0, 253),
+  );
+  const isKnown = (before ?? after) !== undefined;
+  return {
+    aliases: both(object => [
+      ...listAt(object, 'webhooks').map(each => textAt(each, 'name')),
+      ...listAt(object, 'spec', 'taints').map(each => textAt(each, 'key')),
+      ...(kind === 'APIService' ? [textAt(object, 'spec', 'group')] : []),
+    ]),
+    ...(labels.length > 0 && { labels }),
+    ...(isKnown &&
+      kind === 'NetworkPolicy' && { selectors: both(object => [objectAt(object, 'spec', 'podSelector')]) }),
+    ...(isKnown && kind.endsWith('RoleBinding') && { subjects: both(subjectsOf) }),
+    isPermissive: kind === 'NetworkPolicy' && after !== undefined && allowsAll(objectAt(after, 'spec')),
+    owner: ownerKind && owner ? { kind: ownerKind, name: owner } : undefined,
+    // KEDA omits the kind for a Deployment.
+    target: target ? { kind: targetKind ?? 'Deployment', name: target } : undefined,
+    scaled: isScaled ? (to === 0 ? 'toZero' : to > from ? 'up' : 'down') : undefined,
+  };
+}
+
+/** An empty rule matches all peers and all ports. */
+function allowsAll(policy: JsonObject): boolean {
+  const rulesOf = (type: JsonValue) => listAt(policy, type === 'Egress' ? 'egress' : 'ingress');
+  return listAt(policy, 'policyTypes').every(type => rulesOf(type).some(rule => equalJson(rule, {})));
+}
+
+/** Returns true for a short value that is specific enough to be recognized in a message, such as a host or a path. */
+export function isAddress(value: JsonValue): value is string {
+  return typeof value === 'string' && /^[\w.:/-]{8,200}$/.test(value) && /[a-z][.:/]|\d\.\d+\.\d+\./.test(value);
+}
+
+/** Returns JSON in which large integers can be rounded: it is only searched and compared. */
+export function jsonOf(value: unknown): string {
+  return JSON.stringify(value ?? null, (_, each) => (typeof each === 'bigint' ? Number(each) : each));
 }

@@ -1,0 +1,190 @@
+/** A change that somebody made, with the writes that followed from it. Each can become a line of What Changed. */
+import type { Write } from '../../keyspace/history/writeHistory';
+import type { StoryCause, StoryEffect, StoryLine, StoryWrite } from './changeStory';
+import type { RenewalsAround, StoryClock } from './storyClock';
+import type { Traits } from './writtenObject';
+
+/** When something happened. What is known only from the state of an object has no revision, and a plain etcd has no times. */
+export interface Moment {
+  readonly revision?: bigint | undefined;
+  /** Milliseconds since 1970. */
+  readonly time?: number | undefined;
+}
+
+/** Kubernetes records whole seconds, from the clocks of several machines. */
+const timeTolerance = 2000;
+
+/** Returns false only if `a` is known to be after `b`. */
+export function canPrecede(a: Moment, b: Moment): boolean {
+  if (a.revision !== undefined && b.revision !== undefined) {
+    return a.revision <= b.revision;
+  }
+  return a.time === undefined || b.time === undefined || a.time <= b.time + timeTolerance;
+}
+
+/** The number of revisions that count as one second if no time is known. */
+const revisionsASecond = 5;
+
+/** Returns the milliseconds from one moment to another; undefined if they cannot be compared. */
+export function elapsed(from: Moment, to: Moment): number | undefined {
+  if (from.time !== undefined && to.time !== undefined) {
+    return to.time - from.time;
+  }
+  return from.revision === undefined || to.revision === undefined
+    ? undefined
+    : (Number(to.revision - from.revision) / revisionsASecond) * 1000;
+}
+
+/** A change that happens this many times counts as periodic. */
+export const periodicTimes = 5;
+/** How soon an object must be deleted again to count as temporary, in milliseconds. */
+export const maxTemporary = 60_000;
+const maxWrites = 100;
+const maxEffects = 40;
+/** The maximum length of a listed key, in bytes. A longer key is only counted. */
+const maxListedKey = 4096;
+
+export class Change {
+  times = 1;
+  writes = 0;
+  /** True if one of its writes matches the filters. */
+  isWanted = false;
+  isDropped = false;
+  /** True if the object was deleted again soon after this creation, and for that deletion. */
+  isUndone = false;
+  /** True if its object is one that others refer to, and none in its namespace does. */
+  isUnused = false;
+  /** Changes of one group that follow each other closely share a line, unless they differ in their roles. */
+  group = '';
+  /** The id of its object: see `idOf`. */
+  id = '';
+  /** The id of the workload to which its object belongs, or its own. */
+  root = '';
+  traits: Traits = {};
+  last: Moment;
+  private readonly firstWrites: StoryWrite[] = [];
+  private readonly effects = new Map<string, StoryEffect>();
+
+  /** @param number The position of the change: later ones have higher numbers. */
+  constructor(
+    readonly number: number,
+    public cause: StoryCause,
+    private start: Pick<StoryLine, 'time' | 'isTimeExact' | 'revision'> & {
+      readonly around?: RenewalsAround | undefined;
+    },
+    private readonly isOrdered: boolean,
+  ) {
+    this.last = this.moment;
+  }
+
+  get moment(): Moment {
+    return { time: this.start.time, revision: this.isOrdered ? this.start.revision : undefined };
+  }
+
+  /** The number of other objects and keys that it has affected. */
+  get size(): number {
+    return [...this.effects.values()].reduce((sum, { count }) => sum + count, 0);
+  }
+
+  add({ key, revision, action }: Write, time: number | undefined): void {
+    this.writes++;
+    this.last = { revision, time: time === undefined ? this.last.time : Math.max(time, this.last.time ?? time) };
+    if (!this.isDropped && this.firstWrites.length < maxWrites && key.length <= maxListedKey) {
+      this.firstWrites.push({ key: new Uint8Array(key), revision, action });
+    }
+  }
+
+  /** Releases its writes and effects. Other state can still refer to the change itself. */
+  drop(): void {
+    this.isDropped = true;
+    this.firstWrites.length = 0;
+    this.effects.clear();
+  }
+
+  /** Merges earlier changes of the same key into this one, unless they have their own effects. */
+  absorb(changes: readonly Change[] = []): void {
+    for (const change of changes.filter(each => each !== this && each.size === 0 && !each.isDropped)) {
+      this.times += change.times;
+      if (change.start.revision < this.start.revision) {
+        this.start = change.start;
+        this.cause = { ...this.cause, fields: spanning(change.cause, this.cause) };
+      }
+      this.takeWrites(change);
+    }
+  }
+
+  /** Merges a change of the same group into this one. */
+  join(change: Change): void {
+    const { action, object } = change.cause;
+    const done = action === 'created' ? action : /^(deleted|leaseEnded)$/.test(action) ? 'deleted' : 'changed';
+    this.count(object?.kind ?? '', done, 'alongside');
+    for (const effect of change.effects.values()) {
+      this.count(effect.kind, effect.action, effect.link, effect.count);
+    }
+    this.last = change.last;
+    this.takeWrites(change);
+  }
+
+  count(kind: string, action: StoryEffect['action'], link: StoryEffect['link'] = 'follows', count = 1): void {
+    const isFull = this.effects.size >= maxEffects && !this.effects.has(`${kind} ${action} ${link}`);
+    const effect = { kind: isFull ? '*' : kind, action, link };
+    const id = `${effect.kind} ${action} ${link}`;
+    this.effects.set(id, { ...effect, count: count + (this.effects.get(id)?.count ?? 0) });
+  }
+
+  finish(clock: StoryClock): Omit<StoryLine, 'harms'> {
+    const { last, cause, times, writes, firstWrites } = this;
+    const { around, ...start } = this.start;
+    const when = around ? clock.timeOf(start.revision, around, start.time) : start;
+    // A duration is given only if the start is estimated from the same renewals as the end.
+    const first = when.time === start.time ? start.time : undefined;
+    const duration = first === undefined || last.time === undefined ? undefined : last.time - first;
+    const effects = [...this.effects.values()].sort((a, b) => b.count - a.count);
+    return { ...start, ...when, duration, cause, times, effects, writes, firstWrites };
+  }
+
+  private takeWrites(change: Change): void {
+    this.writes += change.writes;
+    this.firstWrites.push(...change.firstWrites);
+    this.firstWrites.sort((a, b) => Number(a.revision - b.revision)).splice(maxWrites);
+    change.drop();
+  }
+}
+
+/** Returns the fields of a later change, each with the value that it had before an earlier one. */
+export function spanning(first: Pick<StoryCause, 'fields'>, last: Pick<StoryCause, 'fields'>): StoryCause['fields'] {
+  return last.fields.map(({ before: _, ...field }) => {
+    const { before } = first.fields.find(({ path, line }) => path === field.path && line === field.line) ?? {};
+    return { ...field, ...(before !== undefined && { before }) };
+  });
+}
+
+/**
+ * A map that drops entries that were not used recently. Unlike `RecentMap`, it does not reorder entries on a read, which is too slow for a
+ * million writes.
+ */
+export class AgingMap<Value> {
+  private young = new Map<string, Value>();
+  private old = new Map<string, Value>();
+  private size = 0;
+
+  /** @param maxSize The size of each of the two generations, in bytes. */
+  constructor(private readonly maxSize: number) {}
+
+  get(id: string): Value | undefined {
+    const young = this.young.get(id);
+    const old = young === undefined ? this.old.get(id) : undefined;
+    return old === undefined ? young : this.set(id, old);
+  }
+
+  set(id: string, value: Value): Value {
+    const count = this.young.size;
+    this.young.set(id, value);
+    // This estimates the size of an entry, including the copies of its key.
+    this.size += this.young.size > count ? 300 + 3 * id.length : 0;
+    if (this.size > this.maxSize) {
+      [this.old, this.young, this.size] = [this.young, new Map(), 0];
+    }
+    return value;
+  }
+}

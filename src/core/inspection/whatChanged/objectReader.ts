@@ -1,0 +1,54 @@
+import { bytesFromText } from '../../base/bytes';
+import { RecentMap } from '../../base/collections';
+import { hasCode } from '../../base/errors';
+import { prefixRange, type RangeRequest } from '../../base/keyValue';
+import { yieldIfDue } from '../../base/yieldIfDue';
+import { idOfKey } from '../../keyspace/history/writeHistory';
+import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
+import type { JsonObject } from '../../kubernetes/json';
+import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
+import type { Sample } from './storyFacts';
+import { objectIn } from './writtenObject';
+
+const maxListed = 500;
+
+/** Reads the objects around a harm. What is compacted or not permitted is treated as unknown, because the story is of use without it. */
+export class ObjectReader {
+  private readonly lists = new RecentMap<string, readonly JsonObject[]>(20);
+
+  constructor(
+    private readonly reader: KeyspaceReader,
+    private readonly signal: AbortSignal | undefined,
+  ) {}
+
+  /** Returns `null` if the key does not exist, and undefined if it cannot be read as an object. */
+  async read({ key, revision }: Sample, omits?: OmitsField): Promise<JsonObject | null | undefined> {
+    const values = await this.values({ key, revision });
+    return values?.length === 0 ? null : objectIn(values?.[0], omits);
+  }
+
+  /** Returns the first 500 objects with a prefix. */
+  async list(prefix: string, revision: bigint): Promise<readonly JsonObject[]> {
+    const range = prefixRange(bytesFromText(prefix));
+    const id = `${revision} ${idOfKey(range.key)}`;
+    const objects =
+      this.lists.get(id) ??
+      ((await this.values({ ...range, revision, limit: maxListed })) ?? [])
+        .map(value => objectIn(value))
+        .filter(each => each !== undefined);
+    this.lists.set(id, objects);
+    return objects;
+  }
+
+  private async values(request: RangeRequest): Promise<readonly Uint8Array[] | undefined> {
+    await yieldIfDue();
+    try {
+      return (await this.reader.range(request, { signal: this.signal })).keyValues.map(({ value }) => value);
+    } catch (error) {
+      if (hasCode(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied')) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+}

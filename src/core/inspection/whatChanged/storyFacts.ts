@@ -1,0 +1,359 @@
+/** What one pass over the writes has found: changes, harm, and what is known about each key. All of it has a size limit. */
+import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
+import {
+  describeChange,
+  type FieldChange,
+  isCompanion,
+  isRestart,
+  type ValueChange,
+  type WriteOrigin,
+} from '../../kubernetes/diff';
+import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../kubernetes/json';
+import { kindOfResource } from '../../kubernetes/references/objectKinds';
+import { describeGroupedKey } from '../../kubernetes/registryObjects';
+import { type EtcdPrefixes, type RegistryKey, registryOfKey, resourceNameOf } from '../../kubernetes/registryPath';
+import { AgingMap, Change, elapsed, type Moment, periodicTimes } from './change';
+import type { CauseAction, RoutineKind, StoryCause, StoryObject, StoryOptions, Symptom } from './changeStory';
+import { concernOf } from './concern';
+import { StoryClock } from './storyClock';
+import type { Traits } from './writtenObject';
+
+export type Place = RegistryKey & { readonly name: string; readonly registry: string };
+
+/** Returns undefined for a key outside of Kubernetes. */
+export function placeOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Place | undefined {
+  const described = describeGroupedKey(key, etcdPrefixes);
+  const registry = (described && registryOfKey(key, etcdPrefixes)) ?? '';
+  return described && { ...described, name: described.name ?? described.resource, registry };
+}
+
+/** A key, with what its earlier writes have shown. */
+export interface Subject {
+  /** Undefined outside of Kubernetes. */
+  readonly place: Place | undefined;
+  readonly take: (facts: StoryFacts, subject: Subject, write: Write) => void;
+  /** The number of writes since `burstStart`. */
+  burst: number;
+  burstStart: number | undefined;
+  hot?: Change | undefined;
+  /** The last changes of the key. */
+  changes?: Change[];
+  /** The writer and the fields of the last change, and how many times in a row they were the same. */
+  streak?: { readonly signature: string; count: number };
+  /** The change that explains why the object is being deleted, or `true` if that is routine. */
+  terminating?: Change | true | undefined;
+  /** The uid of the object that was deleted. The API server never reuses a uid, so an object that has it again was restored. */
+  deletedUid?: string | undefined;
+  renewals?: Renewals | undefined;
+  /** Its etcd lease, if a write has shown it. */
+  lease?: bigint | undefined;
+  /** What is wrong with it now. */
+  harm?: Harm | undefined;
+  /** For a Pod that has not been ready yet: its workload and its creation. */
+  starting?: { readonly root: string; readonly created: Moment } | undefined;
+  /** When its deletion was requested, or anything but its status was last written. */
+  changedAt?: Moment;
+}
+
+export interface Renewals {
+  readonly first: Write;
+  last: Write;
+  count: number;
+  holder?: string | undefined;
+}
+
+/** An object at a revision at which it can be read. */
+export interface Sample {
+  readonly key: Uint8Array;
+  readonly revision: bigint;
+}
+
+/** Something that is or was wrong with one workload, or with one other object. */
+export interface Harm {
+  /** The id of `object`. */
+  readonly root: string;
+  readonly registry: string;
+  readonly object: StoryObject;
+  symptom: Symptom;
+  /** The first of the affected objects, such as a Pod. */
+  readonly sample: Sample;
+  start: Moment;
+  end?: Moment | undefined;
+  /** The creation of the first affected Pod, if that has never been ready. */
+  readonly created?: Moment | undefined;
+  /** The number of objects that have been affected, and of those that still are. */
+  count: number;
+  open: number;
+  /** The number of Pods that are missing. */
+  readonly missing?: number | undefined;
+  reason?: string | undefined;
+  /** As Kubernetes has written them. They can quote secrets. */
+  readonly messages: string[];
+  /** The Pod that has preempted these. */
+  preemptor?: Sample | undefined;
+}
+
+/** The Events with one reason about one object. */
+export interface Warning {
+  readonly registry: string;
+  readonly about: StoryObject;
+  readonly reason: string;
+  readonly message: string;
+  readonly related: StoryObject | undefined;
+  readonly revision: bigint;
+  first: Moment;
+  last: Moment;
+}
+
+/** A change that explains what happens to an object, and to those that it owns. */
+export interface Mark {
+  readonly change: Change;
+  /** How many more deletions of dependents it can explain. */
+  removals: number;
+}
+
+export interface Opening extends Partial<Omit<StoryCause, 'key' | 'object'>> {
+  readonly action: CauseAction;
+  readonly kind?: string | undefined;
+  /** The time that the write itself has recorded. */
+  readonly time?: number | undefined;
+  readonly earliest?: number | undefined;
+  /** The manager that owned the changed field, if the write recorded none. It can be a different client. */
+  readonly lastManager?: string | undefined;
+  readonly root?: string;
+  readonly traits?: Traits | undefined;
+}
+
+/** How long after its last write a change can explain further writes, in milliseconds. Pods are evicted five minutes after their node fails. */
+const maxDelay = 10 * 60_000;
+/** The maximum pause between two changes of one group, in milliseconds. Leases show the time only every ten seconds. */
+export const maxPause = 15_000;
+/** Milliseconds by which the clock of an API server can be behind those of the nodes and of this machine. */
+const maxBehind = 5 * 60_000;
+const maxChanges = 4000;
+/** The number of changes of one group that are kept apart. The others are only counted. */
+const maxOfGroup = 100;
+const maxFields = 8;
+export const maxName = 253;
+const mebibyte = 1024 * 1024;
+
+export class StoryFacts {
+  readonly clock: StoryClock;
+  readonly routine: Record<RoutineKind, number> = { leases: 0, events: 0, status: 0, bookkeeping: 0, unread: 0 };
+  readonly subjects = new AgingMap<Subject>(16 * mebibyte);
+  /** `marks` has the objects that a change has affected, and `touched` those whose dependents it has. Both are keyed by {@link idOf}. */
+  readonly marks = new AgingMap<Mark>(4 * mebibyte);
+  readonly touched = new AgingMap<Change>(4 * mebibyte);
+  /** The last changes that have reached a workload from outside: from its owner, its autoscaler or its namespace. */
+  readonly reached = new AgingMap<readonly Change[]>(2 * mebibyte);
+  /** The last Pods of each workload that became ready. */
+  readonly starts = new AgingMap<readonly { readonly created: Moment; readonly ready: Moment }[]>(2 * mebibyte);
+  /** The objects whose last state shows whether they are unwell, by the id of their keys. */
+  readonly unsettled = new Map<string, { readonly subject: Subject; write: Write }>();
+  readonly harms: Harm[] = [];
+  /** By root and symptom. */
+  readonly lastHarms = new Map<string, Harm>();
+  readonly warnings = new Map<string, Warning>();
+  /** The Leases of Kubernetes itself that exist, by the id of their keys. */
+  readonly leases = new Map<string, Subject>();
+  /** Of each etcd lease: the revision of its last put, and the number of keys that were created with it and still exist. */
+  readonly etcdLeases = new AgingMap<{ revision: bigint; keys: number }>(mebibyte);
+  readonly events: Subject = { place: undefined, take: () => undefined, burst: 0, burstStart: undefined };
+  changes: Change[] = [];
+  /** The last revision of the span, after the pass. */
+  until = 0n;
+  /** The number of changes that match the filters, but were dropped for more important ones; and that of such harms. */
+  pruned = 0;
+  prunedHarms = 0;
+  private readonly groups = new AgingMap<{ readonly change: Change; readonly count: number }>(mebibyte);
+  private opened = 0;
+
+  constructor(
+    readonly source: WriteHistory,
+    readonly options: StoryOptions,
+  ) {
+    this.clock = new StoryClock(source.clock);
+  }
+
+  get isDifference(): boolean {
+    return this.source.isDifference === true;
+  }
+
+  /** @param time What the object itself has recorded. */
+  momentOf({ revision }: Write, time?: number): Moment {
+    return this.isDifference ? { time } : { revision, time: time ?? this.clock.now() };
+  }
+
+  /** Returns the change if it can still explain a write. */
+  active(change: Change | undefined, write: Write, delay = maxDelay): Change | undefined {
+    const isActive = change && (this.isDifference || (elapsed(change.last, this.momentOf(write)) ?? 0) <= delay);
+    return isActive && !change.isDropped ? change : undefined;
+  }
+
+  /** Returns the newest of the given changes that can still explain a write. */
+  latest(write: Write, changes: readonly (Change | undefined)[]): Change | undefined {
+    return changes.reduce((a, b) => (b && b.number > (a?.number ?? -1) && this.active(b, write) ? b : a), undefined);
+  }
+
+  add(change: Change, { place }: Subject, write: Write): void {
+    change.add(write, this.isDifference ? undefined : this.clock.now());
+    change.isWanted ||= this.isWanted(place);
+  }
+
+  /**
+   * Records a change.
+   * @param group See `Change.group`. If it has too many changes, the last of them is returned, and counts this one.
+   */
+  open(subject: Subject, write: Write, group: string, opening: () => Opening, kind?: string): Change {
+    // Writes that a filter excludes are grouped separately from those that it includes.
+    const id = group && `${this.isWanted(subject.place)} ${group}`;
+    const { change: last, count = 0 } = this.groups.get(id) ?? {};
+    const isContinued = id !== '' && this.active(last, write, maxPause) !== undefined;
+    if (last && isContinued && count >= maxOfGroup) {
+      this.add(last, subject, write);
+      last.count(subject.place ? kindOf(subject.place, kind) : '', write.action, 'alongside');
+      return last;
+    }
+    const given = opening();
+    const change = this.record(subject.place, write, this.isRewritten(write, given) ? anonymous(given) : given);
+    change.group = id;
+    this.groups.set(id, { change, count: isContinued ? count + 1 : 1 });
+    this.add(change, subject, write);
+    return change;
+  }
+
+  /** Records a change without any of its writes. */
+  record(place: Place | undefined, { key, revision }: Sample, opening: Opening): Change {
+    const { kind, time, earliest, lastManager: _, root, traits = {}, ...facts } = opening;
+    const object = place && { kind: kindOf(place, kind), namespace: place.namespace, name: place.name };
+    const cause = { fields: [], ...facts, key: new Uint8Array(key), ...(object && { object }) };
+    const isOrdered = !this.isDifference && !cause.isRecorded;
+    const estimate = time === undefined &&
+      isOrdered && { time: earliest ?? this.clock.now(), around: this.clock.around() };
+    const change = new Change(
+      this.opened++,
+      cause,
+      { time, isTimeExact: time !== undefined, revision, ...estimate },
+      isOrdered,
+    );
+    const id = place && object ? idOf(place.registry, object) : '';
+    Object.assign(change, { id, root: root ?? id, traits, isWanted: this.isWanted(place) });
+    this.prune();
+    this.changes.push(change);
+    return change;
+  }
+
+  /** Returns what a write changed and who did it, without secrets. */
+  describe(key: Uint8Array, before: Uint8Array | undefined, after: Uint8Array | undefined): Opening {
+    const [old, current] = [before, after].map(value => value && (this.options.conceal?.(key, value) ?? value));
+    const { change, kind, origin } = describeChange({ key, before: old, after: current }, this.source.etcdPrefixes, {
+      most: 4 * maxFields,
+      namesManagers: this.isDifference,
+      showsNewText: true,
+    });
+    const fields = fieldsOf(change).filter(({ path }) => !isCompanion(path));
+    const managers = [...new Set(fields.flatMap(({ manager }) => manager ?? []))];
+    return {
+      action: isRestart(fields) ? 'restarted' : 'changed',
+      kind,
+      fields: fields.slice(0, maxFields).map(({ manager: _, ...field }) => field),
+      omittedFields: Math.max(0, fields.length - maxFields) + (change.what === 'fields' ? change.omitted : 0),
+      // Between two states, the last writer is of no use: it has usually only updated the status.
+      ...(this.isDifference ? { managers } : authorOf(origin)),
+    };
+  }
+
+  /** Returns true if an object matches the filters by namespace and resource. */
+  isWanted(place: RegistryKey | undefined): boolean {
+    const { namespace, resource } = this.options;
+    return (
+      (namespace === undefined || namespace === (place?.what === 'namespace' ? place.name : place?.namespace)) &&
+      (resource === undefined || (place !== undefined && [place.resource, resourceNameOf(place)].includes(resource)))
+    );
+  }
+
+  /** Returns true if the value records an earlier write than this one, as after a restore. */
+  private isRewritten(write: Write, { action, time }: Opening): boolean {
+    const isRecorded = time !== undefined && !this.isDifference && /^(created|changed|restarted)$/.test(action);
+    return isRecorded && time < (this.clock.notBefore(write) ?? time) - maxBehind;
+  }
+
+  /** Keeps the half of the changes that are of most concern. */
+  private prune(): void {
+    if (this.changes.length >= maxChanges) {
+      const all = this.changes.filter(({ isDropped }) => !isDropped);
+      const concerns = concernOf(all);
+      const concern = (change: Change) => (concerns.get(change) ?? 0) + Number(change.isWanted);
+      all.sort((a, b) => concern(b) - concern(a) || b.number - a.number);
+      for (const change of all.splice(maxChanges / 2)) {
+        change.drop();
+        this.pruned += Number(change.isWanted);
+      }
+      this.changes = all.sort((a, b) => a.number - b.number);
+    }
+  }
+}
+
+/** Returns a text as a field without a path. */
+function fieldsOf(change: ValueChange): readonly FieldChange[] {
+  if (change.what === 'text') {
+    return [{ ...change, path: '', what: 'changed' }];
+  }
+  if (change.what === 'created' && change.text !== undefined) {
+    return [{ path: '', what: 'added', after: change.text }];
+  }
+  return change.what === 'fields' ? change.fields : [];
+}
+
+export function authorOf(origin: WriteOrigin | undefined): Pick<Opening, 'writer' | 'lastManager' | 'time'> {
+  if (origin?.kind === 'writer') {
+    return { writer: origin.manager.name.slice(0, maxName), time: origin.time };
+  }
+  return origin?.kind === 'lastManager' ? { lastManager: origin.manager.name.slice(0, maxName) } : {};
+}
+
+/** Returns an opening without its writer and its time. */
+export function anonymous(opening: Opening): Opening {
+  return { ...opening, writer: undefined, time: undefined };
+}
+
+/**
+ * Returns the kind of an object.
+ * @param stored The kind in the value; undefined if the value is encrypted.
+ */
+export function kindOf({ resource }: RegistryKey, stored?: string): string {
+  return (stored ?? kindOfResource(resource) ?? resource).slice(0, maxName);
+}
+
+/** Returns an id from the kind, the namespace and the name, which is all that a reference to an object has. */
+export function idOf(registry: string, { kind, namespace = '', name }: StoryObject): string {
+  return `${registry} ${kind} ${namespace} ${name}`;
+}
+
+export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
+  const owners = listAt(object, 'metadata', 'ownerReferences');
+  return owners.find(each => fieldAt(each, ['controller']) === true) ?? owners[0];
+}
+
+/**
+ * Returns the workload that people know a Pod, a ReplicaSet or a Job by, the Service of an EndpointSlice, and any other object itself.
+ * Controllers name a ReplicaSet after its Deployment and its template hash, and a Job after its CronJob and the minutes since 1970.
+ */
+export function rootOf({ namespace, name }: Place, kind: string, object: JsonObject | undefined): StoryObject {
+  const [ownerKind, owner] = ['kind', 'name'].map(field => textAt(ownerOf(object), field)?.slice(0, maxName));
+  if (!ownerKind || !owner || ownerKind === 'Node' || !/^(Pod|ReplicaSet|Job|EndpointSlice)$/.test(kind)) {
+    return { kind, namespace, name };
+  }
+  const hash = kind === 'Pod' ? textAt(object, 'metadata', 'labels', 'pod-template-hash') : undefined;
+  const suffix = ownerKind === 'Job' ? /-\d{8}$/.exec(owner)?.[0] : ownerKind === 'ReplicaSet' && hash && `-${hash}`;
+  return suffix && owner.endsWith(suffix)
+    ? { kind: ownerKind === 'Job' ? 'CronJob' : 'Deployment', namespace, name: owner.slice(0, -suffix.length) }
+    : { kind: ownerKind, namespace, name: owner };
+}
+
+/** Remembers a change, for the next one of the same key. */
+export function remember(subject: Subject, change: Change): void {
+  if (subject.changes?.at(-1) !== change) {
+    subject.changes = [...(subject.changes ?? []).slice(1 - periodicTimes), change];
+  }
+}

@@ -1,0 +1,415 @@
+/** Finds harm: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait. */
+import type { Write } from '../../keyspace/history/writeHistory';
+import {
+  fieldAt,
+  type JsonObject,
+  type JsonValue,
+  listAt,
+  numberAt,
+  objectAt,
+  textAt,
+  timeAt,
+} from '../../kubernetes/json';
+import { canPrecede, elapsed, type Moment } from './change';
+import type { Symptom } from './changeStory';
+import { renewalTime } from './storyClock';
+import {
+  type Harm,
+  idOf,
+  kindOf,
+  maxName,
+  ownerOf,
+  type Place,
+  rootOf,
+  type StoryFacts,
+  type Subject,
+} from './storyFacts';
+import { conditionOf, objectIn, readinessOf, reasonIn, without } from './writtenObject';
+
+/** What the state of one object shows. */
+interface Sign {
+  readonly symptom: Symptom;
+  readonly reason?: string | undefined;
+  readonly message?: string | undefined;
+  /** When it began, if the object has recorded that. */
+  readonly time?: number | undefined;
+  readonly missing?: number;
+  /** True for what is normal for a moment, such as a Pod that starts. It is harm only if it lasts. */
+  readonly isPending?: boolean;
+}
+
+/** The reasons with which a kubelet reports a container that does not run (pkg/kubelet/container, pkg/kubelet/images). */
+const containerSymptoms: readonly (readonly [RegExp, Symptom])[] = [
+  [/^OOMKilled$/, 'memory'],
+  [/Image/, 'image'],
+  [/^CreateContainerConfigError$/, 'configuration'],
+  [/^CrashLoopBackOff$|Error$|^ContainerCannotRun$/, 'crash'],
+];
+
+function signOfCondition(symptom: Symptom, condition: JsonValue | undefined): Sign {
+  const [reason, message] = [reasonIn(textAt(condition, 'reason')), textAt(condition, 'message')];
+  return { symptom, reason, message, time: timeAt(condition, 'lastTransitionTime') };
+}
+
+function signOfPod(pod: JsonObject): Sign | undefined {
+  const [disruption, ready] = [conditionOf(pod, 'DisruptionTarget', 'True'), conditionOf(pod, 'Ready')];
+  // A drain asks the eviction API, which respects the budgets. It is harm only if a replacement does not run.
+  if (disruption && textAt(disruption, 'reason') !== 'EvictionByEvictionAPI') {
+    const isPreempted = textAt(disruption, 'reason') === 'PreemptionByScheduler';
+    return signOfCondition(isPreempted ? 'preempted' : 'evicted', disruption);
+  }
+  const status = objectAt(pod, 'status');
+  if (textAt(ready, 'status') === 'True' || status.phase === 'Succeeded' || isTerminating(pod)) {
+    return undefined;
+  }
+  const time = timeAt(ready, 'lastTransitionTime') ?? timeAt(pod, 'metadata', 'creationTimestamp');
+  if (status.reason === 'Evicted') {
+    return { symptom: 'evicted', reason: 'Evicted', message: textAt(status, 'message'), time };
+  }
+  const states = [...listAt(status, 'initContainerStatuses'), ...listAt(status, 'containerStatuses')]
+    .filter(each => fieldAt(each, ['ready']) !== true)
+    .flatMap(each =>
+      ['state.waiting', 'state.terminated', 'lastState.terminated'].map(at => fieldAt(each, at.split('.'))),
+    );
+  for (const [pattern, symptom] of containerSymptoms) {
+    const state = states.find(each => pattern.test(textAt(each, 'reason') ?? ''));
+    if (state) {
+      // What the program has said says more than the notice of the next restart.
+      const message = states.map(each => textAt(each, 'message')).findLast(Boolean);
+      return { symptom, reason: reasonIn(textAt(state, 'reason')), message, time };
+    }
+  }
+  const unscheduled = conditionOf(pod, 'PodScheduled', 'False');
+  if (unscheduled) {
+    return signOfCondition('unschedulable', unscheduled);
+  }
+  return { symptom: textAt(pod, 'spec', 'nodeName') ? 'notReady' : 'unschedulable', time, isPending: true };
+}
+
+function signOfWorkload(workload: JsonObject): Sign | undefined {
+  const number = (...path: string[]) => numberAt(workload, ...path) ?? 0;
+  const missing =
+    workload.kind === 'DaemonSet'
+      ? number('status', 'desiredNumberScheduled') - number('status', 'currentNumberScheduled')
+      : number('spec', 'replicas') - number('status', 'replicas');
+  const failure = conditionOf(workload, 'ReplicaFailure', 'True');
+  const isUnseen = number('status', 'observedGeneration') < number('metadata', 'generation');
+  // A Deployment only repeats its ReplicaSets, and a StatefulSet waits for each of its Pods.
+  const isWaiting =
+    workload.kind === 'Deployment' ||
+    (workload.kind === 'StatefulSet' && number('status', 'readyReplicas') < number('status', 'replicas'));
+  const pods = { missing: Math.max(0, missing) || 0, isPending: true };
+  if (failure && workload.kind !== 'Deployment') {
+    return { ...signOfCondition('notCreated', failure), ...pods };
+  }
+  // The condition counts only if its Pods show nothing.
+  return isUnseen || (missing > 0 && !isWaiting) ? { symptom: 'notCreated', ...pods } : signOfOther(workload);
+}
+
+function signOfSlice(slice: JsonObject): Sign | undefined {
+  // An API server empties the slice of the Service `kubernetes` when it stops, and nothing owns that one.
+  return hasEndpoints(slice) || !ownerOf(slice) ? undefined : { symptom: 'noEndpoints' };
+}
+
+export function hasEndpoints(slice: JsonObject): boolean {
+  const isReady = listAt(slice, 'endpoints').some(each => fieldAt(each, ['conditions', 'ready']) !== false);
+  // If no container has the port that a Service names, its slice has an empty list. A headless Service can have no port at all.
+  const isHeadless = fieldAt(slice, ['metadata', 'labels', 'service.kubernetes.io/headless']) !== undefined;
+  return isReady && (isHeadless || listAt(slice, 'ports').length > 0);
+}
+
+function signOfNode(node: JsonObject): Sign | undefined {
+  const ready = conditionOf(node, 'Ready');
+  return ready === undefined || textAt(ready, 'status') === 'True' ? undefined : signOfCondition('notReady', ready);
+}
+
+function signOfClaim(claim: JsonObject): Sign | undefined {
+  const phase = textAt(claim, 'status', 'phase') ?? '';
+  return /^(Pending|Lost)$/.test(phase) ? { symptom: 'waiting', reason: phase, isPending: true } : undefined;
+}
+
+function signOfOther(object: JsonObject): Sign | undefined {
+  const failed =
+    conditionOf(object, 'Ready', 'False') ??
+    conditionOf(object, 'Available', 'False') ??
+    conditionOf(object, 'Failed', 'True');
+  return !failed ? undefined : { ...signOfCondition('warning', failed), isPending: true };
+}
+
+const signsByResource: Readonly<Record<string, (object: JsonObject) => Sign | undefined>> = {
+  pods: signOfPod,
+  nodes: signOfNode,
+  deployments: signOfWorkload,
+  replicasets: signOfWorkload,
+  replicationcontrollers: signOfWorkload,
+  statefulsets: signOfWorkload,
+  daemonsets: signOfWorkload,
+  endpointslices: signOfSlice,
+  persistentvolumeclaims: signOfClaim,
+  jobs: signOfOther,
+  apiservices: signOfOther,
+};
+
+export function signsOf({ resource, what }: Place): ((object: JsonObject) => Sign | undefined) | undefined {
+  return what === 'customResource'
+    ? signOfOther
+    : Object.hasOwn(signsByResource, resource)
+      ? signsByResource[resource]
+      : undefined;
+}
+
+function isTerminating(object: JsonObject): boolean {
+  return fieldAt(object, ['metadata', 'deletionTimestamp']) !== undefined;
+}
+
+const maxHarms = 4000;
+const maxUnsettled = 10_000;
+const maxMessages = 4;
+const maxMessage = 1024;
+/** How long a Pod can take to start or to stop before that is harm, and how long a controller can take to act, in milliseconds. */
+const [patience, controllerPatience] = [20_000, 10_000];
+/** The same symptom within this many milliseconds after its end is the same harm: a Pod that crashes is ready in between. */
+const maxRelief = 60_000;
+
+/**
+ * Notes what a write shows about the health of its object. Returns true if the write has become part of a change.
+ * @param root The id of its workload; required for a new Pod.
+ */
+export function observe(facts: StoryFacts, subject: Subject, write: Write, root = ''): boolean {
+  const { place } = subject;
+  const value = write.value();
+  if (place?.resource === 'nodes' && value) {
+    return observeNode(facts, subject, place, write, value);
+  }
+  if (!place || !value || subject.terminating) {
+    // If the Service still exists, it has lost the endpoints of this slice.
+    const old = place?.resource === 'endpointslices' && !subject.harm ? objectIn(write.before()) : undefined;
+    if (place && old && ownerOf(old) && hasEndpoints(old)) {
+      const sample = { ...write, revision: write.revision - 1n };
+      addHarm(facts, subject, sample, old, { symptom: 'noEndpoints' }, facts.momentOf(write));
+    }
+    endHarm(subject, facts.momentOf(write));
+  } else if (place.resource === 'pods') {
+    observePod(facts, subject, write, value, root);
+  } else if (place.resource === 'endpointslices') {
+    const slice = objectIn(value);
+    const old = slice && !subject.harm && signOfSlice(slice) ? objectIn(write.before()) : undefined;
+    if (slice && old && hasEndpoints(old)) {
+      addHarm(facts, subject, write, slice, { symptom: 'noEndpoints' }, facts.momentOf(write));
+    } else if (slice && hasEndpoints(slice)) {
+      endHarm(subject, facts.momentOf(write));
+    }
+  }
+  const isOpen = place?.resource === 'pods' ? subject.starting : place && place.what !== 'service' && signsOf(place);
+  if (value && (isOpen || subject.terminating)) {
+    const [oldest = ''] = facts.unsettled.size >= maxUnsettled ? facts.unsettled.keys() : [];
+    facts.unsettled.delete(oldest);
+    facts.unsettled.set(write.id, { subject, write });
+  } else {
+    facts.unsettled.delete(write.id);
+  }
+  return false;
+}
+
+function observePod(facts: StoryFacts, subject: Subject, write: Write, value: Uint8Array, root: string): void {
+  const { isReady, isFinished, hasReason } = readinessOf(value);
+  if (write.action === 'created') {
+    subject.starting = { root, created: facts.momentOf(write) };
+  }
+  if ((isReady || isFinished) && !hasReason) {
+    const { starting, harm } = subject;
+    if (starting) {
+      addStart(facts, starting.root, starting.created, facts.momentOf(write));
+    }
+    subject.starting = undefined;
+    endHarm(subject, harm ? facts.momentOf(write) : {});
+    return;
+  }
+  const old = subject.starting || subject.harm ? undefined : write.before();
+  const wasReady = old !== undefined && readinessOf(old).isReady;
+  const pod = hasReason || wasReady ? objectIn(value) : undefined;
+  const sign = pod && signOfPod(pod);
+  if (pod && sign && (wasReady || !sign.isPending)) {
+    // A Pod that was unwell before this write knows since when.
+    const isNews = wasReady || subject.starting !== undefined || subject.harm !== undefined;
+    addHarm(
+      facts,
+      subject,
+      write,
+      pod,
+      sign,
+      isNews ? facts.momentOf(write, wasReady ? sign.time : undefined) : { time: sign.time },
+    );
+  } else if (pod && !sign) {
+    endHarm(subject, facts.momentOf(write));
+  } else if (subject.harm?.symptom === 'unschedulable') {
+    endHarm(subject, facts.momentOf(write));
+  }
+}
+
+export function addStart(facts: StoryFacts, root: string, created: Moment, ready: Moment): void {
+  const known = facts.starts.get(root) ?? [];
+  // The first Pods prove the most, because they are ready before any harm.
+  facts.starts.set(root, [...known.slice(0, 8), ...known.slice(8).slice(-7), { created, ready }]);
+}
+
+function endHarm(subject: Subject, end: Moment): void {
+  const { harm } = subject;
+  subject.harm = undefined;
+  if (harm && --harm.open === 0) {
+    harm.end = end;
+  }
+}
+
+function addHarm(
+  facts: StoryFacts,
+  subject: Subject,
+  { key, revision }: Write,
+  object: JsonObject,
+  { symptom, reason, message, missing }: Sign,
+  start: Moment,
+): void {
+  const { place, harm: earlier } = subject;
+  if (!place) {
+    return;
+  }
+  if (earlier && earlier.symptom !== symptom) {
+    // The Pod has not failed twice: the reason has only come later.
+    earlier.count -= Number(earlier.symptom === 'notReady');
+    endHarm(subject, start);
+  }
+  const about = rootOf(place, kindOf(place, textAt(object, 'kind')), object);
+  const root = idOf(place.registry, about);
+  const last = facts.lastHarms.get(`${root} ${symptom}`);
+  let harm = last && (!last.end || (elapsed(last.end, start) ?? 0) <= maxRelief) ? last : undefined;
+  if (!harm && facts.harms.length >= maxHarms) {
+    facts.prunedHarms++;
+    return;
+  }
+  const created = subject.starting?.created ?? neverReadySince(object);
+  if (!harm) {
+    const sample = { key: new Uint8Array(key), revision };
+    const first = earlier?.symptom === 'notReady' ? earlier.start : start;
+    const known = { root, registry: place.registry, object: about, symptom, sample, start: first, created, missing };
+    harm = { ...known, count: 0, open: 0, messages: [] };
+    facts.harms.push(harm);
+    facts.lastHarms.set(`${root} ${symptom}`, harm);
+  } else if (start.revision === undefined && !canPrecede(harm.start, start)) {
+    harm.start = start;
+  }
+  if (subject.harm !== harm) {
+    harm.count += Number(harm.open === harm.count || !harm.end);
+    harm.open++;
+    harm.end = undefined;
+    subject.harm = harm;
+  }
+  harm.reason = reason ?? harm.reason;
+  addMessage(harm, message);
+}
+
+/** Returns the creation of a Pod whose condition `Ready` has not changed since it was started. */
+function neverReadySince(pod: JsonObject): Moment | undefined {
+  const time = timeAt(pod, 'metadata', 'creationTimestamp');
+  const changed = timeAt(conditionOf(pod, 'Ready', 'False'), 'lastTransitionTime');
+  const isNew =
+    !conditionOf(pod, 'Ready') || (changed ?? Number.NaN) - (timeAt(pod, 'status', 'startTime') ?? time ?? 0) <= 2000;
+  return pod.kind === 'Pod' && isNew ? { time } : undefined;
+}
+
+export function addMessage({ messages }: Harm, message: string | undefined): void {
+  const text = message?.slice(0, maxMessage);
+  if (text && messages.length < maxMessages && !messages.includes(text)) {
+    messages.push(text);
+  }
+}
+
+/** Adds the harm that only the end of the span shows: what has been pending for too long. */
+export function settle(facts: StoryFacts): void {
+  for (const { subject, write } of facts.unsettled.values()) {
+    const object = subject.harm ? undefined : objectIn(write.value(), without.templates);
+    const since = subject.terminating ? subject.changedAt : (subject.starting?.created ?? subject.changedAt);
+    if (object) {
+      observeState(facts, subject, write, object, facts.isDifference ? undefined : since);
+    }
+  }
+}
+
+/**
+ * Adds the harm that the last state of an object shows.
+ * @param changedAt When it was last changed or created. Without it, what the object has recorded counts.
+ */
+export function observeState(
+  facts: StoryFacts,
+  subject: Subject,
+  write: Write,
+  object: JsonObject,
+  changedAt?: Moment,
+): void {
+  const { place } = subject;
+  const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
+  const finalizers = listAt(object, 'metadata', 'finalizers')
+    .slice(0, 5)
+    .map(each => textAt(each))
+    .join(', ')
+    .slice(0, maxName);
+  const own = place && signsOf(place)?.(object);
+  const sign: Sign | undefined =
+    deleted === undefined
+      ? own
+      : { symptom: 'terminating', time: deleted, message: finalizers && `finalizers: ${finalizers}`, isPending: true };
+  if (!sign) {
+    return;
+  }
+  const entries = listAt(object, 'metadata', 'managedFields').slice(0, 200);
+  const times = entries.flatMap(each => timeAt(each, 'time') ?? []);
+  const written = times.length > 0 ? Math.max(...times) : undefined;
+  const start =
+    sign.time !== undefined && (sign.symptom !== 'notReady' || !sign.isPending)
+      ? { time: sign.time }
+      : (changedAt ?? { time: sign.time ?? written });
+  const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
+  const isLasting = (age ?? 0) >= (sign.symptom === 'notCreated' ? controllerPatience : patience);
+  // A slice that has not been written since its creation never had an endpoint.
+  const isUnused = sign.symptom === 'noEndpoints' && (numberAt(object, 'metadata', 'generation') ?? 2) < 2;
+  if ((isLasting || !sign.isPending) && !isUnused) {
+    addHarm(facts, subject, write, object, sign, start);
+  }
+}
+
+/** The minimum pause of a node's Lease that is reported, in milliseconds. By default, a kubelet renews its Lease every ten seconds. */
+const minSilence = 5000;
+
+/** A node that fails is a change: it explains the harm of its Pods, and nothing in etcd explains it. */
+function observeNode(facts: StoryFacts, subject: Subject, place: Place, write: Write, value: Uint8Array): boolean {
+  const id = idOf(place.registry, { ...place, kind: 'Node' });
+  const failure = subject.changes?.find(({ cause }) => cause.action === 'failed');
+  const { isReady } = readinessOf(value);
+  if (isReady && subject.harm) {
+    endHarm(subject, facts.momentOf(write));
+  }
+  if (isReady && failure) {
+    facts.add(failure, subject, write);
+    failure.count('Node', 'recovered');
+    facts.marks.set(id, { change: failure, removals: 0 });
+    subject.changes = [];
+    return true;
+  }
+  const old = isReady ? undefined : write.before();
+  if (!old || !readinessOf(old).isReady) {
+    return false;
+  }
+  const node = objectIn(value) ?? {};
+  const condition = conditionOf(node, 'Ready');
+  const leaseId = `${place.registry}/leases/kube-node-lease/${place.name}`;
+  const renewed = facts.leases.get(leaseId)?.renewals?.last;
+  const [time, last] = [timeAt(condition, 'lastTransitionTime'), renewed && renewalTime(renewed)];
+  const pause = (time ?? facts.clock.now() ?? 0) - (last ?? Number.POSITIVE_INFINITY);
+  // `Unknown` means that the kubelet is silent. A kubelet that reports a problem itself sets `False`.
+  const silence = textAt(condition, 'status') === 'Unknown' && pause >= minSilence ? pause : undefined;
+  const change = facts.open(subject, write, 'failed Node', () => ({ action: 'failed', time, silence }), 'Node');
+  addHarm(facts, subject, write, node, signOfCondition('notReady', condition), change.moment);
+  facts.leases.delete(leaseId);
+  facts.marks.set(id, { change, removals: Number.POSITIVE_INFINITY });
+  subject.changes = [change];
+  return true;
+}
