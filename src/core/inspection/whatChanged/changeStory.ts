@@ -1,70 +1,155 @@
 /** The result of What Changed, as data. `src/report/whatChangedTexts.ts` puts it into words. */
 import type { ReadWrites, Write, WriteSpan } from '../../keyspace/history/writeHistory';
+import type { AuditLog, FoundUser } from '../../kubernetes/audit/auditLog';
 import type { FieldChange } from '../../kubernetes/diff';
 
 export interface StoryOptions extends WriteSpan {
-  /** The maximum number of lines, 10 by default. */
+  /** The maximum number of lines. By default 10, or fewer if the cause is clear. */
   readonly limit?: number | undefined;
-  /** A filter keeps the lines that contain a matching write. Their causes are still found if they do not match, such as a node. */
+  /** True if the changes that ended healthy are lines too. */
+  readonly isUnfolded?: boolean | undefined;
+  /** A filter keeps the lines that have a matching write or have harmed a matching object, wherever their cause is. */
   readonly namespace?: string | undefined;
   /** A resource, such as `deployments` or `deployments.apps`. */
   readonly resource?: string | undefined;
-  /** A part of the name of a field manager. */
+  /** A part of the name of a field manager or a user. */
   readonly writer?: string | undefined;
+  /** The key of an object. Only its harm is explained, and only changes of what it depends on are listed. */
+  readonly focus?: Uint8Array | undefined;
+  /**
+   * The start of the span in milliseconds since 1970, if no revision is known for it. Without this and `since`, the span begins an hour
+   * before its end, or where the history does if that is earlier.
+   */
+  readonly sinceTime?: number | undefined;
+  /** The prefixes of the API servers whose objects are searched if the history does not cover the span. */
+  readonly registries?: readonly string[] | undefined;
+  readonly auditLog?: AuditLog | undefined;
   /** Removes secrets from values before their fields are described. Set for agents. */
   readonly conceal?: ((key: Uint8Array, value: Uint8Array) => Uint8Array) | undefined;
 }
 
 export type CauseAction =
   | Write['action']
+  /** Only the annotation of `kubectl rollout restart` was set. */
+  | 'restarted'
+  /** An object is referred to and does not exist. The history that would show its deletion is gone. */
+  | 'missing'
+  /** The value was JSON, and is no longer. */
+  | 'malformed'
+  /** A key has lost or gained its etcd lease. */
+  | 'leaseRemoved'
+  | 'leaseAdded'
   /** Written far more often than anything should be. */
   | 'hot'
   /** Very many Events. */
   | 'flood'
-  /** No longer ready, and no write explains it. */
+  /** A node that is no longer ready. */
   | 'failed'
   /** A Lease that is no longer renewed. */
   | 'silent'
   /** A Lease with a new holder. */
   | 'takenOver'
-  /** Keys with one etcd lease were deleted together. */
+  /** All keys with one etcd lease were deleted together. */
   | 'leaseEnded';
+
+export interface StoryObject {
+  readonly kind: string;
+  readonly namespace?: string | undefined;
+  readonly name: string;
+}
 
 export interface StoryCause {
   readonly key: Uint8Array;
   readonly action: CauseAction;
   /** Absent for a key outside of Kubernetes. */
-  readonly object?: { readonly kind: string; readonly namespace?: string | undefined; readonly name: string };
+  readonly object?: StoryObject;
   /** The field manager that the write recorded. A deletion records none. */
   readonly writer?: string | undefined;
-  /** If the writer is unknown: the manager that owned the changed field before. */
-  readonly lastManager?: string | undefined;
+  /** If two states are compared: the managers of the changed fields. */
+  readonly managers?: readonly string[] | undefined;
+  readonly user?: FoundUser | undefined;
   /** The changed fields. They never contain a value of a Secret. */
   readonly fields: readonly FieldChange[];
   readonly omittedFields?: number | undefined;
-  /** The reason that Kubernetes reports, such as `CrashLoopBackOff`. */
+  /** The reason of the Events in a flood. */
   readonly reason?: string | undefined;
   /** Milliseconds since the last renewal of its Lease. */
   readonly silence?: number | undefined;
   readonly lease?: bigint | undefined;
+  /**
+   * True if the write is not in the history, and is known only from what an object or an audit log has recorded.
+   */
+  readonly isRecorded?: boolean | undefined;
+  /** True if it is unknown which fields have changed. `fields` are then all that its writer owns. */
+  readonly isVague?: boolean | undefined;
 }
 
 export interface StoryEffect {
   /** A kind such as `Pod`; empty for keys outside of Kubernetes. */
   readonly kind: string;
-  /**
-   * What happened. `notReady`, `terminating` and `emptied` (no ready endpoint) are reported only if they still apply at the end of the
-   * span.
-   */
-  readonly action: Write['action'] | 'notReady' | 'terminating' | 'emptied' | 'recovered' | 'warned';
+  readonly action: Write['action'] | 'recovered';
   readonly count: number;
-  /**
-   * How the effect relates to the cause. `follows`: an owner, a node, a namespace or a definition connects them. `possible`: it came later,
-   * and only uses or names the object. `alongside`: the same was done to it at about the same time.
-   */
-  readonly link: 'follows' | 'possible' | 'alongside';
-  readonly reason?: string | undefined;
+  /** `follows`: an owner, a node, a namespace or a definition connects it to the change. `alongside`: the same was done to it. */
+  readonly link: 'follows' | 'alongside';
 }
+
+/** What is wrong with an object. Up to `evicted`, it is wrong with the Pods of a workload. */
+export type Symptom =
+  | 'image'
+  | 'configuration'
+  | 'crash'
+  | 'memory'
+  | 'notReady'
+  | 'unschedulable'
+  | 'preempted'
+  | 'evicted'
+  | 'notCreated'
+  | 'noEndpoints'
+  /** A claim without a volume. */
+  | 'waiting'
+  /** Its deletion does not end. */
+  | 'terminating'
+  /** A condition or a Warning event of any other object. */
+  | 'warning';
+
+export interface StoryHarm {
+  /** Of the workload, if its Pods are unwell. */
+  readonly key: Uint8Array;
+  readonly object: StoryObject;
+  readonly symptom: Symptom;
+  /** The number of Pods that are affected or missing; 0 for other objects. */
+  readonly pods: number;
+  /** What Kubernetes has recorded. Credentials in the message are replaced. */
+  readonly reason?: string | undefined;
+  readonly message?: string | undefined;
+  /** When it began, in milliseconds since 1970. */
+  readonly time?: number | undefined;
+  readonly isOver: boolean;
+}
+
+/** How a change is connected to a harm: see the table in `causeRules.ts`. */
+export type Link =
+  | 'named'
+  | 'own'
+  | 'owner'
+  | 'uses'
+  | 'firstUsed'
+  | 'node'
+  | 'namespace'
+  | 'selects'
+  | 'selected'
+  | 'rights'
+  | 'controller'
+  | 'admission'
+  | 'preemptor'
+  | 'room'
+  | 'load'
+  | 'calls'
+  | 'network'
+  | 'nearby';
+
+/** What a change is to the harm of the story. All of these are inferred: etcd records no causes. */
+export type Role = 'likely' | 'possible' | 'trigger' | 'repair' | 'before';
 
 export type StoryWrite = Pick<Write, 'key' | 'revision' | 'action'>;
 
@@ -78,10 +163,20 @@ export interface StoryLine {
   readonly isTimeExact: boolean;
   /** The time from its first write to its last, in milliseconds. */
   readonly duration?: number | undefined;
+  /** With `isRecorded`, and if two states are compared: a revision at which the key can be read, not that of the write. */
   readonly revision: bigint;
   readonly cause: StoryCause;
   /** How often the cause happened. */
   readonly times: number;
+  readonly role?: Role | undefined;
+  /** The connection to the first of its harms. */
+  readonly link?: Link | undefined;
+  /** Set if `link` leads to a different harm, from which its own ones follow. */
+  readonly through?: StoryHarm | undefined;
+  /** The harms for which it has its role, the worst first. */
+  readonly harms: readonly StoryHarm[];
+  /** The later change that made the harm appear. */
+  readonly trigger?: Pick<StoryLine, 'cause' | 'time'> | undefined;
   readonly effects: readonly StoryEffect[];
   readonly writes: number;
   readonly firstWrites: readonly StoryWrite[];
@@ -91,12 +186,19 @@ export interface StoryLine {
 export type RoutineKind = 'leases' | 'events' | 'status' | 'bookkeeping' | 'unread';
 
 export interface ChangeStory extends ReadWrites {
+  /** What is or was unwell, the worst first. `isExplained` is true if a line is its likely or possible cause. */
+  readonly harms: readonly (StoryHarm & { readonly isExplained: boolean })[];
+  readonly omittedHarms: number;
   /** The lines, the most important first. */
   readonly lines: readonly StoryLine[];
   readonly omittedLines: number;
+  /** The changes that ended healthy or were undone at once, with the first of them. */
+  readonly folded: { readonly count: number; readonly first: readonly StoryCause[] };
   /** The number of all writes. `routine` counts those that belong to no line. Filters change neither number. */
   readonly writes: number;
   readonly routine: number;
   readonly routineKinds: Readonly<Record<RoutineKind, number>>;
   readonly isDifference: boolean;
+  /** Set if the objects were searched for what they record about the time before `since`: its start, in milliseconds since 1970. */
+  readonly recordedSince?: number | undefined;
 }

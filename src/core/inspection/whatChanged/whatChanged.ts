@@ -1,106 +1,248 @@
+/**
+ * Explains a span of time in three steps. One pass over the writes collects the changes and the harm (`storyFacts.ts`). Then the objects
+ * around each harm are read (`dependencies.ts`), and a table of rules finds the changes among them that can explain it (`ranking.ts`).
+ */
+
 import { equalBytes } from '../../base/bytes';
+import { groupBy } from '../../base/collections';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
-import { describeGroupedKey, internalRecords } from '../../kubernetes/registryObjects';
-import { registryOfKey } from '../../kubernetes/registryPath';
-import type { ChangeStory, StoryOptions } from './changeStory';
-import { takeObject } from './objectRules';
-import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineRules';
-import { remember, StoryDraft, type Subject } from './storyDraft';
-import { periodicTimes, ranked, weights } from './storyLines';
+import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
+import { textAt } from '../../kubernetes/json';
+import { internalRecords } from '../../kubernetes/registryObjects';
+import { elapsed } from './change';
+import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
+import { systemWriter } from './concern';
+import { addWarnings, type Dependent, dependentOf, keyOf, markUnused } from './dependencies';
+import { takeObject } from './objectChanges';
+import { ObjectReader } from './objectReader';
+import { checkEndedLeases, takePlain } from './plainChanges';
+import { type RankedChange, rank, weightOf } from './ranking';
+import { addAudited, addRecorded } from './recordedChanges';
+import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
+import { type Harm, idOf, kindOf, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
+import { settle } from './symptoms';
+import { without } from './writtenObject';
+
+/** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
+const [maxExplained, maxListed] = [100, 20];
+const maxLines = 10;
 
 /**
- * Reads a span of writes once, and returns a few lines: each a cause with what followed from it. The memory does not depend on the number
- * of writes.
- * @throws EtcdscopeError whatever the source throws; `cancelled`.
+ * Returns what is or was unwell, and a few lines: each a change with its harm and what followed from it. The memory does not depend on the
+ * number of writes.
+ * @throws EtcdscopeError whatever the source and the audit log throw; `cancelled`.
  */
 export async function whatChanged(source: WriteHistory, options: StoryOptions = {}): Promise<ChangeStory> {
-  const draft = new StoryDraft(source, options);
+  const { registries = [] } = options;
+  const facts = new StoryFacts(source, options);
   let writes = 0;
   const read = await source.readWrites(options, write => {
     writes++;
-    draft.clock.sawRevision(write);
-    const subject = draft.subjects.get(write.id) ?? newSubject(draft, write);
-    if (subject.rule === takeEvent || subject.rule === takeInternal || !takeHot(draft, subject, write)) {
-      subject.rule(draft, subject, write);
+    facts.clock.sawRevision(write);
+    const subject = facts.subjects.get(write.id) ?? newSubject(facts, write);
+    if (subject.take === takeEvent || subject.take === takeInternal || !takeHot(facts, subject, write)) {
+      subject.take(facts, subject, write);
     }
   });
-  findSilentLeases(draft);
-  const wanted = draft.lines.filter(({ isWanted, isDropped }) => isWanted && !isDropped);
-  const lines = ranked(wanted, draft.clock.now()).slice(0, options.limit ?? 10);
+  facts.until = read.until;
+  findSilentLeases(facts);
+  checkEndedLeases(facts);
+  const objects = new ObjectReader(source, options.signal);
+  const lacksHistory = options.since === undefined ? read.since > 1n : read.since > options.since;
+  const isSearched = registries.length > 0 && !facts.isDifference && (lacksHistory || options.focus !== undefined);
+  const recordedSince = isSearched ? await addRecorded(facts, objects, registries) : undefined;
+  settle(facts);
+  const spanStart = recordedSince ?? facts.clock.first;
+  const entries = await options.auditLog?.read(({ to }) => to >= (spanStart ?? 0) - 60_000, options);
+  if (entries && recordedSince !== undefined) {
+    addAudited(facts, entries, recordedSince, registries[0] ?? '');
+  }
+  await addWarnings(facts, objects);
+  const focus = options.focus && (await focusOf(facts, objects, options.focus));
+  const isWanted = ({ root, registry, object, sample }: Harm) =>
+    focus
+      ? root === focus.root
+      : [sample.key, keyOf(registry, object)].some(key => key && facts.isWanted(placeOf(key, source.etcdPrefixes)));
+  const weight = (harm: Harm) => weightOf(harm, spanStart) + (isWanted(harm) ? 100 : 0);
+  const unwell = new Set(
+    facts.harms.filter(({ symptom, open }) => symptom !== 'warning' && open > 0).map(({ root }) => root),
+  );
+  const found = facts.harms
+    .filter(harm => isHarm(harm) && !(harm.symptom === 'warning' && unwell.has(harm.root)))
+    .sort((a, b) => weight(b) - weight(a));
+  const harms: Dependent[] = [];
+  for (const harm of found.slice(0, maxExplained)) {
+    harms.push(...[await dependentOf(facts, objects, harm)].filter(each => each !== undefined).filter(isHarm));
+  }
+  await markUnused(facts, objects);
+  const ranked = await rank(facts, harms, spanStart, isWanted);
+  const byId = entries && groupBy(entries, idOfEntry);
+  const isListed = ({ change, relations }: RankedChange) =>
+    relations.length > 0 || (focus ? change.root === focus.root || focus.uses.has(change.id) : change.isWanted);
+  const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId);
+  const explained = new Set(
+    ranked.flatMap(({ relations }) =>
+      relations.filter(({ role }) => /^(likely|possible)$/.test(role)).map(({ harm }) => harm),
+    ),
+  );
+  const wanted = harms.filter(isWanted).sort((a, b) => weight(b) - weight(a));
   return {
     ...read,
-    lines: lines.map(line => line.finish(draft.clock)),
-    omittedLines: wanted.length - lines.length + draft.pruned,
+    harms: wanted.slice(0, maxListed).map(harm => ({ ...harmOf(harm), isExplained: explained.has(harm) })),
+    omittedHarms:
+      Math.max(0, wanted.length - maxListed) + found.slice(maxExplained).filter(isWanted).length + facts.prunedHarms,
+    lines,
+    omittedLines: omittedLines + (focus ? 0 : facts.pruned),
+    folded,
     writes,
-    routine: Object.values(draft.routine).reduce((sum, count) => sum + count),
-    routineKinds: draft.routine,
-    isDifference: draft.isDifference,
+    routine: Object.values(facts.routine).reduce((sum, count) => sum + count),
+    routineKinds: facts.routine,
+    isDifference: facts.isDifference,
+    recordedSince: lacksHistory ? recordedSince : undefined,
+  };
+}
+
+function linesOf(
+  facts: StoryFacts,
+  ranked: readonly RankedChange[],
+  entries: EntriesById | undefined,
+): Pick<ChangeStory, 'lines' | 'omittedLines' | 'folded'> {
+  const { writer, resource, isUnfolded } = facts.options;
+  const isByWriter = ({ cause }: StoryLine) =>
+    writer === undefined ||
+    [cause.writer, ...(cause.managers ?? []), ...(cause.user?.names ?? [])].some(name => name?.includes(writer));
+  // A filter by writer or resource asks for the changes themselves.
+  const isComplete = isUnfolded || (writer ?? resource) !== undefined;
+  const [important = [], healthy = []] = [false, true].map(isFolded =>
+    ranked
+      .filter(each => each.isFolded === isFolded)
+      .filter(({ change }) => !isFolded || isComplete || !systemWriter.test(change.cause.writer ?? ''))
+      .map(each => lineOf(facts, each, entries))
+      .filter(isByWriter),
+  );
+  const folded = isComplete || healthy.length === 1 ? [] : healthy;
+  const lines = folded.length > 0 ? important : [...important, ...healthy];
+  // Beside a likely cause, the changes without a link to any harm are of little interest.
+  const linked =
+    lines[0]?.role === 'likely' && !isComplete ? lines.findLastIndex(({ role }) => role !== undefined) + 1 : maxLines;
+  const limit = facts.options.limit ?? Math.min(maxLines, linked + 3);
+  return {
+    lines: lines.slice(0, limit),
+    omittedLines: Math.max(0, lines.length - limit),
+    folded: { count: folded.length, first: folded.slice(0, maxListed).map(({ cause }) => cause) },
   };
 }
 
 /** The API server writes this key every five minutes, before it compacts. */
 const compactionKey = 'compact_rev_key';
 
-function newSubject(draft: StoryDraft, { key, id }: Write): Subject {
-  const described = describeGroupedKey(key, draft.source.etcdPrefixes);
-  const { resource = '', what, name } = described ?? {};
+function newSubject(facts: StoryFacts, { key, id }: Write): Subject {
+  const place = placeOf(key, facts.source.etcdPrefixes);
+  const { resource = '', what } = place ?? {};
   const isInternal = internalRecords.has(resource) || resource === 'ipaddresses' || id === compactionKey;
-  const place = described && {
-    ...described,
-    name: name ?? resource,
-    registry: registryOfKey(id, draft.source.etcdPrefixes) ?? '',
-  };
   const ofObject = what === 'event' ? takeEvent : what === 'lease' ? takeLease : takeObject;
-  const rule = isInternal ? takeInternal : place ? ofObject : takePlain;
-  const subject = { place, rule, burst: 0, burstStart: draft.clock.rough };
+  const take = isInternal ? takeInternal : place ? ofObject : takePlain;
+  const subject = { place, take, burst: 0, burstStart: facts.clock.rough };
   // Events are not remembered: each has a new name, and they would displace the keys that matter.
-  return what === 'event' ? subject : draft.subjects.set(id, subject);
+  return what === 'event' ? subject : facts.subjects.set(id, subject);
 }
 
-export function takePlain(draft: StoryDraft, subject: Subject, write: Write): void {
-  const { action, id } = write;
-  const lease = write.lease();
-  const directory = id.slice(0, id.lastIndexOf('/') + 1);
-  if (action === 'changed') {
-    takePlainChange(draft, subject, write, directory);
-  } else if (action === 'created') {
-    const group = lease === 0n ? `created ${directory}` : `session ${lease}`;
-    draft.join(group, subject, write, () => ({ action, weight: weights.created, lease: lease || undefined }));
-  } else if (lease !== 0n) {
-    draft.join(`ended ${lease}`, subject, write, () => ({ action: 'leaseEnded', weight: weights.owned, lease }));
-  } else {
-    // Deletions of one revision share a line, because one request can delete many directories.
-    const last = draft.lines.at(-1);
-    if (last?.cause.action === action && last.lastRevision === write.revision && !draft.isDifference) {
-      draft.add(last, subject, write);
-      last.count('', action, 'alongside');
-    } else {
-      draft.join(`deleted ${directory}`, subject, write, () => ({ action, weight: weights.deleted }));
-    }
-  }
+/** How long a symptom that is also part of a healthy rollout must have lasted, in milliseconds. */
+const minHarm = 15_000;
+
+function isHarm({ symptom, count, start, end, created }: Harm): boolean {
+  // A Pod that was ready fails in no rollout.
+  const minDuration = symptom === 'notReady' && !created ? minHarm / 5 : minHarm;
+  const isBrief = end !== undefined && (elapsed(start, end) ?? 0) < minDuration;
+  return count > 0 && !(isBrief && /^(notReady|unschedulable|noEndpoints)$/.test(symptom));
 }
 
-function takePlainChange(draft: StoryDraft, subject: Subject, write: Write, directory: string): void {
-  const last = subject.lines?.at(-1);
-  subject.streak ??= { signature: '', count: 0 };
-  if (last && !last.isDropped && subject.streak.count >= periodicTimes) {
-    draft.add(last, subject, write);
-    last.times += Number(equalBytes(last.cause.key, write.key));
-    return;
+/** Returns the workload of the object that was asked about, and what it uses. */
+async function focusOf(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  key: Uint8Array,
+): Promise<Pick<Dependent, 'root' | 'uses'> | undefined> {
+  const place = placeOf(key, facts.source.etcdPrefixes);
+  const sample = { key, revision: facts.until };
+  const state = (await objects.read(sample, without.content)) ?? undefined;
+  const known = facts.changes.find(({ cause }) => equalBytes(cause.key, key))?.cause.object?.kind;
+  const object = place && rootOf(place, kindOf(place, known ?? textAt(state, 'kind')), state);
+  if (!place || !object) {
+    return undefined;
   }
-  const [before, after] = [write.before(), write.value()];
-  if (before && after && equalBytes(before, after)) {
-    draft.routine.bookkeeping++;
-    return;
-  }
-  const opening = () => ({
-    ...(before && draft.describe(write, before, after)),
-    action: 'changed' as const,
-    weight: weights.changed,
-  });
-  const line = draft.join(`changed ${directory}`, subject, write, opening);
-  remember(subject, line);
-  if (++subject.streak.count === periodicTimes) {
-    line.absorb(subject.lines);
-  }
+  const well = {
+    registry: place.registry,
+    root: idOf(place.registry, object),
+    object,
+    sample,
+    start: {},
+    count: 0,
+    open: 0,
+  };
+  return dependentOf(facts, objects, { ...well, symptom: 'warning', messages: [] });
+}
+
+function harmOf({
+  registry,
+  object,
+  sample,
+  symptom,
+  count,
+  missing,
+  reason,
+  message,
+  start,
+  end,
+  state,
+}: Dependent): StoryHarm {
+  return {
+    key: keyOf(registry, object) ?? sample.key,
+    object,
+    symptom,
+    pods: symptom === 'notCreated' ? (missing ?? 0) : state?.kind === 'Pod' || symptom === 'preempted' ? count : 0,
+    reason,
+    message,
+    time: start.time,
+    isOver: end !== undefined,
+  };
+}
+
+function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries: EntriesById | undefined): StoryLine {
+  const finish = (each: RankedChange['change']) => {
+    const line = each.finish(facts.clock);
+    const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
+    const { key, action, writer, isRecorded } = cause;
+    // An estimate is the last renewal of a Lease, of which there is one at least every ten seconds.
+    const span = { from: time ?? notBefore, to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : 12_000) };
+    const write = {
+      key,
+      action: action === 'restarted' ? 'changed' : action,
+      writer,
+      ...span,
+      revision: isRecorded || facts.isDifference ? undefined : revision,
+    };
+    const user = entries && times === 1 ? userOf(entries, write, facts.source.etcdPrefixes) : undefined;
+    // The audit log also has the exact time.
+    return {
+      ...line,
+      ...(user?.time !== undefined && !isTimeExact && { time: user.time }),
+      cause: { ...cause, ...(user && { user }) },
+    };
+  };
+  const [first] = relations;
+  const nearest = relations.find(({ through }) => !through) ?? first;
+  const trigger = relations.find(each => each.trigger)?.trigger;
+  const { cause, time } = trigger ? finish(trigger) : {};
+  return {
+    ...finish(change),
+    role: first?.role,
+    link: nearest?.link,
+    through: nearest?.through && harmOf(nearest.through),
+    harms: relations
+      .toSorted((a, b) => Number(a.through !== undefined) - Number(b.through !== undefined))
+      .slice(0, maxListed)
+      .map(({ harm }) => harmOf(harm)),
+    trigger: cause && { cause, time },
+  };
 }

@@ -1,0 +1,137 @@
+/** Ranks the changes that no harm points to: by what they can break, and by how rare they are. */
+import { type Change, periodicTimes } from './change';
+
+/** The field managers of Kubernetes itself. An API server writes as `kube` if its binary has that name. */
+export const systemWriter =
+  /^(kube(let|-controller-manager|-scheduler|-apiserver)?|k3s|api-priority-and-fairness-.*|clusterrole-aggregation-controller)$/;
+
+export const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|ReplicationController|Job|CronJob|Pod)$/;
+/** The kinds whose new objects restrict or redirect others. */
+const restrictingKinds =
+  /^(ResourceQuota|LimitRange|NetworkPolicy|APIService|FlowSchema|\w+WebhookConfiguration|\w+AdmissionPolicy(Binding)?)$/;
+/** The kinds whose mistakes often break requests without any trace in etcd. */
+const routingKinds = /^(Service|Endpoints|EndpointSlice|Ingress\w*|\w*Route|Gateway|(Cluster)?Role(Binding)?)$/;
+/** Settings that say where a program connects to, and with what. */
+const connecting = /host|url|uri|addr|port|endpoint|dsn|passw|token|secret|cert|\.key|\.crt|upstream|server/i;
+const cosmetic = /log|debug|verbos|banner|motd|message|title|theme|colou?r|description|readme|notes?\b|HistoryLimit/i;
+
+/** Returns true if only labels or annotations differ. */
+export function isOnlyMetadata({ cause: { fields, omittedFields } }: Change): boolean {
+  return fields.length > 0 && !omittedFields && fields.every(({ path }) => path.startsWith('metadata.'));
+}
+
+/** Returns true if a change only replaces the Pods, as Helm and Reloader do with a checksum of their configuration. */
+export function isReload({ cause: { fields, isVague } }: Change): boolean {
+  const isChecksum = (path: string) =>
+    /template\.metadata\.annotations.*(checksum|hash|reload)|\.env\[STAKATER_/i.test(path);
+  return !isVague && fields.length > 0 && fields.every(({ path }) => isChecksum(path));
+}
+
+/** Returns how likely a change of this sort is to break something, between 0 and 1. */
+export function riskOf(change: Change): number {
+  const { action, object, fields, writer = '' } = change.cause;
+  const kind = object?.kind ?? '';
+  if (change.isUndone) {
+    return 0;
+  }
+  if (change.traits.isPermissive || isReload(change)) {
+    return 0.1;
+  }
+  if (action === 'created') {
+    return systemWriter.test(writer) ? 0 : restrictingKinds.test(kind) ? (kind === 'ResourceQuota' ? 0.4 : 0.7) : 0.1;
+  }
+  if (action === 'deleted' || action === 'missing') {
+    return change.root !== change.id || /^(Pod|Job)$/.test(kind) ? 0.3 : 0.75;
+  }
+  if (action !== 'changed') {
+    return (
+      { restarted: 0.1, takenOver: 0.35, leaseEnded: 0.4, leaseAdded: 0.6, leaseRemoved: 0.6 }[action as string] ?? 1
+    );
+  }
+  if (
+    !object &&
+    fields.length > 0 &&
+    fields.every(({ before, after }) => Number(after) > Number(before) && Number(before) > 10_000)
+  ) {
+    // An offset or a time that only grows.
+    return 0.2;
+  }
+  if (isOnlyMetadata(change)) {
+    // Selectors and controllers act on the labels of these objects, and on the annotations of the last ones.
+    const isRead = ({ path, what }: (typeof fields)[number]) =>
+      path.startsWith('metadata.labels') ? what !== 'added' || kind === 'Namespace' : /Ingress|Class$/.test(kind);
+    return fields.some(isRead) ? 0.4 : 0.05;
+  }
+  const stops = fields.some(({ path, after }) => /^spec\.(suspend|paused)$/.test(path) && after === 'true');
+  if (stops || change.traits.scaled === 'toZero' || restrictingKinds.test(kind) || routingKinds.test(kind)) {
+    return fields.length > 0 && !stops && fields.every(({ what }) => what === 'added') ? 0.55 : 0.8;
+  }
+  if (kind === 'PodDisruptionBudget' || kind === 'HorizontalPodAutoscaler') {
+    return 0.65;
+  }
+  const risks = fields.map(({ path, what }) => {
+    const name = path.replace(/^.*(?:\.env|^data)/, '');
+    if (what === 'added' && /^(data|binaryData)\b|\.env(\[[^\]]*\])?$/.test(path)) {
+      // A new entry replaces nothing, except for a default address.
+      return /host|url|addr|endpoint|proxy/i.test(name) ? 0.5 : 0.2;
+    }
+    return cosmetic.test(name) ? 0.2 : what === 'removed' || connecting.test(name) ? 0.7 : 0.5;
+  });
+  return systemWriter.test(writer) ? 0.15 : risks.length === 0 ? 0.5 : Math.max(...risks);
+}
+
+/** Returns true for what is alarming whatever has followed from it. */
+export function isAlarming({
+  cause: { action, object, writer = '' },
+  size,
+  times,
+}: Pick<Change, 'cause' | 'size' | 'times'>): boolean {
+  if (action === 'flood' && systemWriter.test(writer)) {
+    // Kubernetes reports each outage with many Events.
+    return times >= 1000;
+  }
+  const isContainer = /^(Namespace|CustomResourceDefinition|Node)$/.test(object?.kind ?? '');
+  return /^(hot|flood|failed|silent|malformed)$/.test(action) || (action === 'deleted' && isContainer && size > 0);
+}
+
+/** Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2. */
+export function concernOf(changes: readonly Change[]): ReadonlyMap<Change, number> {
+  const habitOf = ({ cause: { action, object, writer, fields, key } }: Change) =>
+    object
+      ? `${object.kind} ${action} ${writer} ${fields[0]?.path.replace(/^(data|binaryData)\b.*/, '')}`
+      : `${action} ${Buffer.from(key.subarray(0, 500))} ${fields[0]?.path}`;
+  const habits = changes.map(habitOf);
+  const counts = new Map<string | undefined, number>();
+  for (const [index, { times }] of changes.entries()) {
+    counts.set(habits[index], (counts.get(habits[index]) ?? 0) + times);
+  }
+  // A change that somebody has reverted was probably a mistake, and the second change its repair.
+  const reverts = new Map<Change, number>();
+  const lastOfKey = new Map<string, Change>();
+  for (const change of changes.filter(({ cause, id }) => cause.action === 'changed' && id !== '')) {
+    const [earlier, [field]] = [lastOfKey.get(change.id), change.cause.fields];
+    const [former] = earlier?.cause.fields ?? [];
+    if (earlier && field?.after !== undefined && field.path === former?.path && field.after === former.before) {
+      reverts.set(earlier, 1.3).set(change, 0.7);
+    }
+    lastOfKey.set(change.id, change);
+  }
+  return new Map(
+    changes.map((change, index) => {
+      const count = counts.get(habits[index]) ?? 1;
+      // Without times, nothing shows that many writes of a key came quickly.
+      const isCounter = change.cause.action === 'hot' && change.moment.time === undefined;
+      const rarity =
+        isAlarming(change) && !isCounter ? 1 : 1 / (1 + Math.log2(count) / (count < periodicTimes ? 6 : 2));
+      // An installation creates dozens of objects, and breaks nothing by that.
+      const isOrdinary = change.cause.action === 'created' && change.size < 100;
+      const size = Math.min(0.5, Math.log2(1 + change.size) / (isOrdinary ? 200 : 20));
+      return [
+        change,
+        riskOf(change) * rarity * (reverts.get(change) ?? 1) * (change.isUnused ? 0.5 : 1) +
+          size +
+          (isAlarming(change) && !isCounter ? 0.5 : 0),
+      ];
+    }),
+  );
+}

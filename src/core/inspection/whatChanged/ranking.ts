@@ -1,0 +1,448 @@
+/** Walks from each harm back to the changes that can explain it, and orders the lines: the causes of the worst harm first. */
+import { groupBy } from '../../base/collections';
+import { yieldIfDue } from '../../base/yieldIfDue';
+import { matchesSelector } from '../../kubernetes/references/selectors';
+import { calls, likelyPoints, rules, runsNetwork } from './causeRules';
+import { type Change, canPrecede, elapsed, type Moment } from './change';
+import type { Link, Role } from './changeStory';
+import { concernOf, isAlarming, riskOf, systemWriter, workloadKinds } from './concern';
+import type { Dependent } from './dependencies';
+import { type Harm, idOf, maxPause, type StoryFacts } from './storyFacts';
+
+interface Candidate {
+  readonly change: Change;
+  readonly link: Link;
+  readonly points: number;
+  /** The points of its rule alone, without the course of events. */
+  readonly fit: number;
+  /** Set if it explains a different harm, from which this one follows. */
+  readonly through?: Dependent | undefined;
+}
+
+/** What a change is to one harm. */
+export interface Relation extends Partial<Pick<Candidate, 'link' | 'through'>> {
+  readonly role: Role;
+  readonly harm: Dependent;
+  readonly weight: number;
+  readonly trigger?: Change | undefined;
+}
+
+export interface RankedChange {
+  readonly change: Change;
+  /** Those with its most important role, the worst harm first. */
+  readonly relations: readonly Relation[];
+  readonly isFolded: boolean;
+}
+
+/** Returns how much a harm matters: about 3 for one Pod that is unwell now. */
+export function weightOf(
+  { object, symptom, count, end, start, isStopped }: Harm & Partial<Pick<Dependent, 'isStopped'>>,
+  spanStart?: number,
+): number {
+  const base =
+    symptom === 'warning' || symptom === 'terminating' ? 0.4 : symptom === 'noEndpoints' ? 2 : 1 + Math.log2(count) / 4;
+  const isOld = (start.time ?? Number.NaN) < (spanStart ?? 0) - 60_000;
+  return (object.kind === 'Node' ? 2.5 : isStopped ? 0.5 : base) * (end ? 1.5 : 3) * (isOld ? 0.2 : 1);
+}
+
+/** How many points a cause must have more than the next change to be likely, and how many fewer a possible cause can have. */
+const [minLead, maxDeficit] = [7, 25];
+/** The least points of the rules that rest on a message, and of those that rest on a direct dependency. */
+const [quotedPoints, suspectPoints] = [80, 60];
+const maxCandidates = 12;
+/** How long before a harm without a cause a change is listed with it, in milliseconds. */
+const maxNearby = 15 * 60_000;
+
+/** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged. */
+export async function rank(
+  facts: StoryFacts,
+  harms: readonly Dependent[],
+  spanStart: number | undefined,
+  isWanted: (harm: Harm) => boolean,
+): Promise<readonly RankedChange[]> {
+  const changes = facts.changes.filter(({ isDropped }) => !isDropped);
+  const byKind = groupBy(changes, ({ cause }) => cause.object?.kind);
+  const byRoot = groupBy(changes, ({ root }) => root);
+  const direct = new Map<Dependent, readonly Candidate[]>();
+  for (const harm of harms) {
+    await yieldIfDue();
+    direct.set(harm, candidatesOf(facts, harm, byKind, byRoot));
+  }
+  // One change that explains several workloads is more likely than a different change for each.
+  const roots = new Map<Change, Set<string>>();
+  for (const [{ root }, candidates] of direct) {
+    for (const { change } of candidates.filter(({ points, link }) => points >= likelyPoints / 2 && link !== 'room')) {
+      roots.set(change, (roots.get(change) ?? new Set()).add(root));
+    }
+  }
+  const shared = (each: Candidate) => ({
+    ...each,
+    points:
+      each.points +
+      (each.link === 'nearby' ? 0 : 5 * Math.min(2, Math.max(0, (roots.get(each.change)?.size ?? 0) - 1))),
+  });
+  const behind = new Map(harms.map(harm => [harm, harmsBehind(harm, harms).slice(0, 5)]));
+  const all = (harm: Dependent, path: readonly Dependent[]): readonly Candidate[] => {
+    const others = (path.length < 3 ? (behind.get(harm) ?? []) : []).filter(([other]) => !path.includes(other));
+    // Pods that had stopped being ready explain an empty Service, whatever has changed about the Service.
+    const isConsequence =
+      harm.symptom === 'noEndpoints' && others.some(([other]) => !other.created && canPrecede(other.start, harm.start));
+    return [
+      ...(isConsequence ? [] : (direct.get(harm) ?? [])).map(shared),
+      ...others
+        .flatMap(([other, share]) =>
+          best(all(other, [...path, harm])).map(each => ({
+            ...each,
+            points: each.points * share,
+            through: each.through ?? other,
+          })),
+        )
+        .filter(({ change, link }) => link !== 'nearby' && canPrecede(change.moment, harm.start)),
+    ];
+  };
+  const unwell = new Set(harms.map(({ root }) => root));
+  const relations = new Map<Change, Relation[]>();
+  for (const harm of harms.filter(isWanted)) {
+    await yieldIfDue();
+    for (const [change, relation] of relationsOf(harm, best(all(harm, [])), byRoot, weightOf(harm, spanStart))) {
+      relations.set(change, [...(relations.get(change) ?? []), relation]);
+    }
+  }
+  return ordered(changes, relations, change => !unwell.has(change.root) || hasStarted(facts, change));
+}
+
+/** Returns each change with its best rule, the best change first. */
+function best(candidates: readonly Candidate[]): readonly Candidate[] {
+  const sorted = candidates.toSorted((a, b) => b.points - a.points || a.change.number - b.change.number);
+  const seen = new Set<Change>();
+  return sorted.filter(({ change }) => seen.size < seen.add(change).size).slice(0, maxCandidates);
+}
+
+function candidatesOf(
+  facts: StoryFacts,
+  harm: Dependent,
+  byKind: ReadonlyMap<string | undefined, readonly Change[]>,
+  byRoot: ReadonlyMap<string, readonly Change[]>,
+): readonly Candidate[] {
+  const found: Candidate[] = [];
+  const prefix = `${harm.registry} `;
+  for (const [kind, changes] of byKind) {
+    const fitting = rules
+      .filter(({ kinds, symptoms }) => kind && kinds.test(kind) && symptoms.test(harm.symptom))
+      .sort((a, b) => b.points - a.points);
+    // Only these rules apply to a workload in a different namespace, and a busy cluster has thousands of them.
+    const isLocal = workloadKinds.test(kind ?? '') && !/^(preempted|evicted|unschedulable)$/.test(harm.symptom);
+    for (const change of fitting.length > 0 ? changes : []) {
+      const { namespace } = change.cause.object ?? {};
+      const isFar = isLocal && namespace !== harm.object.namespace && !/system$|^openshift-/.test(namespace ?? '');
+      const rule =
+        !isFar &&
+        change.id.startsWith(prefix) &&
+        (canPrecede(change.moment, harm.start) || isNoticedLate(change, harm)) &&
+        fitting.find(each => each.applies(change, harm));
+      if (rule) {
+        found.push({
+          change,
+          link: rule.link,
+          fit: rule.points,
+          points: rule.points + evidenceOf(facts, change, harm, rule.link, byRoot.get(change.root)?.slice(-50) ?? []),
+        });
+      }
+    }
+  }
+  // An owner or an autoscaler has changed these objects, so its own fields say nothing about the symptom.
+  const services =
+    /^(crash|notReady)$/.test(harm.symptom) || /failed calling webhook/.test(harm.text) ? [...harm.hosts] : [];
+  const called = services.map(host => {
+    const [name = '', namespace = harm.object.namespace] = host.split('.');
+    return idOf(harm.registry, { kind: 'Service', name, namespace });
+  });
+  for (const id of [harm.root, ...harm.selected, ...harm.uses.keys(), ...called]) {
+    for (const change of facts.reached.get(id) ?? []) {
+      if (
+        !change.isDropped &&
+        canPrecede(change.moment, harm.start) &&
+        (id === harm.root || change.cause.action !== 'created')
+      ) {
+        const fit = id === harm.root || harm.selected.includes(id) ? 66 : 58;
+        found.push({ change, link: 'owner', fit, points: fit + evidenceOf(facts, change, harm, 'own', []) });
+      }
+    }
+  }
+  return best(found);
+}
+
+/** Kubernetes calls a node not ready 50 seconds after its last sign of life, and schedules Pods to it until then. */
+function isNoticedLate({ cause, moment }: Change, { start }: Harm): boolean {
+  return cause.action === 'failed' && (elapsed(start, moment) ?? 0) <= 90_000;
+}
+
+/** Returns true if a Pod of a workload has started since a change, and was ready before a moment. */
+function hasStarted({ starts }: StoryFacts, { moment, root }: Change, of = root, before?: Moment): boolean {
+  // Times have whole seconds, so those of a Pod and of its own rollout can be equal.
+  const isSince = (created: Moment) => (of === root ? canPrecede(moment, created) : !canPrecede(created, moment));
+  return (starts.get(of) ?? []).some(
+    ({ created, ready }) => isSince(created) && !(before && canPrecede(before, ready)),
+  );
+}
+
+/** Returns the points that the course of events adds to a rule, or takes from it. */
+function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Link, ofRoot: readonly Change[]): number {
+  const closeness = Math.exp(-Math.max(0, elapsed(change.moment, harm.start) ?? 60_000) / 60_000);
+  if (link === 'nearby') {
+    return (elapsed(change.moment, harm.start) ?? 0) > maxNearby ? -100 : 10 * riskOf(change) + 5 * closeness;
+  }
+  const isBetween = (moment: Moment, from: Moment, to: Moment) => !canPrecede(moment, from) && canPrecede(moment, to);
+  // A Pod that has started since, and has become ready, shows that the change works.
+  const isProven =
+    /^(image|configuration|crash|memory|notReady|notCreated)$/.test(harm.symptom) &&
+    link !== 'named' &&
+    change.cause.action !== 'missing' &&
+    hasStarted(facts, change, harm.root, harm.start);
+  const later = ofRoot.filter(other => other.id === change.id && other.number > change.number && undoes(other, change));
+  const isNew = change.cause.action === 'created';
+  const edits = ofRoot.filter(
+    other => isNew && other.id === change.id && other.number > change.number && riskOf(other) > 0.1,
+  );
+  const isReplaced = [...later, ...edits].some(other => isBetween(other.moment, change.moment, harm.start));
+  // A tool has replaced the Pods because of this change.
+  const isReloaded =
+    link === 'firstUsed' &&
+    harm.created !== undefined &&
+    Math.abs(elapsed(change.moment, harm.created) ?? 60_000) <= 2000;
+  // Running Pods have lived with it for long, or the whole workload has.
+  const isRunning = !harm.created && /^(crash|notReady|memory|noEndpoints)$/.test(harm.symptom);
+  const isStale =
+    (isRunning || (isNew && link === 'own')) && (elapsed(change.moment, harm.start) ?? 0) > (isNew ? 3 : 10) * 60_000;
+  const isRepaired = later.some(other => harm.end && isBetween(other.moment, harm.start, harm.end));
+  return (
+    // A change reaches a running Pod within seconds or never, and a new Pod whenever that is created.
+    (harm.created ? 3 : 8) * closeness +
+    (/^(uses|firstUsed|own|network)$/.test(link) && change.cause.action === 'changed'
+      ? 30 * (Math.min(0.7, riskOf(change)) - 0.5)
+      : 0) +
+    (isProven ? -proofPoints(change, harm, link) : 0) +
+    (change.cause.isVague && change.cause.fields.length > 1 && link !== 'named'
+      ? /^(own|selected)$/.test(link)
+        ? -12
+        : -3
+      : 0) +
+    (isReloaded ? 12 : 0) +
+    (isStale ? -25 : 0) +
+    (isReplaced ? -30 : 0) +
+    (isRepaired ? 15 : 0) +
+    (change.isUndone && link !== 'named' ? -20 : 0)
+  );
+}
+
+/** Returns how much it clears a change that a Pod has become ready after it. */
+function proofPoints({ cause }: Change, { created, symptom }: Dependent, link: Link): number {
+  if (!created && /^(selects|network|rights|calls)$/.test(link)) {
+    // A Pod can be ready before its first call, and a policy takes a moment to apply.
+    return 12;
+  }
+  const isOfProbe = cause.fields.length > 0 && cause.fields.every(({ path }) => path.includes('Probe'));
+  return created || symptom === 'notCreated' || cause.action === 'created' || isOfProbe ? 35 : 20;
+}
+
+/** Returns true if a later change of the same object has set the same fields again, or has reversed its creation or deletion. */
+function undoes({ cause: later }: Change, { cause: earlier }: Change): boolean {
+  if (earlier.action !== 'changed') {
+    return later.action === (earlier.action === 'created' ? 'deleted' : 'created');
+  }
+  const paths = later.fields.map(({ path }) => path);
+  const isCovered = (path: string) => paths.some(each => each.startsWith(path) || path.startsWith(each));
+  return (
+    later.action === 'deleted' ||
+    (!later.isVague && earlier.fields.length > 0 && earlier.fields.every(({ path }) => isCovered(path)))
+  );
+}
+
+/** Returns the harms from which this one can follow, each with the share of their points that their causes keep. */
+function harmsBehind(harm: Dependent, harms: readonly Dependent[]): readonly (readonly [Dependent, number])[] {
+  const shareOf = (other: Dependent) => {
+    if (harm.symptom === 'noEndpoints') {
+      const isSelected = harm.selector !== undefined && matchesSelector({ matchLabels: harm.selector }, other.labels);
+      return isSelected && other.object.namespace === harm.object.namespace ? 1 : 0;
+    }
+    if (other.symptom === 'preempted' && harm.symptom === 'preempted') {
+      // Of many victims, the scheduler reports only some in Events.
+      return !harm.preemptedBy && other.preemptedBy ? 0.9 : 0;
+    }
+    if (!canPrecede(other.start, harm.start) && other.symptom !== 'waiting') {
+      return 0;
+    }
+    if (other.symptom === 'noEndpoints' && calls(harm, other.object)) {
+      return /failed calling webhook/.test(harm.text) ? 1 : /^(crash|notReady)$/.test(harm.symptom) ? 0.85 : 0;
+    }
+    if (runsNetwork(other.object) && !runsNetwork(harm.object) && /^(crash|notReady)$/.test(harm.symptom)) {
+      return 0.95;
+    }
+    const isDisplaced = /^(preempted|evicted)$/.test(other.symptom) && harm.symptom === 'unschedulable';
+    if (other.root === harm.root) {
+      return isDisplaced || harm.symptom === 'warning' ? 1 : 0.7;
+    }
+    return harm.uses.has(other.root) ? 1 : isDisplaced && /Insufficient/.test(harm.text) ? 0.85 : 0;
+  };
+  const overlaps = (other: Dependent) =>
+    (!other.end || (elapsed(other.end, harm.start) ?? 0) <= 60_000) && (!harm.end || canPrecede(other.start, harm.end));
+  return harms
+    .filter(other => other !== harm && other.registry === harm.registry && overlaps(other))
+    .map(other => [other, shareOf(other)] as const)
+    .filter(([, share]) => share > 0)
+    .sort(([, a], [, b]) => b - a);
+}
+
+function relationsOf(
+  harm: Dependent,
+  candidates: readonly Candidate[],
+  byRoot: ReadonlyMap<string, readonly Change[]>,
+  weight: number,
+): readonly (readonly [Change, Relation])[] {
+  const [first] = candidates;
+  if (!first) {
+    return [];
+  }
+  // One command can taint three nodes.
+  const isTwin = ({ change }: Candidate) =>
+    change === first.change ||
+    (change.group !== '' &&
+      change.group === first.change.group &&
+      /^(Node|Pod)$/.test(change.cause.object?.kind ?? ''));
+  const rival = candidates.find(each => !isTwin(each))?.points ?? 0;
+  // Anything can make a running program fail. Unless a message points to one change, it must be the only suspect.
+  const isGuess = /^(crash|notReady)$/.test((first.through ?? harm).symptom) && first.fit < quotedPoints;
+  const isSuspect = (each: Candidate) =>
+    !isTwin(each) && each.fit >= suspectPoints && riskOf(each.change) >= 0.5 && each.points >= likelyPoints / 2;
+  const isLikely =
+    first.points >= likelyPoints && first.points - rival >= minLead && !(isGuess && candidates.some(isSuspect));
+  const isNew = harm.created !== undefined || harm.symptom === 'notCreated';
+  const trigger = byRoot
+    .get(harm.root)
+    ?.findLast(
+      each =>
+        isNew &&
+        !first.through &&
+        first.change.root !== harm.root &&
+        riskOf(each) > 0.05 &&
+        each !== first.change &&
+        canPrecede(first.change.moment, each.moment) &&
+        canPrecede(each.moment, harm.created ?? harm.start),
+    );
+  const repair =
+    harm.end &&
+    byRoot
+      .get(first.change.root)
+      ?.find(each => each.id === first.change.id && each.number > first.change.number && undoes(each, first.change));
+  const isExplained = first.points >= likelyPoints / 2;
+  return [
+    ...candidates.flatMap((candidate, place): (readonly [Change, Relation])[] => {
+      const { change, points, link, through } = candidate;
+      const isPossible =
+        place < 3 && points >= likelyPoints / 2 && points >= first.points - (isLikely ? maxDeficit / 2 : maxDeficit);
+      const role = isLikely && isTwin(candidate) ? 'likely' : isPossible ? 'possible' : 'before';
+      const share = {
+        likely: 1,
+        possible: isTwin(candidate) ? 0.7 : (0.15 * points) / first.points,
+        before: points / 200,
+      }[role];
+      const relation = {
+        role,
+        harm,
+        link,
+        through,
+        weight: weight * share,
+        trigger: change === first.change ? trigger : undefined,
+      } as const;
+      return role === 'before' && (isExplained || points < 7) ? [] : [[change, relation]];
+    }),
+    ...(trigger && isExplained ? [[trigger, { role: 'trigger', harm, weight: 0.6 }] as const] : []),
+    ...(repair && isExplained ? [[repair, { role: 'repair', harm, weight: 0.5 }] as const] : []),
+  ];
+}
+
+const roles: readonly Role[] = ['likely', 'possible', 'trigger', 'repair', 'before'];
+
+function ordered(
+  changes: readonly Change[],
+  relations: ReadonlyMap<Change, readonly Relation[]>,
+  isWell: (change: Change) => boolean,
+): readonly RankedChange[] {
+  const concerns = concernOf(changes);
+  const groups = new Map<string, RankedChange & { score: number }>();
+  const lines: (RankedChange & { score: number })[] = [];
+  for (const change of changes) {
+    const all = relations.get(change) ?? [];
+    const role = roles.find(each => all.some(relation => relation.role === each));
+    const own = all.filter(each => each.role === role).sort((a, b) => b.weight - a.weight);
+    const isCause = role === 'likely' || role === 'possible';
+    const weight = isCause ? all.reduce((sum, each) => sum + each.weight, 0) : (own[0]?.weight ?? 0);
+    const concern = concerns.get(change) ?? 0;
+    const isFolded = (role === undefined || role === 'before') && hasEndedHealthy(change, isWell(change));
+    const line = {
+      change,
+      relations: isFolded ? [] : own,
+      isFolded,
+      score: isCause ? 1 + weight + concern / 10 : weight + concern,
+    };
+    const id = `${change.group} ${role} ${isFolded} ${role && role !== 'before' && change.cause.object?.kind}`;
+    const earlier =
+      change.group === '' || (role && role !== 'before' && change.cause.object?.kind !== 'Node')
+        ? undefined
+        : groups.get(id);
+    const isSimilar =
+      earlier &&
+      (Math.abs(earlier.score - line.score) < 0.08 || role !== undefined || change.cause.action !== 'changed');
+    if (
+      isSimilar &&
+      (elapsed(earlier.change.last, change.moment) ?? 0) <= maxPause &&
+      isMerged(earlier.change, change)
+    ) {
+      earlier.change.join(change);
+      const known = earlier.relations.map(({ harm }) => harm);
+      Object.assign(earlier, {
+        score: Math.max(earlier.score, line.score),
+        relations: [...earlier.relations, ...own.filter(({ harm }) => !known.includes(harm))],
+      });
+    } else {
+      groups.set(id, line);
+      lines.push(line);
+    }
+  }
+  // With equal scores, the later line comes first, because it is more likely what the user is asking about.
+  return lines.sort((a, b) => b.score - a.score || b.change.number - a.change.number);
+}
+
+/** A new policy keeps its own line, and so does a change of a key outside of Kubernetes: no harm may point to them. */
+function isMerged(first: Change, change: Change): boolean {
+  const { cause } = change;
+  return (
+    (cause.action !== 'changed' && !(cause.action === 'created' && riskOf(change) > 0.5)) ||
+    (cause.action === 'changed' && cause.object !== undefined && first.cause.object?.name !== cause.object.name)
+  );
+}
+
+/** The number of objects from which the work of a controller is no routine. */
+const maxRoutine = 100;
+
+function hasEndedHealthy(change: Change, isWell: boolean): boolean {
+  const { cause, root, traits, isUndone, size } = change;
+  const kind = cause.object?.kind ?? '';
+  if (
+    isUndone ||
+    (systemWriter.test(cause.writer ?? '') &&
+      size + change.times / 10 < maxRoutine &&
+      !isAlarming(change) &&
+      kind !== 'Node')
+  ) {
+    return true;
+  }
+  const isRollout =
+    cause.fields.length > 0 && cause.fields.every(({ path }) => /^spec\.(template\.|replicas$)|^metadata/.test(path));
+  const isRoutine =
+    cause.action === 'deleted'
+      ? kind === 'Pod' && root !== change.id
+      : /^(created|restarted)$/.test(cause.action) ||
+        (cause.action === 'changed' && isRollout && traits.scaled !== 'toZero');
+  return workloadKinds.test(kind) && isRoutine && isWell;
+}

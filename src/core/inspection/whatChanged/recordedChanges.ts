@@ -1,0 +1,416 @@
+/**
+ * Finds changes and harm without a history: in `managedFields`, creation times, earlier ReplicaSets, Events and an audit log. Kubernetes
+ * compacts every five minutes, and people are paged after ten.
+ */
+
+import { bytesFromText } from '../../base/bytes';
+import { groupBy } from '../../base/collections';
+import type { KeyValue } from '../../base/keyValue';
+import { idOfKey, type Write } from '../../keyspace/history/writeHistory';
+import { walkValues } from '../../keyspace/walkValues';
+import { type AuditEntry, keyPathOf } from '../../kubernetes/audit/auditLog';
+import { type FieldChange, isCompanion } from '../../kubernetes/diff';
+import { type FieldsEntry, fieldsEntries, timeOf } from '../../kubernetes/diff/writeOrigin';
+import { isJsonObject, type JsonObject, numberAt, objectAt, textAt, timeAt } from '../../kubernetes/json';
+import { pathText } from '../../kubernetes/secrets/shownValue';
+import { type Change, elapsed, maxTemporary } from './change';
+import { systemWriter } from './concern';
+import type { ObjectReader } from './objectReader';
+import { takeWarning } from './routineWrites';
+import { renewalTime } from './storyClock';
+import {
+  idOf,
+  kindOf,
+  maxName,
+  type Opening,
+  ownerOf,
+  type Place,
+  placeOf,
+  rootOf,
+  type Sample,
+  type StoryFacts,
+  type Subject,
+} from './storyFacts';
+import { addStart, observeState, signsOf } from './symptoms';
+import {
+  conditionOf,
+  hasFailed,
+  isAddress,
+  jsonOf,
+  objectIn,
+  readinessOf,
+  type Traits,
+  traitsOf,
+  without,
+} from './writtenObject';
+
+/** An object that somebody may have written in the span. */
+interface Candidate extends Sample {
+  readonly place: Place;
+  /** The latest time that it has recorded. */
+  readonly time: number;
+}
+
+/** What the Deployment controller has reported about one of its ReplicaSets. */
+interface Scaling {
+  readonly time: number;
+  readonly replicaSet: string;
+  readonly from: string | undefined;
+  readonly to: string;
+}
+
+/** The number of objects whose changes are read, the newest first. */
+const maxCandidates = 2000;
+const maxScaled = 20_000;
+/** How far back a span without a start reaches, and how far two times of one request can differ, in milliseconds. */
+const [defaultSpan, tolerance] = [3_600_000, 2000];
+
+/**
+ * Adds what the objects at the end of the span show about the time before its history.
+ * @returns the start of that time; undefined if there is no object, or none has a time.
+ */
+export async function addRecorded(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  registries: readonly string[],
+): Promise<number | undefined> {
+  const { since, sinceTime, signal } = facts.options;
+  let candidates: Candidate[] = [];
+  const scalings = new Map<string, Scaling[]>();
+  const pending: (() => void)[] = [];
+  /** The latest time in an object that has not been written since the start of the span. */
+  let floor = 0;
+  let hasObjects = false;
+  const newest = () => candidates.sort((a, b) => b.time - a.time).slice(0, maxCandidates);
+  const prefixes = registries.map(each => bytesFromText(`${each}/`));
+  const reading = { revision: facts.until, allowsMissingValues: true, signal };
+  for await (const { keyValues } of walkValues(facts.source, prefixes, reading)) {
+    for (const keyValue of keyValues) {
+      const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
+      hasObjects ||= place !== undefined;
+      const time = place && takeState(facts, place, keyValue, scalings, pending);
+      if (place && time !== undefined && keyValue.modRevision <= (since ?? 0n)) {
+        floor = Math.max(floor, time);
+      } else if (place && time !== undefined) {
+        candidates.push({ key: new Uint8Array(keyValue.key), revision: facts.until, place, time });
+      }
+    }
+    candidates = candidates.length > 4 * maxCandidates ? newest() : candidates;
+  }
+  // Only now, the Leases have shown how long each object has been pending.
+  for (const observe of pending) {
+    observe();
+  }
+  const end = facts.clock.now() ?? newest()[0]?.time;
+  const from = sinceTime ?? (floor > 0 ? floor + 1 : end && end - defaultSpan);
+  if (from === undefined || !hasObjects) {
+    return undefined;
+  }
+  const scaledAt = ({ place }: Candidate) => scalings.get(idOf(place.registry, { ...place, kind: kindOf(place) }));
+  candidates = candidates.map(each => ({
+    ...each,
+    time: Math.max(each.time, ...(scaledAt(each) ?? []).map(({ time }) => time)),
+  }));
+  const recent = candidates.filter(({ time }) => time >= from).length;
+  facts.pruned += Math.max(0, recent - maxCandidates);
+  const known = new Set(facts.changes.map(({ id, moment }) => `${id} ${moment.time}`));
+  const found: (readonly [Candidate, Opening])[] = [];
+  for (const candidate of newest().slice(0, recent)) {
+    const object = await objects.read(candidate, without.nothing);
+    const openings = object ? await openingsOf(facts, objects, candidate, object, scaledAt(candidate)) : [];
+    found.push(...openings.map(opening => [candidate, opening] as const));
+  }
+  const isCompacted = (time = 0) => time >= from - 1000 && time <= (facts.clock.first ?? time) + tolerance;
+  for (const [candidate, opening] of found.sort(([, a], [, b]) => (a.time ?? 0) - (b.time ?? 0))) {
+    const { place } = candidate;
+    const id = idOf(place.registry, { ...place, kind: kindOf(place, opening.kind) });
+    if (isCompacted(opening.time) && !known.has(`${id} ${opening.time}`)) {
+      const change = facts.record(place, candidate, { ...opening, isRecorded: true });
+      change.group = opening.action === 'created' ? `${change.isWanted} created ${opening.writer}` : '';
+    }
+  }
+  followControllers(facts);
+  return from;
+}
+
+/** How soon after a change a controller has acted on it, in milliseconds. An autoscaler checks every 15 or 30 seconds. */
+const maxDelay = 60_000;
+
+/** Counts a change as an effect if its owner was changed just before, and a scaling if its autoscaler was. */
+function followControllers({ changes, reached }: StoryFacts): void {
+  const idBeside = ({ id, cause }: Change, other: Traits['target']) =>
+    other && idOf(id.split(' ')[0] ?? '', { ...cause.object, ...other });
+  const edits = changes.filter(({ cause }) => cause.action === 'changed');
+  const [byId, byTarget] = [
+    groupBy(edits, ({ id }) => id),
+    groupBy(edits, change => idBeside(change, change.traits.target)),
+  ];
+  for (const change of edits.filter(({ cause }) => cause.isRecorded && !/^kubectl-/.test(cause.writer ?? ''))) {
+    const leaders = [
+      byId.get(idBeside(change, change.traits.owner) ?? '-'),
+      change.traits.scaled && byTarget.get(change.id),
+    ];
+    const leader = leaders
+      .flatMap(each => each || [])
+      .findLast(({ moment }) => {
+        const delay = elapsed(moment, change.moment) ?? -1;
+        return delay >= 0 && delay <= maxDelay;
+      });
+    if (leader && leader !== change && !leader.isDropped) {
+      change.drop();
+      leader.count(change.cause.object?.kind ?? '', 'changed');
+      reached.set(change.id, [leader]);
+    }
+  }
+}
+
+const maxPending = 5000;
+
+/** Notes the harm in one object. Returns the latest time at which somebody may have changed it. */
+function takeState(
+  facts: StoryFacts,
+  place: Place,
+  { key, value }: KeyValue,
+  scalings: Map<string, Scaling[]>,
+  pending: (() => void)[],
+): number | undefined {
+  const id = idOfKey(key);
+  const write: Write = {
+    key,
+    id,
+    revision: facts.until,
+    action: 'changed',
+    lease: () => 0n,
+    value: () => value,
+    before: () => undefined,
+  };
+  if (place.what === 'lease') {
+    facts.clock.sawTime(/^kube-(node-lease|system)$/.test(place.namespace ?? '') ? renewalTime(write) : undefined);
+    return undefined;
+  }
+  if (place.what === 'event') {
+    takeWarning(facts, place, write, true);
+    takeScaling(place, value, scalings);
+    return undefined;
+  }
+  const isWell = place.what === 'pod' && readinessOf(value).isReady;
+  const object = objectIn(value, !isWell && signsOf(place) ? without.templates : without.content);
+  const created = timeAt(object, 'metadata', 'creationTimestamp');
+  const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
+  if (!object) {
+    return undefined;
+  }
+  const subject: Subject = facts.subjects.get(id) ?? { place, take: () => undefined, burst: 0, burstStart: undefined };
+  if (isWell && deleted === undefined && !hasFailed(value)) {
+    addStart(facts, idOf(place.registry, rootOf(place, 'Pod', object)), { time: created }, { time: created });
+  } else if (!subject.harm && (deleted !== undefined || signsOf(place)?.(object)) && pending.length < maxPending) {
+    pending.push(() => observeState(facts, subject, write, object));
+  }
+  const times = [
+    ...ownEntries(object).map(timeOf),
+    ...(ownerOf(object) ? [] : [created, deleted]),
+    timeAt(failureOf(place, object), 'lastTransitionTime'),
+  ].filter(time => time !== undefined);
+  return times.length > 0 ? Math.max(...times) : undefined;
+}
+
+function failureOf({ resource }: Place, object: JsonObject) {
+  return resource === 'nodes' && !conditionOf(object, 'Ready', 'True') ? conditionOf(object, 'Ready') : undefined;
+}
+
+/** Returns the entries of `managedFields` that are neither a status nor from Kubernetes itself. */
+function ownEntries(object: JsonObject): readonly FieldsEntry[] {
+  return fieldsEntries(object).filter(
+    ({ manager }) => manager.subresource !== 'status' && !systemWriter.test(manager.name),
+  );
+}
+
+const scalingReason = Buffer.from('ScalingReplicaSet');
+
+/** A write to `scale` records no time, so only this Event of the Deployment controller has one (pkg/controller/deployment/sync.go). */
+function takeScaling({ registry, namespace }: Place, value: Uint8Array, scalings: Map<string, Scaling[]>): void {
+  const event = Buffer.from(value).includes(scalingReason) ? objectIn(value) : undefined;
+  // Before Kubernetes 1.32, the new number came first.
+  const [, replicaSet, from, to, former] =
+    /^Scaled \w+ replica set (\S{1,253})(?: from (\d{1,9}))? to (\d{1,9})(?: from (\d{1,9}))?$/.exec(
+      textAt(event, 'message') ?? '',
+    ) ?? [];
+  const time = timeAt(event, 'lastTimestamp');
+  const id = idOf(registry, {
+    kind: 'Deployment',
+    namespace,
+    name: textAt(event, 'involvedObject', 'name')?.slice(0, maxName) ?? '',
+  });
+  if (replicaSet && to && time !== undefined && scalings.size < maxScaled) {
+    const all = [...(scalings.get(id) ?? []), { time, replicaSet, from: from ?? former, to }];
+    scalings.set(id, all.sort((a, b) => a.time - b.time).slice(-20));
+  }
+}
+
+async function openingsOf(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  candidate: Candidate,
+  object: JsonObject,
+  scalings: readonly Scaling[] = [],
+): Promise<readonly Opening[]> {
+  const { place } = candidate;
+  const kind = kindOf(place, textAt(object, 'kind'));
+  const common = {
+    kind,
+    root: idOf(place.registry, rootOf(place, kind, object)),
+    traits: traitsOf(kind, undefined, object),
+  };
+  const [created, deleted] = ['creationTimestamp', 'deletionTimestamp'].map(name => timeAt(object, 'metadata', name));
+  const grace = (numberAt(object, 'metadata', 'deletionGracePeriodSeconds') ?? 0) * 1000;
+  const failure = failureOf(place, object);
+  const exact: Opening[] = [
+    ...(ownerOf(object) ? [] : [{ action: 'created' as const, time: created }]),
+    ...(kind === 'Deployment' ? await templateChanges(facts, objects, candidate, object) : []),
+  ];
+  const isNear = (a: number | undefined, b: number | undefined) => Math.abs((a ?? Number.NaN) - (b ?? 0)) <= tolerance;
+  for (const { time, replicaSet, from, to } of scalings) {
+    // A rollout scales two ReplicaSets.
+    const isRollout = scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000);
+    if (!isRollout && !exact.some(each => isNear(each.time, time))) {
+      const scaled = to === '0' ? 'toZero' : Number(to) > Number(from) ? 'up' : 'down';
+      const fields = [{ path: 'spec.replicas', what: 'changed' as const, before: from, after: to }];
+      exact.push({ action: 'changed', time, fields, traits: { ...common.traits, scaled } });
+    }
+  }
+  const entries = ownEntries(object).map(entry => ({
+    entry,
+    time: timeOf(entry),
+    writer: entry.manager.name.slice(0, maxName),
+  }));
+  const [only, ...others] = fieldsEntries(object).filter(({ manager }) => !manager.subresource);
+  const systemCreator = entries.length === 0 && others.length === 0 ? only?.manager.name : undefined;
+  const vague = entries
+    .filter(({ time }) => time !== undefined && !exact.some(each => isNear(each.time, time)))
+    .map(({ entry, ...author }): Opening => {
+      // A changed template would have its ReplicaSet.
+      const all = ownedFields(entry.fields).filter(
+        ({ path }) => !isCompanion(path) && (kind !== 'Deployment' || !/^spec\.(template|selector)/.test(path)),
+      );
+      const action = all.length === 1 && /restartedAt/.test(all[0]?.path ?? '') ? 'restarted' : 'changed';
+      return {
+        action,
+        ...author,
+        fields: all.slice(0, maxFields),
+        omittedFields: Math.max(0, all.length - maxFields),
+        isVague: true,
+        traits: {
+          ...common.traits,
+          values:
+            kind === 'ConfigMap' ? Object.values(objectAt(object, 'data')).filter(isAddress).slice(0, maxFields) : [],
+        },
+      };
+    });
+  return [
+    ...exact.map(each => {
+      const writers = entries.filter(({ time }) => isNear(time, each.time));
+      return {
+        ...each,
+        writer: writers.length === 1 ? writers[0]?.writer : each.action === 'created' ? systemCreator : undefined,
+      };
+    }),
+    ...vague.filter(({ fields = [] }) => fields.length > 0),
+    ...(deleted === undefined ? [] : [{ action: 'deleted' as const, time: deleted - grace }]),
+    ...(failure ? [{ action: 'failed' as const, time: timeAt(failure, 'lastTransitionTime') }] : []),
+  ].map(each => ({ ...common, ...each }));
+}
+
+const [maxFields, maxOwned] = [8, 200];
+
+/** Returns the fields in the format FieldsV1, what is not metadata first. A list counts as one field. */
+function ownedFields(fields: JsonObject): readonly FieldChange[] {
+  const found = [{ path: [] as readonly string[], fields }];
+  const paths: string[] = [];
+  // The loop also visits the entries that it adds.
+  for (const { path, fields: members } of found) {
+    const below = Object.entries(members).flatMap(([name, member]) =>
+      name.startsWith('f:') && isJsonObject(member) ? [{ path: [...path, name.slice(2)], fields: member }] : [],
+    );
+    found.push(...below.slice(0, maxOwned - found.length));
+    paths.push(...(below.length === 0 && path.length > 0 ? [pathText(path)] : []));
+  }
+  return paths
+    .filter(path => !/^type$/.test(path))
+    .sort((a, b) => Number(a.startsWith('metadata')) - Number(b.startsWith('metadata')))
+    .map(path => ({ path, what: 'changed' }));
+}
+
+/** A Deployment keeps the ReplicaSets of its last ten templates, so their former values are known. */
+async function templateChanges(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  { key, place }: Candidate,
+  deployment: JsonObject,
+): Promise<readonly Opening[]> {
+  const numberOf = (each: JsonObject) =>
+    Number(textAt(each, 'metadata', 'annotations', 'deployment.kubernetes.io/revision'));
+  if (!(numberOf(deployment) > 1)) {
+    return [];
+  }
+  const all = await objects.list(`${place.registry}/replicasets/${place.namespace}/${place.name}-`, facts.until);
+  const own = all
+    .filter(each => textAt(ownerOf(each), 'name') === place.name)
+    .sort((a, b) => numberOf(a) - numberOf(b));
+  const templates = own.map(each => {
+    const template = objectAt(each, 'spec', 'template');
+    const { 'pod-template-hash': _, ...labels } = objectAt(template, 'metadata', 'labels');
+    const spec = { template: { ...template, metadata: { ...objectAt(template, 'metadata'), labels } } };
+    return { apiVersion: 'apps/v1', kind: 'Deployment', metadata: {}, spec };
+  });
+  const bytes = (object: JsonObject | undefined) => bytesFromText(jsonOf(object));
+  return own.slice(1).map((each, index) => {
+    // A rollback uses an earlier ReplicaSet again. Only the last one can be dated, by the Deployment.
+    const isReused = textAt(each, 'metadata', 'annotations', 'deployment.kubernetes.io/revision-history') !== undefined;
+    const last = each === own.at(-1) ? ownEntries(deployment).flatMap(entry => timeOf(entry) ?? []) : [];
+    const time = isReused ? last.sort((a, b) => a - b).at(-1) : timeAt(each, 'metadata', 'creationTimestamp');
+    const [before, after] = [templates[index], templates[index + 1]];
+    return { ...facts.describe(key, bytes(before), bytes(after)), time, traits: traitsOf('Deployment', before, after) };
+  });
+}
+
+/** Adds the requests of people and pipelines that have left no trace in an object: deletions, removed fields, scalings. */
+export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], from: number, registry: string): void {
+  const byId = groupBy(facts.changes, ({ id }) => id);
+  for (const entry of entries) {
+    const key = bytesFromText(`${registry}/${keyPathOf(entry)}`);
+    const place = placeOf(key, facts.source.etcdPrefixes);
+    const isCompacted = entry.from >= from && entry.to <= (facts.clock.first ?? entry.to) + tolerance;
+    if (
+      !place ||
+      !entry.name ||
+      entry.isTimedOut ||
+      !isCompacted ||
+      /^system:(?!serviceaccount:(?!kube-system:)|admin$)/.test(entry.user)
+    ) {
+      continue;
+    }
+    const { action, subresource } = entry;
+    const isSame = ({ cause, moment: { time = 0 } }: Change) =>
+      (cause.action === 'deleted') === (action === 'deleted') &&
+      time >= entry.from - tolerance &&
+      time <= entry.to + tolerance;
+    const sameKind = facts.changes.find(
+      ({ cause }) => place.what === 'customResource' && idOfKey(cause.key) === idOfKey(key),
+    );
+    const id = sameKind?.id ?? idOf(registry, { ...place, kind: kindOf(place) });
+    if (place.what !== 'pod' && !byId.get(id)?.some(isSame)) {
+      const fields = subresource === 'scale' ? [{ path: 'spec.replicas', what: 'changed' as const }] : [];
+      const opening = { action, time: entry.from, fields, writer: entry.manager, isRecorded: true, isVague: true };
+      const change = facts.record(
+        place,
+        { key, revision: facts.until },
+        { ...opening, traits: byId.get(id)?.[0]?.traits },
+      );
+      const creation = byId.get(id)?.find(({ cause }) => cause.action === 'created' && cause.isVague);
+      if (creation && action === 'deleted' && place.what === 'configMap') {
+        creation.isUndone = change.isUndone = (elapsed(creation.moment, change.moment) ?? 0) <= maxTemporary;
+      }
+      byId.set(id, [...(byId.get(id) ?? []), change].slice(-20));
+    }
+  }
+}
