@@ -51,13 +51,13 @@ export function activate(context: vscode.ExtensionContext): void {
   const { globalState: memory, globalStorageUri: storageUri } = context;
   const later = import('./vscode/shared/afterActivation');
   const recentWrites = later.then(part => new part.RecentWrites());
-  const incidents = later.then(part => own(new part.IncidentJournal(connections, memory)));
+  const journal = later.then(part => own(new part.Journal(connections, memory)));
   const services: Services = {
     extensionUri: context.extensionUri,
     log,
     connections,
     clusterStatus: own(onFirstUse(async () => new (await later).ClusterStatus(connections, memory))).get,
-    incidents: () => incidents,
+    journal: () => journal,
     keyChanges,
     atRest,
     plaintextSecrets: new PlaintextSecrets(),

@@ -2,7 +2,13 @@
 
 import { randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
-import { type Capability, completenessOf, neededSource, type Sources } from '../capabilities/capability';
+import {
+  type Capability,
+  completenessOf,
+  neededSource,
+  type RunContext,
+  type Sources,
+} from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
 import { withGaps } from '../capabilities/completeness';
@@ -32,6 +38,8 @@ export interface AgentHost {
   atRestOf(source: Source): Promise<AtRest>;
   /** Returns the files that the server was started with, for a diagnosis. */
   material?(signal: AbortSignal): Promise<Sources['material']>;
+  /** Returns the audit logs that a person has given for a connection. */
+  auditLogOf(source: Source, signal: AbortSignal): Promise<RunContext['auditLog']>;
   /** Returns the program, and the options that select the connection. */
   commandFor(configuration: ConnectionConfiguration): Promise<readonly [program: string, source: string]>;
 }
@@ -120,7 +128,13 @@ async function run(
   const allowed = (id: unknown) => {
     const found = typeof id === 'string' ? connectionNamed(connections, id) : undefined;
     if (!found) {
-      throw new ToolError(`There is no such connection, or agents may not use it. Take an id from ${connectionsTool}.`);
+      const ids = connections
+        .slice(0, 20)
+        .map(each => each.id)
+        .join(', ');
+      throw new ToolError(
+        `There is no such connection, or agents may not use it. The ids from ${connectionsTool} are: ${ids || 'none'}.`,
+      );
     }
     return found;
   };
@@ -145,7 +159,9 @@ async function run(
     const opened = await host.open(allowed(other));
     return completeness?.uses(opened) ?? opened;
   };
-  const context = { atRest, decrypt: decrypting({ atRest }, id, signal), signal, conceal, completeness, openSource };
+  const auditLog = capability.usesAuditLog ? await host.auditLogOf(source, signal) : undefined;
+  const decrypt = decrypting({ atRest }, id, signal);
+  const context = { atRest, decrypt, signal, conceal, completeness, openSource, auditLog };
   const result = await capability
     .run(neededSource(capability.needs, source), input, context)
     .catch((error: unknown) => {

@@ -32,7 +32,7 @@ export const tools: Readonly<Record<string, Tool>> = {
   etcd_changes: {
     title: 'Show Changes in etcd',
     description:
-      'Answers what changed before an incident (start with changes); who changed a key, when, and from what to what; what is different since a backup or a time; what was deleted in a ' +
+      'Answers what has caused an incident (start with changes), and why one object is unhealthy; who changed a key, when, and from what to what; what is different since a backup or a time; what was deleted in a ' +
       'write-ahead log; and what is being written now.',
     choices: capabilitiesOfTool('etcd_changes'),
   },

@@ -37,6 +37,7 @@ const list = {
   list: entry(browse, 'listCapability', 'etcd_read'),
   search: entry(search, 'searchCapability', 'etcd_find'),
   changes: entry(history, 'whatChangedCapability', 'etcd_changes'),
+  why: entry(history, 'whyCapability', 'etcd_changes'),
   history: entry(history, 'historyCapability', 'etcd_changes'),
   blame: entry(history, 'blameCapability', 'etcd_changes'),
   deleted: entry(recovery, 'deletedCapability', 'etcd_find'),

@@ -6,7 +6,7 @@ import { agentsMayUse } from '../agents/agentAccess';
 import { capabilities, capabilityNames } from '../capabilities';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { textOfReport } from '../report/writers/reportText';
-import { collect, type Definitions, defineCommand } from './capabilityCommand';
+import { auditLogOption, collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
 import { exitCodes, type Session } from './session';
 import { settingsOf } from './sourceOptions';
@@ -115,7 +115,10 @@ export function createProgram(session: Session): { readonly program: Command; re
     .command('mcp')
     .description('Serves read-only tools for agents on the standard streams (Model Context Protocol).')
     .argument('[paths...]', 'Logs and other files of members, which agents can diagnose.')
-    .action(async (paths: readonly string[]) => (await import('./serveMcp')).serveMcp(session, paths));
+    .addOption(auditLogOption())
+    .action(async (paths: readonly string[], { auditLog }: { readonly auditLog?: readonly string[] }) =>
+      (await import('./serveMcp')).serveMcp(session, paths, auditLog),
+    );
   program
     .command('completion')
     .description('Prints the script that completes commands, options and keys.')

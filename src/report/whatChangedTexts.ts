@@ -1,51 +1,94 @@
-/** The sentences of What Changed. They distinguish what follows from a cause from what only came after it. */
+/** The sentences of What Changed. They distinguish what is recorded from what is inferred. */
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../core/base/keyValue';
-import type { ChangeStory, StoryEffect, StoryLine } from '../core/inspection/whatChanged/changeStory';
+import type {
+  ChangeStory,
+  Link,
+  Role,
+  StoryCause,
+  StoryEffect,
+  StoryHarm,
+  StoryLine,
+  StoryObject,
+} from '../core/inspection/whatChanged/changeStory';
 import { keyText } from '../core/keyspace/keyText';
-import { changeWords } from './changeWords';
+import { changeWords, userWords } from './changeWords';
 import { kindText } from './kindText';
 import { durationText, firstNames, keysText, nameText, numberText } from './messageText';
 
 /** The maximum number of effects in one sentence. */
-const maxEffects = 10;
+const maxEffects = 6;
 
-/** Returns what began a line, such as `Deployment shop/web: spec.replicas 4 → 0 (kubectl)`. */
-export function causeText(line: StoryLine): string {
-  const { writer, lastManager } = line.cause;
-  const text = actionText(line);
-  if (writer !== undefined) {
-    return l10n.t('{0} (by {1})', text, nameText(writer));
-  }
-  return lastManager === undefined ? text : l10n.t('{0} (last manager: {1})', text, nameText(lastManager));
+type Described = Pick<StoryLine, 'cause'> & Partial<Pick<StoryLine, 'times' | 'duration'>>;
+
+export function objectText({ kind, namespace, name }: StoryObject): string {
+  return `${nameText(kind)} ${nameText([namespace, name].filter(Boolean).join('/'))}`;
 }
 
-function actionText({ cause, times, duration }: StoryLine): string {
-  const { key, object, fields, omittedFields: omitted = 0, reason, silence, lease } = cause;
-  const subject = object
-    ? `${nameText(object.kind)} ${nameText([object.namespace, object.name].filter(Boolean).join('/'))}`
-    : nameText(keyText(key.subarray(0, 1000)));
+export function subjectText({ object, key }: Pick<StoryCause, 'object' | 'key'>): string {
+  return object ? objectText(object) : nameText(keyText(key.subarray(0, 1000)));
+}
+
+/** Returns a change with who has made it, such as `Deployment shop/web: spec.replicas 4 → 0 (by kubectl)`. */
+export function causeText(line: Described): string {
+  const { writer, managers = [], user } = line.cause;
+  const who = [
+    ...(user ? [userWords(user)] : []),
+    ...(writer === undefined ? [] : [l10n.t('by {0}', nameText(writer))]),
+    ...(managers.length > 0 ? [l10n.t('managed by {0}', firstNames(managers, 3, nameText))] : []),
+  ];
+  const notes = isUnrecorded(line.cause) ? [l10n.t('writer not recorded')] : who;
+  return notes.length > 0 ? `${actionText(line)} (${notes.join(', ')})` : actionText(line);
+}
+
+/** Returns true for a change of an object that nothing names a writer of. */
+export function isUnrecorded({ object, action, fields, writer, managers, user }: StoryCause): boolean {
+  return object !== undefined && action === 'changed' && fields.length > 0 && !(writer ?? managers ?? user);
+}
+
+function actionText({ cause, times = 1, duration }: Described): string {
+  const { fields, omittedFields: omitted = 0, reason, silence, lease, isVague } = cause;
   const words = {
-    subject,
+    subject: subjectText(cause),
     times: numberText(times),
     duration: durationText(duration ?? 0),
     silence: durationText(silence ?? 0),
     lease: leaseText(lease ?? 0n),
-    fields: changeWords({ change: { what: 'fields', fields, omitted } }).trim(),
   };
-  const because = (text: string) => (reason === undefined ? text : `${text}: ${reason}`);
-  const withFields = (text: string) => (fields.length === 0 ? text : `${text}: ${words.fields}`);
+  const changed = changeWords({ change: { what: 'fields', fields, omitted } }).trim();
+  const withFields = (text: string, shown = changed) => (fields.length === 0 ? text : `${text}: ${shown}`);
   switch (cause.action) {
     case 'created':
-      return lease
-        ? l10n.t('{subject} was created with the lease {lease}', words)
-        : l10n.t('{subject} was created', words);
+      return withFields(
+        lease ? l10n.t('{subject} was created with the lease {lease}', words) : l10n.t('{subject} was created', words),
+        fields[0]?.after,
+      );
     case 'deleted':
       return l10n.t('{subject} was deleted', words);
+    case 'missing':
+      return l10n.t('{subject} does not exist', words);
+    case 'restarted':
+      return times > 1
+        ? l10n.t('{subject} was restarted {times} times', words)
+        : l10n.t('{subject} was restarted', words);
     case 'changed':
+      if (isVague && fields.length + omitted > 1) {
+        const owned = firstNames(
+          [...fields, ...Array<undefined>(Math.min(omitted, 200))],
+          3,
+          field => field?.path ?? '',
+        );
+        return l10n.t('{subject} was changed in at least one of {owned}', { ...words, owned });
+      }
       return times > 1
         ? withFields(l10n.t('{subject} was changed {times} times', words))
-        : withFields(fields.length > 0 ? subject : l10n.t('{subject} was changed', words));
+        : withFields(fields.length > 0 ? words.subject : l10n.t('{subject} was changed', words));
+    case 'malformed':
+      return withFields(l10n.t('{subject} is no longer valid JSON', words));
+    case 'leaseRemoved':
+      return withFields(l10n.t('{subject} has lost its lease, and no longer expires', words));
+    case 'leaseAdded':
+      return withFields(l10n.t('{subject} has got a lease, and can now expire', words));
     case 'hot':
       return withFields(
         duration
@@ -53,10 +96,10 @@ function actionText({ cause, times, duration }: StoryLine): string {
           : l10n.t('{subject} is a hot key, with {times} writes', words),
       );
     case 'flood':
-      return because(l10n.t('A flood of {times} Events, such as {subject}', words));
+      return [l10n.t('A flood of {times} Events, such as {subject}', words), ...(reason ? [reason] : [])].join(': ');
     case 'failed':
       return silence === undefined
-        ? because(l10n.t('{subject} stopped being ready', words))
+        ? l10n.t('{subject} stopped being ready', words)
         : l10n.t('{subject} stopped being ready, {silence} after the last renewal of its Lease', words);
     case 'silent':
       return l10n.t('{subject} was not renewed for the last {silence}', words);
@@ -69,57 +112,87 @@ function actionText({ cause, times, duration }: StoryLine): string {
   }
 }
 
-function effectText({ kind, action, count, reason }: StoryEffect): string {
-  const name = kind === '*' ? l10n.t('other objects') : kindText(kind, count);
-  const objects = kind === '' ? keysText(count) : `${numberText(count)} ${name}`;
-  const texts = {
-    created: () => l10n.t('{0} created', objects),
-    changed: () => l10n.t('{0} changed', objects),
-    deleted: () => l10n.t('{0} deleted', objects),
-    notReady: () => l10n.t('{0} not ready', objects),
-    terminating: () => l10n.t('{0} still terminating', objects),
-    emptied: () => l10n.t('{0} without a ready endpoint', objects),
-    recovered: () => l10n.t('{0} ready again', objects),
-    warned: () => l10n.t('warnings'),
+/** Returns what is or was wrong, such as `Deployment shop/web: 2 Pods not ready (ImagePullBackOff)`. */
+export function harmText({ object, symptom, pods: count, reason, isOver }: StoryHarm): string {
+  const pods = count > 0 ? `${numberText(count)} ${kindText('Pod', count)}` : kindText('Pod', 2);
+  const texts: Partial<Record<StoryHarm['symptom'], () => string>> = {
+    unschedulable: () => l10n.t('{0} not scheduled', pods),
+    preempted: () => l10n.t('{0} preempted', pods),
+    evicted: () => l10n.t('{0} evicted', pods),
+    notCreated: () => l10n.t('{0} not created', pods),
+    noEndpoints: () => l10n.t('no ready endpoint'),
+    waiting: () => l10n.t('no volume'),
+    terminating: () => (count > 0 ? l10n.t('{0} still terminating', pods) : l10n.t('still terminating')),
+    warning: () => l10n.t('warnings'),
+    ...(object.kind === 'Node' && { notReady: () => l10n.t('not ready') }),
   };
-  return reason === undefined ? texts[action]() : `${texts[action]()} (${reason})`;
+  const isEvent = symptom === 'preempted' || symptom === 'evicted';
+  const notes = [
+    ...(reason && !/^(Unschedulable|Pending|Preempt.*|Evicted)$/.test(reason) ? [reason] : []),
+    ...(isOver && !isEvent ? [l10n.t('has ended')] : []),
+  ];
+  const text = `${objectText(object)}: ${texts[symptom]?.() ?? l10n.t('{0} not ready', pods)}`;
+  return notes.length > 0 ? `${text} (${notes.join(', ')})` : text;
 }
 
-/** Returns the effects of a line, grouped by how certain their link to the cause is. */
+export function roleText(role: Role): string {
+  return {
+    likely: l10n.t('Likely cause of'),
+    possible: l10n.t('Possible cause of'),
+    trigger: l10n.t('Trigger of'),
+    repair: l10n.t('Has probably ended'),
+    before: l10n.t('No link, but shortly before'),
+  }[role];
+}
+
+/** Returns why a change is ranked as a cause of the first of its harms. */
+export function linkText(link: Link): string {
+  return {
+    named: l10n.t('The message names it.'),
+    own: l10n.t('It is a change of the unwell object itself.'),
+    owner: l10n.t('Through a controller, it has changed the workload or what that uses.'),
+    uses: l10n.t('The unwell object refers to it.'),
+    firstUsed: l10n.t('The failing Pods use it, and were started after it.'),
+    node: l10n.t('The Pods run on this node, or need a node.'),
+    namespace: l10n.t('It applies to the namespace of the Pods.'),
+    selects: l10n.t('It selects the Pods that then failed.'),
+    selected: l10n.t('The Service selects the Pods of this workload.'),
+    rights: l10n.t('It grants rights to the service account of the Pods.'),
+    controller: l10n.t('It grants rights to the controller that has not acted since.'),
+    admission: l10n.t('It checks or changes each new Pod.'),
+    preemptor: l10n.t('The scheduler has removed the Pods for one with a higher priority.'),
+    room: l10n.t('It takes room on the nodes or in the quota, which the Pods then lacked.'),
+    load: l10n.t('It has started many Pods in the same namespace, which can overload what they share.'),
+    calls: l10n.t('The settings or the messages of the workload name this Service.'),
+    network: l10n.t('It affects the network that the Pods use.'),
+    nearby: l10n.t('It is in the same namespace, or applies to the whole cluster.'),
+  }[link];
+}
+
+function effectText({ kind, action, count }: StoryEffect): string {
+  const name = kind === '*' ? l10n.t('other objects') : kindText(kind, count);
+  const objects = kind === '' ? keysText(count) : `${numberText(count)} ${name}`;
+  return {
+    created: l10n.t('{0} created', objects),
+    changed: l10n.t('{0} changed', objects),
+    deleted: l10n.t('{0} deleted', objects),
+    recovered: l10n.t('{0} ready again', objects),
+  }[action];
+}
+
+/** Returns what followed from a change, and what was done together with it. */
 export function effectTexts({ effects }: StoryLine): readonly { readonly label: string; readonly text: string }[] {
-  const labels = {
-    alongside: l10n.t('At the same time'),
-    follows: l10n.t('Then'),
-    possible: l10n.t('Possibly related'),
-  };
-  // Harmful effects come first, because the list can be cut.
-  const sorted = effects.toSorted((a, b) => Number(isHarm(b)) - Number(isHarm(a)));
+  const labels = { alongside: l10n.t('At the same time'), follows: l10n.t('Then') };
   return Object.entries(labels).flatMap(([link, label]) => {
-    const own = sorted.filter(effect => effect.link === link);
+    const own = effects.filter(effect => effect.link === link);
     return own.length > 0 ? [{ label, text: firstNames(own, maxEffects, effectText) }] : [];
   });
 }
 
-export function isHarm({ action }: StoryEffect): boolean {
-  return /^(notReady|terminating|emptied|warned)$/.test(action);
-}
-
-/** Returns a whole line without its time. */
-export function lineText(line: StoryLine): string {
-  return [causeText(line), ...effectTexts(line).map(({ label, text }) => `${label}: ${text}`)].join('. ');
-}
-
 /** Returns a sentence that counts the routine writes; none if there are no such writes. */
-export function routineTexts({ routine, routineKinds }: ChangeStory): readonly string[] {
-  const names = {
-    leases: l10n.t('Leases'),
-    status: l10n.t('status'),
-    events: l10n.t('Events'),
-    bookkeeping: l10n.t('bookkeeping'),
-    unread: l10n.t('not classified, because the earlier value is missing'),
-  };
-  const counts = (Object.keys(names) as (keyof typeof names)[])
-    .filter(kind => routineKinds[kind] > 0)
-    .map(kind => `${names[kind]} ${numberText(routineKinds[kind])}`);
-  return routine > 0 ? [l10n.t('Routine writes are only counted: {0}.', counts.join(', '))] : [];
+export function routineTexts({ routine, routineKinds: { unread } }: ChangeStory): readonly string[] {
+  return [
+    ...(routine > 0 ? [l10n.t('Routine, such as Leases, Events and status: {0}.', numberText(routine - unread))] : []),
+    ...(unread > 0 ? [l10n.t('Not classified, because the earlier value is missing: {0}.', numberText(unread))] : []),
+  ];
 }

@@ -6,9 +6,9 @@ import { createAtRestValues } from '../../src/vscode/shared/atRest/createAtRestV
 import { PlaintextSecrets } from '../../src/vscode/shared/atRest/plaintextSecrets';
 import { ClusterStatus } from '../../src/vscode/shared/connections/clusterStatus';
 import type { Connection, Connections } from '../../src/vscode/shared/connections/connection';
-import { IncidentJournal } from '../../src/vscode/shared/incidentJournal';
 import type { Log } from '../../src/vscode/shared/log';
 import type { Services } from '../../src/vscode/shared/services';
+import { Journal } from '../../src/vscode/shared/storedJournal';
 import { HeldValues } from '../../src/vscode/shared/values/heldValues';
 import { createKeyChanges } from '../../src/vscode/shared/writes/keyChanges';
 import { RecentWrites } from '../../src/vscode/shared/writes/recentWrites';
@@ -43,7 +43,7 @@ export function servicesOver(
     log,
     connections,
     clusterStatus: async () => new ClusterStatus(connections),
-    incidents: async () => new IncidentJournal(connections, { get: () => undefined, update: async () => undefined }),
+    journal: async () => new Journal(connections, { get: () => undefined, update: async () => undefined }),
     keyChanges: createKeyChanges(),
     atRest: createAtRestValues({ connections, log }),
     plaintextSecrets: new PlaintextSecrets(),

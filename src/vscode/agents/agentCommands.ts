@@ -12,6 +12,7 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
 import { parseConnections } from '../../sources/settings/parseConnections';
+import { auditLogOf } from '../shared/connections/auditLogs';
 import { connectedSource } from '../shared/connections/connectedSource';
 import {
   setStatusBarMessage,
@@ -67,6 +68,7 @@ function hostOf(services: AgentServices): AgentHost {
       configuration: { ...configuration, delimiter: delimiterOf(configuration) },
     }),
     atRestOf: async () => atRest,
+    auditLogOf: ({ configuration }, signal) => auditLogOf(configuration.id, signal),
     commandFor: configuration => commandFor(services, configuration),
   };
 }

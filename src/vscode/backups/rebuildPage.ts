@@ -83,7 +83,7 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
       const paths = known.length > 0 ? known : await askSources(services, []);
       const input = { at: revision === undefined ? undefined : String(revision) };
       // No connection can have this id.
-      const subject = { id: ':rebuild', name: basename(paths?.[0] ?? ''), endpoints: [] };
+      const subject = { id: `:rebuild ${paths?.[0]}`, name: basename(paths?.[0] ?? ''), endpoints: [] };
       return paths && { configuration: subject, content: await rebuild({ paths, input }) };
     },
     act: async (action, { content }, change) => {

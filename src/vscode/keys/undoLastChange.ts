@@ -124,7 +124,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   const note =
     result.restored > 0 ? await recoveryNote(replaced, etcdPrefixesOf(connections, connectionId)) : undefined;
   const sentences = sentencesOf(result, write, isWhole);
-  void services.incidents().then(journal => journal.did(connectionId, sentences.filter(Boolean).join(' ')));
+  void services.journal().then(journal => journal.did(connectionId, sentences.filter(Boolean).join(' ')));
   void show([...sentences, note, reason].filter(Boolean).join(' '));
 }
 

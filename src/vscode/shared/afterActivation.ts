@@ -3,6 +3,6 @@ export { findProtection } from '../../sources/settings/protection';
 export { ClusterStatus } from './connections/clusterStatus';
 export { ConfigurationProblemNotice } from './connections/configurationProblemNotice';
 export { cleanUp } from './earlierWindows';
-export { IncidentJournal } from './incidentJournal';
+export { Journal } from './storedJournal';
 export { watchFile } from './watchFile';
 export { RecentWrites } from './writes/recentWrites';

@@ -3,8 +3,8 @@ import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestVa
 import type { PlaintextSecrets } from './atRest/plaintextSecrets';
 import type { ClusterStatus } from './connections/clusterStatus';
 import type { Connections } from './connections/connection';
-import type { IncidentJournal } from './incidentJournal';
 import type { Log } from './log';
+import type { Journal } from './storedJournal';
 import type { ConnectionTarget } from './targets/keyTarget';
 import type { HeldValues } from './values/heldValues';
 import type { KeyChanges } from './writes/keyChanges';
@@ -17,8 +17,8 @@ export interface Services {
   readonly connections: Connections;
   /** What checks have found out about the clusters, with its status bar entry. Loaded with the first result. */
   readonly clusterStatus: () => Promise<ClusterStatus>;
-  /** The incident timelines. Loaded right after activation, because it observes the connections. */
-  readonly incidents: () => Promise<IncidentJournal>;
+  /** What etcdscope has observed and done. Loaded right after activation, because it observes the connections. */
+  readonly journal: () => Promise<Journal>;
   readonly keyChanges: KeyChanges;
   readonly atRest: AtRestValues;
   readonly plaintextSecrets: PlaintextSecrets;

@@ -10,10 +10,13 @@ import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
-import { argument, type Capability, field, inputOf } from '../../capability';
+import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
 import { knownRegistries } from '../../knownRegistries';
+import { describeLogCopy } from '../../recovery/logActivity/logCopy';
+import type { Source } from '../../source';
 import { sourceFacts } from '../../sourceFacts';
-import { resolveRevision } from '../resolveRevision';
+import { auditGaps } from '../auditUsers';
+import { parseRevision, parseTime, resolveRevision } from '../resolveRevision';
 import { gapTexts, type Story, wholeStory } from './whatChangedView';
 
 const input = inputOf({
@@ -25,9 +28,10 @@ const input = inputOf({
   since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
   until: field.text(l10n.t('The last revision or time to include.')),
   prefix: field.key(l10n.t('Only keys with this prefix.')),
-  namespace: field.text(l10n.t('Only the objects of this Kubernetes namespace.')),
+  namespace: field.text(l10n.t('Only what has changed or harmed this Kubernetes namespace.')),
   resource: field.text(l10n.t('Only lines with writes of this resource, such as deployments.')),
-  writer: field.text(l10n.t('Only lines whose field manager contains this text, such as kubectl.')),
+  writer: field.text(l10n.t('Only changes whose field manager or user contains this text, such as kubectl.')),
+  all: field.flag(l10n.t('Also lists the changes that ended healthy.')),
   limit: field.count(l10n.t('The maximum number of lines. Default: 10.')),
 });
 
@@ -38,51 +42,74 @@ const maxLines = 200;
 export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = {
   title: l10n.t('What Changed'),
   description: l10n.t(
-    'Summarizes the writes of a span of time in a few lines, the most important first: each cause, its writer, and what followed.',
+    'Finds what is or was unwell in a span of time, and the changes that can have caused it, each with its writer and its key.',
   ),
   needs: 'keyspace',
   effect: 'reads',
+  usesAuditLog: true,
   input,
-  run: async (source, { from, prefix = '', limit = 10, ...asked }, context) => {
-    const { signal, progress, conceal, openSource } = context;
-    const earlier = from === undefined ? undefined : await openSource?.(from);
-    const own = source.store ?? source.reader;
-    const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;
-    if (!hasWriteHistory(history) || (from !== undefined && !earlier)) {
-      throw new EtcdscopeError('input.noEarlierState');
-    }
-    await knownRegistries(source.reader);
-    const named = async (reader: KeyspaceReader, text?: string) =>
-      text ? (await resolveRevision(reader, text, signal)).revision : undefined;
-    let isSinceUnknown = false;
-    const since = await named((earlier ?? source).reader, asked.since).catch((error: unknown) => {
-      // Kubernetes compacts every five minutes. If the time is before the compaction, the remaining history is used.
-      isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
-      return isSinceUnknown ? undefined : Promise.reject(error);
-    });
-    const story = await whatChanged(history, {
-      ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress },
-      prefix: prefixFromInput(prefix),
-      limit: Math.min(limit, maxLines),
-      conceal: conceal?.compared,
-    });
-    if (!earlier && story.since > story.until) {
-      // An empty story would be an all-clear. A read says which of the revisions is compacted or not reached.
-      await Promise.all([story.since, story.until].map(revision => countKeys(source.reader, emptyBytes, { revision })));
-      throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
-    }
-    const facts = sourceFacts(source, story.until);
-    context.completeness?.omit(...gapTexts({ ...story, isSinceUnknown, source: facts }));
-    const { namespace, resource, writer } = asked;
-    return {
-      ...story,
-      source: facts,
-      files: filesOf(source.configuration),
-      earlier: earlier && sourceFacts(earlier, story.since),
-      filters: [prefix, namespace, resource, writer].flatMap(text => text || []),
-      isSinceUnknown,
-    };
-  },
+  run: (source, given, context) => readStory(source, given, context),
   report: wholeStory,
   formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: jsonText }],
 };
+
+/** @param focus See `StoryOptions.focus`. */
+export async function readStory(
+  source: Source,
+  { from, prefix = '', limit, all, ...asked }: StoryInput,
+  context: RunContext,
+  focus?: Uint8Array,
+): Promise<Story> {
+  const { signal, progress, conceal, openSource, auditLog } = context;
+  const earlier = from === undefined ? undefined : await openSource?.(from);
+  const own = source.store ?? source.reader;
+  const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;
+  if (!hasWriteHistory(history) || (from !== undefined && !earlier)) {
+    throw new EtcdscopeError('input.noEarlierState');
+  }
+  const registries = await knownRegistries(source.reader);
+  const named = async (reader: KeyspaceReader, text?: string) =>
+    text ? (await resolveRevision(reader, text, signal)).revision : undefined;
+  let isSinceUnknown = false;
+  const since = await named((earlier ?? source).reader, asked.since).catch((error: unknown) => {
+    // Kubernetes compacts every five minutes. If the time is before the compaction, the remaining history is used.
+    isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
+    return isSinceUnknown ? undefined : Promise.reject(error);
+  });
+  const story = await whatChanged(history, {
+    ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress, focus, auditLog },
+    sinceTime: asked.since && parseRevision(asked.since) === undefined ? parseTime(asked.since) : undefined,
+    prefix: prefixFromInput(prefix),
+    // A prefix also stands for what the user may read.
+    registries: prefix === '' && !source.readable?.knownParts ? registries : [],
+    limit: limit && Math.min(limit, maxLines),
+    isUnfolded: all,
+    conceal: conceal?.compared,
+  });
+  if (!earlier && story.since > story.until) {
+    // An empty story would be an all-clear. A read says which of the revisions is compacted or not reached.
+    await Promise.all([story.since, story.until].map(revision => countKeys(source.reader, emptyBytes, { revision })));
+    throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
+  }
+  const { namespace, resource, writer } = asked;
+  const { ssh } = source.configuration;
+  const startsLate = since === undefined && !earlier && story.since > 1n;
+  const lacksHistory = startsLate || isSinceUnknown || story.gap !== undefined || story.recordedSince !== undefined;
+  const result = {
+    logCopy:
+      ssh && source.store && lacksHistory ? (await describeLogCopy(source.store, { signal }, ssh)).command : undefined,
+    ...story,
+    source: sourceFacts(source, story.until),
+    files: filesOf(source.configuration),
+    earlier: earlier && sourceFacts(earlier, story.since),
+    filters: [prefix, namespace, resource, writer].flatMap(text => text || []),
+    isSinceUnknown,
+    hasAuditLog: auditLog !== undefined,
+  };
+  // Without a start, the answer is about whatever can still be known.
+  context.completeness?.omit(
+    ...gapTexts(asked.since ? result : { ...result, recordedSince: undefined }),
+    ...auditGaps(context),
+  );
+  return result;
+}

@@ -1,58 +1,98 @@
 import * as l10n from '@vscode/l10n';
-import type { ChangeStory, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
-import { atRevision, nameText, numberText } from '../../../report/messageText';
-import type { ReportAction, ReportFinding, ReportView } from '../../../report/reportView';
+import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
+import { keyText } from '../../../core/keyspace/keyText';
+import { unrecordedReason } from '../../../report/changeWords';
+import { atRevision, firstNames, nameText, numberText } from '../../../report/messageText';
+import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
-import { causeText, effectTexts, isHarm, routineTexts } from '../../../report/whatChangedTexts';
+import {
+  causeText,
+  effectTexts,
+  harmText,
+  isUnrecorded,
+  linkText,
+  roleText,
+  routineTexts,
+  subjectText,
+} from '../../../report/whatChangedTexts';
 import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcSpanText } from '../timeSpanTexts';
+import { type JournalEntry, journalSection } from './journal';
 
 export interface Story extends ChangeStory {
   readonly source: SourceFacts;
   /** The earlier source, if two states are compared. */
   readonly earlier?: SourceFacts | undefined;
   readonly filters: readonly string[];
+  /** The object that was asked about. */
+  readonly focus?: string | undefined;
+  /** True if it is encrypted or corrupted. */
+  readonly isFocusUnread?: boolean;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
+  readonly hasAuditLog?: boolean;
+  /** The command that fetches the write-ahead log, if the history is too short and the connection goes through ssh. */
+  readonly logCopy?: string | undefined;
   /** See `filesOf`. */
   readonly files: readonly string[];
+  /** What etcdscope has seen and done in the span. Only VS Code keeps that. */
+  readonly journal?: readonly JournalEntry[];
 }
 
 interface StoryViewOptions {
   readonly timeText?: (time: number) => string;
-  readonly actionOf?: (line: StoryLine, index: number) => ReportAction;
+  /** A line with a button does not name its key. */
+  readonly actionOf?: (line: StoryLine, index: number) => ReportAction | undefined;
 }
 
+/** The maximum number of harms in one line, and of other things in a list. */
+const [maxHarms, maxNamed] = [3, 5];
+
 export function whatChangedView(story: Story, look: StoryViewOptions = {}): ReportView {
-  const { source, earlier, lines, since, until, filters, writes, omittedLines } = story;
+  const { source, earlier, lines, harms, folded, since, until, filters, focus } = story;
   const header = sourceHeader({ ...earlier, ...source });
   const notice = [...(header.notice ?? []), ...gapTexts(story)].join(' ');
-  const detail = [
-    earlier
-      ? l10n.t('Keys that differ: {0}.', numberText(writes))
-      : l10n.t('Writes in this span: {0}.', numberText(writes)),
-    ...routineTexts(story),
-    ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
+  const times = [...lines, ...harms]
+    .flatMap(({ time }) => time ?? [])
+    .map(time => utcSpanText({ from: time, to: time }));
+  const [day, ...otherDays] = look.timeText ? [] : new Set(times.map(text => text.slice(0, 10)));
+  const timeText = (time: number) => {
+    const text = look.timeText?.(time) ?? utcSpanText({ from: time, to: time });
+    return otherDays.length === 0 && text.startsWith(`${day} `) ? text.slice(11, 19) : text;
+  };
+  const findings = [
+    ...lines.map((line, index) => findingOf(story, line, timeText, look.actionOf?.(line, index))),
+    ...(folded.count > 0 ? [foldedFinding(story)] : []),
   ];
-  const findings = lines.map((line, index) => findingOf(line, look, look.actionOf?.(line, index)));
+  const unexplained = harms.filter(({ isExplained }) => !isExplained).slice(0, maxNamed);
+  const sections: readonly (ReportSection | false)[] = [
+    findings.length > 0 && { title: l10n.t('Most Important First'), findings },
+    unexplained.length > 0 && {
+      title: l10n.t('Unwell, Without a Known Cause'),
+      findings: unexplained.map(harm => ({
+        level: harm.isOver ? 'information' : 'warning',
+        title: [...(harm.time === undefined ? [] : [timeText(harm.time)]), harmText(harm)].join(' · '),
+        items: [],
+        paragraphs: messageOf([harm]),
+        commands: [],
+      })),
+    },
+    (story.journal?.length ?? 0) > 0 && journalSection(story.journal ?? [], timeText),
+    lines.length > 0 && { title: l10n.t('How to Read This'), isFolded: true, text: [readingTexts(story).join(' ')] },
+  ];
   return {
-    title: l10n.t('What Changed'),
+    title: focus === undefined ? l10n.t('What Changed') : l10n.t('Why Is This Unhealthy?'),
     facts: [
       ...(earlier
         ? [`${atRevision(earlier.name, since)} → ${atRevision(source.name, until)}`]
         : [source.name, l10n.t('from revision {0} to {1}', numberText(since), numberText(until))]),
       ...filters.map(filter => l10n.t('only {0}', nameText(filter))),
+      ...(day !== undefined && otherDays.length === 0 ? [`${day} UTC`] : []),
     ],
     ...(notice !== '' && { notice: [notice] }),
-    verdict: { level: 'information', sentence: sentenceOf(story), detail: detail.join(' ') },
-    sections:
-      lines.length === 0
-        ? []
-        : [
-            { title: l10n.t('Most Important First'), findings },
-            { title: l10n.t('How to Read This'), isFolded: true, items: readingTexts(story).map(text => [text]) },
-          ],
+    verdict: verdictOf(story),
+    sections: sections.filter(section => section !== false),
     actions: [],
   };
 }
@@ -62,60 +102,181 @@ const maxMoments = 3;
 
 /** Returns true if the revision before a line is known. A flood is noticed only some time after it has begun. */
 export function hasMomentBefore({ isDifference, source }: Story, { cause }: StoryLine): boolean {
-  return !isDifference && !source.isKine && cause.action !== 'flood';
+  return !isDifference && !source.isKine && !cause.isRecorded && cause.action !== 'flood';
 }
 
 /** Returns the report for a terminal or an agent. A tab has a button in each line instead of the commands. */
 export function wholeStory(story: Story): ReportView {
   const view = whatChangedView(story);
-  const harmful = story.lines.filter(line => levelOf(line) === 'warning' && hasMomentBefore(story, line));
-  const moments = harmful.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
-  return {
-    ...view,
-    sections: view.sections.toSpliced(1, 0, ...beforeThisSections(story.source, story.files, moments)),
+  // Anything else is undone by restoring one object.
+  const losses = story.lines.filter(line => isLoss(line) && hasMomentBefore(story, line));
+  const moments = losses.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
+  const fetching = {
+    title: l10n.t('For the Whole History'),
+    text: [l10n.t('This copies the write-ahead log of a member, which contains every Secret, and reads it.')],
+    commands: [`(umask 077; ${story.logCopy}); etcdscope changes --wal member.tgz`],
   };
+  const offers = [...beforeThisSections(story.source, story.files, moments), ...(story.logCopy ? [fetching] : [])];
+  return { ...view, sections: view.sections.toSpliced(1, 0, ...offers) };
 }
 
-function sentenceOf({ lines, omittedLines, filters, gap, isSinceUnknown, routineKinds }: Story): string {
-  const count = lines.length + omittedLines;
+/** Returns true for a deletion that has taken other objects or keys with it. */
+function isLoss({ cause: { action, object }, effects }: StoryLine): boolean {
+  return action === 'deleted' && effects.length > 0 && object?.kind !== 'Pod';
+}
+
+/** The headline is the worst harm. */
+function verdictOf(story: Story): ReportView['verdict'] {
+  const { harms, omittedHarms, lines, omittedLines, earlier, writes, focus } = story;
+  const [worst] = harms;
+  const cause = lines.find(
+    line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(harm => isSame(harm, worst)),
+  );
+  const others = harms.length + omittedHarms - 1;
+  const detail = [
+    ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
+    ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
+    ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
+    ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
+    ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
+    ...(focus === undefined
+      ? [
+          earlier
+            ? l10n.t('Keys that differ: {0}.', numberText(writes))
+            : l10n.t('Writes in this span: {0}.', numberText(writes)),
+          ...routineTexts(story),
+        ]
+      : []),
+    ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
+  ].join(' ');
+  const isUnwell = harms.some(({ isOver }) => !isOver);
+  const level = isUnwell ? (focus === undefined ? 'warning' : 'bad') : 'information';
+  const [first] = lines;
+  if (story.isFocusUnread && !worst) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
+      detail,
+    };
+  }
+  // A deleted namespace is worse than a warning, and leaves nothing behind that could be unwell.
+  if (
+    first &&
+    focus === undefined &&
+    !first.role &&
+    levelOf(first) === 'warning' &&
+    (!worst || worst.symptom === 'warning')
+  ) {
+    return { level: 'warning', sentence: briefText(first), detail };
+  }
+  return { level, sentence: worst ? harmText(worst) : sentenceOf(story), detail };
+}
+
+/** Returns what was done to which object and by whom, without the fields. */
+function briefText(line: StoryLine): string {
+  return causeText({ ...line, cause: { ...line.cause, fields: [], omittedFields: 0 } });
+}
+
+function isSame(a: StoryHarm, b: StoryHarm | undefined): boolean {
+  return a.symptom === b?.symptom && subjectText(a) === subjectText(b);
+}
+
+function sentenceOf(story: Story): string {
+  const { lines, omittedLines, folded, filters, focus, gap, isSinceUnknown, routineKinds, writes } = story;
+  const count = lines.length + omittedLines + folded.count;
+  if (focus !== undefined) {
+    return l10n.t('Kubernetes has recorded no trouble with {0}', focus);
+  }
   if (count > 0) {
     return count === 1 ? l10n.t('1 change was found') : l10n.t('{0} changes were found', numberText(count));
   }
   if (gap || isSinceUnknown || routineKinds.unread > 0) {
     return l10n.t('No change is listed, but not every write could be checked');
   }
-  return filters.length > 0 ? l10n.t('No change matches the filter') : l10n.t('Only routine writes were found');
+  if (filters.length > 0) {
+    return l10n.t('No change matches the filter');
+  }
+  return writes > 0 ? l10n.t('Only routine writes were found') : l10n.t('No writes were found in this span');
 }
 
-function whenText(
-  line: StoryLine,
-  { timeText = time => utcSpanText({ from: time, to: time }) }: StoryViewOptions,
-): string {
-  const { time, isTimeExact, notBefore, notAfter, revision } = line;
+function whenText({ isDifference, since }: Story, line: StoryLine, timeText: (time: number) => string): string {
+  const { time, isTimeExact, notBefore, notAfter, revision, cause } = line;
   if (time !== undefined) {
     return `${isTimeExact ? '' : '~'}${timeText(time)}`;
   }
+  if (cause.isRecorded) {
+    return l10n.t('Time unknown');
+  }
   if (notBefore === undefined) {
-    return l10n.t('Revision {0}', numberText(revision));
+    // Two states do not show when a key was deleted.
+    const isUnknown = isDifference && /^(deleted|leaseEnded)$/.test(cause.action);
+    return isUnknown ? l10n.t('After revision {0}', numberText(since)) : l10n.t('Revision {0}', numberText(revision));
   }
   return notAfter === undefined
     ? l10n.t('After {0}', timeText(notBefore))
     : l10n.t('Between {0} and {1}', timeText(notBefore), timeText(notAfter));
 }
 
-function findingOf(line: StoryLine, look: StoryViewOptions, action: ReportAction | undefined): ReportFinding {
+function messageOf(harms: readonly StoryHarm[]): ReportFinding['paragraphs'] {
+  const { message, symptom } = harms.find(each => each.message) ?? {};
+  // A container writes its own termination message.
+  const label = symptom === 'crash' || symptom === 'memory' ? l10n.t('The Pod reports') : l10n.t('Kubernetes reports');
+  return message === undefined ? [] : [{ label, text: [message] }];
+}
+
+function findingOf(
+  story: Story,
+  line: StoryLine,
+  timeText: (time: number) => string,
+  action: ReportAction | undefined,
+): ReportFinding {
+  const { role, link, through, harms, trigger, cause, revision } = line;
+  const isCause = role === 'likely' || role === 'possible';
+  const when = trigger?.time === undefined ? [] : [timeText(trigger.time)];
+  const sentences = [
+    ...(role ? [{ label: roleText(role), text: firstNames(harms, isCause ? maxHarms : 1, harmText) }] : []),
+    ...(isCause && through ? [{ label: l10n.t('Through'), text: harmText(through) }] : []),
+    ...(isCause && link ? [{ label: l10n.t('Why'), text: linkText(link) }] : []),
+  ];
+  const further = [
+    ...(isCause && trigger ? [{ label: l10n.t('Trigger'), text: [...when, causeText(trigger)].join(' · ') }] : []),
+    ...effectTexts(line),
+    ...(isCause && isUnrecorded(cause) ? [{ label: l10n.t('Writer'), text: unrecordedReason(cause.fields) }] : []),
+  ];
+  const asParagraph = ({ label, text }: (typeof further)[number]) => ({ label, text: [text] });
+  const at = cause.isRecorded || story.isDifference ? [] : [` ${l10n.t('at revision {0}', String(revision))}`];
+  const key = { label: l10n.t('Key'), text: [{ code: keyText(cause.key.subarray(0, 1000)) }, ...at] };
+  // The same message would be repeated for each possible cause.
+  const isFirst = story.lines.find(other => other.harms.some(harm => isSame(harm, harms[0]))) === line;
   return {
     level: levelOf(line),
-    title: `${whenText(line, look)} · ${causeText(line)}`,
+    title: `${whenText(story, line, timeText)} · ${causeText(line)}`,
     items: [],
-    paragraphs: effectTexts(line).map(({ label, text }) => ({ label, text: [text] })),
+    paragraphs: [
+      ...sentences.map(asParagraph),
+      ...(isCause && isFirst ? messageOf(harms) : []),
+      ...further.map(asParagraph),
+      ...(action ? [] : [key]),
+    ],
     commands: [],
     ...(action && { action }),
   };
 }
 
-function levelOf({ cause, effects }: StoryLine): Level {
-  return effects.some(isHarm) || !/^(created|changed|takenOver)$/.test(cause.action) ? 'warning' : 'information';
+function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
+  const names = [...new Set(first.map(subjectText))];
+  return {
+    level: 'information',
+    title: l10n.t('{0} changes ended healthy, or were undone', numberText(count)),
+    items: [],
+    paragraphs: [{ label: l10n.t('Such as'), text: [names.slice(0, maxNamed).join(', ')] }],
+    commands: [],
+  };
+}
+
+function levelOf(line: StoryLine): Level {
+  const isAlarming = /^(hot|flood|failed|silent|malformed)$/.test(line.cause.action) || isLoss(line);
+  return line.role === 'likely' || line.role === 'possible' || isAlarming ? 'warning' : 'information';
 }
 
 /** Returns why a story does not cover the span that was asked for. */
@@ -123,40 +284,55 @@ export function gapTexts({
   gap,
   since,
   isSinceUnknown,
+  recordedSince,
+  hasAuditLog,
   source,
-}: Pick<Story, 'gap' | 'since' | 'isSinceUnknown' | 'source'>): readonly string[] {
+}: Pick<Story, 'gap' | 'since' | 'isSinceUnknown' | 'recordedSince' | 'hasAuditLog' | 'source'>): readonly string[] {
   const revision = numberText(since);
-  if (source.isKine && (isSinceUnknown || gap === 'compacted')) {
-    return [l10n.t('This begins at revision {0}: kine has no earlier history.', revision)];
-  }
-  const texts = {
-    compacted: l10n.t(
-      'The history before revision {0} is compacted. The write-ahead log of a member goes back further.',
-      revision,
-    ),
+  const others = {
     limit: l10n.t('There were too many writes to read all of them. Choose a shorter span, or open a write-ahead log.'),
     unconfirmed: l10n.t('The server did not confirm that it has sent all writes.'),
   };
+  const other = gap && gap !== 'compacted' ? [others[gap]] : [];
+  if (recordedSince !== undefined) {
+    const from = utcSpanText({ from: recordedSince, to: recordedSince });
+    return [
+      l10n.t(
+        'The history begins at revision {0}. Earlier changes since {1} are known only from the times that objects record, and their former values are unknown.',
+        revision,
+        from,
+      ),
+      ...(hasAuditLog
+        ? []
+        : [l10n.t('Deletions and removed fields are missing: a write-ahead log or an audit log has them.')]),
+      ...other,
+    ];
+  }
+  if (source.isKine && (isSinceUnknown || gap === 'compacted')) {
+    return [l10n.t('This begins at revision {0}: kine has no earlier history.', revision)];
+  }
+  const compacted = l10n.t(
+    'The history before revision {0} is compacted. The write-ahead log of a member goes back further.',
+    revision,
+  );
   const unknown = l10n.t(
     'No revision is known for that time, so this begins at revision {0}. The write-ahead log of a member can go back further.',
     revision,
   );
-  return [...(isSinceUnknown ? [unknown] : []), ...(gap ? [texts[gap]] : [])];
+  return [...(isSinceUnknown ? [unknown] : []), ...(gap === 'compacted' ? [compacted] : other)];
 }
 
-function readingTexts({ isDifference }: Story): readonly string[] {
+function readingTexts({ isDifference, hasAuditLog, lines }: Story): readonly string[] {
   return [
-    l10n.t(
-      '"Then" came later, and is linked to the cause by an owner, a node, a namespace or a definition. It is inferred, not recorded.',
-    ),
-    l10n.t(
-      '"Possibly related" only uses or names the object. "At the same time" is the same kind of write, and may be a coincidence.',
-    ),
-    l10n.t(
-      'Writers are field managers. Only the audit log of the API server records users, and who deleted an object.',
-    ),
-    isDifference
-      ? l10n.t('Two states show neither the order of their differences nor what was undone between them.')
-      : l10n.t('A time with ~ is estimated: etcd stores none.'),
+    l10n.t('Causes are inferred: etcd records none.'),
+    ...(!hasAuditLog && lines.some(({ cause }) => cause.object)
+      ? [l10n.t('Writers are field managers. An audit log adds the users.')]
+      : []),
+    ...(isDifference
+      ? [l10n.t('Two states show neither the order of their differences nor what was undone between them.')]
+      : []),
+    ...(lines.some(({ time, isTimeExact }) => time !== undefined && !isTimeExact)
+      ? [l10n.t('A time with ~ is estimated: etcd stores none.')]
+      : []),
   ];
 }

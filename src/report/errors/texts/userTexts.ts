@@ -71,6 +71,11 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
               '{path} has no write-ahead log. Choose a copy of the folder member/wal of a data directory.',
               { path },
             );
+          case 'noAuditLog':
+            return l10n.t(
+              '{path} has no audit events. Choose the file that --audit-log-path of an API server names, in the format json.',
+              { path },
+            );
           case 'severalLogs':
             return l10n.t('{path} has the write-ahead logs of several members. Choose the folder of one of them.', {
               path,

@@ -1,40 +1,64 @@
+import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
+import type { RunContext } from '../../../capabilities/capability';
 import {
   hasMomentBefore,
   type Story,
   type StoryInput,
   whatChangedCapability,
   whatChangedView,
+  whyCapability,
 } from '../../../capabilities/history';
+import { parseTime } from '../../../capabilities/history/resolveRevision';
+import { type JournalEntry, journalSection } from '../../../capabilities/history/whatChanged/journal';
 import { emptyBytes } from '../../../core/base/bytes';
+import { hasCode } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { commands } from '../../../manifest/commands';
+import { errorSentence } from '../../../report/errors/errorSentences';
 import { lastSegment } from '../../../report/keyInput';
 import { numberText, shortened, textLanguage } from '../../../report/messageText';
-import { againAction, exportAction, type ReportView } from '../../../report/reportView';
+import { againAction, exportAction, type ReportAction, type ReportView } from '../../../report/reportView';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import { causeText, effectTexts } from '../../../report/whatChangedTexts';
+import { jsonText } from '../../../report/writers/dataFormats';
+import { fetchLog } from '../../../sources/tunnels/fetchLog';
+import { auditLogOf } from '../../shared/connections/auditLogs';
 import { connectedSource, readableParts } from '../../shared/connections/connectedSource';
+import { programTools } from '../../shared/connections/remotePrompts';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { askForFile } from '../../shared/dialogs/saveText';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
+import { givenTarget } from '../../shared/targets/commandTarget';
 import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
+import { openAuditLog } from '../openAuditLog';
 import { askFilter, askSpan } from './whatChangedQuestions';
 
 interface ShownStory {
   readonly input: StoryInput;
+  /** The object that was asked about, as `whyCapability` takes it. */
+  readonly object?: string | undefined;
+  /** The connection that was read: that of the tab, or a write-ahead log that was fetched for it. */
+  readonly sourceId: string;
   readonly story: Story;
   /** See `Connection.generation`. */
   readonly generation: number | undefined;
   /** The line whose writes are shown instead of all lines. */
   readonly opened?: StoryLine | undefined;
+}
+
+/** What is shown if the cluster does not answer: why, and what etcdscope has seen and done before. */
+interface ShownOutage {
+  readonly sentence: string;
+  readonly journal: readonly JournalEntry[];
 }
 
 const { title } = whatChangedCapability;
@@ -43,49 +67,155 @@ const moreLines = 100;
 const maxPrefixes = 100;
 /** Times that are closer than this, in milliseconds, are shown without a date. */
 const halfDay = 12 * 3_600_000;
+const maxJournal = 100;
 
 /** The page of What Changed. Each line opens its writes, and each write opens its diff. */
-export function whatChangedPage(services: Services): ReportKind<ShownStory> {
+export function whatChangedPage(services: Services): ReportKind<ShownStory | ShownOutage> {
   return {
+    ...storyPage(services),
     title,
-    icon: 'eye',
     tabTitle: name => l10n.t('What Changed: {0}', name),
-    exported: {
-      title: l10n.t('Export What Changed'),
-      suffix: 'changes',
-      formats: whatChangedCapability.formats?.map(format => ({ ...format, write: ({ story }) => format.write(story) })),
-    },
-    view: ({ content }) => viewOf(content),
     run: async target => {
       const connection = await chooseConnection(services, target, { title });
       if (!connection) {
         return undefined;
       }
       const { configuration } = connection;
-      const prefix = await readablePrefix(services, configuration.id);
-      const span = await askSpan(services, connection);
-      return span && { configuration, content: await read(services, configuration.id, { ...span, prefix }) };
-    },
-    act: async (action, { connectionId, content }, change) => {
-      const [name, index] = action.split(' ');
-      const write = content.opened?.firstWrites[Number(index)];
-      if (name === 'diff' && write) {
-        await openWrite(services, connectionId, content, write);
-      } else if (name === beforeThisAction().id && content.opened) {
-        await vscode.commands.executeCommand(commands.rebuildSnapshot, {
-          connectionId,
-          revision: String(content.opened.revision - 1n),
-        });
-      } else if (name === 'line' || name === 'story') {
-        change({ ...content, opened: content.story.lines[Number(index)] });
-      } else {
-        const input = name === 'more' ? { ...content.input, limit: moreLines } : await askFilter(content.input);
-        if (input) {
-          change(await read(services, connectionId, input));
+      let prefix: string | undefined;
+      try {
+        prefix = await readablePrefix(services, configuration.id);
+      } catch (error) {
+        const journal = (await services.journal()).entriesOf(configuration.id).slice(-maxJournal);
+        if (journal.length === 0 || configuration.file || hasCode(error, 'cancelled', 'auth.permissionDenied')) {
+          throw error;
         }
+        return { configuration, content: { sentence: errorSentence(error, services.connections), journal } };
+      }
+      const span = await askSpan(services, connection);
+      return span && { configuration, content: await read(services, configuration.id, { input: { ...span, prefix } }) };
+    },
+  };
+}
+
+/** The same page for one object: that of a row or an editor, or one that the user names. */
+export function whyPage(services: Services): ReportKind<ShownStory | ShownOutage> {
+  return {
+    ...storyPage(services),
+    title: whyCapability.title,
+    tabTitle: name => l10n.t('Why Unhealthy: {0}', name),
+    run: async given => {
+      const target = givenTarget(given);
+      const connection = await chooseConnection(services, target ?? given, { title: whyCapability.title });
+      const prompt = l10n.t('The object as for kubectl, such as deploy/web -n shop');
+      const object =
+        connection && (target ? keyText(target.key) : await showInputBox({ title: whyCapability.title, prompt }));
+      if (!connection || !object) {
+        return undefined;
+      }
+      const { configuration } = connection;
+      return { configuration, content: await read(services, configuration.id, { input: {}, object }) };
+    },
+  };
+}
+
+function storyPage(
+  services: Services,
+): Pick<ReportKind<ShownStory | ShownOutage>, 'icon' | 'exported' | 'view' | 'act'> {
+  return {
+    icon: 'eye',
+    exported: {
+      title: l10n.t('Export What Changed'),
+      suffix: 'changes',
+      formats: whatChangedCapability.formats?.map(format => ({
+        ...format,
+        write: content => ('story' in content ? format.write(content.story) : jsonText(content)),
+      })),
+    },
+    view: ({ content, name }) => ('story' in content ? viewOf(content) : outageView(content, name)),
+    act: async (action, { connectionId, content }, change) => {
+      const next = 'story' in content ? await act(services, action, connectionId, content) : undefined;
+      if (next) {
+        change(next);
       }
     },
   };
+}
+
+/** Returns what the tab shows next, if that is different. */
+async function act(
+  services: Services,
+  action: string,
+  connectionId: string,
+  content: ShownStory,
+): Promise<ShownStory | undefined> {
+  const { story, opened, input, sourceId } = content;
+  const [name, index] = action.split(' ');
+  const again = (changed: StoryInput | undefined) =>
+    changed && read(services, connectionId, { ...content, input: changed });
+  switch (name) {
+    case 'line':
+    case 'story':
+      return { ...content, opened: story.lines[Number(index)] };
+    case 'more':
+      return again({ ...input, limit: moreLines, all: true });
+    case 'filter':
+      return again(await askFilter(input));
+    case 'audit':
+      return again((await openAuditLog(services, { connectionId })) ? input : undefined);
+    case 'fetch':
+      return fetchAndRead(services, connectionId, content);
+    case 'open': {
+      const { cause, revision } = story.lines[Number(index)] ?? {};
+      await (cause &&
+        vscode.commands.executeCommand(
+          'vscode.open',
+          uriFromKey({ connectionId: sourceId, key: cause.key }, { revision }),
+        ));
+      return undefined;
+    }
+    case 'diff': {
+      const write = opened?.firstWrites[Number(index)];
+      await (write && openWrite(services, sourceId, content, write));
+      return undefined;
+    }
+    default:
+      await (opened &&
+        vscode.commands.executeCommand(commands.rebuildSnapshot, {
+          connectionId: sourceId,
+          revision: String(opened.revision - 1n),
+        }));
+      return undefined;
+  }
+}
+
+/** Copies the write-ahead log through ssh, opens it, and asks it the same question. */
+async function fetchAndRead(
+  services: Services,
+  connectionId: string,
+  content: ShownStory,
+): Promise<ShownStory | undefined> {
+  const { connections, log } = services;
+  const { ssh = '', name = '' } = connections.find(connectionId)?.configuration ?? {};
+  const file = await askForFile({
+    title: l10n.t('Save the Write-Ahead Log, Which Contains Every Secret'),
+    name: `${name}-member`,
+    ending: 'tgz',
+    format: l10n.t('Archives'),
+    // Not the workspace, so that it does not end up in a repository.
+    folder: vscode.Uri.file(homedir()),
+  });
+  if (file?.scheme !== 'file') {
+    return undefined;
+  }
+  await withCancellableProgress(
+    l10n.t('Fetching the write-ahead log from {0}', shortened(ssh)),
+    undefined,
+    (_report, signal) => fetchLog(ssh, file.fsPath, programTools(log), signal),
+  );
+  await vscode.commands.executeCommand(commands.openSnapshot, file);
+  const { id } =
+    connections.all.find(({ configuration }) => configuration.file?.path === file.fsPath)?.configuration ?? {};
+  return id === undefined ? undefined : read(services, connectionId, { ...content, sourceId: id });
 }
 
 /**
@@ -100,41 +230,85 @@ async function readablePrefix({ connections }: Services, id: string): Promise<st
   return first && keyText(first.key);
 }
 
-async function read(services: Services, id: string, input: StoryInput): Promise<ShownStory> {
+async function read(
+  services: Services,
+  id: string,
+  { input, object, sourceId = id }: Pick<ShownStory, 'input' | 'object'> & { readonly sourceId?: string },
+): Promise<ShownStory> {
   // Unlike the tree, What Changed is not limited to the browsed revision.
-  const source = await connectedSource(services.connections, id);
+  const source = await connectedSource(services.connections, sourceId);
   const progressTitle = l10n.t("Reading the writes of '{0}'", shortened(source.configuration.name));
-  const story = await withCancellableProgress(progressTitle, undefined, (report, signal) =>
-    whatChangedCapability.run(source, input, {
+  const story = await withCancellableProgress(progressTitle, undefined, async (report, signal) => {
+    const context: RunContext = {
       signal,
       progress: share => report({ share }),
       openSource: other => connectedSource(services.connections, other),
-    }),
-  );
-  if (!story.isDifference) {
-    (await services.incidents()).addStory(id, story.lines.slice(0, 10));
-  }
-  return { input, story, generation: source.generation };
+      auditLog: await auditLogOf(id, signal),
+    };
+    return object === undefined
+      ? whatChangedCapability.run(source, input, context)
+      : whyCapability.run(source, { object, limit: input.limit }, context);
+  });
+  const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
+  const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];
+  const journal = entries.filter(({ time }) => time >= from && time <= to).slice(-maxJournal);
+  return { input, object, sourceId, story: { ...story, journal }, generation: source.generation };
 }
 
-function viewOf({ story, opened, input }: ShownStory): ReportView {
-  const view = whatChangedView(story, {
-    timeText: time => (Math.abs(Date.now() - time) < halfDay ? timeText : dateTimeText)(time, textLanguage),
-    actionOf: ({ writes }, index) => ({
-      id: `line ${index}`,
-      label: writes === 1 ? l10n.t('Show Write') : l10n.t('Show {0} Writes', numberText(writes)),
-    }),
-  });
-  const facts = [...view.facts, l10n.t('time zone {0}', Intl.DateTimeFormat().resolvedOptions().timeZone)];
+function localTime(time: number): string {
+  return (Math.abs(Date.now() - time) < halfDay ? timeText : dateTimeText)(time, textLanguage);
+}
+
+function zoneText(): string {
+  return l10n.t('time zone {0}', Intl.DateTimeFormat().resolvedOptions().timeZone);
+}
+
+function outageView({ sentence, journal }: ShownOutage, name: string): ReportView {
+  return {
+    title,
+    facts: [name, zoneText()],
+    verdict: { level: 'bad', sentence: l10n.t('The writes of the cluster cannot be read'), detail: sentence },
+    sections: [journalSection(journal, localTime)],
+    actions: [
+      { id: exportAction, label: l10n.t('Export…') },
+      { id: againAction, label: l10n.t('Try Again'), isPrimary: true },
+    ],
+  };
+}
+
+function lineAction({ writes, cause }: StoryLine, index: number): ReportAction | undefined {
+  if (writes === 0) {
+    return /^(deleted|missing)$/.test(cause.action) ? undefined : { id: `open ${index}`, label: l10n.t('Open Key') };
+  }
+  return {
+    id: `line ${index}`,
+    label: writes === 1 ? l10n.t('Show Write') : l10n.t('Show {0} Writes', numberText(writes)),
+  };
+}
+
+function viewOf({ story, opened, input, object }: ShownStory): ReportView {
+  const view = whatChangedView(story, { timeText: localTime, actionOf: lineAction });
+  if (opened) {
+    return {
+      ...view,
+      ...writesView(opened),
+      verdictActions: hasMomentBefore(story, opened) ? [beforeThisAction()] : [],
+    };
+  }
+  const hasObjects = story.lines.some(({ cause }) => cause.object);
   const actions = [
-    ...(story.omittedLines > 0 && !input.limit ? [{ id: 'more', label: l10n.t('Show More Lines') }] : []),
-    { id: 'filter', label: l10n.t('Filter…') },
+    story.omittedLines + story.folded.count > 0 && !input.limit && { id: 'more', label: l10n.t('Show More Lines') },
+    hasObjects && !story.hasAuditLog && { id: 'audit', label: l10n.t('Open Audit Log…') },
+    object === undefined && { id: 'filter', label: l10n.t('Filter…') },
     { id: exportAction, label: l10n.t('Export…') },
-    { id: againAction, label: l10n.t('Choose Span…'), isPrimary: true },
+    object === undefined && { id: againAction, label: l10n.t('Choose Span…'), isPrimary: true },
   ];
-  return opened
-    ? { ...view, ...writesView(opened), verdictActions: hasMomentBefore(story, opened) ? [beforeThisAction()] : [] }
-    : { ...view, facts, actions };
+  return {
+    ...view,
+    facts: [...view.facts, zoneText()],
+    verdictActions: story.logCopy ? [{ id: 'fetch', label: l10n.t('Fetch Write-Ahead Log…') }] : [],
+    actions: actions.filter(action => action !== false),
+  };
 }
 
 function writesView(line: StoryLine): Pick<ReportView, 'verdict' | 'sections' | 'actions'> {

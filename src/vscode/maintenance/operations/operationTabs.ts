@@ -180,7 +180,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
         signal: stop.signal,
         onEvent: event => {
           const { index, state, report: step } = event;
-          void this.services.incidents().then(journal => journal.ranStep(connectionId, plan, event));
+          void this.services.journal().then(journal => journal.ranStep(connectionId, plan, event));
           steps[index] = step;
           if (state === 'ended') {
             this.services.log.info(`${this.operation.panel}: ${step.step.kind} ${step.outcome}`);

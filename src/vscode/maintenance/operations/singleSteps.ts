@@ -86,7 +86,7 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
       apply({
         signal,
         onStep: event => {
-          void services.incidents().then(journal => journal.ranStep(configuration.id, plan, event));
+          void services.journal().then(journal => journal.ranStep(configuration.id, plan, event));
           progress({ share: event.index / plan.steps.length, step: textOf(event.report, plan), hasAmount: true });
         },
       }),

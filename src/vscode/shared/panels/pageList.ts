@@ -50,7 +50,7 @@ const pages = {
   timeline: { kind: 'recover', label: () => l10n.t('Timeline'), command: 'showTimeline', applies: isFile },
   restorePlan: { kind: 'recover', label: () => l10n.t('Restore Plan'), command: 'planRestore', applies: isSnapshot },
   story: { kind: 'watch', label: () => l10n.t('What Changed'), command: 'whatChanged' },
-  incident: { kind: 'watch', label: () => l10n.t('Incident Timeline'), command: 'showIncidentTimeline' },
+  why: { kind: 'watch', label: () => l10n.t('Why Unhealthy') },
 } satisfies Record<string, PageEntry>;
 
 export type PageName = keyof typeof pages;

@@ -159,7 +159,7 @@ async function report(
   if (logLine) {
     services.log.info(logLine);
   }
-  void services.incidents().then(journal => journal.did(connectionId, sentence));
+  void services.journal().then(journal => journal.did(connectionId, sentence));
   for (const range of changed) {
     services.keyChanges.fire({ connectionId, ...range, ...(level === 'good' && { calledOn }) });
   }

@@ -1,14 +1,11 @@
 import assert from 'node:assert/strict';
-import { incidentText } from '../../../src/capabilities/history/whatChanged/incidentTimeline';
 import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { ClusterCondition } from '../../../src/core/health/members/quorum';
-import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';
-import { IncidentJournal } from '../../../src/vscode/shared/incidentJournal';
-import { withIncident } from '../../support/recordedIncidents';
+import { Journal } from '../../../src/vscode/shared/storedJournal';
 
-describe('the incident timeline', () => {
+describe('the journal of what etcdscope has seen and done', () => {
   let stored: string;
   const memory = {
     get: () => JSON.parse(stored),
@@ -17,8 +14,8 @@ describe('the incident timeline', () => {
     },
   };
   const open = (changes = new Emitter<Connection>()) =>
-    new IncidentJournal({ all: [], onDidChangeCondition: changes.event, onDidChangeState: changes.event }, memory);
-  const sentences = (journal: IncidentJournal) => journal.entriesOf('prod').map(({ sentence }) => sentence);
+    new Journal({ all: [], onDidChangeCondition: changes.event, onDidChangeState: changes.event }, memory);
+  const sentences = (journal: Journal) => journal.entriesOf('prod').map(({ sentence }) => sentence);
 
   beforeEach(() => {
     stored = '"not a list"';
@@ -67,20 +64,7 @@ describe('the incident timeline', () => {
         'Not reachable: etcd-1.',
       ],
     );
-    assert.match(
-      incidentText('prod', journal.entriesOf('prod')),
-      /UTC {2}action: Defragmented etcd-3 in .*96\S* MiB → 22\S* MiB/,
-    );
-  });
-
-  it('has each line of a story once, and stores it without values', async () => {
-    const { lines } = await withIncident('bad-rollout', log => whatChanged(log, { limit: 1 }));
-    const journal = open();
-    journal.addStory('prod', lines);
-    journal.addStory('prod', lines);
-    assert.match(sentences(journal).join('\n'), /^Deployment shop\/web: .*1\.9\.0-rc1.*$/);
-    assert.match(sentences(open()).join('\n'), /^Deployment shop\/web: \S+image changed.*$/);
-    assert.doesNotMatch(stored, /1\.9\.0/);
+    assert.match(sentences(journal).join('\n'), /Defragmented etcd-3 in .*96\S* MiB → 22\S* MiB/);
   });
 
   it('drops the oldest entries', () => {

@@ -2,33 +2,27 @@ import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import {
   conditionSentences,
-  type IncidentEntry,
-  incidentEntries,
-  lineWithoutValues,
+  type JournalEntry,
+  journalEntries,
   maxEntries,
   maxSentence,
   stepSentence,
-} from '../../capabilities/history/whatChanged/incidentTimeline';
-import { RecentMap } from '../../core/base/collections';
+} from '../../capabilities/history/whatChanged/journal';
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { ClusterCondition } from '../../core/health/members/quorum';
-import type { StoryLine } from '../../core/inspection/whatChanged/changeStory';
 import type { Plan, PlanEvent } from '../../core/operations';
 import { errorSummary } from '../../report/errors/errorSentences';
-import { lineText } from '../../report/whatChangedTexts';
 import type { Connection, Connections } from './connections/connection';
 
-const memoryKey = 'incidentTimeline';
+const memoryKey = 'journal';
 /** How long entries are kept, in milliseconds. */
 const maxAge = 30 * 86_400_000;
 
-/** Keeps the incident timelines of all connections, also for later windows. */
-export class IncidentJournal extends DisposableOwner {
+/** Keeps what etcdscope has observed and done with each connection, also for later windows. */
+export class Journal extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<string>());
   private readonly known = new Map<string, { readonly condition?: ClusterCondition; readonly generation: number }>();
-  /** The lines of What Changed with their values. They stay in the memory of this window, and are never saved. */
-  private readonly fullLines = new RecentMap<string, string>(maxEntries);
 
   /** Fires with the id of a connection. */
   readonly onDidChange = this.changes.event;
@@ -46,40 +40,21 @@ export class IncidentJournal extends DisposableOwner {
   }
 
   /** Returns the entries of a connection, the oldest first. */
-  entriesOf(connectionId: string): readonly IncidentEntry[] {
+  entriesOf(connectionId: string): readonly JournalEntry[] {
     return this.stored()
       .filter(entry => entry.connectionId === connectionId)
-      .map(entry => ({ ...entry, sentence: this.fullLines.get(`${connectionId} ${entry.id}`) ?? entry.sentence }))
       .sort((a, b) => a.time - b.time);
   }
 
   /** Records what etcdscope has done. The sentence must contain no value. */
   did(connectionId: string, sentence: string): void {
-    this.add(connectionId, [{ time: Date.now(), origin: 'done', sentence }]);
+    this.add(connectionId, { time: Date.now(), origin: 'done', sentence });
   }
 
   ranStep(connectionId: string, plan: Plan, { state, report }: PlanEvent): void {
     if (state === 'ended') {
       this.did(connectionId, stepSentence(report, plan));
     }
-  }
-
-  addStory(connectionId: string, lines: readonly StoryLine[]): void {
-    const entries = lines.flatMap(line => {
-      const { time = -1, revision, isTimeExact } = line;
-      const id = `${revision} ${time}`;
-      this.fullLines.set(`${connectionId} ${id}`, lineText(line));
-      const entry = { time, isEstimate: !isTimeExact, origin: 'story', sentence: lineWithoutValues(line), id } as const;
-      return Number.isSafeInteger(time) && time >= 0 ? [entry] : [];
-    });
-    this.add(connectionId, entries);
-  }
-
-  clear(connectionId: string): void {
-    this.store(
-      connectionId,
-      this.stored().filter(entry => entry.connectionId !== connectionId),
-    );
   }
 
   private observe({ configuration: { id, file }, state, generation = 0, ...connection }: Connection): void {
@@ -96,28 +71,21 @@ export class IncidentJournal extends DisposableOwner {
     ];
     // A repeated observation is dropped: each attempt to connect fails in the same way, and other windows record it too.
     if (sentences.length > 0 && sentences.join(' ') !== last()?.sentence) {
-      this.add(id, [{ time: Date.now(), origin: 'seen', sentence: sentences.join(' ') }]);
+      this.add(id, { time: Date.now(), origin: 'seen', sentence: sentences.join(' ') });
     }
   }
 
-  private add(connectionId: string, entries: readonly Omit<IncidentEntry, 'connectionId'>[]): void {
-    const ids = new Set(entries.flatMap(({ id }) => id ?? []));
-    // Lines of What Changed do not expire by their time, because they can be from an old file that was opened just now.
-    const isKept = ({ connectionId: other, id, time }: IncidentEntry) =>
-      id === undefined ? Date.now() - time < maxAge : other !== connectionId || !ids.has(id);
-    const added = entries.map(entry => ({ ...entry, connectionId, sentence: entry.sentence.slice(0, maxSentence) }));
-    this.store(connectionId, [...this.stored().filter(isKept), ...added].slice(-maxEntries));
+  private add(connectionId: string, entry: Omit<JournalEntry, 'connectionId'>): void {
+    const kept = this.stored().filter(({ time }) => Date.now() - time < maxAge);
+    const all = [...kept, { ...entry, connectionId, sentence: entry.sentence.slice(0, maxSentence) }];
+    // A failure to save is ignored, because it must not stop the change that is being recorded.
+    this.memory.update(memoryKey, all.slice(-maxEntries)).then(undefined, () => undefined);
+    this.changes.fire(connectionId);
   }
 
   /** Reads the saved entries each time, because other windows also write them. */
-  private stored(): readonly IncidentEntry[] {
+  private stored(): readonly JournalEntry[] {
     const stored = this.memory.get<unknown>(memoryKey);
-    return incidentEntries(stored) ? stored : [];
-  }
-
-  private store(connectionId: string, entries: readonly IncidentEntry[]): void {
-    // A failure to save is ignored, because it must not stop the change that is being recorded.
-    this.memory.update(memoryKey, entries).then(undefined, () => undefined);
-    this.changes.fire(connectionId);
+    return journalEntries(stored) ? stored : [];
   }
 }
