@@ -3,7 +3,9 @@ import type { ShapeType } from '../../core/base/shape';
 import type { HistoryEnd } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { keyText } from '../../core/keyspace/keyText';
-import { changeWords, unreadText, writerWords } from '../../report/changeWords';
+import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
+import { objectOfKey } from '../../core/kubernetes/registryObjects';
+import { unreadText, unrecordedReason, userWords, writerWords } from '../../report/changeWords';
 import { keyFromInput } from '../../report/keyInput';
 import { numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -15,14 +17,15 @@ import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
-import { readTimes } from './readTimes';
+import { readTimes, readUsers, spanOf } from './readTimes';
 import { readRevisionDetails } from './revisionDetails';
-import { type RevisionDetails, revisionRows } from './revisionRow';
+import { foldStatus, type RevisionDetails, type RevisionRow, revisionRows, rowWords } from './revisionRow';
 import { utcSpanText } from './timeSpanTexts';
 
 const input = inputOf({
   key: argument(required(field.key(l10n.t('The key, which can be deleted.')))),
   from: field.source(l10n.t('A snapshot or a write-ahead log of the same cluster, for older values.')),
+  all: field.flag(l10n.t('Also lists the writes that have changed only the status of an object.')),
   ...pageFields(),
 });
 
@@ -32,7 +35,12 @@ interface Write extends Partial<RevisionDetails> {
   readonly isEstimate: boolean;
   /** 1 for the write that created the key. */
   readonly version: bigint;
+  /** 0 without one. */
+  readonly lease: bigint;
   readonly time?: TimeSpan | undefined;
+  readonly user?: FoundUser | undefined;
+  /** What it has changed, in words. */
+  readonly summary: string;
 }
 
 export interface History extends UnusedFiles {
@@ -42,6 +50,8 @@ export interface History extends UnusedFiles {
   readonly key: Uint8Array;
   /** Newest first. */
   readonly writes: Listed<Write>;
+  /** The number of writes that are not listed, because they have changed only the status. */
+  readonly statusWrites: number;
   readonly end: HistoryEnd;
 }
 
@@ -52,6 +62,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
   effect: 'reads',
   // The answer is about the writes of a span, which it names.
   ignoredGaps: ['startsLate'],
+  usesAuditLog: true,
   input,
   run: async (source, input, context) => {
     const { signal = new AbortController().signal, decrypt } = context;
@@ -61,33 +72,55 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
     const isFileUnused =
       file !== undefined && revisions.every(({ connectionId }) => connectionId !== file.configuration.id);
     const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
-    const rows = await pageOf(all, input);
     const open = async (_target: unknown, value: Uint8Array) => ({
       plaintext: (await decrypt?.({ key, value })) ?? value,
     });
-    const describe = describing(context);
-    await readRevisionDetails(
-      async id => (file?.configuration.id === id ? file : source).wholeReader,
-      rows.items,
-      { open },
-      signal,
-      source.etcdPrefixes,
-      describe,
-    );
+    const readDetails = (rows: readonly RevisionRow[]) =>
+      readRevisionDetails(
+        async id => (file?.configuration.id === id ? file : source).wholeReader,
+        rows.filter(({ details }) => !details),
+        { open },
+        signal,
+        source.etcdPrefixes,
+        describing(context),
+      );
+    // Only its value shows that a write is of a status.
+    await readDetails(input.all || !objectOfKey(key, source.etcdPrefixes) ? [] : all);
+    const shown = input.all ? all : [...foldStatus(all).keys()];
+    const rows = await pageOf(shown, input);
+    await readDetails(rows.items);
     await readTimes(source.reader, rows.items, signal, true);
-    const items = rows.items.map(({ written: { type, modRevision, version, isLikely = false }, details, time }) => {
-      const exact = details?.origin?.kind === 'writer' ? details.origin.time : undefined;
-      const when = exact === undefined ? time : { from: exact, to: exact };
-      return { type, revision: modRevision, isEstimate: isLikely, version, time: when, ...details };
+    await readUsers(rows.items, source.etcdPrefixes, context);
+    const items = rows.items.map(row => {
+      const { type, modRevision: revision, version, lease, isLikely: isEstimate = false } = row.written;
+      return {
+        type,
+        revision,
+        isEstimate,
+        version,
+        lease,
+        time: spanOf(row),
+        user: row.user,
+        summary: writeText(row),
+        ...row.details,
+      };
     });
-    return { source: sourceFacts(source, revision), key, writes: { ...rows, items }, isFileUnused, ...limits };
+    const statusWrites = all.length - shown.length;
+    return {
+      source: sourceFacts(source, revision),
+      key,
+      writes: { ...rows, items },
+      statusWrites,
+      isFileUnused,
+      ...limits,
+    };
   },
   report: historyReport,
   fails: ({ writes }) => writes.total === 0,
   formats: [{ ending: 'json', description: l10n.t('each write, with its changed fields'), write: jsonText }],
 };
 
-function historyReport({ source, key, writes, end, isFileUnused, ...unused }: History): ReportView {
+function historyReport({ source, key, writes, statusWrites, end, isFileUnused, ...unused }: History): ReportView {
   const notes = unusedFileNotes(unused);
   const names = { key: keyText(key), count: numberText(writes.total) };
   const ends: Readonly<Record<HistoryEnd, string>> = {
@@ -106,19 +139,33 @@ function historyReport({ source, key, writes, end, isFileUnused, ...unused }: Hi
           : writes.total === 1
             ? l10n.t("1 revision of '{key}'", names)
             : l10n.t("{count} revisions of '{key}'", names),
-      detail: [ends[end], ...(isFileUnused && notes.length === 0 ? [unusedFileText()] : notes)].join(' ').trim(),
+      detail: [
+        ...(statusWrites > 0
+          ? [l10n.t('Not listed, because only the status has changed: {0}.', numberText(statusWrites))]
+          : []),
+        ends[end],
+        ...(isFileUnused && notes.length === 0 ? [unusedFileText()] : notes),
+      ]
+        .join(' ')
+        .trim(),
     },
     sections: [
       {
         title: l10n.t('Newest First'),
-        text: pageText(writes),
+        text: [[...pageText(writes), ...unrecordedTexts(writes.items)].join(' ')].filter(Boolean),
         table: {
           head: [[l10n.t('Revision')], [l10n.t('Time')], [l10n.t('Written by')], [l10n.t('Change')]],
           rows: writes.items.map(write => [
             [revisionText(write.revision, write.isEstimate)],
             [utcSpanText(write.time)],
-            [writerWords(write.origin)],
-            [writeText(write)],
+            [
+              write.user
+                ? [userWords(write.user), ...(write.origin?.kind === 'writer' ? [writerWords(write.origin)] : [])].join(
+                    ', ',
+                  )
+                : writerWords(write.origin),
+            ],
+            [write.summary],
           ]),
           numbers: [0],
         },
@@ -127,10 +174,18 @@ function historyReport({ source, key, writes, end, isFileUnused, ...unused }: Hi
   };
 }
 
-function writeText({ type, version, change, kind, size }: Write): string {
+function writeText(row: RevisionRow): string {
+  const { type, version } = row.written;
   if (type === 'delete') {
     return l10n.t('deleted');
   }
-  const words = change && changeWords({ change, kind });
-  return words || (version === 1n ? l10n.t('created') : size === undefined ? l10n.t('not read') : unreadText());
+  return rowWords(row) || (version === 1n ? l10n.t('created') : row.details ? unreadText() : l10n.t('not read'));
+}
+
+/** Returns why the writes without a writer have none. */
+function unrecordedTexts(writes: readonly Write[]): readonly string[] {
+  const reasons = writes.flatMap(({ origin, change, user }) =>
+    origin && origin.kind !== 'writer' && change?.what === 'fields' && !user ? [unrecordedReason(change.fields)] : [],
+  );
+  return [...new Set(reasons)];
 }

@@ -1,18 +1,22 @@
 /** The capabilities of this subject, and what `src/vscode/history` uses of their parts. */
+
 export { blameCapability } from './blame/blameCapability';
 export { historyCapability } from './historyCapability';
 export { unusedFileNotes } from './joinFiles';
 export { keyHistory } from './keyHistory';
-export { readTimes } from './readTimes';
+export { readTimes, readUsers } from './readTimes';
 export { readRevisionDetails } from './revisionDetails';
 export {
   changedFields,
+  foldStatus,
   isRevisionRow,
   isStatusRow,
   type RevisionRow,
   recordedTime,
   revisionRows,
+  rowWords,
   type SourcedRevision,
 } from './revisionRow';
 export { type StoryInput, whatChangedCapability } from './whatChanged/whatChangedCapability';
 export { hasMomentBefore, type Story, whatChangedView } from './whatChanged/whatChangedView';
+export { whyCapability } from './whatChanged/whyCapability';

@@ -1,6 +1,9 @@
 import { throwIfAborted } from '../../core/base/errors';
+import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { type RevisionRow, recordedTime } from './revisionRow';
+import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { type AuditContext, usersOf } from './auditUsers';
+import { changedFields, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
 import { timeOfRevision } from './revisionTimes';
 
 /** The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search can read its Leases. */
@@ -17,11 +20,59 @@ export async function readTimes(
   isExact = false,
 ): Promise<void> {
   const isOpen = (row: RevisionRow) => row.connectionId === row.subjectId && recordedTime(row) === undefined;
-  for (const row of rows.filter(isOpen).slice(0, maxRows)) {
+  const open = rows.filter(isOpen).sort((a, b) => Number(isStatusRow(a)) - Number(isStatusRow(b)));
+  for (const row of open.slice(0, maxRows)) {
     throwIfAborted(signal);
     row.time = await timeOfRevision(reader, row.written.modRevision, { signal, isExact });
   }
   orderTimes(rows);
+  // A write is between its neighbors, whose times can be known.
+  const times = rows.map(row => spanOf(row));
+  for (const [index, row] of rows.entries()) {
+    const [from, to] = [
+      times.slice(index + 1, index + maxRows).find(Boolean)?.from,
+      times.slice(Math.max(0, index - maxRows), index).findLast(Boolean)?.to,
+    ];
+    row.time ??= !times[index] && from !== undefined && to !== undefined && from <= to ? { from, to } : undefined;
+  }
+}
+
+/** Returns the time of a row: the recorded one, or else the estimate. */
+export function spanOf(row: RevisionRow): TimeSpan | undefined {
+  const exact = recordedTime(row);
+  return exact === undefined ? row.time : { from: exact, to: exact };
+}
+
+/**
+ * Sets the users of rows whose details and times are read.
+ * @throws EtcdscopeError as `usersOf`.
+ */
+export async function readUsers(
+  rows: readonly RevisionRow[],
+  etcdPrefixes: EtcdPrefixes,
+  context: AuditContext,
+): Promise<void> {
+  const writes = rows.map(row => {
+    const { type, version, modRevision: revision } = row.written;
+    const { origin } = row.details ?? {};
+    const action = type === 'delete' ? 'deleted' : version === 1n ? 'created' : 'changed';
+    const writer = origin?.kind === 'writer' ? origin.manager.name : undefined;
+    const isRequest = changedFields(row).some(
+      ({ path, what }) => path === 'metadata.deletionTimestamp' && what === 'added',
+    );
+    return {
+      key: row.key,
+      action: isRequest ? 'deleted' : action,
+      revision,
+      writer,
+      ...spanOf(row),
+      isStatus: isStatusRow(row) && !isRequest,
+    };
+  });
+  for (const [index, user] of (await usersOf(writes, etcdPrefixes, context)).entries()) {
+    const row = rows[index] as RevisionRow;
+    row.user = row.details?.origin?.kind === 'thisWindow' ? undefined : user;
+  }
 }
 
 /** The maximum correction of an estimate, in milliseconds. It is limited because an object can claim any time. */

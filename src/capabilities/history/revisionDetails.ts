@@ -10,7 +10,7 @@ import type { AtRestValues } from '../encryption/atRest/atRestValues';
 import type { RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */
-const maxRows = 100;
+const maxRows = 500;
 
 /** Maximum size of all values that are read for one history, in bytes. */
 const maxBytes = 16 * 1024 * 1024;
@@ -86,7 +86,7 @@ function detailsOf(
     return { size, ...(origin && { origin }) };
   }
   const stored = { key, after: after.stored, ...(before && { before: before.stored }) };
-  const change = describe(stored, etcdPrefixes, { most: maxFields });
+  const change = describe(stored, etcdPrefixes, { most: maxFields, showsNewText: true });
   const isDecrypted = [before, after].some(value => value && value.plaintext !== value.stored);
   const decrypted = { key, after: after.plaintext, ...(before && { before: before.plaintext }) };
   return { size, ...(isDecrypted ? describeDecryptedChange(change, decrypted, maxFields, etcdPrefixes) : change) };

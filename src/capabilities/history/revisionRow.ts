@@ -1,6 +1,11 @@
+import * as l10n from '@vscode/l10n';
+import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
+import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
 import type { FieldChange, ValueChange, WriteOrigin } from '../../core/kubernetes/diff';
+import { isCompanion } from '../../core/kubernetes/diff/fieldNames';
+import { changeWords, withoutCompanions } from '../../report/changeWords';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 
 /** What the value of a revision shows about its write. */
@@ -33,6 +38,8 @@ export interface RevisionRow extends ConnectionKey {
   details?: RevisionDetails;
   /** When it was written, if that is known and the value does not show it. Added with the details. */
   time?: TimeSpan | undefined;
+  /** Added with the details, if there is an audit log. */
+  user?: FoundUser | undefined;
 }
 
 /** Returns the rows of a history, newest first. */
@@ -59,12 +66,46 @@ export function changedFields({ details }: RevisionRow): readonly FieldChange[] 
   return details?.change?.what === 'fields' ? details.change.fields : [];
 }
 
-/** Returns true if a write names only the status of a Kubernetes object, which controllers write after each real change. */
+/** Returns true if a write has changed only the status of a Kubernetes object, which controllers write after each real change. */
 export function isStatusRow(row: RevisionRow): boolean {
-  const fields = changedFields(row);
-  return (
-    row.details?.kind !== undefined && fields.length > 0 && fields.every(({ path }) => /^status($|[.[])/.test(path))
-  );
+  const { kind, change } = row.details ?? {};
+  return kind !== undefined && change?.what === 'fields' && change.fields.every(({ path }) => isCompanion(path));
+}
+
+/** Returns the rows that are more than a status, each with the writes of a status that followed it. All are newest first. */
+export function foldStatus(rows: readonly RevisionRow[]): ReadonlyMap<RevisionRow, readonly RevisionRow[]> {
+  const folded = new Map<RevisionRow, readonly RevisionRow[]>();
+  let later: RevisionRow[] = [];
+  for (const row of rows) {
+    if (isStatusRow(row) && row !== rows.at(-1)) {
+      later.push(row);
+    } else {
+      folded.set(row, later);
+      later = [];
+    }
+  }
+  return folded;
+}
+
+/** Returns what a write has changed, in one line: its value, and its lease. Empty if its value is unknown. */
+export function rowWords(
+  { written, previous, details }: RevisionRow,
+  change = details?.change,
+  isShort = false,
+): string {
+  const [had, has] = [previous?.lease ?? written.lease, written.lease];
+  const lease =
+    had === has || written.type === 'delete'
+      ? undefined
+      : has === 0n
+        ? l10n.t('lease {0} removed: no longer expires', leaseText(had))
+        : had === 0n
+          ? l10n.t('lease {0} added: can expire', leaseText(has))
+          : l10n.t('lease {0} → {1}', leaseText(had), leaseText(has));
+  const shown = change && withoutCompanions(change);
+  const value =
+    shown && !(lease && shown.what === 'same') ? changeWords({ change: shown, kind: details?.kind }, isShort) : '';
+  return [lease, value].filter(Boolean).join(' · ');
 }
 
 export function isRevisionRow(value: unknown): value is RevisionRow {

@@ -1,11 +1,14 @@
+import { setTimeout } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../capabilities/errorAbout';
 import {
+  foldStatus,
   keyHistory,
   type RevisionRow,
   readRevisionDetails,
   readTimes,
+  readUsers,
   revisionRows,
   unusedFileNotes,
 } from '../../capabilities/history';
@@ -17,10 +20,12 @@ import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
 import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
 import { readKey } from '../../core/keyspace/readKey';
+import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { contextKeys, views } from '../../manifest/ids';
 import { lastSegment } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { setContext } from '../shared/commandRegistry';
+import { auditLogOf } from '../shared/connections/auditLogs';
 import { connectedSource, otherFiles, readableReader } from '../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../shared/connections/connection';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
@@ -30,12 +35,18 @@ import type { KeyTarget } from '../shared/targets/keyTarget';
 import { loadDescribeChange } from '../shared/values/messageTypes';
 import { revisionItem } from './revisionItem';
 
+/** How long the rows of an object wait for their details, in milliseconds. */
+const maxFoldingWait = 1000;
+
 /** The view below the keyspace that lists the revisions of a single key, newest first. Showing a different key replaces them. */
 export class HistoryView implements Disposable, vscode.TreeDataProvider<RevisionRow> {
   private readonly disposables = new DisposableStore();
   private readonly changes = this.disposables.add(new vscode.EventEmitter<RevisionRow[] | undefined>());
   private readonly view: vscode.TreeView<RevisionRow>;
   private rows: RevisionRow[] = [];
+  /** The rows of the first level, each with its writes of a status. */
+  private folded: ReadonlyMap<RevisionRow, readonly RevisionRow[]> = new Map();
+  private details: Promise<void> | undefined;
   private target: KeyTarget | undefined;
   private loading = new AbortController();
   private readonly follower: HistoryFollower;
@@ -83,28 +94,34 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
   }
 
   getChildren(row?: RevisionRow): RevisionRow[] {
-    return row ? [] : this.rows;
+    return [...(row ? (this.folded.get(row) ?? []) : this.folded.keys())];
   }
 
-  getParent(): undefined {
-    return undefined;
+  getParent(row: RevisionRow): RevisionRow | undefined {
+    return [...this.folded].find(([, rows]) => rows.includes(row))?.[0];
   }
 
   getTreeItem(row: RevisionRow): vscode.TreeItem {
     const { connectionId, subjectId } = row;
     const source = connectionId === subjectId ? undefined : this.services.connections.find(connectionId);
-    return revisionItem(row, source?.configuration.name);
+    return revisionItem(row, source?.configuration.name, this.folded.get(row)?.length);
   }
 
   /** Shows the history of a key, and selects its newest revision. */
   async show({ connectionId, key }: KeyTarget): Promise<void> {
     this.target = { connectionId, key };
     await this.load(this.target);
-    const [newest] = this.rows;
+    const [newest] = this.folded.keys();
     await setContext(contextKeys.hasHistory, true);
     await vscode.commands.executeCommand(`${views.history}.focus`);
     if (newest) {
       await this.view.reveal(newest, { select: true, focus: true });
+      // Details that arrive late can fold the selected row, and VS Code then selects nothing.
+      await this.details;
+      const parent = this.getParent(newest);
+      if (parent && this.view.visible && this.view.selection.every(row => row === newest)) {
+        await this.view.reveal(parent, { select: true });
+      }
     }
     this.follow();
   }
@@ -122,8 +139,13 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     this.target = undefined;
     this.follow();
     this.rows = [];
-    this.changes.fire(undefined);
+    this.update();
     void setContext(contextKeys.hasHistory, false);
+  }
+
+  private update(): void {
+    this.folded = foldStatus(this.rows);
+    this.changes.fire(undefined);
   }
 
   /** Follows the writes of other clients while the view is visible. */
@@ -164,8 +186,12 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
       this.rows = revisionRows(target, history.revisions);
       this.view.description = `${lastSegment(key)} · ${connection}`;
       this.view.message = [messageOf(history) ?? [], unusedFileNotes(history)].flat().join(' ') || undefined;
-      this.changes.fire(undefined);
-      void this.readDetails(connectionId, signal);
+      // The rows of an object would jump when its details fold them.
+      this.details = this.readDetails(connectionId, signal);
+      await (objectOfKey(key, etcdPrefixesOf(connections, connectionId))
+        ? Promise.race([this.details, setTimeout(maxFoldingWait)])
+        : undefined);
+      this.update();
     } catch (error) {
       throw errorAbout(error, target);
     }
@@ -192,13 +218,15 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
       }
       removeRepeatedOrigins(this.rows);
       await readTimes(await readableReader(connections, connectionId), this.rows, signal);
+      const auditLog = await auditLogOf(connectionId, signal);
+      await readUsers(this.rows, etcdPrefixesOf(connections, connectionId), { auditLog, signal });
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         this.services.log.error('Reading the details of revisions', error);
       }
     }
     if (!signal.aborted && this.rows.length > 0) {
-      this.changes.fire(undefined);
+      this.update();
     }
   }
 }

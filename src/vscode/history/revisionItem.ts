@@ -1,22 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { isStatusRow, type RevisionRow, recordedTime } from '../../capabilities/history';
+import { changedFields, isStatusRow, type RevisionRow, recordedTime, rowWords } from '../../capabilities/history';
 import { timeSpanText } from '../../capabilities/history/timeSpanTexts';
 import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { FieldManager, ValueChange, WriteOrigin } from '../../core/kubernetes/diff';
 import { commands } from '../../manifest/commands';
-import { changeWords, withPathEnds } from '../../report/changeWords';
+import { unrecordedReason, userWords, withPathEnds } from '../../report/changeWords';
 import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
 import { quantityText } from '../../report/quantityText';
 
 /**
  * Returns the row of a revision: what it changed, then when and by whom. Clicking it shows the change. Kubernetes objects record a time.
  * That of other rows is known if the extension was connected.
+ * @param statusWrites The number of rows that are folded into it.
  * @param source The name of the file that has the revision; undefined if it is from the connection of the key.
  */
-export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem {
+export function revisionItem(row: RevisionRow, source?: string, statusWrites = 0): vscode.TreeItem {
   const { written, previous, details } = row;
   const { modRevision, type } = written;
   const revision = l10n.t('Revision {0}', numberText(modRevision));
@@ -29,11 +30,15 @@ export function revisionItem(row: RevisionRow, source?: string): vscode.TreeItem
   const isStatus = isStatusRow(row);
   const item = new vscode.TreeItem(isStatus ? '' : changeOf(row, details?.change && withPathEnds(details.change)));
   item.id = `${modRevision}`;
+  item.collapsibleState =
+    statusWrites > 0 ? vscode.TreeItemCollapsibleState.Collapsed : vscode.TreeItemCollapsibleState.None;
   item.description = [...(isStatus ? [what] : []), when ?? revision, ...notes].join(' · ');
   item.iconPath = new vscode.ThemeIcon(isStatus ? 'circle-small' : iconOf(row));
   item.tooltip = [
     what,
     ...tooltipOf(row),
+    ...(row.user ? [userWords(row.user)] : []),
+    ...(statusWrites > 0 ? [l10n.t('Writes of the status after it: {0}', numberText(statusWrites))] : []),
     ...(seen ? [l10n.t('Time: {0}', timeSpanText(seen))] : []),
     ...sourceNotes(row.written, source),
   ].join('\n');
@@ -63,15 +68,16 @@ function iconOf({ written }: RevisionRow): string {
   return written.version === 1n ? 'add' : 'edit';
 }
 
-function changeOf({ written, previous, details }: RevisionRow, change: ValueChange | undefined): string {
-  const kind = details?.kind;
-  const words = change && changeWords({ change, kind }, true);
-  return words || whatHappened(written, previous);
+function changeOf(row: RevisionRow, change: ValueChange | undefined): string {
+  return rowWords(row, change, true) || whatHappened(row.written, row.previous);
 }
 
 /** Returns who wrote it, if that is certain. The tooltip has the other details. */
-function writerNotes({ details }: RevisionRow): string[] {
+function writerNotes({ details, user }: RevisionRow): string[] {
   const { origin } = details ?? {};
+  if (user) {
+    return [userWords(user)];
+  }
   if (origin?.kind === 'writer') {
     return [l10n.t('by {0}', nameText(origin.manager.name))];
   }
@@ -87,7 +93,8 @@ function whatHappened({ type, version }: KeyRevision, previous: KeyRevision | un
 }
 
 /** Returns plain text, because names of managers come from the cluster. */
-function tooltipOf({ written, previous, details }: RevisionRow): string[] {
+function tooltipOf(row: RevisionRow): string[] {
+  const { written, previous, details } = row;
   const { modRevision, createRevision, version, lease, type } = written;
   if (type === 'delete') {
     return [
@@ -100,6 +107,9 @@ function tooltipOf({ written, previous, details }: RevisionRow): string[] {
   return [
     l10n.t('Written at revision {0}', numberText(modRevision)),
     ...(details?.origin ? writerLines(details.origin) : []),
+    ...(/^(lastManager|unknown)$/.test(details?.origin?.kind ?? '') && details?.change
+      ? [unrecordedReason(changedFields(row))]
+      : []),
     // The write-ahead log can begin after the key was created.
     version === 0n
       ? l10n.t('It is unknown when the key was created')

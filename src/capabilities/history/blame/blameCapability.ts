@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
+import { groupBy } from '../../../core/base/collections';
 import { throwIfAborted } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
@@ -54,12 +55,13 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   effect: 'reads',
   // The answer is about the writes of a span, which it names.
   ignoredGaps: ['startsLate'],
+  usesAuditLog: true,
   input,
-  run: async (source, input, { signal, decrypt, openSource, conceal }) => {
+  run: async (source, input, { signal, decrypt, openSource, conceal, auditLog, completeness }) => {
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await openSource?.(input.from);
     const found = await readKeyStates(source, key, {
-      signal,
+      ...{ signal, auditLog, completeness },
       files: file ? [file] : [],
       decrypt: async (_source, keyValue) => decrypt?.(keyValue),
     });
@@ -140,25 +142,29 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
       rows: each.writes.map(write => [...cells(write, each), [write.source]]),
     },
   }));
-  const table = {
-    title: l10n.t('Fields'),
+  const byWrite = groupBy(fields.items, ({ writes: [write] }) =>
+    write ? `${whoText(write)} · ${whenText(write, utcSpanText)}` : '',
+  );
+  const groups = [...byWrite].map(([title, own]) => ({
+    title,
+    items: own.map(each => {
+      const [value, former] = each.writes.map(write => valueText(write, each));
+      return [{ code: each.name }, `: ${value}`, ...(former === undefined ? [] : [` · ${l10n.t('was {0}', former)}`])];
+    }),
+  }));
+  const reading = {
+    title: l10n.t('How to Read This'),
+    isFolded: true,
     text: [
       l10n.t(
         '"or earlier" marks what only managedFields know: their time is the last change of any field of that manager.',
       ),
     ],
-    table: {
-      head: [[l10n.t('Field')], ...head, [l10n.t('Before')]],
-      rows: fields.items.map(each => {
-        const [write, former] = each.writes;
-        return [[each.name], ...(write ? cells(write, each) : []), [former ? valueText(former, each) : '']];
-      }),
-    },
   };
   return {
     ...sourceHeader(source),
     title: l10n.t('Blame'),
     verdict: { level: 'information', sentence: sentences[content], detail: [...notes, ...pageText(fields)].join(' ') },
-    sections: isChosen || fields.total === 0 ? stories : [table],
+    sections: isChosen || fields.total === 0 ? stories : [...groups, reading],
   };
 }

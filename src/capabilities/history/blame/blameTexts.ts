@@ -1,8 +1,10 @@
 /** Describes the history of a field, without claiming more than the sources prove. */
 import * as l10n from '@vscode/l10n';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
+import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import type { FieldHistory, FieldPeriod } from '../../../core/kubernetes/blame/fieldHistory';
 import type { FieldOwner } from '../../../core/kubernetes/blame/fieldOwners';
+import { userWords } from '../../../report/changeWords';
 import { durationText, nameText } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';
 import { unusedFileNotes } from '../joinFiles';
@@ -29,6 +31,7 @@ export interface FieldWrite {
   /** See {@link FieldOwner.isLikely}. */
   readonly isLikely: boolean;
   readonly time: TimeSpan | undefined;
+  readonly user?: FoundUser;
   /** The name of the cluster or file that has the value. */
   readonly source: string;
 }
@@ -41,6 +44,13 @@ export function fieldWrites({ periods }: BlameHistory): readonly FieldWrite[] {
     const isChange = first.replaced === 'next' && index < periods.length - 1;
     // An object that was restored has the managers of the writes before its deletion.
     const isExact = isChange || (first.replaced === 'nothing' && (first.writer !== undefined || owners.length === 0));
+    // A webhook or a default has set a field that its writer does not own.
+    const isSetByOthers =
+      isChange &&
+      typeof first.writer === 'object' &&
+      path !== undefined &&
+      owners.every(({ isLikely }) => isLikely) &&
+      path[0] !== 'metadata';
     return {
       value: shown,
       isSet: path !== undefined,
@@ -50,7 +60,12 @@ export function fieldWrites({ periods }: BlameHistory): readonly FieldWrite[] {
       isEstimate: first.isEstimate,
       source: first.source.configuration.name,
       ...(isExact
-        ? { writers: writersOf(first), isLikely: false, time: first.time }
+        ? {
+            writers: writersOf(first),
+            isLikely: isSetByOthers,
+            time: first.time,
+            ...(first.user && { user: first.user }),
+          }
         : { writers: namesOf(owners), isLikely: owners.some(({ isLikely }) => isLikely), time: latestTime(period) }),
     };
   });
@@ -79,8 +94,11 @@ function latestTime({ owners, first }: FieldPeriod<WrittenState>): TimeSpan | un
   return Number.isFinite(time) ? { from: time, to: time } : undefined;
 }
 
-export function whoText({ writers, managers, isLikely }: FieldWrite): string {
+export function whoText({ writers, managers, isLikely, user }: FieldWrite): string {
   const names = writers.join(' + ');
+  if (user) {
+    return [userWords(user), ...writers].join(', ');
+  }
   if (names === '') {
     return managers.length === 0
       ? l10n.t('unknown writer')

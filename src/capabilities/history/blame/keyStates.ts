@@ -7,8 +7,10 @@ import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { readKey, readPast } from '../../../core/keyspace/readKey';
 import type { FieldManager } from '../../../core/kubernetes';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
+import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import { type ObjectState, objectState, recordedWrite } from '../../../core/kubernetes/blame/objectState';
 import type { Source } from '../../source';
+import { type AuditContext, usersOf } from '../auditUsers';
 import { joinFiles, type RecordedWrite, type UnusedFiles } from '../joinFiles';
 import { timeOfRevision } from '../revisionTimes';
 
@@ -26,6 +28,7 @@ export interface WrittenState extends ObjectState, FoundValue {
   /** Who wrote this state; absent if the write did not record that. */
   readonly writer?: FieldManager | 'thisWindow' | undefined;
   readonly time?: TimeSpan | undefined;
+  readonly user?: FoundUser | undefined;
 }
 
 export interface KeyStates extends UnusedFiles {
@@ -35,8 +38,7 @@ export interface KeyStates extends UnusedFiles {
   readonly isCut: boolean;
 }
 
-export interface StateOptions {
-  readonly signal?: AbortSignal | undefined;
+export interface StateOptions extends AuditContext {
   /** The revision of the newest state. Defaults to the current revision. */
   readonly revision?: bigint | undefined;
   /** Snapshots and write-ahead logs. Those that are not known to belong to the same cluster are ignored. */
@@ -74,7 +76,24 @@ export async function readKeyStates(own: Source, key: Uint8Array, options: State
     async file => (newest ? await fileValues(file, newest, signal) : []).map(recordedWriteOf),
     signal,
   );
-  return { states: await statesOf(writes.map(({ found }) => found).reverse(), options), isCut, ...unused };
+  const states = await statesOf(writes.map(({ found }) => found).reverse(), options);
+  const sought = states.map(({ keyValue: { modRevision: revision }, replaced, writer, time }) => {
+    const { name, subresource } = typeof writer === 'object' ? writer : { name: writer, subresource: undefined };
+    return {
+      key,
+      action: replaced === 'nothing' ? 'created' : 'changed',
+      revision,
+      writer: name,
+      ...time,
+      isStatus: subresource === 'status',
+    };
+  });
+  const users = await usersOf(sought, own.etcdPrefixes, options);
+  return {
+    states: states.map((state, index) => (users[index] ? { ...state, user: users[index] } : state)),
+    isCut,
+    ...unused,
+  };
 }
 
 function recordedWriteOf(found: FoundValue): RecordedWrite & { readonly found: FoundValue } {
@@ -153,6 +172,7 @@ async function statesOf(
     objects.push(objectState(keyValue.key, plaintext ?? keyValue.value, plaintext !== undefined, source.etcdPrefixes));
   }
   const states: WrittenState[] = [];
+  let searches = 0;
   for (const [index, found] of values.entries()) {
     const { source, keyValue } = found;
     const object = objects[index] as ObjectState;
@@ -163,7 +183,7 @@ async function statesOf(
         ? undefined
         : recordedWrite(replaced === 'next' ? objects[index + 1] : undefined, object);
     const known = earlier.find(each => each.keyValue.modRevision === keyValue.modRevision)?.time;
-    const isSearched = !known && index < (isBrief ? 1 : maxTimes);
+    const isSearched = !known && (isBrief ? index === 0 : recorded?.time === undefined && searches++ < maxTimes);
     const time =
       recorded?.time !== undefined
         ? { from: recorded.time, to: recorded.time }
