@@ -11,6 +11,7 @@ import {
   behindSsh,
   hiddenHost,
   placeCertificates,
+  placeDataDirectory,
   type SshServer,
   sshPassphrase,
   startApiServerLookalike,
@@ -18,7 +19,8 @@ import {
 } from '../support/reach/sshServer';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
-import { enterText, pick, quickInput, runCommand } from './support/quickInput';
+import { panelPage } from './support/panel';
+import { enterPath, enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { openViewContainer, treeRow } from './support/tree';
 
 describe('a cluster that only ssh and kubectl reach', function () {
@@ -37,7 +39,12 @@ describe('a cluster that only ssh and kubectl reach', function () {
     endpoint = behindSsh.advertise({ url: etcd.endpoints[0] ?? '' });
     const tls = { ca: etcd.certificates?.ca, ...etcd.certificates?.client, serverName: hiddenHost };
     const store = await openEtcd({ endpoints: etcd.endpoints, tls });
-    await store.put(bytesFromText('/greeting'), bytesFromText('hello')).finally(() => store.close());
+    for (const text of ['hi', 'hello', 'hello']) {
+      await store.put(bytesFromText('/greeting'), bytesFromText(text));
+    }
+    await store.maintenance
+      .compact(etcd.endpoints[0] ?? '', 4n, { timeoutMilliseconds: 20_000 })
+      .finally(() => store.close());
     apiServer = startApiServerLookalike(endpoint, await placeCertificates(join(sshd.home, 'pki'), etcd));
     const folders = [sshd, api].map(server => server.environment.PATH?.split(delimiter)[0]);
     Object.assign(process.env, api.environment, { PATH: [...folders, environment.PATH].join(delimiter) });
@@ -102,6 +109,18 @@ describe('a cluster that only ssh and kubectl reach', function () {
     await row.getByRole('button', { name: 'Show Log' }).click();
     await page.locator('.part.panel').getByText('tunnel').first().waitFor();
     await screenshot('ssh 7 tree');
+  });
+
+  it('fetches the write-ahead log for a change that is compacted', async () => {
+    const { page, screenshot } = workbench();
+    await placeDataDirectory(sshd, etcd);
+    await runCommand(page, 'etcd: What Changed…');
+    await pick(page, 'All History');
+    await panelPage(page).getByRole('button', { name: 'Fetch Write-Ahead Log…' }).click();
+    await screenshot('ssh 8 compacted');
+    await enterPath(page, sshd.home, 'member.tgz', 'pki');
+    await panelPage(page).getByText('/greeting: hi → hello').first().waitFor();
+    await screenshot('ssh 9 fetched');
   });
 
   it('is also found and opened through kubectl', async () => {

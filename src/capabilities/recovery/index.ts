@@ -1,4 +1,6 @@
 /** The capabilities of this subject, and what `src/vscode/recovery` uses of their parts. */
+
+export { usersOf } from '../history/auditUsers';
 export { type ComparedSource, type CompareSourcesOptions, compareKey, compareSources } from './compare/compareSources';
 export {
   type ComparedConnection,
@@ -33,6 +35,7 @@ export {
   revisionBefore,
   selectedSpan,
 } from './logActivity/logActivityView';
+export { describeLogCopy, type LogCopy } from './logActivity/logCopy';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';
 export { keyRestoration, readFormerState } from './restore/keyRestoration';
 export { type ComparedKeys, keysRestoration, limitedText, unlistedText } from './restore/keysRestoration';

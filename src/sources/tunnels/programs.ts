@@ -4,6 +4,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Writable } from 'node:stream';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { type JsonValue, textAt } from '../../core/kubernetes/json';
 import type { TunnelReason } from '../../report/errors/texts/tunnelTexts';
@@ -32,6 +33,8 @@ export interface Invocation extends Destination {
   readonly isInputOpen?: boolean;
   /** Patterns for the messages of the program, each with its reason. The first match counts. */
   readonly reasons: readonly (readonly [RegExp, TunnelReason])[];
+  /** Receives the output as bytes, instead of `onOutput`. It is not ended. */
+  readonly output?: Writable;
   onOutput?(text: string): void;
   onMessage?(line: string): void;
 }
@@ -143,7 +146,11 @@ function listen(child: ChildProcess, call: Invocation, { log }: ProgramTools): (
   if (!call.isInputOpen) {
     child.stdin?.end(call.input);
   }
-  child.stdout?.setEncoding('utf8').on('data', (text: string) => call.onOutput?.(text));
+  if (call.output) {
+    child.stdout?.pipe(call.output, { end: false });
+  } else {
+    child.stdout?.setEncoding('utf8').on('data', (text: string) => call.onOutput?.(text));
+  }
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     const lines = (rest + text).split('\n').map(line => line.slice(0, maxLineCharacters));
     rest = lines.pop() ?? '';

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
 import { checkedName, type Invocation, outputOf, type ProgramTools, programError, superviseProgram } from './programs';
@@ -141,8 +142,33 @@ async function freePort(): Promise<number> {
  * it.
  */
 export function runOnHost(host: string, script: string, tools: ProgramTools, signal: AbortSignal): Promise<string> {
+  return outputOf(scriptCall(host, script, tools), tools, signal);
+}
+
+/** As {@link runOnHost}, for an output of any size. */
+export async function* streamFromHost(
+  host: string,
+  script: string,
+  tools: ProgramTools,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array> {
+  const [output, stop] = [new PassThrough({ highWaterMark: 1024 * 1024 }), new AbortController()];
+  const call = { ...scriptCall(host, script, tools), output };
+  const ended = superviseProgram(call, tools, AbortSignal.any([signal, stop.signal])).then(
+    () => output.end(),
+    (error: Error) => output.destroy(error),
+  );
+  try {
+    yield* output;
+  } finally {
+    stop.abort();
+    await ended;
+  }
+}
+
+function scriptCall(host: string, script: string, tools: ProgramTools): Invocation {
   const args = () => ['-o', 'ClearAllForwardings=yes', ...sshArguments(host, tools), 'sh'];
-  return outputOf({ program: 'ssh', target: host, reasons, args, input: `${script}\nexit 0\n` }, tools, signal);
+  return { program: 'ssh', target: host, reasons, args, input: `${script}\nexit 0\n` };
 }
 
 /** Returns the hosts that the user's ssh configuration names, without patterns and without those of included files. */

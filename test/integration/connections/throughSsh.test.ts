@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { chmod, mkdir, mkdtemp, readdir, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -16,6 +17,7 @@ import type { ConnectionConfiguration } from '../../../src/report/connectionConf
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import type { SshQuestion } from '../../../src/sources/tunnels/askpass';
+import { fetchLog } from '../../../src/sources/tunnels/fetchLog';
 import { connectionThroughSsh } from '../../../src/sources/tunnels/foundConnection';
 import { findOnHost, readOnHost } from '../../../src/sources/tunnels/nodeFinder';
 import type { RemoteCredentials } from '../../../src/sources/tunnels/openRemote';
@@ -30,6 +32,7 @@ import {
   behindSsh,
   hiddenHost,
   placeCertificates,
+  placeDataDirectory,
   type SshServer,
   signalProcess,
   sshPassphrase,
@@ -107,7 +110,28 @@ describe('a cluster behind ssh @anyEtcd', function () {
     const run = (...args: string[]) =>
       runCommandLine([...args, '--settings', settings], sshd.environment as Environment);
     assert.match((await run('members', '-c', 'lab')).stdout, /All 3 voting members reachable/);
+    assert.match(
+      (await run('changes', '--since=1h', '-c', 'lab')).stdout,
+      /ssh ssh:\/\/node .*changes --wal member.tgz/,
+    );
     assert.match((await run('put', '/from-a-terminal', 'a', '--yes', ...flags)).stderr, /--yes --confirm=lab$/m);
+  });
+
+  it('hands over the write-ahead log of its member, completely or not at all', async () => {
+    const archive = join(sshd.home, 'member.tgz');
+    assert.equal(
+      await failureOf(fetchLog('node', archive, programs, signal)),
+      'connection.tunnelRefused noDataDirectory',
+    );
+    assert.equal(existsSync(archive), false);
+    const { store } = await open({});
+    await store.put(key, bytesFromText('old'));
+    await store.put(key, bytesFromText('new'));
+    await store.put(bytesFromText('/last'), key);
+    await placeDataDirectory(sshd, etcd);
+    await fetchLog('node', archive, programs, signal);
+    assert.equal((await stat(archive)).mode & 0o077, 0);
+    assert.match((await runCommandLine(['changes', '--wal', archive])).stdout, /\/app\/a: old → new/);
   });
 
   it('is browsed, edited, saved and defragmented through a jump host, with a tunnel for each member', async () => {

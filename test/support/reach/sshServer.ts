@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmod, chown, copyFile, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, chown, copyFile, cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, delimiter, join } from 'node:path';
 import { freePorts, type RunningEtcd } from '../etcd';
@@ -177,6 +177,13 @@ export async function placeCertificates(folder: string, { certificates }: Runnin
   await writeFile(certificateFile, certificates?.client.certificate ?? '');
   await writeFile(keyFile, certificates?.client.key ?? '');
   return { source: 'ssh', caFile, certificateFile, keyFile } as const;
+}
+
+/** Gives the host a copy of the first member's data directory. Its user cannot read the original. */
+export async function placeDataDirectory({ root }: SshServer, { members }: RunningEtcd): Promise<void> {
+  const folder = join(root, 'var/lib/etcd');
+  await cp(members[0]?.dataDirectory ?? '', folder, { recursive: true });
+  await run('chmod', ['-R', 'a+rX', folder]);
 }
 
 /** Starts a process that has the name and the flags of an API server, and does nothing. It ends with its input. */

@@ -18,6 +18,7 @@ export type TunnelReason =
   | 'notFound'
   | 'onlyRoot'
   | 'nothingFound'
+  | 'noDataDirectory'
   | 'severalFound'
   | 'onlyOnNode'
   | 'noSudo'
@@ -70,6 +71,11 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
       );
     case 'nothingFound':
       return l10n.t('{program} found no etcd in {target}. Enter its endpoints and certificates yourself.', names);
+    case 'noDataDirectory':
+      return l10n.t(
+        '{program} found no readable data directory of etcd on {target}. That requires a node of a member, and sudo without a password.',
+        names,
+      );
     case 'severalFound':
       return l10n.t('{program} found several in {target}: {path}. Choose one of them.', names);
     case 'silent':

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { findExisting, locateDeleted } from '../../../capabilities/recovery';
+import { describeLogCopy, findExisting, locateDeleted } from '../../../capabilities/recovery';
 import { emptyBytes } from '../../../core/base/bytes';
 import { commands } from '../../../manifest/commands';
 import { isCluster } from '../../../report/connectionConfiguration';
@@ -12,7 +12,6 @@ import { showInputBox, withCancellableProgress } from '../../shared/dialogs/dial
 import type { ReportKind, ReportTab } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import type { DeletionTarget } from '../../shared/targets/keyTarget';
-import { describeLogCopy } from './logCopy';
 import { isForComparison, type RecoveryContent, recoveryActions, recoveryView } from './recoveryView';
 
 /** Guides from "I deleted something" to the place that still has it, one tab per cluster. */

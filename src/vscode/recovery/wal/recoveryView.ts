@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import type { ExistingKeys, SearchedSource } from '../../../capabilities/recovery';
+import type { ExistingKeys, LogCopy, SearchedSource } from '../../../capabilities/recovery';
 import { keyText } from '../../../core/keyspace/keyText';
 import { counted } from '../../../report/foundObjects';
 import { andMore, nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { againAction, prose, type ReportAction, type ReportFinding, type ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
-import type { LogCopy } from './logCopy';
 
 /** What the tab of a cluster shows. */
 export interface RecoveryContent {
