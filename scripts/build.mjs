@@ -88,7 +88,7 @@ const bundle = {
 };
 
 /** With the threads and the panels, the package must have at most 100 JavaScript files. The first connection waits for gRPC. */
-const chunkLimits = { maxFiles: 90, lean: ['src/core/etcd/index.ts', 'src/core/etcd/typedClients.ts'] };
+const chunkLimits = { maxFiles: 92, lean: ['src/core/etcd/index.ts', 'src/core/etcd/typedClients.ts'] };
 
 const commonJsNames =
   "import{createRequire as requireFrom}from'node:module';const require=requireFrom(import.meta.url),__dirname=import.meta.dirname,__filename=import.meta.filename;";
@@ -100,7 +100,13 @@ const commonJsNames =
  */
 const extension = {
   ...bundle,
-  entryPoints: { extension: 'src/extension.ts', etcdscope: 'src/etcdscope.ts', folderGuard: 'src/folderGuard.ts' },
+  entryPoints: {
+    extension: 'src/extension.ts',
+    etcdscope: 'src/etcdscope.ts',
+    folderGuard: 'src/folderGuard.ts',
+    // The thread that parses long texts. It shares the schema of Kubernetes, which is a fifteenth of the package.
+    kubernetesThread: 'src/core/kubernetes/thread/textWorker.ts',
+  },
   format: 'esm',
   splitting: true,
   outdir: 'dist',
@@ -131,15 +137,6 @@ const snapshotThread = {
   format: 'cjs',
   outdir: 'dist',
   metafile: production,
-};
-
-/** The same for the thread that parses long texts (core/kubernetes/thread). @type {import('esbuild').BuildOptions} */
-const kubernetesThread = {
-  ...snapshotThread,
-  entryPoints: { kubernetesThread: 'src/core/kubernetes/thread/textWorker.ts' },
-  keepNames: true,
-  // Only a save packs values, and never in this thread.
-  external: ['@hpcc-js/wasm-zstd'],
 };
 
 /** One script and one style sheet a panel: every folder of `media` with an `index.ts`. @type {import('esbuild').BuildOptions} */
@@ -281,14 +278,7 @@ if (production) {
 }
 
 const bundled = new Set();
-for (const options of [
-  extension,
-  core,
-  snapshotThread,
-  kubernetesThread,
-  panels,
-  ...(flags.has('--tests') ? tests() : []),
-]) {
+for (const options of [extension, core, snapshotThread, panels, ...(flags.has('--tests') ? tests() : [])]) {
   const build = await context(options);
   if (flags.has('--watch')) {
     await build.watch();

@@ -28,7 +28,7 @@ const required = [
   'dist/sample-diagnosis.tar.gz',
   'dist/sample-incident.tar.br',
   'dist/snapshot.js',
-  'dist/kubernetesThread.js',
+  'dist/kubernetesThread.mjs',
   'dist/ThirdPartyNotices.txt',
   'proto/auth.proto',
   'proto/kv.proto',

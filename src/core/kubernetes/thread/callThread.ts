@@ -111,6 +111,6 @@ export function callThread<Name extends CallName>(
 /** Returns the bundle that scripts/build.mjs creates next to the file that contains this module; in tests, the module itself. */
 function workerFile(): string {
   const folder = dirname(__filename);
-  const bundle = join(folder, 'kubernetesThread.js');
+  const bundle = join(folder, 'kubernetesThread.mjs');
   return existsSync(bundle) ? bundle : join(folder, 'textWorker.js');
 }

@@ -1,5 +1,5 @@
 /**
- * Runs in the thread that callThread.ts starts. It is bundled to dist/kubernetesThread.js; tests use this module
+ * Runs in the thread that callThread.ts starts. It is bundled to dist/kubernetesThread.mjs; tests use this module
  * directly. Other modules import only its types.
  */
 
