@@ -454,7 +454,15 @@ export const commandList = {
     ],
   },
   whatChanged: { title: 'What Changed…' },
-  showIncidentTimeline: { title: 'Show Incident Timeline', palette: [hasConnections] },
+  whyUnhealthy: {
+    title: 'Why Is This Unhealthy?',
+    palette: [hasConnections, hasKubernetes],
+    menus: [
+      keyspace.row('1_open@6', is('key'), not(is('plain')), one),
+      editorTitle('1_open@6', isKeyDocument, hasKubernetes),
+    ],
+  },
+  openAuditLog: { title: 'Open Audit Log…', palette: [hasConnections, hasKubernetes] },
   watchedCompare: { title: 'Before and After', palette: false, menus: [watchedEvent('2_compare@1')] },
   watchedCompareWithNow: { title: 'Compare with Current', palette: false, menus: [watchedEvent('2_compare@2')] },
   watchedOpen: { title: 'Open Key', palette: false, menus: [watchedEvent('1_open@1')] },

@@ -9,5 +9,5 @@ export {
   showHistory,
 } from './historyCommands';
 export { HistoryView } from './historyView';
-export { incidentPage } from './whatChanged/incidentPage';
-export { whatChangedPage } from './whatChanged/whatChangedPage';
+export { openAuditLog } from './openAuditLog';
+export { whatChangedPage, whyPage } from './whatChanged/whatChangedPage';

@@ -5,7 +5,7 @@ import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
 import { numberText } from '../../report/messageText';
 import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
-import { registerReport, registerTabs } from '../shared/panels/registerTabs';
+import { registerReport } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
 
@@ -14,7 +14,7 @@ const load = () => import('.');
 /** Each runs the function of its name. */
 const historyCommands = ['showHistory', 'openRevision', 'compareWithPrevious', 'compareWithCurrent'] as const;
 
-/** Registers the history of keys, the keyspace at an earlier revision, What Changed and the incident timeline. */
+/** Registers the history of keys, the keyspace at an earlier revision, What Changed, and why an object is unhealthy. */
 export function register(services: Services): Disposable {
   const view = onFirstUse(async () => new (await load()).HistoryView(services));
   return vscode.Disposable.from(
@@ -34,9 +34,8 @@ export function register(services: Services): Disposable {
     ),
     vscode.window.registerFileDecorationProvider({ provideFileDecoration: decorationOfPast }),
     registerReport(services, 'whatChanged', 'story', async () => (await load()).whatChangedPage(services)),
-    registerTabs(services, 'incident', async () => (await load()).incidentPage(services), {
-      showIncidentTimeline: (tabs, target) => tabs.run(target),
-    }),
+    registerReport(services, 'whyUnhealthy', 'why', async () => (await load()).whyPage(services)),
+    registerCommand(services, commands.openAuditLog, async target => (await load()).openAuditLog(services, target)),
   );
 }
 

@@ -36,8 +36,9 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
   [
     l10n.t('History'),
     {
-      whatChanged: l10n.t('incident, cause, recent changes'),
-      showIncidentTimeline: l10n.t('handover, postmortem'),
+      whatChanged: l10n.t('incident, cause, recent changes, postmortem'),
+      whyUnhealthy: l10n.t('Pods that crash, root cause'),
+      openAuditLog: l10n.t('who did it, user'),
       showHistory: l10n.t('who changed an object, revisions'),
       recoverDeletedKeys: l10n.t('undelete, restore objects, bring back'),
       showDeletedKeys: l10n.t('what was removed'),

@@ -81,7 +81,7 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'resolveRevision',
     'revisionTimes',
     'timeSpanTexts',
-    'whatChanged/incidentTimeline',
+    'whatChanged/journal',
   ],
   keys: [
     'changeLines',
