@@ -46,14 +46,14 @@ describe('the first hour, without a cluster', () => {
     // On a busy machine, a click can get lost, probably because VS Code replaces the lens at that moment.
     await eventually('the click to open the history', async () => {
       await lens.click();
-      return historyRow(page, '1,314')
+      return historyRow(page, '1,198')
         .waitFor({ timeout: 10_000 })
         .then(
           () => true,
           () => false,
         );
     });
-    await historyRow(page, '1,314').and(page.locator('.monaco-list:focus .selected')).waitFor();
+    await historyRow(page, '1,198').and(page.locator('.monaco-list:focus .selected')).waitFor();
   });
 
   it('has a walkthrough, which leads to an incident', async () => {

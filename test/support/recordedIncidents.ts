@@ -3,7 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Write, WriteHistory } from '../../src/core/keyspace/history/writeHistory';
+import type { KeyValue, RangeRequest, RangeResult } from '../../src/core/base/keyValue';
+import type { Write, WriteHistory, WriteSpan } from '../../src/core/keyspace/history/writeHistory';
+import { isInRange } from '../../src/core/keyspace/partition';
 import { decodeValue, encodeEdit } from '../../src/core/kubernetes';
 import { openWriteAheadLog, type WriteAheadLog } from '../../src/core/snapshot';
 import { repositoryRoot } from './repositoryRoot';
@@ -92,9 +94,22 @@ export class WrittenHistory implements WriteHistory {
     }
   }
 
-  async readWrites(_span: unknown, take: (write: Write) => void) {
-    this.writes.forEach(take);
-    return { since: 1n, until: BigInt(this.writes.length + 1) };
+  async readWrites({ since = 1n }: WriteSpan, take: (write: Write) => void) {
+    this.writes.filter(({ revision }) => revision > since).forEach(take);
+    return { since, until: BigInt(this.writes.length + 1) };
+  }
+
+  async range({ key, rangeEnd, limit, revision = BigInt(this.writes.length + 1) }: RangeRequest): Promise<RangeResult> {
+    const last = new Map(this.writes.slice(0, Number(revision) - 1).map(write => [write.id, write]));
+    const keyValues = [...last.values()]
+      .filter(write => write.value() && isInRange(write.key, { key, rangeEnd }))
+      .map(write => ({ ...write, value: write.value(), modRevision: write.revision }) as unknown as KeyValue);
+    keyValues.sort((a, b) => Buffer.compare(a.key, b.key));
+    return { keyValues: keyValues.slice(0, limit), count: keyValues.length, more: false, revision };
+  }
+
+  ranges(requests: readonly RangeRequest[]): Promise<readonly RangeResult[]> {
+    return Promise.all(requests.map(request => this.range(request)));
   }
 
   private time(): string {

@@ -88,6 +88,5 @@ describe('a member whose database is corrupted', () => {
     await treeRow(page, 'configmaps').waitFor();
     await chooseFromContextMenu(treeRow(page, 'state.db'), 'Rebuild Snapshot…');
     await page.getByRole('tab', { name: 'Rebuild: state.db' }).waitFor();
-    await panel().getByText('Nothing was written yet.').waitFor();
   });
 });

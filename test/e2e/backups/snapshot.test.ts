@@ -109,6 +109,14 @@ describe('a snapshot file without a cluster', () => {
     const { page, pictures } = workbench();
     await goToDirectory(page, '/registry/deployments/shop/');
     await chooseFromContextMenu(treeRow(page, 'web'), 'Show History…');
+    await historyRow(page, '911')
+      .filter({ hasText: /image nginx:1\.29 → nginx:1\.29\.1.* by kubectl-set/ })
+      .waitFor();
+    await historyRow(page, '1,198').and(page.locator('.selected')).waitFor();
+    await clickRow(historyRow(page, '911'));
+    await page.locator('.monaco-diff-editor .view-line').filter({ hasText: 'nginx:1.29.1' }).waitFor();
+    await pictures('snapshot history');
+    await expandRow(historyRow(page, '1,198').filter({ hasText: 'restarted' }));
     // Written within the second of the write before it, so that nothing proves when, and by whom.
     const newest = historyRow(page, '1,314');
     await newest.filter({ hasText: /status\.availableReplicas \d → 3/ }).waitFor();
@@ -116,7 +124,6 @@ describe('a snapshot file without a cluster', () => {
     await times.first().waitFor();
     await clickRow(newest);
     await page.locator('.monaco-diff-editor .view-line').filter({ hasText: 'availableReplicas: 3' }).waitFor();
-    await pictures('snapshot history');
   });
 
   it('shows the tree at that revision, and comes back', async () => {

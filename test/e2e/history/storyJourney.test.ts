@@ -1,12 +1,14 @@
+import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedWrites } from '../../support/recordedIncidents';
+import { repositoryRoot } from '../../support/repositoryRoot';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
-import { pick, runCommand } from '../support/quickInput';
-import { openViewContainer, treeRow } from '../support/tree';
+import { enterPath, pick, runCommand } from '../support/quickInput';
+import { chooseFromContextMenu, openViewContainer, revealRow, treeRow } from '../support/tree';
 
 describe('the story of a rollout that failed', () => {
   let etcd: RunningEtcd;
@@ -30,16 +32,22 @@ describe('the story of a rollout that failed', () => {
   const panel = () => panelPage(workbench().page);
   const cause = /Deployment shop\/web: .*web:1\.9\.0-rc1 \(by argocd-controller\)/;
 
-  it('names the cause, and adds it to the incident timeline', async () => {
-    const { page } = workbench();
+  it('names the harm and its cause, also for one object', async () => {
+    const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'leases').waitFor();
     await runCommand(page, 'etcd: What Changed…');
     await pick(page, 'All History');
     await panel().getByText(cause).first().waitFor();
     await assertAccessible(page);
-    await panel().getByText('Incident Timeline', { exact: true }).click();
-    await panel().getByRole('cell', { name: cause }).waitFor();
+    await screenshot('what changed');
+    await chooseFromContextMenu(
+      await revealRow(page, ['shop', '/registry', 'deployments', 'shop', 'web']),
+      'Why Is This Unhealthy?',
+    );
+    await page.getByRole('tab', { name: 'Why Unhealthy: shop' }).waitFor();
+    await panel().getByText('Deployment shop/web: 2 Pods not ready').first().waitFor();
+    await screenshot('why is this unhealthy');
   });
 
   it('opens the line into its writes, and the first one into its diff', async () => {
@@ -55,5 +63,24 @@ describe('the story of a rollout that failed', () => {
       .click();
     await page.getByRole('tab', { name: /^web: \d+ ↔ \d+/ }).waitFor();
     await page.locator('.monaco-diff-editor .editor.modified').getByText('1.9.0-rc1').first().waitFor();
+  });
+
+  it('names the user of a different incident, after its audit log is opened', async () => {
+    const { page, screenshot } = workbench();
+    const [folder, name] = [join(repositoryRoot, 'test/fixtures/incidents'), 'network-policy.tar.gz'];
+    await runCommand(page, 'etcd: Open Snapshot File…');
+    await enterPath(page, folder, name);
+    await treeRow(page, name).filter({ hasText: 'revisions' }).waitFor();
+    await treeRow(page, 'clusterroles').waitFor();
+    await runCommand(page, 'View: Close All Editors');
+    await runCommand(page, 'etcd: What Changed…');
+    await pick(page, 'All History');
+    await panel().getByRole('button', { name: 'Open Audit Log…' }).click();
+    await enterPath(page, folder, name);
+    await panel()
+      .getByText(/default-deny was created \(.*user bob/)
+      .first()
+      .waitFor();
+    await screenshot('what changed, with users');
   });
 });

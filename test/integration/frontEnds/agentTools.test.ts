@@ -146,7 +146,13 @@ const questions: readonly (readonly [
     'Why is the shop down?',
     'changes',
     { connection: 'bad-rollout-tar-gz', what: 'changes', since: '2026-12-22T08:51:45Z' },
-    /08:51:51 UTC · Deployment shop\/web: .+web:1\.9\.0-rc1 \(by argocd-controller\)[\s\S]+ImagePullBackOff/,
+    /08:51:51 · Deployment shop\/web: .+web:1\.9\.0-rc1 \(by argocd-controller\)[\s\S]+ImagePullBackOff[\s\S]+shop\/web at revision 504/,
+  ],
+  [
+    'Why is shop/web unhealthy?',
+    'changes',
+    { connection: 'bad-rollout-tar-gz', what: 'why', object: 'deploy/web', namespace: 'shop' },
+    /2 Pods not ready[\s\S]+First\n.+web:1\.9\.0-rc1/,
   ],
   ['Who is writing now?', 'changes', { what: 'watch', seconds: 1 }, /Writes received in 1 s: 0/],
   [

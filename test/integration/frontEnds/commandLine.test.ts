@@ -294,10 +294,11 @@ describe('the command line @anyEtcd', function () {
       assert.deepEqual(['Namespace', 'Deployment', 'Secret', 'Pod'].map(count), [1, 1, 6, 0]);
       assert.ok(objects.every(({ metadata }) => metadata.deletionTimestamp === undefined));
     }
-    assert.match(
-      (await run(['get', web, '--at', '2026-12-22T08:00:00Z', ...log])).stderr,
-      /does not reach back.+2026-12-22 08:52/,
-    );
+    const { stderr } = await run(['get', web, '--at', '2026-12-22T08:00:00Z', ...log]);
+    const [, first] = /does not reach back.+2026-12-22 (08:5[23]:\d\d)/.exec(stderr) ?? assert.fail(stderr);
+    // The time that it names can be asked for. It has whole seconds.
+    const at = new Date(Date.parse(`2026-12-22T${first}Z`) + 1000).toISOString();
+    assert.equal((await run(['get', web, '--at', at, ...log])).code, 0);
   });
 
   it('restores from a snapshot and a log together @slow', async () => {

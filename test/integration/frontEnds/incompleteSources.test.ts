@@ -24,6 +24,7 @@ const calls: Partial<Record<CapabilityName, readonly string[]>> = {
   list: ['/'],
   search: ['recent'],
   changes: [],
+  why: [recent],
   history: [recent],
   blame: [recent],
   deleted: [],

@@ -1,26 +1,42 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type Story, whatChangedView } from '../../../../src/capabilities/history/whatChanged/whatChangedView';
-import type { ChangeStory } from '../../../../src/core/inspection/whatChanged/changeStory';
+import type { ChangeStory, StoryOptions } from '../../../../src/core/inspection/whatChanged/changeStory';
 import { differenceHistory } from '../../../../src/core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../../src/core/inspection/whatChanged/whatChanged';
+import { jsonOf } from '../../../../src/core/inspection/whatChanged/writtenObject';
 import { RevisionClock } from '../../../../src/core/keyspace/history/revisionClock';
+import { decodeValue } from '../../../../src/core/kubernetes';
+import { leafPaths } from '../../../../src/core/kubernetes/blame/fieldPaths';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
 import { openSnapshot } from '../../../../src/core/snapshot';
-import { lineText } from '../../../../src/report/whatChangedTexts';
+import { causeText, effectTexts, harmText, roleText } from '../../../../src/report/whatChangedTexts';
 import { jsonText } from '../../../../src/report/writers/dataFormats';
-import { type RecordedWrite, recordedWrites, WrittenHistory, withIncident } from '../../../support/recordedIncidents';
+import {
+  type AnyObject,
+  type RecordedWrite,
+  recordedWrites,
+  WrittenHistory,
+  withIncident,
+} from '../../../support/recordedIncidents';
 
-const textsOf = ({ lines }: ChangeStory) => lines.map(lineText);
+const textsOf = ({ lines }: ChangeStory) =>
+  lines.map(line =>
+    [
+      causeText(line),
+      ...(line.role ? [`${roleText(line.role)}: ${line.harms.map(harmText).join(', ')}`] : []),
+      ...effectTexts(line).map(({ label, text }) => `${label}: ${text}`),
+    ].join('. '),
+  );
 const firstOf = (story: ChangeStory) => textsOf(story)[0] ?? '';
 
 describe('the story of a recorded incident', () => {
   /** The first line, and that of the difference from the quiet cluster. */
   const incidents = {
     'bad-rollout': [
-      /^Deployment shop\/web: .*web:1\.8\.2 → \S+web:1\.9\.0-rc1 \(by argocd-controller\)\. Then: 2 Pods not ready \(ImagePullBackOff\)/,
-      /^Deployment shop\/web: .*\(last manager: argocd-controller\)\. Then: 2 Pods not ready/,
+      /^Deployment shop\/web: .*web:1\.8\.2 → \S+web:1\.9\.0-rc1 \(by argocd-controller\)\. Likely cause of: Deployment shop\/web: 2 Pods not ready \(ImagePullBackOff\)/,
+      /^Deployment shop\/web: .*\(managed by argocd-controller\)\. Likely cause of: .*2 Pods not ready/,
     ],
     'namespace-deleted': [
       /^Namespace payments was deleted\. Then: 6 Secrets deleted/,
@@ -35,7 +51,7 @@ describe('the story of a recorded incident', () => {
       /Then: 12 Routes deleted$/,
     ],
     'node-lost': [
-      /^Node worker-3 stopped being ready, 8 seconds after .* Lease\. Then: .*5 Pods deleted/,
+      /^Node worker-3 stopped being ready, 8 seconds after .* Lease\. Likely cause of: .*Then: 5 Pods deleted/,
       /^Node worker-3 .*5 Pods deleted/,
     ],
   } as const;
@@ -61,6 +77,12 @@ describe('the story of a recorded incident', () => {
         jsonText(await whatChanged(log, span)),
       );
       assert.deepEqual((await whatChanged(log, { ...span, until: 503n })).lines, []);
+    }));
+
+  it('calls a node unwell that is not ready', () =>
+    withIncident('node-lost', async log => {
+      const { harms } = await whatChanged(log, { focus: Buffer.from('/registry/minions/worker-3') });
+      assert.match(harms.map(harmText).join(), /^Node worker-3: not ready/);
     }));
 
   it('keeps the lines that a filter matches, with a cause outside of it', () =>
@@ -92,9 +114,9 @@ describe('the story of an invented incident', () => {
     cluster.edit(first('/registry/endpointslices/shop/web-'), controller, slice => delete slice.endpoints);
   const event = (name: string, manager: string, fields: object) =>
     cluster.create(`/registry/events/shop/${name}`, manager, { kind: 'Event', type: 'Warning', ...fields });
-  const story = async () => {
+  const story = async (options: StoryOptions = {}) => {
     cluster.wait(30);
-    return textsOf(await whatChanged(cluster));
+    return textsOf(await whatChanged(cluster, { since: BigInt(quiet.length + 1), isUnfolded: true, ...options }));
   };
 
   before(async () => {
@@ -102,6 +124,7 @@ describe('the story of an invented incident', () => {
   });
   beforeEach(() => {
     cluster = new WrittenHistory(quiet);
+    cluster.wait(2);
   });
 
   const cases: Readonly<Record<string, readonly [happen: () => void, ...lines: RegExp[]]>> = {
@@ -111,7 +134,7 @@ describe('the story of an invented incident', () => {
         pods().map(key => cluster.write(key));
         emptyEndpoints();
       },
-      /web: spec\.replicas 4 → 0 \(by kubectl\)\. Then: 1 EndpointSlice without a ready endpoint, 4 Pods deleted/,
+      /web: spec\.replicas 4 → 0 \(by kubectl\)\. Likely cause of: Service shop\/web: no ready endpoint\. Then: 4 Pods deleted/,
     ],
     'a Pod that somebody deletes after a scale has ended': [
       () => {
@@ -130,7 +153,7 @@ describe('the story of an invented incident', () => {
         );
         emptyEndpoints();
       },
-      /^Service shop\/web: spec\.selector\.app web → wbe .*Then: 1 EndpointSlice without/,
+      /^Service shop\/web: spec\.selector\.app web → wbe .*Likely cause of: Service shop\/web: no ready endpoint$/,
     ],
     'a changed ConfigMap, as a possible cause only': [
       () => {
@@ -141,6 +164,7 @@ describe('the story of an invented incident', () => {
           ...quiet.filter(([key]) => key !== pod),
           [pod, Buffer.from(JSON.stringify(object))],
         ]);
+        cluster.wait(2);
         cluster.edit('/registry/configmaps/shop/settings-1', 'helm', ({ data }) =>
           Object.assign(data, { MODE: 'fast' }),
         );
@@ -149,7 +173,7 @@ describe('the story of an invented incident', () => {
           Object.assign(status, { conditions: [{ type: 'Ready', status: 'False' }] }),
         );
       },
-      /^ConfigMap shop\/settings-1: data\.MODE .*\(by helm\)\. Possibly related: 1 Pod not ready$/,
+      /^ConfigMap shop\/settings-1: data\.MODE .*\(by helm\)\. Possible cause of: Deployment shop\/web: 1 Pod not ready$/,
     ],
     'a Pod that fails after an unrelated change': [
       () => {
@@ -162,8 +186,7 @@ describe('the story of an invented incident', () => {
         };
         cluster.edit(pods()[0] ?? '', 'kubelet', pod => Object.assign(pod.status, status));
       },
-      /\(by helm\)$/,
-      /^Pod shop\/web-\S+ stopped being ready: CrashLoopBackOff$/,
+      /\(by helm\)\. No link, but shortly before: .*1 Pod not ready \(CrashLoopBackOff\)$/,
     ],
     'a taint': [
       () => {
@@ -194,8 +217,8 @@ describe('the story of an invented incident', () => {
           message: 'exceeded quota: small, requested: pods=1',
         });
       },
-      /replicas 4 → 8 \(by keda\)\. Then: warnings \(FailedCreate\)/,
-      /^ResourceQuota shop\/small was created \(by kubectl-create\)\. Possibly related: warnings \(FailedCreate\)$/,
+      /^ResourceQuota shop\/small was created \(by kubectl-create\)\. Likely cause of: .*4 Pods not created \(FailedCreate\)$/,
+      /replicas 4 → 8 \(by keda\)\. Trigger of/,
     ],
     'a flood of Events': [
       () =>
@@ -205,7 +228,7 @@ describe('the story of an invented incident', () => {
     'a change among more lines than are kept': [
       () => {
         cluster.write('/registry/secrets/shop/credentials-1');
-        Array.from({ length: 2500 }, (_, index) =>
+        Array.from({ length: 4500 }, (_, index) =>
           cluster.create(`/registry/configmaps/a/${index}`, `tool-${index}`, { kind: 'ConfigMap' }),
         );
       },
@@ -251,7 +274,7 @@ describe('the story of an invented incident', () => {
       (await whatChanged(cluster, { limit: 200 })).lines
         .filter(({ cause }) => cause.action === 'created' && Buffer.from(cause.key).toString() === id)
         .filter(({ revision }) => revision > quiet.length + 1)
-        .map(({ cause, isTimeExact }) => [cause.writer, cause.lastManager, isTimeExact]);
+        .map(({ cause, isTimeExact }) => [cause.writer, cause.managers, isTimeExact]);
     cluster.wait(20);
     cluster.write(key);
     cluster.write(key, value);
@@ -276,7 +299,89 @@ describe('the story of an invented incident', () => {
     }
     cluster.edit(web, 'kubectl-set', ({ spec }) => Object.assign(spec.template.spec.containers[0], { image: 'web:2' }));
     const lines = (await story()).filter(line => line.startsWith('Deployment shop/web'));
-    assert.match(lines.join('\n'), /^.*web:2 \(by kubectl-set\)\n.*was changed 8 times.*$/);
+    assert.match(
+      lines.join('\n'),
+      /^.*web:2 \(by kubectl-set\)\n.*was changed 8 times: spec.replicas 4 → 6 \(by keda\)$/,
+    );
+    assert.deepEqual(await story({ isUnfolded: false }), []);
+  });
+
+  it('keeps the writes of different clients apart, however many there are', async () => {
+    for (const [replicas, manager] of [
+      [2, 'kubectl'],
+      [0, undefined],
+      [1, 'helm'],
+      [2, 'kubectl'],
+      [3, 'helm'],
+    ] as const) {
+      cluster.edit(web, manager, ({ spec }) => Object.assign(spec, { replicas }));
+      cluster.wait(2);
+    }
+    assert.deepEqual((await story()).map(line => line.replace(/.*replicas /, '')).sort(), [
+      '0 → 1 (by helm)',
+      '1 → 2 (by kubectl)',
+      '2 → 0 (writer not recorded)',
+      '2 → 3 (by helm)',
+      '4 → 2 (by kubectl)',
+    ]);
+  });
+
+  it('shows the message of a crash without the Secrets that its Pod uses', async () => {
+    const [pod = ''] = pods();
+    const data = { url: Buffer.from('plain horse').toString('base64') };
+    cluster.create('/registry/secrets/shop/db', 'vault', { kind: 'Secret', data });
+    cluster.edit(pod, undefined, ({ spec }) =>
+      Object.assign(spec.containers[0], { envFrom: [{ secretRef: { name: 'db' } }] }),
+    );
+    const terminated = {
+      reason: 'Error',
+      exitCode: 1,
+      message: 'cannot use plain horse, cGxhaW4gaG9yc2U=, plain%20horse or DB_PASSWORD=battery9',
+    };
+    const status = { conditions: [], containerStatuses: [{ name: 'web', state: { terminated } }] };
+    cluster.edit(pod, 'kubelet', each => Object.assign(each.status, status));
+    const { harms } = await whatChanged(cluster);
+    assert.deepEqual(
+      harms.map(({ message }) => message),
+      ['cannot use …, …, … or DB_PASSWORD=…'],
+    );
+  });
+
+  it('calls no change a likely cause only because a container has named it', async () => {
+    const [pod = ''] = pods();
+    const key = '/registry/configmaps/shop/unrelated';
+    cluster.create(key, 'helm', { kind: 'ConfigMap', data: { size: '1' } });
+    cluster.wait(10);
+    cluster.edit(key, 'alice', ({ data }) => Object.assign(data, { size: '2' }));
+    const terminated = { reason: 'Error', exitCode: 1, message: 'configmap "unrelated" not found' };
+    const status = { conditions: [], containerStatuses: [{ name: 'web', state: { terminated } }] };
+    cluster.edit(pod, 'kubelet', each => Object.assign(each.status, status));
+    const { lines } = await whatChanged(cluster);
+    assert.equal(lines.find(({ cause }) => cause.writer === 'alice')?.role, 'possible');
+  });
+
+  it('takes any field of an object that has the wrong type', async () => {
+    const sample = await recordedWrites('bad-rollout');
+    const keys = [
+      'pods/shop/web',
+      'replicasets/shop/web',
+      'deployments/shop/web',
+      'endpointslices/shop/web',
+      'events/shop/web',
+      'minions/',
+    ];
+    for (const prefix of keys) {
+      const [key = '', value] = sample.findLast(([id, stored]) => stored && id.startsWith(`/registry/${prefix}`)) ?? [];
+      const object = decodeValue(Buffer.from(key), value ?? Buffer.of()).object ?? null;
+      const paths = [...leafPaths(object)].filter(path => !path.includes('fieldsV1'));
+      for (const [index, path] of paths.entries()) {
+        const copy: AnyObject = JSON.parse(jsonOf(object));
+        path.slice(0, -1).reduce((parent, part) => parent[part], copy)[path.at(-1) ?? ''] = { toString: 1 };
+        cluster.write(`${key}-${index}`, value);
+        cluster.write(`${key}-${index}`, JSON.stringify(copy));
+      }
+    }
+    assert.ok((await story({ since: 2n, registries: ['/registry'], focus: Buffer.from(web) })).length > 0);
   });
 
   it('is not blind to an object with the label or the owner of a derived one', async () => {
@@ -307,7 +412,8 @@ describe('the story of an invented incident', () => {
     const source = { name: 'prod', revision: 1n } as Story['source'];
     const isQuiet = (facts: Partial<Story>) =>
       /routine/.test(
-        whatChangedView({ ...empty, source, files: [], filters: [], isSinceUnknown: false, ...facts }).verdict.sentence,
+        whatChangedView({ ...empty, writes: 1, source, files: [], filters: [], isSinceUnknown: false, ...facts })
+          .verdict.sentence,
       );
     const routineKinds = { ...empty.routineKinds, unread: 1 };
     const doubts = [{ gap: 'limit' }, { isSinceUnknown: true }, { routineKinds }, { omittedLines: 1 }] as const;
@@ -347,10 +453,10 @@ describe('the story of keys outside of Kubernetes', () => {
     ['/config/mode', '/vault/password'].map(key => history.write(key, 'new'));
     [...jobs, ...members].map(key => history.write(key));
     assert.deepEqual(textsOf(await whatChanged(history, { limit: 4 })), [
+      '/services/a/1 was deleted. At the same time: 1 key deleted',
       '/jobs/1 was deleted. At the same time: 2 keys deleted',
       '/vault/password was changed',
       '/config/mode: old → new',
-      '/services/a/1 was deleted; its lease 000000000000002a may have expired or been revoked. At the same time: 1 key deleted',
     ]);
   });
 });

@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import type { RunContext } from '../../../src/capabilities/capability';
+import { type Story, type StoryInput, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
+import type { Source } from '../../../src/capabilities/source';
+import { hasCode } from '../../../src/core/base/errors';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { textOfReport } from '../../../src/report/writers/reportText';
+import { openAuditLog } from '../../../src/sources/material';
+import { openFileSource } from '../../../src/sources/openFileSource';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+const pathOf = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', name);
+const textOf = (story: Story) => textOfReport(whatChangedCapability.report(story));
+const keysOf = ({ lines }: Story, role: string) =>
+  lines.filter(line => line.role === role).map(({ cause }) => keyText(cause.key).replace('/registry/', ''));
+const audited = (name: string): RunContext => ({
+  auditLog: openAuditLog([pathOf(name)], new AbortController().signal),
+});
+
+async function withSource<T>(path: string, use: (source: Source) => Promise<T>): Promise<T> {
+  const source = await openFileSource(path);
+  return use(source).finally(() => source.close());
+}
+
+const storyOf = (name: string, input: StoryInput, context: RunContext = {}) =>
+  withSource(pathOf(name), source => whatChangedCapability.run(source, input, context));
+
+/** The start of the span, the key of the cause, and what the report says about it. */
+const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
+  'preemption.tar.gz': [
+    '26T12:14:01',
+    'deployments/ops/trainer',
+    /user ci\b.*\n.*Pods preempted[\s\S]*higher priority/,
+  ],
+  'network-policy.tar.gz': [
+    '26T12:09:53',
+    'networkpolicies/shop/default-deny',
+    /user bob[\s\S]*Readiness probe failed/,
+  ],
+  'binding-removed.tar.gz': [
+    '26T12:04:13',
+    'clusterrolebindings/system:controller:replicaset-controller',
+    /probably user bob.*\n.*shop\/web: 1 Pod not created.*\n.*\n *Trigger: 12:04:43 · Deployment shop\/web/,
+  ],
+  'key-renamed.db.gz': [
+    '27T12:38:56',
+    'configmaps/checkout/cart-config',
+    /couldn't find key[\s\S]*Trigger: .*Pod \S+ was deleted/,
+  ],
+  'webhook.db.gz': ['27T12:40:43', 'validatingwebhookconfigurations/image-policy', /failed calling webhook/],
+  'class-deleted.db.gz': ['27T12:44:28', 'storageclasses/io2-fast', /no volume/],
+  'autoscaler.db.gz': ['27T12:45:32', 'horizontalpodautoscalers/search/query', /maxReplicas 12 → 1/],
+  'dns-busy.db.gz': ['27T12:53:21', 'configmaps/kube-system/coredns', /\d+ changes ended healthy/],
+  'quota-late.db.gz': [
+    '27T12:47:50',
+    'resourcequotas/analytics/compute',
+    /former values are unknown[\s\S]*exceeded quota: compute[\s\S]*Trigger: .*collector was restarted/,
+  ],
+  'paused-late.db.gz': ['27T13:11:01', 'keda.sh/scaledobjects/webhooks/delivery-queue', /no ready endpoint/],
+};
+
+describe('the cause of a recorded incident', function () {
+  this.timeout(60_000);
+
+  for (const [name, [since, key, expected]] of Object.entries(incidents)) {
+    it(`is the first line of ${name}, and its only cause`, async () => {
+      const story = await storyOf(name, { since: `2026-12-${since}Z` }, name.endsWith('.tar.gz') ? audited(name) : {});
+      const text = textOf(story);
+      assert.deepEqual(
+        [story.lines[0]?.role, keysOf(story, 'likely'), keysOf(story, 'possible')],
+        ['likely', [key], []],
+        text,
+      );
+      assert.match(text, expected);
+      assert.ok(text.includes(`Key: /registry/${key}`) && Buffer.byteLength(text) < 4500, text);
+    });
+  }
+
+  it('is only possible if a second change fits, and no message decides', async () => {
+    const story = await storyOf('egress-busy.db.gz', { since: '41959' });
+    assert.deepEqual(
+      [keysOf(story, 'likely'), keysOf(story, 'possible')],
+      [[], ['networkpolicies/card-vault/restrict-egress', 'deployments/card-vault/tokenizer']],
+    );
+  });
+
+  it('is kept by a filter for the namespace that it has harmed', async () => {
+    const story = await storyOf('binding-removed.tar.gz', { since: '497', namespace: 'shop' });
+    assert.match(keysOf(story, 'likely').join(), /^clusterrolebindings/);
+    assert.doesNotMatch(textOf(story), /grafana|wordpress/);
+  });
+
+  it('is found for one object, through the harm of others', () =>
+    withSource(pathOf('dns-busy.db.gz'), async source => {
+      const why = (object: string, namespace?: string) => whyCapability.run(source, { object, namespace }, {});
+      const story = await why('svc/login', 'accounts');
+      assert.deepEqual(
+        [keysOf(story, 'likely'), whyCapability.fails?.(story)],
+        [['configmaps/kube-system/coredns'], true],
+      );
+      const healthy = await why('/registry/deployments/monitoring/grafana');
+      assert.match(textOf(healthy), /no trouble with Deployment monitoring\/grafana/);
+      assert.equal(whyCapability.fails?.(healthy), false);
+      for (const name of ['deploy/web', 'deploy/none', '/registry/deployments/']) {
+        await assert.rejects(why(name), error => hasCode(error, 'input.notOneObject'));
+      }
+    }));
+
+  it('has the deletions of an audit log where the history is compacted', async () => {
+    const input = { since: '2026-12-27T12:47:50Z', writer: 'dmitri' };
+    const story = await storyOf('quota-late.db.gz', input, audited('quota-late.audit.log.gz'));
+    assert.match(textOf(story), /ConfigMap analytics\/release-notes-2025 was deleted \(probably user dmitri/);
+    await assert.rejects(storyOf('quota-late.db.gz', input, audited('README.md')), error =>
+      hasCode(error, 'file.unreadable'),
+    );
+  });
+
+  it('ranks above the counters of Patroni', () =>
+    withSource(join(repositoryRoot, 'test/fixtures/programs/patroni.db.gz'), async source => {
+      const text = textOf(await whatChangedCapability.run(source, { since: '22' }, {}));
+      assert.match(text, /First\n.*Revision 32 · \S+config is no longer valid JSON/);
+      assert.match(text, /Revision 40 · \S+leader has lost its lease, and no longer expires: pg1 → ghost/);
+      assert.match(text, /Revision 34 · \S+leader was deleted\n/);
+      assert.doesNotMatch(text, /(xlog_location|optime) \d/);
+    }));
+});
