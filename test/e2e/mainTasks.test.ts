@@ -21,6 +21,7 @@ import {
   openRow,
   openViewContainer,
   treeRow,
+  treeRows,
   treeTexts,
 } from './support/tree';
 
@@ -134,6 +135,8 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     await pressDialogButton(page, 'Delete Key');
     await panel().getByRole('row').filter({ hasText: 'Deleted' }).waitFor();
     await treeRow(page, 'web').waitFor({ state: 'detached' });
+    // The last step of a deletion selects a neighbor. It would open this view again if the next test had just left it.
+    await treeRows(page).and(page.locator('.selected')).waitFor();
     assert.equal(await store.get(deployment), undefined);
   });
 

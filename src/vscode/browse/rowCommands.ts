@@ -64,7 +64,8 @@ export async function followDeletion(view: KeyspaceView, change: KeyChange, row:
   const tree = view.model.loadedTree(change.connectionId);
   const next = tree && rowInPlaceOf(tree, row);
   await view.model.followChange(change);
-  if (next) {
+  // Selecting a row opens its view, which the user may have left while the deletion ran.
+  if (next && view.tree.visible) {
     await view.select(next);
   }
 }

@@ -9,7 +9,7 @@ import { bell, dialog, dialogText, notificationTexts, pressDialogButton } from '
 import { panelPage, waitForFit } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { acceptInput, enterText, pick, quickInput, runCommand } from '../support/quickInput';
-import { chooseFromMenu, expandRow, openViewContainer, treeRow } from '../support/tree';
+import { chooseFromMenu, expandRow, openViewContainer, treeRow, viewContainerTab } from '../support/tree';
 
 const narrow = { width: 620, height: 800 };
 const longKey = `/config/${'services/'.repeat(12)}replicas`;
@@ -83,6 +83,30 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       assert.match(await dialogText(page), /^Undo this change\?[\s\S]*Renamed '\/config\/d' to '\/config\/e'/);
       await pressDialogButton(page, 'Undo');
       await treeRow(page, 'd').waitFor();
+      await clickRow(treeRow(page, 'd'));
+      await focusedRow('d').waitFor();
+    });
+
+    it('does not open the view again if it was left while a deletion waited for etcd', async () => {
+      const { page } = workbench();
+      const [member = assert.fail()] = etcd.members;
+      await clickRow(treeRow(page, 'a'));
+      await focusedRow('a').waitFor();
+      await page.keyboard.press('Delete');
+      await dialog(page).waitFor();
+      member.pause();
+      await pressDialogButton(page, 'Delete Key');
+      await openViewContainer(page, 'Explorer');
+      await treeRow(page, 'config').waitFor({ state: 'hidden' });
+      member.resume();
+      await waitForMessage(/^Deleted '\/config\/a'/);
+      // The extension shows this input after all that the deletion has started.
+      await runCommand(page, 'etcd: Search Values…');
+      await quickInput(page).getByText('Search Values').waitFor();
+      await page.keyboard.press('Escape');
+      assert.equal(await viewContainerTab(page, 'Explorer').getAttribute('aria-selected'), 'true');
+      await openViewContainer(page, 'etcd');
+      await treeRow(page, 'a').waitFor({ state: 'detached' });
       await clickRow(treeRow(page, 'd'));
       await focusedRow('d').waitFor();
     });
