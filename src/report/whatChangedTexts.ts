@@ -88,7 +88,7 @@ function actionText({ cause, times = 1, duration }: Described): string {
     case 'leaseRemoved':
       return withFields(l10n.t('{subject} has lost its lease, and no longer expires', words));
     case 'leaseAdded':
-      return withFields(l10n.t('{subject} has got a lease, and can now expire', words));
+      return withFields(l10n.t('{subject} now has a lease, and can expire', words));
     case 'hot':
       return withFields(
         duration
