@@ -116,6 +116,9 @@ function actionText({ cause, times = 1, duration }: Described): string {
 export function harmText({ object, symptom, pods: count, reason, isOver }: StoryHarm): string {
   const pods = count > 0 ? `${numberText(count)} ${kindText('Pod', count)}` : kindText('Pod', 2);
   const texts: Partial<Record<StoryHarm['symptom'], () => string>> = {
+    // Between two crashes, a Pod can be ready.
+    crash: () => l10n.t('{0} crashing', pods),
+    memory: () => l10n.t('{0} crashing', pods),
     unschedulable: () => l10n.t('{0} not scheduled', pods),
     preempted: () => l10n.t('{0} preempted', pods),
     evicted: () => l10n.t('{0} evicted', pods),

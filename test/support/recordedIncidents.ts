@@ -112,7 +112,7 @@ export class WrittenHistory implements WriteHistory {
     return Promise.all(requests.map(request => this.range(request)));
   }
 
-  private time(): string {
+  time(): string {
     return `${this.object('/registry/leases/kube-node-lease/worker-1').spec.renewTime.slice(0, 19)}Z`;
   }
 

@@ -49,6 +49,16 @@ const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
     /couldn't find key[\s\S]*Trigger: .*Pod \S+ was deleted/,
   ],
   'webhook.db.gz': ['27T12:40:43', 'validatingwebhookconfigurations/image-policy', /failed calling webhook/],
+  'webhook-drain.db.gz': [
+    '28T03:49:23',
+    'validatingwebhookconfigurations/image-policy',
+    /Trigger: .*Node worker-2: spec\.unschedulable/,
+  ],
+  'memory-late.db.gz': [
+    '28T03:47:22',
+    'deployments/payments/payments-api',
+    /Likely cause of: [^,]+: 3 Pods crashing \(OOMKilled\)\n/,
+  ],
   'class-deleted.db.gz': ['27T12:44:28', 'storageclasses/io2-fast', /no volume/],
   'autoscaler.db.gz': ['27T12:45:32', 'horizontalpodautoscalers/search/query', /maxReplicas 12 → 1/],
   'dns-busy.db.gz': ['27T12:53:21', 'configmaps/kube-system/coredns', /\d+ changes ended healthy/],
@@ -102,6 +112,11 @@ describe('the cause of a recorded incident', function () {
       const healthy = await why('/registry/deployments/monitoring/grafana');
       assert.match(textOf(healthy), /no trouble with Deployment monitoring\/grafana/);
       assert.equal(whyCapability.fails?.(healthy), false);
+      await assert.rejects(
+        why('svc/login', 'monitoring'),
+        error =>
+          hasCode(error, 'input.notOneObject') && error.facts.elsewhere === '/registry/services/specs/accounts/login',
+      );
       for (const name of ['deploy/web', 'deploy/none', '/registry/deployments/']) {
         await assert.rejects(why(name), error => hasCode(error, 'input.notOneObject'));
       }
@@ -114,6 +129,19 @@ describe('the cause of a recorded incident', function () {
     await assert.rejects(storyOf('quota-late.db.gz', input, audited('README.md')), error =>
       hasCode(error, 'file.unreadable'),
     );
+  });
+
+  it('has the time and the user of a compacted release, and no revision that is not its own', async () => {
+    const input = { since: '2026-12-28T03:47:22Z', writer: 'gitlab-deployer', namespace: 'payments' };
+    const story = await storyOf('memory-late.db.gz', input, audited('memory-late.audit.log.gz'));
+    assert.match(textOf(story), /03:47:28 · Deployment payments\/ledger: .*probably user gitlab-deployer/);
+    const [line] = JSON.parse(String(whatChangedCapability.formats?.[0]?.write(story))).lines;
+    assert.deepEqual([line.revision, line.readableAt], [undefined, String(story.until)]);
+  });
+
+  it('is no all-clear for a namespace that does not exist', async () => {
+    const { verdict } = whatChangedCapability.report(await storyOf('webhook-drain.db.gz', { namespace: 'paymnets' }));
+    assert.deepEqual([verdict.level, verdict.sentence], ['warning', 'There is no namespace paymnets']);
   });
 
   it('ranks above the counters of Patroni', () =>

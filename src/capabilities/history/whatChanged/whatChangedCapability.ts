@@ -1,12 +1,13 @@
 import * as l10n from '@vscode/l10n';
-import { emptyBytes } from '../../../core/base/bytes';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
+import { EtcdscopeError, hasCode, throwUnless } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { differenceHistory } from '../../../core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { readKey } from '../../../core/keyspace/readKey';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
@@ -50,8 +51,16 @@ export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = 
   input,
   run: (source, given, context) => readStory(source, given, context),
   report: wholeStory,
-  formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: jsonText }],
+  formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: storyJson }],
 };
+
+/** Returns a story as JSON. A line has a `revision` only if that is the revision of its write. */
+function storyJson(story: Story): string {
+  const lines = story.lines.map(({ revision, ...line }) =>
+    line.cause.isRecorded || story.isDifference ? { ...line, readableAt: revision } : { ...line, revision },
+  );
+  return jsonText({ ...story, lines });
+}
 
 /** @param focus See `StoryOptions.focus`. */
 export async function readStory(
@@ -76,9 +85,10 @@ export async function readStory(
     isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
     return isSinceUnknown ? undefined : Promise.reject(error);
   });
+  const sinceTime = asked.since && parseRevision(asked.since) === undefined ? parseTime(asked.since) : undefined;
   const story = await whatChanged(history, {
     ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress, focus, auditLog },
-    sinceTime: asked.since && parseRevision(asked.since) === undefined ? parseTime(asked.since) : undefined,
+    sinceTime,
     prefix: prefixFromInput(prefix),
     // A prefix also stands for what the user may read.
     registries: prefix === '' && !source.readable?.knownParts ? registries : [],
@@ -104,6 +114,14 @@ export async function readStory(
     earlier: earlier && sourceFacts(earlier, story.since),
     filters: [prefix, namespace, resource, writer].flatMap(text => text || []),
     isSinceUnknown,
+    sinceTime,
+    isUnfolded: all,
+    unknownNamespace:
+      namespace &&
+      story.lines.length + story.harms.length === 0 &&
+      (await lacksNamespace(source, registries, namespace, signal))
+        ? namespace
+        : undefined,
     hasAuditLog: auditLog !== undefined,
   };
   // Without a start, the answer is about whatever can still be known.
@@ -112,4 +130,17 @@ export async function readStory(
     ...auditGaps(context),
   );
   return result;
+}
+
+/** Returns true if Kubernetes has no namespace of this name, so that an empty answer is no all-clear. */
+async function lacksNamespace(
+  { reader }: Source,
+  registries: readonly string[],
+  namespace: string,
+  signal: AbortSignal | undefined,
+): Promise<boolean> {
+  const found = await Promise.all(
+    registries.map(registry => readKey(reader, bytesFromText(`${registry}/namespaces/${namespace}`), { signal })),
+  ).catch(error => throwUnless(error, 'auth.permissionDenied'));
+  return found?.every(each => each === undefined) ?? false;
 }

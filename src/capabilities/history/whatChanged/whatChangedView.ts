@@ -31,6 +31,12 @@ export interface Story extends ChangeStory {
   readonly isFocusUnread?: boolean;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
+  /** The requested start, if it is a time; in milliseconds since 1970. */
+  readonly sinceTime?: number | undefined;
+  /** True if nothing is to be shortened. */
+  readonly isUnfolded?: boolean | undefined;
+  /** The namespace of the filter, if nothing was found and it does not exist. */
+  readonly unknownNamespace?: string | undefined;
   readonly hasAuditLog?: boolean;
   /** The command that fetches the write-ahead log, if the history is too short and the connection goes through ssh. */
   readonly logCopy?: string | undefined;
@@ -137,13 +143,21 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
+    ...(worst && !worst.isExplained && story.recordedSince !== undefined && story.files.length > 0 && !story.hasAuditLog
+      ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]
+      : []),
+    ...(worst && story.filters.length > 0 && lines.length + story.folded.count === 0
+      ? [`${l10n.t('No change matches the filter')}.`]
+      : []),
     ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
     ...(focus === undefined
       ? [
           earlier
             ? l10n.t('Keys that differ: {0}.', numberText(writes))
-            : l10n.t('Writes in this span: {0}.', numberText(writes)),
+            : story.recordedSince === undefined
+              ? l10n.t('Writes in this span: {0}.', numberText(writes))
+              : l10n.t('Writes since the history begins: {0}.', numberText(writes)),
           ...routineTexts(story),
         ]
       : []),
@@ -152,6 +166,10 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const isUnwell = harms.some(({ isOver }) => !isOver);
   const level = isUnwell ? (focus === undefined ? 'warning' : 'bad') : 'information';
   const [first] = lines;
+  if (story.unknownNamespace !== undefined) {
+    const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
+    return { level: 'warning', sentence, detail };
+  }
   if (story.isFocusUnread && !worst) {
     return {
       level: 'warning',
@@ -234,13 +252,28 @@ function findingOf(
   const isCause = role === 'likely' || role === 'possible';
   const when = trigger?.time === undefined ? [] : [timeText(trigger.time)];
   const sentences = [
-    ...(role ? [{ label: roleText(role), text: firstNames(harms, isCause ? maxHarms : 1, harmText) }] : []),
+    ...(role
+      ? [
+          {
+            label: roleText(role),
+            text: firstNames(harms, story.isUnfolded ? harms.length : isCause ? maxHarms : 1, harmText),
+          },
+        ]
+      : []),
     ...(isCause && through ? [{ label: l10n.t('Through'), text: harmText(through) }] : []),
     ...(isCause && link ? [{ label: l10n.t('Why'), text: linkText(link) }] : []),
   ];
   const further = [
     ...(isCause && trigger ? [{ label: l10n.t('Trigger'), text: [...when, causeText(trigger)].join(' · ') }] : []),
     ...effectTexts(line),
+    ...(line.time !== undefined && line.isTimeExact && line.time + 1000 <= (story.sinceTime ?? 0)
+      ? [
+          {
+            label: l10n.t('Before the requested time'),
+            text: l10n.t('etcd stores no times, so the span begins at an earlier revision.'),
+          },
+        ]
+      : []),
     ...(isCause && isUnrecorded(cause) ? [{ label: l10n.t('Writer'), text: unrecordedReason(cause.fields) }] : []),
   ];
   const asParagraph = ({ label, text }: (typeof further)[number]) => ({ label, text: [text] });
@@ -298,7 +331,7 @@ export function gapTexts({
     const from = utcSpanText({ from: recordedSince, to: recordedSince });
     return [
       l10n.t(
-        'The history begins at revision {0}. Earlier changes since {1} are known only from the times that objects record, and their former values are unknown.',
+        'The history begins at revision {0}. Earlier changes since {1} are known only from the times that objects record, and most former values are unknown.',
         revision,
         from,
       ),

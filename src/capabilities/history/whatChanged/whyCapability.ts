@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
-import { EtcdscopeError } from '../../../core/base/errors';
+import { EtcdscopeError, throwUnless } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readKey } from '../../../core/keyspace/readKey';
@@ -61,11 +61,12 @@ const maxNamed = 5;
  * @throws EtcdscopeError `input.notOneObject`; what the source throws.
  */
 async function findObject(
-  { reader, etcdPrefixes }: Source,
+  source: Source,
   text: string,
   namespace: string | undefined,
   signal: AbortSignal | undefined,
 ): Promise<Uint8Array> {
+  const { reader, etcdPrefixes } = source;
   const registries = await knownRegistries(reader);
   const key = text.startsWith('/') ? keyFromInput(text) : undefined;
   const query = keyQuery(namespace ? `${text} -n ${namespace}` : text, etcdPrefixes);
@@ -79,6 +80,16 @@ async function findObject(
     );
   }
   const [only = '', ...others] = found;
+  if (found.length === 0 && namespace !== undefined) {
+    // People often guess the namespace.
+    const elsewhere = await findObject(source, text, undefined, signal).catch(error =>
+      throwUnless(error, 'input.notOneObject'),
+    );
+    throw new EtcdscopeError('input.notOneObject', {
+      name: `${text} -n ${namespace}`,
+      elsewhere: elsewhere ? keyText(elsewhere) : undefined,
+    });
+  }
   if (found.length === 0 || others.length > 0) {
     throw new EtcdscopeError('input.notOneObject', {
       name: namespace ? `${text} -n ${namespace}` : text,

@@ -134,7 +134,7 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
         ...(remnants > 0
           ? [
               l10n.t(
-                'Only in unused parts of the file: {0}. Later values of them can be missing.',
+                'Only in unused parts of the file: {0}. Later values of them can be missing. Their revisions are compacted, but you can restore these keys from this file.',
                 numberText(remnants),
               ),
             ]

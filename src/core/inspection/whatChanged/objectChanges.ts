@@ -209,6 +209,8 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
   const change = cause ? follow(seen, cause, 'deleted') : openDeletion(seen, owners.length > 0);
   if (kind !== 'Pod') {
     mark(seen, change, Number.POSITIVE_INFINITY);
+  } else if (change.root !== seen.root) {
+    facts.displaced.set(seen.root, change);
   }
   // The owner will create a replacement, which belongs to this change too.
   for (const each of [id, ...owners.slice(0, 1)]) {

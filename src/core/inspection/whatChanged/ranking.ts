@@ -53,12 +53,15 @@ const maxCandidates = 12;
 /** How long before a harm without a cause a change is listed with it, in milliseconds. */
 const maxNearby = 15 * 60_000;
 
-/** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged. */
+type SharesLine = (first: Change, change: Change) => boolean;
+
+/** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged, if they can share a line. */
 export async function rank(
   facts: StoryFacts,
   harms: readonly Dependent[],
   spanStart: number | undefined,
   isWanted: (harm: Harm) => boolean,
+  canShareLine: SharesLine,
 ): Promise<readonly RankedChange[]> {
   const changes = facts.changes.filter(({ isDropped }) => !isDropped);
   const byKind = groupBy(changes, ({ cause }) => cause.object?.kind);
@@ -104,11 +107,16 @@ export async function rank(
   const relations = new Map<Change, Relation[]>();
   for (const harm of harms.filter(isWanted)) {
     await yieldIfDue();
-    for (const [change, relation] of relationsOf(harm, best(all(harm, [])), byRoot, weightOf(harm, spanStart))) {
+    const triggers = [...(byRoot.get(harm.root) ?? []), facts.displaced.get(harm.root) ?? []]
+      .flat()
+      .filter(({ isDropped }) => !isDropped)
+      .sort((a, b) => a.number - b.number);
+    const weight = weightOf(harm, spanStart);
+    for (const [change, relation] of relationsOf(harm, best(all(harm, [])), { byRoot, triggers }, weight)) {
       relations.set(change, [...(relations.get(change) ?? []), relation]);
     }
   }
-  return ordered(changes, relations, change => !unwell.has(change.root) || hasStarted(facts, change));
+  return ordered(changes, relations, change => !unwell.has(change.root) || hasStarted(facts, change), canShareLine);
 }
 
 /** Returns each change with its best rule, the best change first. */
@@ -296,7 +304,10 @@ function harmsBehind(harm: Dependent, harms: readonly Dependent[]): readonly (re
 function relationsOf(
   harm: Dependent,
   candidates: readonly Candidate[],
-  byRoot: ReadonlyMap<string, readonly Change[]>,
+  {
+    byRoot,
+    triggers,
+  }: { readonly byRoot: ReadonlyMap<string, readonly Change[]>; readonly triggers: readonly Change[] },
   weight: number,
 ): readonly (readonly [Change, Relation])[] {
   const [first] = candidates;
@@ -317,18 +328,16 @@ function relationsOf(
   const isLikely =
     first.points >= likelyPoints && first.points - rival >= minLead && !(isGuess && candidates.some(isSuspect));
   const isNew = harm.created !== undefined || harm.symptom === 'notCreated';
-  const trigger = byRoot
-    .get(harm.root)
-    ?.findLast(
-      each =>
-        isNew &&
-        !first.through &&
-        first.change.root !== harm.root &&
-        riskOf(each) > 0.05 &&
-        each !== first.change &&
-        canPrecede(first.change.moment, each.moment) &&
-        canPrecede(each.moment, harm.created ?? harm.start),
-    );
+  const trigger = triggers.findLast(
+    each =>
+      isNew &&
+      !first.through &&
+      first.change.root !== harm.root &&
+      riskOf(each) > 0.05 &&
+      each !== first.change &&
+      canPrecede(first.change.moment, each.moment) &&
+      canPrecede(each.moment, harm.created ?? harm.start),
+  );
   const repair =
     harm.end &&
     byRoot
@@ -367,6 +376,7 @@ function ordered(
   changes: readonly Change[],
   relations: ReadonlyMap<Change, readonly Relation[]>,
   isWell: (change: Change) => boolean,
+  canShareLine: SharesLine,
 ): readonly RankedChange[] {
   const concerns = concernOf(changes);
   const groups = new Map<string, RankedChange & { score: number }>();
@@ -396,7 +406,8 @@ function ordered(
     if (
       isSimilar &&
       (elapsed(earlier.change.last, change.moment) ?? 0) <= maxPause &&
-      isMerged(earlier.change, change)
+      isMerged(earlier.change, change) &&
+      canShareLine(earlier.change, change)
     ) {
       earlier.change.join(change);
       const known = earlier.relations.map(({ harm }) => harm);

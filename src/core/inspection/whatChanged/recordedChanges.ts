@@ -193,7 +193,8 @@ function takeState(
     takeScaling(place, value, scalings);
     return undefined;
   }
-  const isWell = place.what === 'pod' && readinessOf(value).isReady;
+  const isReady = place.what === 'pod' && readinessOf(value).isReady;
+  const isWell = isReady && !hasFailed(value);
   const object = objectIn(value, !isWell && signsOf(place) ? without.templates : without.content);
   const created = timeAt(object, 'metadata', 'creationTimestamp');
   const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
@@ -201,9 +202,13 @@ function takeState(
     return undefined;
   }
   const subject: Subject = facts.subjects.get(id) ?? { place, take: () => undefined, burst: 0, burstStart: undefined };
-  if (isWell && deleted === undefined && !hasFailed(value)) {
+  if (isWell && deleted === undefined) {
     addStart(facts, idOf(place.registry, rootOf(place, 'Pod', object)), { time: created }, { time: created });
-  } else if (!subject.harm && (deleted !== undefined || signsOf(place)?.(object)) && pending.length < maxPending) {
+  } else if (
+    !subject.harm &&
+    (deleted !== undefined || isReady || signsOf(place)?.(object)) &&
+    pending.length < maxPending
+  ) {
     pending.push(() => observeState(facts, subject, write, object));
   }
   const times = [
@@ -309,10 +314,11 @@ async function openingsOf(
   return [
     ...exact.map(each => {
       const writers = entries.filter(({ time }) => isNear(time, each.time));
-      return {
-        ...each,
-        writer: writers.length === 1 ? writers[0]?.writer : each.action === 'created' ? systemCreator : undefined,
-      };
+      const [own, other] = writers;
+      // A controller acts a moment after the request, and only the time of the request finds its user.
+      return own && !other
+        ? { ...each, writer: own.writer, time: Math.min(own.time ?? 0, each.time ?? 0) }
+        : { ...each, writer: each.action === 'created' ? systemCreator : undefined };
     }),
     ...vague.filter(({ fields = [] }) => fields.length > 0),
     ...(deleted === undefined ? [] : [{ action: 'deleted' as const, time: deleted - grace }]),

@@ -146,6 +146,8 @@ export class StoryFacts {
   readonly touched = new AgingMap<Change>(4 * mebibyte);
   /** The last changes that have reached a workload from outside: from its owner, its autoscaler or its namespace. */
   readonly reached = new AgingMap<readonly Change[]>(2 * mebibyte);
+  /** The last change of a different object that has deleted a Pod of each workload, such as the drain of its node. */
+  readonly displaced = new AgingMap<Change>(mebibyte);
   /** The last Pods of each workload that became ready. */
   readonly starts = new AgingMap<readonly { readonly created: Moment; readonly ready: Moment }[]>(2 * mebibyte);
   /** The objects whose last state shows whether they are unwell, by the id of their keys. */

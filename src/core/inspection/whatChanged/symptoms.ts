@@ -86,6 +86,24 @@ function signOfPod(pod: JsonObject): Sign | undefined {
   return { symptom: textAt(pod, 'spec', 'nodeName') ? 'notReady' : 'unschedulable', time, isPending: true };
 }
 
+/** A loop has at least two restarts, and a kubelet waits at most five minutes before the next one. */
+const [minRestarts, maxRestartAge] = [2, 5 * 60_000];
+
+/** Returns the sign of a Pod that is ready only between two crashes. */
+function signOfRestarts(pod: JsonObject, now: number | undefined): Sign | undefined {
+  for (const container of listAt(pod, 'status', 'containerStatuses').slice(0, 50)) {
+    const last = fieldAt(container, ['lastState', 'terminated']);
+    const [reason, started, time] = [textAt(last, 'reason'), timeAt(last, 'startedAt'), timeAt(last, 'finishedAt')];
+    const symptom = containerSymptoms.find(([pattern]) => pattern.test(reason ?? ''))?.[1];
+    // A container that has run for long before it failed is not in a loop.
+    const isLooping = (now ?? Number.NaN) - (started ?? Number.NaN) <= maxRestartAge;
+    if (symptom && isLooping && (numberAt(container, 'restartCount') ?? 0) >= minRestarts) {
+      return { symptom, reason: reasonIn(reason), message: textAt(last, 'message'), time };
+    }
+  }
+  return undefined;
+}
+
 function signOfWorkload(workload: JsonObject): Sign | undefined {
   const number = (...path: string[]) => numberAt(workload, ...path) ?? 0;
   const missing =
@@ -352,7 +370,7 @@ export function observeState(
     .map(each => textAt(each))
     .join(', ')
     .slice(0, maxName);
-  const own = place && signsOf(place)?.(object);
+  const own = place && (signsOf(place)?.(object) ?? signOfRestarts(object, facts.clock.now()));
   const sign: Sign | undefined =
     deleted === undefined
       ? own

@@ -9,7 +9,7 @@ import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
 import { textAt } from '../../kubernetes/json';
 import { internalRecords } from '../../kubernetes/registryObjects';
-import { elapsed } from './change';
+import { type Change, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
 import { systemWriter } from './concern';
 import { addWarnings, type Dependent, dependentOf, keyOf, markUnused } from './dependencies';
@@ -75,10 +75,15 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     harms.push(...[await dependentOf(facts, objects, harm)].filter(each => each !== undefined).filter(isHarm));
   }
   await markUnused(facts, objects);
-  const ranked = await rank(facts, harms, spanStart, isWanted);
   const byId = entries && groupBy(entries, idOfEntry);
-  const isListed = ({ change, relations }: RankedChange) =>
-    relations.length > 0 || (focus ? change.root === focus.root || focus.uses.has(change.id) : change.isWanted);
+  const isAskedFor = (change: Change) =>
+    focus ? change.root === focus.root || focus.uses.has(change.id) : change.isWanted;
+  const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
+  // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
+  const canShareLine = (first: Change, change: Change) =>
+    isAskedFor(first) === isAskedFor(change) && new Set([first, change].flatMap(each => usersOf(each) ?? [])).size < 2;
+  const ranked = await rank(facts, harms, spanStart, isWanted, canShareLine);
+  const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId);
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
@@ -208,34 +213,36 @@ function harmOf({
   };
 }
 
-function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries: EntriesById | undefined): StoryLine {
-  const finish = (each: RankedChange['change']) => {
-    const line = each.finish(facts.clock);
-    const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
-    const { key, action, writer, isRecorded } = cause;
-    // An estimate is the last renewal of a Lease, of which there is one at least every ten seconds.
-    const span = { from: time ?? notBefore, to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : 12_000) };
-    const write = {
-      key,
-      action: action === 'restarted' ? 'changed' : action,
-      writer,
-      ...span,
-      revision: isRecorded || facts.isDifference ? undefined : revision,
-    };
-    const user = entries && times === 1 ? userOf(entries, write, facts.source.etcdPrefixes) : undefined;
-    // The audit log also has the exact time.
-    return {
-      ...line,
-      ...(user?.time !== undefined && !isTimeExact && { time: user.time }),
-      cause: { ...cause, ...(user && { user }) },
-    };
+/** Returns a change with its time and its user. */
+function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefined): Omit<StoryLine, 'harms'> {
+  const line = change.finish(facts.clock);
+  const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
+  const { key, action, writer, isRecorded } = cause;
+  // An estimate is the last renewal of a Lease, of which there is one at least every ten seconds.
+  const span = { from: time ?? notBefore, to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : 12_000) };
+  const write = {
+    key,
+    action: action === 'restarted' ? 'changed' : action,
+    writer,
+    ...span,
+    revision: isRecorded || facts.isDifference ? undefined : revision,
   };
+  const user = entries && times === 1 ? userOf(entries, write, facts.source.etcdPrefixes) : undefined;
+  // The audit log also has the exact time.
+  return {
+    ...line,
+    ...(user?.time !== undefined && !isTimeExact && { time: user.time }),
+    cause: { ...cause, ...(user && { user }) },
+  };
+}
+
+function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries: EntriesById | undefined): StoryLine {
   const [first] = relations;
   const nearest = relations.find(({ through }) => !through) ?? first;
   const trigger = relations.find(each => each.trigger)?.trigger;
-  const { cause, time } = trigger ? finish(trigger) : {};
+  const { cause, time } = trigger ? finish(facts, trigger, entries) : {};
   return {
-    ...finish(change),
+    ...finish(facts, change, entries),
     role: first?.role,
     link: nearest?.link,
     through: nearest?.through && harmOf(nearest.through),

@@ -59,10 +59,16 @@ export function inputTexts(): ErrorTexts<'input'> {
               'Several objects have this name. Add a namespace, or use one of these keys: {0}',
               fact('found') ?? '',
             )
-          : l10n.t(
-              "No Kubernetes object is named '{0}'. Write it as TYPE/NAME, such as deploy/web. If it was deleted, see What Changed.",
-              fact('name') ?? '',
-            ),
+          : fact('elsewhere')
+            ? l10n.t(
+                "No Kubernetes object is named '{0}'. A different namespace has one: {1}",
+                fact('name') ?? '',
+                fact('elsewhere') ?? '',
+              )
+            : l10n.t(
+                "No Kubernetes object is named '{0}'. Check its spelling and its type, as in deploy/web. If it was deleted, see What Changed.",
+                fact('name') ?? '',
+              ),
     },
     'input.noMaterial': {
       summary: l10n.t('nothing to diagnose'),

@@ -7,6 +7,7 @@ import { whatChanged } from '../../../../src/core/inspection/whatChanged/whatCha
 import { jsonOf } from '../../../../src/core/inspection/whatChanged/writtenObject';
 import { RevisionClock } from '../../../../src/core/keyspace/history/revisionClock';
 import { decodeValue } from '../../../../src/core/kubernetes';
+import type { AuditEntry, AuditLog } from '../../../../src/core/kubernetes/audit/auditLog';
 import { leafPaths } from '../../../../src/core/kubernetes/blame/fieldPaths';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
@@ -127,6 +128,37 @@ describe('the story of an invented incident', () => {
     cluster.wait(2);
   });
 
+  it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
+    const keys = cluster.keys('/registry/deployments/').slice(0, 2);
+    const from = Date.parse(cluster.time());
+    const entries = keys.map((key, index): AuditEntry => {
+      cluster.edit(key, 'kubectl', ({ spec }) => Object.assign(spec, { replicas: 9 }));
+      const [namespace = '', name = ''] = key.split('/').slice(3);
+      const request = { action: 'changed', manager: 'kubectl', from, to: from, isTimedOut: false } as const;
+      const object = { group: 'apps', resource: 'deployments', subresource: '', namespace, name };
+      return { ...request, ...object, user: `user${index}`, impersonator: undefined, revision: undefined };
+    });
+    assert.equal((await story()).length, 1);
+    const auditLog = { read: async () => entries } as unknown as AuditLog;
+    for (const { user, name } of entries) {
+      assert.match(
+        (await story({ auditLog, writer: user })).join('\n'),
+        new RegExp(`^Deployment \\S+/${name}: [^\\n]+$`),
+      );
+      assert.doesNotMatch((await story({ auditLog, writer: user })).join(), /At the same time/);
+    }
+    assert.match((await story({ focus: Buffer.from(keys[1] ?? '') })).join(), /replicas \d+ → 9/);
+  });
+
+  it('finds no harm in a ready Pod that has failed long ago', async () => {
+    const terminated = { reason: 'Error', startedAt: '2026-01-01T00:00:00Z', finishedAt: '2026-01-01T00:00:10Z' };
+    const containerStatuses = [{ name: 'web', ready: true, restartCount: 7, lastState: { terminated } }];
+    cluster.edit(pods()[0] ?? '', 'kubelet', ({ status }) => Object.assign(status, { containerStatuses }));
+    cluster.wait(30);
+    const { harms } = await whatChanged(cluster, { focus: Buffer.from(web), registries: ['/registry'] });
+    assert.deepEqual(harms.map(harmText), []);
+  });
+
   const cases: Readonly<Record<string, readonly [happen: () => void, ...lines: RegExp[]]>> = {
     'a scale to zero': [
       () => {
@@ -186,7 +218,7 @@ describe('the story of an invented incident', () => {
         };
         cluster.edit(pods()[0] ?? '', 'kubelet', pod => Object.assign(pod.status, status));
       },
-      /\(by helm\)\. No link, but shortly before: .*1 Pod not ready \(CrashLoopBackOff\)$/,
+      /\(by helm\)\. No link, but shortly before: .*1 Pod crashing \(CrashLoopBackOff\)$/,
     ],
     'a taint': [
       () => {
