@@ -147,8 +147,15 @@ export class OpenedSources {
   }
 
   private known(given: ConnectionConfiguration): ConnectionConfiguration {
-    const { encryptionConfiguration: file } = this.options;
-    const configuration = file === undefined ? given : { ...given, encryptionConfigurationFile: resolve(file) };
+    const { encryptionConfiguration: file, metricsEndpoints } = this.options;
+    const configuration =
+      (file ?? metricsEndpoints) === undefined
+        ? given
+        : {
+            ...given,
+            ...(file !== undefined && { encryptionConfigurationFile: resolve(file) }),
+            ...(metricsEndpoints !== undefined && { metricsEndpoints: metricsEndpoints.split(',') }),
+          };
     // A connection that is opened again replaces its entry.
     this.all = [...this.all.filter(each => each.configuration.id !== given.id), { configuration }];
     return configuration;

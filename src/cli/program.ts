@@ -60,6 +60,7 @@ export function createProgram(session: Session): { readonly program: Command; re
     .configureHelp({ showGlobalOptions: true, subcommandTerm: command => command.name() })
     .configureOutput({ outputError: () => undefined, getOutHelpWidth: () => terminal.text.columns ?? 80 })
     .option('--endpoints <urls>', 'The members to connect to, with commas. Default: 127.0.0.1:2379')
+    .option('--metrics-endpoints <urls>', 'Their --listen-metrics-urls, if the client port and 2381 serve no metrics.')
     .option('--cacert <file>', 'The certificate of the CA.')
     .option('--cert <file>', 'The client certificate.')
     .option('--key <file>', 'The key of the client certificate.')

@@ -16,6 +16,7 @@ export interface SourceOptions {
   readonly kubeContext?: string;
   readonly kubeNamespace?: string;
   readonly endpoints?: string;
+  readonly metricsEndpoints?: string;
   readonly cacert?: string;
   readonly cert?: string;
   readonly key?: string;

@@ -21,6 +21,8 @@ export interface ConnectionConfiguration {
   readonly name: string;
   /** `http(s)://host:port`, at least one; empty for a snapshot. */
   readonly endpoints: readonly string[];
+  /** The `--listen-metrics-urls` of the members, for those whose client port serves no metrics. */
+  readonly metricsEndpoints?: readonly string[];
   /** What is read instead of a cluster. Never part of the setting. */
   readonly file?: ConnectionFile;
   /** `[user@]host[:port]`. The endpoints are dialed from there. */

@@ -104,6 +104,7 @@ function opening(tools: OpeningTools, { transport, credentials }: RemoteAccess):
       try {
         const store = await tools.openEtcd({
           endpoints: [...configuration.endpoints],
+          metricsEndpoints: configuration.metricsEndpoints,
           transport,
           ...(files && { tls: { ...files, ...(passphrase !== undefined && { passphrase }) } }),
           ...(configuration.username !== undefined && {

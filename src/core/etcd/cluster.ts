@@ -1,4 +1,5 @@
 /** Sends calls to a cluster: signs in, selects the member, tries the next one if that is safe, and gives each error its code. */
+
 import { type Client, Metadata } from '@grpc/grpc-js';
 import {
   type ErrorCode,
@@ -15,6 +16,7 @@ import { authenticateMethod } from './clusterMessages';
 import { rangeMethod } from './keyValueMessages';
 import type { MemberChannel } from './memberChannel';
 import type { MemberStream } from './memberStream';
+import { OperationLimit } from './operationLimit';
 import { askMember, type MemberAnswer, readWhileAlive } from './readWhileAlive';
 import { isLearnerRefusal, isServiceError, translateError, translateUnreadable } from './translateError';
 import { MemberOrder, tryMembers } from './tryMembers';
@@ -72,6 +74,7 @@ interface AttemptSettings extends CallSettings {
 
 export class Cluster {
   readonly authentication: Authentication;
+  readonly operationLimit = new OperationLimit();
   private readonly order: MemberOrder;
 
   constructor(

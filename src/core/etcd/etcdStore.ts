@@ -1,6 +1,6 @@
 import { RecentMap } from '../base/collections';
 import { Emitter } from '../base/emitter';
-import { EtcdscopeError, hasCode } from '../base/errors';
+import { EtcdscopeError } from '../base/errors';
 import {
   type CallOptions,
   type KeyRange,
@@ -36,6 +36,7 @@ import { isLost, sendOnce } from './lostResponse';
 import type { GuardedWrite, LostWrite } from './lostWrites';
 import { Maintenance } from './members/maintenance';
 import type { MemberAccess } from './members/memberAccess';
+import { maxOperations } from './operationLimit';
 import { streamRange } from './rangeStream';
 import { readUserPermissions, type UserPermissions } from './userPermissions';
 import { watchCluster } from './watch/watchCluster';
@@ -104,14 +105,6 @@ type WriteSettings = Pick<CallSettings, 'signal' | 'isCritical'> & {
 
 /** Keys that a slow cluster deletes in a millisecond. */
 const minDeletedPerMillisecond = 5;
-
-/** The default of etcd's --max-txn-ops (etcd-io/etcd, server/embed/config.go, DefaultMaxTxnOps). */
-const maxOperations = 128;
-/**
- * The maximum number of ranges that are read in several transactions if their values exceed a response. A cluster can permit values of any size
- * (--max-request-bytes).
- */
-const maxSplit = 16;
 
 /** The maximum number of transactions of one unconditional write, if a different client keeps creating and deleting the key. */
 const maxPutAttempts = 10;
@@ -224,39 +217,24 @@ export class EtcdStore {
   }
 
   /**
-   * Reads at most 128 ranges at one revision: in one transaction, unless the values are too large for that. The results are in the order of the requests.
+   * Reads at most 128 ranges at one revision: in one transaction, unless the server refuses that. The results are in the order of the requests.
    * @throws {EtcdscopeError} as {@link range}; `request.tooLarge` for too many ranges.
    */
   async ranges(requests: readonly RangeRequest[], options: CallOptions = {}): Promise<readonly RangeResult[]> {
     if (requests.length > maxOperations) {
       throw new EtcdscopeError('request.tooLarge', { operations: requests.length, limit: maxOperations });
     }
-    if (requests.length === 0) {
-      return [];
-    }
     for (const { key } of requests) {
       checkKey(key);
     }
-    try {
-      const response = await this.cluster.call(readTransactionMethod, requests, {
+    return this.cluster.operationLimit.read(requests, async some => {
+      const response = await this.cluster.call(readTransactionMethod, some, {
         timeoutMilliseconds: this.timeouts.range,
         signal: options.signal,
-        facts: { revision: requests.find(request => request.revision !== undefined)?.revision },
+        facts: { revision: some.find(request => request.revision !== undefined)?.revision },
       });
-      return requests.map((_, index) => rangeResult(rangeOf(response, index), response.header.revision));
-    } catch (error) {
-      if (!hasCode(error, 'message.tooLarge') || requests.length === 1 || requests.length > maxSplit) {
-        throw error;
-      }
-    }
-    const half = Math.ceil(requests.length / 2);
-    const first = await this.ranges(requests.slice(0, half), options);
-    const revision = first[0]?.revision;
-    const second = await this.ranges(
-      requests.slice(half).map(request => ({ ...request, revision: request.revision ?? revision })),
-      options,
-    );
-    return [...first, ...second.map(result => ({ ...result, revision: revision ?? result.revision }))];
+      return some.map((_, index) => rangeResult(rangeOf(response, index), response.header.revision));
+    });
   }
 
   /** See `KeyspaceReader.stream`. */
@@ -480,6 +458,13 @@ export class EtcdStore {
     return watchCluster(this.cluster, options, { silent, call: this.timeouts.call });
   }
 
+  /** Returns true if the endpoint that calls go to is a gRPC proxy of etcd. */
+  async isBehindGrpcProxy({ signal }: CallOptions = {}): Promise<boolean> {
+    const { url } = this.cluster.preferredChannel.endpoint;
+    const options = { timeoutMilliseconds: this.timeouts.call, signal };
+    return !this.isKine && (await this.memberAccess.intermediaryAt(url, options))?.kind === 'grpcProxy';
+  }
+
   /** Returns the keys that were deleted below a prefix since the last compaction, at most in the last 50,000 revisions. */
   async deletions(prefix: Uint8Array, options: DeletionsOptions = {}): Promise<Deletions> {
     return (await import('./historyReads')).liveDeletions(this, prefix, options);
@@ -518,7 +503,11 @@ export class EtcdStore {
     options: WriteSettings,
     rangeEnd?: Uint8Array,
   ): Promise<TransactionResponse> {
-    const response = await this.cluster.call(transactionMethod, request, this.settings(rangeEnd, options));
+    const { comparisons = [], success, failure = [] } = request;
+    const response = await this.cluster.operationLimit.send(
+      Math.max(comparisons.length, success.length, failure.length),
+      () => this.cluster.call(transactionMethod, request, this.settings(rangeEnd, options)),
+    );
     if (response.succeeded) {
       this.written.set(response.header.revision, true);
     }

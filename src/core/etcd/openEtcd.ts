@@ -1,22 +1,26 @@
-import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
+import { EtcdscopeError, hasCode, throwIfAborted, throwUnless } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
 import { registryPrefixes } from '../kubernetes/registryPath';
+import { withinDeadline } from './abort';
 import type { Credentials } from './authentication';
 import { Cluster } from './cluster';
 import { ClusterHistory, type HistoryMark } from './clusterHistory';
 import { memberListMethod } from './clusterMessages';
-import { parseEndpoints } from './endpoint';
+import { type Endpoint, parseEndpoints } from './endpoint';
 import { EtcdStore, type Timeouts } from './etcdStore';
 import { rangeMethod } from './keyValueMessages';
 import { KineStore } from './kineStore';
-import { MemberChannel } from './memberChannel';
+import { type ChannelOptions, MemberChannel } from './memberChannel';
 import { MemberAccess } from './members/memberAccess';
+import { versionOverHttp } from './members/versionOverHttp';
 import { checkTlsMaterial, type TlsOptions } from './tlsMaterial';
 import type { Transport } from './transport';
 
 export interface EtcdOptions extends CallOptions {
   /** One or more members of one cluster, as `http(s)://host:port`. */
   readonly endpoints: readonly string[];
+  /** The `--listen-metrics-urls` of the members, in any order. They are asked if a client port does not serve metrics. */
+  readonly metricsEndpoints?: readonly string[] | undefined;
   readonly tls?: TlsOptions;
   /** Leads to the members, if this machine cannot dial them. The caller closes it. */
   readonly transport?: Transport | undefined;
@@ -36,6 +40,8 @@ export interface EtcdOptions extends CallOptions {
 }
 
 const defaultTimeouts: Required<Timeouts> = { connect: 5000, call: 10_000, range: 60_000, watch: 5000 };
+const maxMetricsEndpoints = 16;
+const maxVersionMilliseconds = 1500;
 const defaultMostReceivedBytes = 64 * 1024 * 1024;
 
 /**
@@ -48,6 +54,10 @@ const defaultMostReceivedBytes = 64 * 1024 * 1024;
 export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const hasTls = options.tls !== undefined && Object.values(options.tls).some(Boolean);
   const endpoints = parseEndpoints(options.endpoints, hasTls);
+  // Each can have its own scheme.
+  const metricsEndpoints = (options.metricsEndpoints ?? [])
+    .slice(0, maxMetricsEndpoints)
+    .flatMap(url => parseEndpoints([url], false));
   const tls = checkTlsMaterial(options.tls ?? {});
   const timeouts = checkTimeouts(options.timeouts);
   const channelOptions = {
@@ -61,7 +71,7 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const cluster = new Cluster(channels, credentials, timeouts.call, new ClusterHistory(options.history));
   try {
     const isKine = (await checkAnswer(cluster, timeouts.call, options.signal)) === 'kine';
-    const access = new MemberAccess(cluster, endpoints, channelOptions, Boolean(options.auth?.username));
+    const access = new MemberAccess(cluster, endpoints, channelOptions, credentials !== undefined, metricsEndpoints);
     const { etcdPrefixes = new Set<string>() } = options;
     for (const prefix of registryPrefixes) {
       etcdPrefixes.add(prefix);
@@ -70,9 +80,39 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
       ? new KineStore(cluster, true, timeouts, access, etcdPrefixes)
       : new EtcdStore(cluster, options.readOnly ?? false, timeouts, access, etcdPrefixes, credentials?.username);
   } catch (error) {
-    cluster.close();
-    throw error;
+    try {
+      const blocked = await blockedGrpc(error, endpoints, channelOptions, options.signal);
+      // A member that was starting answers both now.
+      const isLasting =
+        blocked && (await checkAnswer(cluster, timeouts.call, options.signal).catch(() => 'blocked')) === 'blocked';
+      throw isLasting ? blocked : error;
+    } finally {
+      cluster.close();
+    }
   }
+}
+
+/** Returns a more precise error if the endpoint does not speak gRPC, but etcd answers there over HTTP, as behind `proxy_pass` of nginx. */
+async function blockedGrpc(
+  error: unknown,
+  endpoints: readonly Endpoint[],
+  { tls, transport, connectMilliseconds }: ChannelOptions,
+  signal: AbortSignal | undefined,
+): Promise<EtcdscopeError | undefined> {
+  const isCandidate = hasCode(error, 'connection.notEtcd', 'connection.lost', 'call.failed');
+  const endpoint = isCandidate && endpoints.find(({ url }) => url === error.facts.endpoint);
+  if (!endpoint) {
+    return undefined;
+  }
+  const timeoutMilliseconds = Math.min(connectMilliseconds, maxVersionMilliseconds);
+  const version = await withinDeadline(endpoint.url, { timeoutMilliseconds, signal }, async ending => {
+    const route = await transport?.routeTo(endpoint);
+    return versionOverHttp({ ...endpoint, ...(route && { address: route.address }) }, tls, ending);
+  }).catch(() => undefined);
+  throwIfAborted(signal);
+  return version === undefined
+    ? undefined
+    : new EtcdscopeError('connection.noGrpc', { endpoint: endpoint.url, version });
 }
 
 /** Sends the smallest request that only etcd can answer, and that a member answers without consulting the other members. */

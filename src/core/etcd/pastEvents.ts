@@ -1,7 +1,10 @@
 /** Reads the events up to a revision with a watch that then ends. */
-import { EtcdscopeError, throwIfAborted } from '../base/errors';
-import type { KeyRange, KeyValue } from '../base/keyValue';
+
+import { emptyBytes } from '../base/bytes';
+import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
+import { type CallOptions, type KeyRange, type KeyValue, prefixRange } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
+import { isInRange } from '../keyspace/partition';
 
 export interface PastEvent {
   readonly type: 'put' | 'delete';
@@ -33,6 +36,8 @@ export interface PastRange extends KeyRange {
 }
 
 export interface PastSource extends KeyspaceReader {
+  /** Returns true if a watch leads through a gRPC proxy, which never reports its progress. */
+  isBehindGrpcProxy(options: CallOptions): Promise<boolean>;
   watch(
     options: PastRange & { readonly silentMilliseconds: number; readonly signal: AbortSignal },
   ): AsyncIterable<readonly PastUpdate[]>;
@@ -49,6 +54,8 @@ const maxIdleAnswers = 3;
 const maxIdleAnswersOfDeletions = 8;
 /** The number of times that a server can be busy reading its history, at least half a second each. */
 const maxBusyAnswers = 240;
+/** A gRPC proxy looks busy whenever it has nothing to send. */
+const maxBusyAnswersOfProxy = 4;
 
 /** Passes each event up to a revision to `take`. Returns false if the server could not confirm that these are all. */
 export async function readEvents(
@@ -56,7 +63,36 @@ export async function readEvents(
   range: PastRange,
   revision: bigint,
   take: (event: PastEvent) => void,
-  outerSignal?: AbortSignal,
+  signal?: AbortSignal,
+): Promise<boolean> {
+  if (!(await source.isBehindGrpcProxy({ signal }))) {
+    return readWatch(source, range, { revision, take, signal, maxBusyAnswers });
+  }
+  // Each revision has an event, so a watch of all keys shows its own end. Keys outside a namespace remain hidden.
+  const everything = { ...prefixRange(emptyBytes), startRevision: range.startRevision, previous: range.previous };
+  const takeOfRange = (event: PastEvent) => {
+    if (isInRange(event.key, range) && (event.type === 'delete' || !range.onlyDeletions)) {
+      take(event);
+    }
+  };
+  const reading = { revision, signal, maxBusyAnswers: maxBusyAnswersOfProxy };
+  return readWatch(source, everything, { ...reading, take: takeOfRange }).catch(error => {
+    throwUnless(error, 'auth.permissionDenied');
+    return readWatch(source, range, { ...reading, take });
+  });
+}
+
+interface WatchReading {
+  readonly revision: bigint;
+  readonly signal: AbortSignal | undefined;
+  readonly maxBusyAnswers: number;
+  take(event: PastEvent): void;
+}
+
+async function readWatch(
+  source: PastSource,
+  range: PastRange,
+  { revision, take, signal: outerSignal, maxBusyAnswers }: WatchReading,
 ): Promise<boolean> {
   const controller = new AbortController();
   const signal = outerSignal ? AbortSignal.any([outerSignal, controller.signal]) : controller.signal;
@@ -71,6 +107,7 @@ export async function readEvents(
             return true;
           }
           idleAnswers = 0;
+          busyAnswers = 0;
           take(update);
         } else if (update.type === 'progress') {
           if (update.revision >= revision) {

@@ -20,7 +20,7 @@ const codeByMessage: readonly (readonly [RegExp, ErrorCode])[] = [
   [/^etcdserver: (no leader|leader changed|not leader)/, 'cluster.noLeader'],
   [/^(etcdserver: request timed out|context deadline exceeded)/, 'call.timeout'],
   [/^etcdserver: server stopped/, 'connection.lost'],
-  [/^etcdserver: request is too large/, 'request.tooLarge'],
+  [/^etcdserver: (request is too large|too many operations in txn request)/, 'request.tooLarge'],
   [/^etcdserver: key is not provided/, 'key.invalid'],
   [/^etcdserver: key not found/, 'key.notFound'],
   [/^etcdserver: requested lease not found/, 'lease.notFound'],
@@ -39,6 +39,7 @@ const codeByMessage: readonly (readonly [RegExp, ErrorCode])[] = [
   // Messages of gRPC: of grpc-go on the server and of grpc-js on the client.
   [/^(grpc: received|trying to send) message .*larger than max/, 'request.tooLarge'],
   [/^Received message (larger than max|that decompresses to a size larger than)/, 'message.tooLarge'],
+  [/^Received HTTP status code 413/, 'request.tooLarge'],
   [/^Received HTTP status code/, 'connection.notEtcd'],
   [/^unknown (service|method)/, 'connection.notEtcd'],
 ];
@@ -51,7 +52,6 @@ const codeByMessage: readonly (readonly [RegExp, ErrorCode])[] = [
 const keptMessages: ReadonlySet<string> = new Set([
   'etcdserver: value is provided',
   'etcdserver: lease is provided',
-  'etcdserver: too many operations in txn request',
   'etcdserver: duplicate key given in txn request',
   'etcdserver: role name not found',
   'etcdserver: invalid auth management',
@@ -84,16 +84,31 @@ export function translateError(error: ServiceError, facts: ErrorFacts): Etcdscop
   const message = typeof error.details === 'string' ? error.details.slice(0, maxServerCharacters) : '';
   const known = codeByMessage.find(([words]) => words.test(message))?.[1];
   const code = known ?? codeByStatus[error.code] ?? 'call.failed';
-  const size = /larger than max \((\d+) vs\.? (\d+)\)/.exec(message);
   return new EtcdscopeError(
     code,
     {
       ...facts,
-      ...(size && { size: Number(size[1]), limit: Number(size[2]) }),
+      ...limitIn(message),
       ...(needsWords(code) && { server: keptMessage(message), status: status[error.code] }),
     },
     { cause: error },
   );
+}
+
+/** etcd lets gRPC accept this many bytes more than --max-request-bytes (etcd-io/etcd, server/config/config.go, grpcOverheadBytes). */
+const grpcOverheadBytes = 512 * 1024;
+
+/** Returns the facts about the limit that a message refers to. */
+function limitIn(message: string): ErrorFacts {
+  const [, size, max] = /larger than max \((\d+) vs\.? (\d+)\)/.exec(message) ?? [];
+  if (size !== undefined) {
+    const isOfEtcd = message.startsWith('grpc: received') && Number(max) > grpcOverheadBytes;
+    return { size: Number(size), limit: Number(max) - (isOfEtcd ? grpcOverheadBytes : 0) };
+  }
+  if (message.startsWith('Received HTTP status code 413')) {
+    return { reason: 'proxy' };
+  }
+  return message.includes('too many operations') ? { reason: 'operations' } : {};
 }
 
 /** Translates an error of a decoder to one of our codes. */

@@ -22,6 +22,8 @@ export interface Route {
 
 /** A tunnel. If a connection has one, neither its endpoints nor advertised addresses are dialed directly. */
 export interface Transport {
+  /** True if each route ends on the machine of its member, as a port forward does. Otherwise, all routes end on one host. */
+  readonly isPerMember?: boolean;
   /**
    * Returns a local address that leads to an endpoint. The call has its own deadline.
    * @throws {EtcdscopeError} `connection.…`

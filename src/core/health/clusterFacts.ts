@@ -16,7 +16,7 @@ import type { Deadline } from './members/deadline';
 import { leaderOf } from './members/quorum';
 
 /** A member's status, or the reason why it has none; further answers are pending. */
-export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'status'>;
+export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'isEndpointShared' | 'status'>;
 
 export interface HashOptions {
   readonly access: MemberAccess;
@@ -109,6 +109,9 @@ export async function findRevisionGap(
 }
 
 function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAsked> | undefined {
+  if (members.some(({ isEndpointShared }) => isEndpointShared)) {
+    return notAsked('sharedEndpoint');
+  }
   const statuses = members.flatMap(({ endpoint, status }) =>
     endpoint !== undefined && status.value ? [status.value] : [],
   );

@@ -74,7 +74,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     },
     {
       onReached: reached => {
-        probing.begin(reached.endpoint);
+        probing.begin(reached);
         // A learner neither reads keys for clients nor lists alarms.
         if (!chosen.isFound && !reached.status.value?.isLearner) {
           chosen.find(reached);

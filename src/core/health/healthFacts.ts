@@ -1,6 +1,6 @@
 import { type ErrorCode, type ErrorFacts, type EtcdscopeError, isEtcdscopeError } from '../base/errors';
 /** The facts that the members and the store reported, and the reasons why others are unknown. They contain no judgement. */
-import type { CertificateDetails, ClusterMember, MemberStatus } from '../etcd';
+import type { CertificateDetails, ClusterMember, Intermediary, MemberStatus } from '../etcd';
 import type { MemberMetrics } from './metrics/memberMetrics';
 
 export type MemberRole = 'leader' | 'follower' | 'learner';
@@ -61,6 +61,11 @@ export interface MemberFacts {
   readonly endpoints: readonly EndpointFacts[];
   /** The address at which the member answered, and the source of all other facts here. Absent if the member is unreachable. */
   readonly endpoint?: string;
+  /**
+   * Set if it was reached only through an {@link Intermediary}. Its status and metrics are its own, but a further call to `endpoint` can
+   * go to any member.
+   */
+  readonly isEndpointShared?: true;
   /** The member's own answer. For an unreachable member, the problem is that of the address with the most informative one. */
   readonly status: Fact<MemberStatus>;
   /** Derived from the member's own status; absent without one. */
@@ -72,6 +77,8 @@ export interface MemberFacts {
   /** Alarms as this member knows them. */
   readonly alarms: readonly AlarmFacts[];
   readonly metrics: Fact<MemberMetrics>;
+  /** Where it serves its metrics and probes, if not at `endpoint`. */
+  readonly metricsUrl?: string;
   /** A reading through the same store, at most ten minutes older; absent if there is none. */
   readonly earlierMetrics?: MemberMetrics;
   /** From the TLS handshake; absent without TLS. */
@@ -130,6 +137,8 @@ export interface ClusterFacts {
   readonly members: readonly MemberFacts[];
   /** Endpoints of the connection that could not be assigned to a member. */
   readonly unmatchedEndpoints: readonly EndpointFacts[];
+  /** The endpoints of the connection that lead to several members; absent if there are none. */
+  readonly intermediaries?: readonly Intermediary[];
   /** Absent if the member list is unknown. */
   readonly quorum?: QuorumFacts;
   /** The leader that most members report; absent if none reports one. */
@@ -271,6 +280,12 @@ export type NotAskedReason =
   | 'unverifiedAddress'
   /** The members advertise more addresses than a connection is allowed to dial. */
   | 'tooManyAddresses'
+  /** The address does not lead to this member, or not always, as behind a load balancer. */
+  | 'sharedEndpoint'
+  /** The connection leads through a load balancer, and the addresses of the member do not answer from here. */
+  | 'behindBalancer'
+  /** A gRPC proxy hides the member list. */
+  | 'grpcProxy'
   /** Hashing reads the whole database, which is larger than the limit; facts `size`, `limit`. */
   | 'databaseTooLarge'
   /** Fewer than two members can be compared. */

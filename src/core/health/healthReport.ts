@@ -75,7 +75,12 @@ export interface CheckMeasures {
    * Members that answer a linearizable read, or that deny permission for it. Unlike `etcdctl endpoint health`, ignores
    * alarms.
    */
-  readonly endpointHealth: { readonly healthy: number; readonly members: number };
+  readonly endpointHealth: {
+    readonly healthy: number;
+    readonly members: number;
+    /** Set behind a gRPC proxy, which does not show how many members there are. */
+    readonly isThroughProxy?: true;
+  };
   readonly livez: { readonly ok: number; readonly asked: number };
   readonly readyz: { readonly ok: number; readonly asked: number };
   /** The advertised addresses that were tried, and how many of them do not lead to their member. */

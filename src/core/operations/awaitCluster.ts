@@ -62,6 +62,8 @@ function patienceWith({ reason }: Surprise): number {
     case 'memberNotStarted':
     case 'noQuorum':
       return Number.POSITIVE_INFINITY;
+    // A member that is busy can miss the time to answer at its own address.
+    case 'endpointShared':
     case 'membersChanged':
       return memberListPatience;
     default:
@@ -130,7 +132,7 @@ export async function untilSnapshotSent(
 ): Promise<void> {
   const surprise = { reason: 'snapshotInProgress', member: step.member } as const;
   const startedAt = performance.now();
-  while (await isSendingSnapshot(progress.store.memberAccess, endpoint, metricsMilliseconds)) {
+  while (await isSendingSnapshot(progress.store.memberAccess, { id: step.member, endpoint }, metricsMilliseconds)) {
     if (performance.now() - startedAt > patienceMilliseconds) {
       throw stopped(progress, surprise);
     }

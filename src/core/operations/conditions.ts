@@ -1,6 +1,7 @@
+import { EtcdscopeError } from '../base/errors';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
-import { wasNotAsked } from '../health/members/quorum';
+import { hasProvenQuorum, hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
 import { maxQuotaUse, membersAfter, type Plan, type PlanStep, votesOf } from './plan';
 
 /** Why the cluster is not as the plan expects. `member` is the one concerned. */
@@ -43,6 +44,13 @@ export type Condition = 'ready' | 'fulfilled' | Surprise;
 
 /** The maximum number of log entries that a member can be behind and still take over at once. */
 const maxLag = 1000n;
+
+/** @throws {EtcdscopeError} `operation.badInput` if a call can reach any member, so that none can be chosen. */
+export function requireOwnEndpoints(facts: ClusterFacts): void {
+  if (hasSharedEndpoint(facts)) {
+    throw new EtcdscopeError('operation.badInput', { reason: 'throughProxy' });
+  }
+}
 
 /** Checks whether a step can be carried out now. */
 export function conditionOfStep(step: PlanStep, plan: Plan, facts: ClusterFacts): Condition {
@@ -106,9 +114,12 @@ function riskOf(step: PlanStep, { members }: ClusterFacts): Surprise | undefined
  * @param facts Can be brief, see `CollectMembersOptions`.
  */
 export function surpriseOf(plan: Plan, facts: ClusterFacts): Surprise | undefined {
-  const { members, leader, clusterId, quorum } = facts;
+  const { members, leader, clusterId } = facts;
   const absent = new Set(plan.members.filter(({ isAbsent }) => isAbsent).map(({ id }) => id));
-  const expected = members.filter(({ id }) => !absent.has(id));
+  const isShared = hasSharedEndpoint(facts);
+  // Any member can take a compaction, so one that cannot be asked from here does not prevent it.
+  const isForAnyMember = isShared && plan.steps.every(({ kind }) => kind === 'compact');
+  const expected = members.filter(member => !absent.has(member.id) && !(isForAnyMember && wasNotAsked(member)));
   const silent = expected.find(isSilent);
   const isSameList =
     facts.memberList.value === undefined ||
@@ -119,15 +130,18 @@ export function surpriseOf(plan: Plan, facts: ClusterFacts): Surprise | undefine
   if (!isSameList) {
     return { reason: 'membersChanged' };
   }
+  if (isShared && !isForAnyMember) {
+    return { reason: 'endpointShared' };
+  }
   const refusing = members.find(({ status }) => status.problem?.code.startsWith('auth.'));
   if (refusing) {
     return { reason: 'notPermitted', member: refusing.id };
   }
-  if (!quorum?.isProven || leader === undefined) {
+  if (!hasProvenQuorum(members) || leader === undefined) {
     return { reason: 'noQuorum', ...(silent?.endpoint === undefined && silent && { member: silent.id }) };
   }
   if (silent) {
-    return { reason: 'memberUnreachable', member: silent.id };
+    return { reason: wasNotAsked(silent) ? 'memberNotAsked' : 'memberUnreachable', member: silent.id };
   }
   const corrupt = members.flatMap(({ alarms }) => alarms).find(({ type }) => type === 'CORRUPT');
   if (corrupt) {

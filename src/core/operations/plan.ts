@@ -47,6 +47,8 @@ export interface Plan {
   readonly steps: readonly PlanStep[];
   /** Set if the data of the members is known to differ. It is no obstacle: a cluster that is out of space has to be compacted anyway. */
   readonly hasDifferentData?: true;
+  /** Set if the connection shows only the namespace of a gRPC proxy, while the steps affect all keys. */
+  readonly exceedsNamespace?: true;
 }
 
 /** The share of its quota that every database must be below before the alarm NOSPACE is disarmed. */

@@ -1,7 +1,7 @@
 import { hashKv } from '../health/checks/alarms';
 import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health/healthFacts';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
-import { wasNotAsked } from '../health/members/quorum';
+import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
 import { defaultThresholds } from '../health/thresholds';
 import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
 
@@ -43,6 +43,8 @@ export interface PlanObstacle {
   readonly reason:
     | 'noQuorum'
     | 'membersUnknown'
+    /** A call can reach any member. */
+    | 'endpointShared'
     | 'memberUnreachable'
     /** None of its addresses is an endpoint of the connection, so it can be healthy. */
     | 'memberNotAsked'
@@ -158,7 +160,13 @@ export function planOf(facts: ClusterFacts, steps: readonly PlanStep[], options:
     const quota = quotaOf(spaceOf(member), options);
     return { id, name, peerUrls, isLearner, ...(quota !== undefined && { quota }) };
   });
-  return { clusterId: facts.clusterId ?? 0n, members, steps, ...(facts.revisionGap && { hasDifferentData: true }) };
+  return {
+    clusterId: facts.clusterId ?? 0n,
+    members,
+    steps,
+    ...(facts.revisionGap && { hasDifferentData: true }),
+    ...(facts.intermediaries?.some(({ hasNamespace }) => hasNamespace) && { exceedsNamespace: true }),
+  };
 }
 
 /**
@@ -288,6 +296,9 @@ function obstaclesOf(
   planned: readonly PlanMember[],
   isFull: boolean,
 ): readonly PlanObstacle[] {
+  if (hasSharedEndpoint({ members })) {
+    return [{ reason: 'endpointShared' }];
+  }
   if (!memberList.value) {
     return [{ reason: 'membersUnknown' }];
   }

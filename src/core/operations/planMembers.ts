@@ -1,5 +1,5 @@
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
-import { wasNotAsked } from '../health/members/quorum';
+import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
 import { isSilent } from './conditions';
 import { type MemberChange, type MemberStart, startOf } from './memberStart';
 import { membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
@@ -8,6 +8,8 @@ import { membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from
 export interface MemberObstacle {
   readonly reason:
     | 'membersUnknown'
+    /** A call can reach any member. */
+    | 'endpointShared'
     | 'noQuorum'
     /** The user may not read the status of the members, and so not change them either. */
     | 'notPermitted'
@@ -166,10 +168,13 @@ function forecastsOf(members: readonly PlanMember[], steps: readonly PlanStep[])
 }
 
 function obstaclesOf(
-  { members, memberList, quorum }: ClusterFacts,
+  { members, memberList, quorum, intermediaries }: ClusterFacts,
   change: MemberChange,
   forecasts: MemberPlan['forecasts'],
 ): readonly MemberObstacle[] {
+  if (hasSharedEndpoint({ members })) {
+    return [{ reason: 'endpointShared' }];
+  }
   if (!memberList.value) {
     return [{ reason: 'membersUnknown' }];
   }
@@ -209,7 +214,7 @@ function obstaclesOf(
     return [{ reason: 'peerUrlTaken', member: owner.id }];
   }
   const isRemoved = change.kind === 'remove' || change.kind === 'replace';
-  if (isRemoved && target && !others.some(isConfigured)) {
+  if (isRemoved && target && !intermediaries && !others.some(isConfigured)) {
     return [{ reason: 'onlyEndpoint', member: target.id }];
   }
   const losesQuorum = forecasts.some(forecast => {

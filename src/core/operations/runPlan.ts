@@ -69,6 +69,8 @@ export interface PlanReport {
 const memberPatience = 7 * 24 * 60 * 60 * 1000;
 /** With a smaller share in use, a defragmentation must have an effect. */
 const noticeablyFree = 0.9;
+/** A new database has a few free pages, too. */
+const minNoticeableBytes = 256 * 1024;
 
 /**
  * Carries out a plan, step by step. Before each step it checks that the cluster is as the plan expects, and after each step it
@@ -220,7 +222,11 @@ class PlanRun {
   private checkResult(step: PlanStep, before: MemberSpace | undefined, after: ClusterFacts): void {
     if (step.kind === 'defragment') {
       const { size = 0, inUse = size } = before ?? {};
-      if (inUse < size * noticeablyFree && (spaceIn(after, step.member)?.size ?? 0) >= size) {
+      if (
+        inUse < size * noticeablyFree &&
+        size - inUse >= minNoticeableBytes &&
+        (spaceIn(after, step.member)?.size ?? 0) >= size
+      ) {
         throw stopped(this.progress, { reason: 'notFreed', member: step.member });
       }
     }

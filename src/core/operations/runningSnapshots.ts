@@ -1,5 +1,6 @@
 import type { MemberAccess } from '../etcd';
-import { factOf } from '../health/healthFacts';
+import { Deadline } from '../health/members/deadline';
+import { fetchMetrics } from '../health/metrics/fetchMetrics';
 import { prometheusSamples } from '../health/metrics/prometheusText';
 
 /** The snapshots that this process is receiving. */
@@ -17,18 +18,18 @@ const handled = 'grpc_server_handled_total';
 
 /**
  * Returns true if a member is sending a snapshot to this process or to a different client. That of a different one is unknown if the member
- * does not report its metrics at this endpoint.
+ * does not report its metrics.
  */
 export async function isSendingSnapshot(
   access: MemberAccess,
-  endpoint: string,
+  { id, endpoint }: { readonly id: bigint; readonly endpoint: string },
   timeoutMilliseconds: number,
 ): Promise<boolean> {
   if ([...own].some(snapshot => snapshot.endpoint === endpoint)) {
     return true;
   }
-  const { value } = await factOf(access.httpGet(endpoint, '/metrics', { timeoutMilliseconds }));
-  if (value?.status !== 200) {
+  const { value } = (await fetchMetrics({ access, id, endpoint, deadline: new Deadline(timeoutMilliseconds) })).answer;
+  if (!value) {
     return false;
   }
   let inProgress = 0;

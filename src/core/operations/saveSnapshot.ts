@@ -9,7 +9,7 @@ import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../ba
 import { free } from '../base/freeMemory';
 import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
-import type { EtcdStore, MemberAccess, MemberStatus } from '../etcd';
+import type { EtcdStore, Intermediary, MemberAccess, MemberStatus } from '../etcd';
 import { collectMembers } from '../health/members/collectMembers';
 import { describeSnapshot, digestBytes, type SnapshotStatus, snapshotStatus } from '../snapshot';
 import { beginSnapshot } from './runningSnapshots';
@@ -51,6 +51,8 @@ export interface SavedSnapshot {
    * trusted.
    */
   readonly disagreement?: { readonly revision: bigint } | { readonly keys: number };
+  /** Set if it is unknown which member has sent the file. */
+  readonly intermediary?: Intermediary;
 }
 
 const defaultSilentMilliseconds = 60_000;
@@ -108,8 +110,10 @@ class Saving {
     try {
       await this.checkName();
       const before = await this.access.status(this.endpoint, this.answering());
+      const intermediary = await this.access.intermediaryAt(this.endpoint, this.answering(), before.header.memberId);
       const { digest, size, status } = await this.receive();
-      const disagreement = await this.disagreement(before, status);
+      // A different member can be ahead of the file, and a namespace has fewer keys.
+      const disagreement = intermediary ? undefined : await this.disagreement(before, status);
       await this.options.inspect?.(this.temporary);
       const isPacked = this.path.endsWith('.gz');
       const fileSize = isPacked ? await this.compress(size, digest) : size;
@@ -117,7 +121,7 @@ class Saving {
       await this.checkName();
       await rename(isPacked ? this.packed : this.temporary, this.path);
       await syncFolder(dirname(this.path));
-      return { path: this.path, size: fileSize, digest, status, disagreement };
+      return { path: this.path, size: fileSize, digest, status, disagreement, ...(intermediary && { intermediary }) };
     } catch (error) {
       throw this.describeError(error);
     } finally {

@@ -7,7 +7,8 @@ export type SnapshotSource = MemberFacts & { readonly endpoint: string };
 
 /**
  * Returns the members to save a snapshot from, those with the newest data first: the leader if there is a quorum, then
- * the members that have applied the most. If their data differs, a member of the majority comes before all of these.
+ * the members that have applied the most. If their data differs, a member of the majority comes before all of these. One
+ * that was reached only through a proxy or a load balancer comes last, because any member can then send the snapshot.
  * @throws {EtcdscopeError} the reason why no member can be reached.
  */
 export function snapshotSources(facts: ClusterFacts): readonly [SnapshotSource, ...SnapshotSource[]] {
@@ -25,6 +26,7 @@ export function snapshotSources(facts: ClusterFacts): readonly [SnapshotSource, 
     .filter((member): member is SnapshotSource => member.endpoint !== undefined)
     .sort(
       (a, b) =>
+        Number(!b.isEndpointShared) - Number(!a.isEndpointShared) ||
         Number(isTypical(b)) - Number(isTypical(a)) ||
         Number(isLeading(b)) - Number(isLeading(a)) ||
         Math.sign(Number(appliedIndex(b) - appliedIndex(a))),
@@ -33,4 +35,9 @@ export function snapshotSources(facts: ClusterFacts): readonly [SnapshotSource, 
     throw outage ?? new EtcdscopeError('connection.unreachable');
   }
   return [first, ...others];
+}
+
+/** Returns the name of the member that sends the snapshot, or the endpoint if that is not certain. */
+export function sourceName({ name, endpoint, isEndpointShared }: SnapshotSource): string {
+  return name === '' || isEndpointShared ? endpoint : name;
 }

@@ -38,7 +38,7 @@ export function problemText(
     return {
       summary: l10n.t('no answer over HTTP'),
       sentence: l10n.t(
-        'The client port of the member does not answer HTTP requests. If etcd runs with --listen-client-http-urls, it serves /metrics and /livez only at those addresses. Otherwise, check that the member is running.',
+        'The client port of the member does not answer HTTP requests. If etcd runs with --listen-client-http-urls, it serves /metrics and /livez elsewhere: name its --listen-metrics-urls in metricsEndpoints of the connection, or with --metrics-endpoints. Otherwise, check that the member is running.',
       ),
     };
   }
@@ -98,6 +98,24 @@ function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
       summary: l10n.t('too many addresses'),
       sentence: l10n.t(
         'The members advertise more addresses than etcdscope contacts. Add the address of this member to the endpoints of this connection.',
+      ),
+    },
+    sharedEndpoint: {
+      summary: l10n.t('no address of its own'),
+      sentence: l10n.t(
+        'The address leads to other members, as behind a proxy or a load balancer. Add the endpoint of each member to this connection.',
+      ),
+    },
+    behindBalancer: {
+      summary: l10n.t('not reachable from here'),
+      sentence: l10n.t(
+        'This connection leads through a load balancer, and no address of the member answers from here. That does not mean that it is down. To check it, connect from inside its network, for example through ssh or kubectl.',
+      ),
+    },
+    grpcProxy: {
+      summary: l10n.t('hidden by the gRPC proxy'),
+      sentence: l10n.t(
+        'This connection leads through a gRPC proxy of etcd, which does not list the members. To check each of them, connect to their endpoints.',
       ),
     },
     databaseTooLarge: {

@@ -45,6 +45,7 @@ const entryFields: readonly string[] = [
   'id',
   'name',
   'endpoints',
+  'metricsEndpoints',
   'ssh',
   'kubectl',
   'tls',
@@ -93,6 +94,12 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
   }
   const name = parseName(reader);
   const endpoints = parseEndpoints(entry, `${path}.endpoints`, report);
+  // The connection works without them.
+  const metricsEndpoints = reader.has('metricsEndpoints')
+    ? parseEndpoints({ endpoints: entry.metricsEndpoints }, `${path}.metricsEndpoints`, (at, kind) =>
+        report(at, kind, false),
+      )
+    : [];
   const tls = parseTls(entry.tls, `${path}.tls`, report);
   // Their names are checked before a program gets them.
   const ssh = reader.text('ssh');
@@ -120,6 +127,7 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
     ...(id !== undefined && { id }),
     name,
     endpoints,
+    ...(metricsEndpoints.length > 0 && { metricsEndpoints }),
     ...(ssh !== undefined && { ssh }),
     ...(kubectl && { kubectl }),
     ...(Object.keys(tls).length > 0 && { tls }),

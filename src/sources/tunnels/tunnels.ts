@@ -46,6 +46,10 @@ export class Tunnels implements Transport {
     private readonly log?: (line: string) => void,
   ) {}
 
+  get isPerMember(): boolean {
+    return this.forwarder.program === 'kubectl';
+  }
+
   async routeTo(endpoint: Endpoint): Promise<Route> {
     const tunnel = this.tunnels.get(endpoint.url) ?? { failures: 0 };
     this.tunnels.set(endpoint.url, tunnel);

@@ -7,7 +7,7 @@ import { hasCode } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts } from '../../core/health/healthFacts';
 import { conditionOf } from '../../core/health/members/quorum';
-import { snapshotSources } from '../../core/operations/snapshotSources';
+import { type SnapshotSource, snapshotSources, sourceName } from '../../core/operations/snapshotSources';
 import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
@@ -23,8 +23,6 @@ import {
 } from '../shared/dialogs/dialogs';
 import { askForFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
-
-type Source = ReturnType<typeof snapshotSources>[number];
 
 /** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
 export async function save(services: Services, target: unknown): Promise<void> {
@@ -43,7 +41,7 @@ export async function save(services: Services, target: unknown): Promise<void> {
     return;
   }
   const saving = withCancellableProgress(
-    l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(member.name || member.endpoint)),
+    l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(sourceName(member))),
     undefined,
     (onProgress, signal) =>
       saveAndAudit(source, path, {
@@ -84,14 +82,18 @@ function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
  * Returns the leader. Without a quorum, lets the user choose among the members that answer, because the latest writes can
  * be missing from all of them. Also if their data differs, because the majority is not always right.
  */
-async function chooseMember(facts: ClusterFacts, isQuorumLost: boolean, title: string): Promise<Source | undefined> {
+async function chooseMember(
+  facts: ClusterFacts,
+  isQuorumLost: boolean,
+  title: string,
+): Promise<SnapshotSource | undefined> {
   const sources = snapshotSources(facts);
   if (!isQuorumLost && !facts.revisionGap) {
     return sources[0];
   }
   const items = sources.map(source => ({
-    label: shortened(source.name || source.endpoint),
-    description: source.name ? source.endpoint : '',
+    label: shortened(sourceName(source)),
+    description: sourceName(source) === source.endpoint ? '' : source.endpoint,
     detail:
       facts.revisionGap && source.status.value
         ? l10n.t('Revision {0}', numberText(source.status.value.header.revision))

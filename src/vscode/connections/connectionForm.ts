@@ -23,7 +23,9 @@ import { askChoice, type Choice, separator } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, mapAnswer, type StepPlace } from './stepSequence';
 import { testConnection } from './testConnection';
 
-type Field = Exclude<keyof ConnectionDraft, 'group' | 'ssh' | 'kubectl' | 'askBeforeFirstChange'> | 'where';
+type Field =
+  | Exclude<keyof ConnectionDraft, 'group' | 'ssh' | 'kubectl' | 'askBeforeFirstChange' | 'metricsEndpoints'>
+  | 'where';
 type Action = 'done' | 'test' | 'more' | Field;
 
 export interface FormOptions {
@@ -249,6 +251,7 @@ async function askField(
 
 /** All optional fields, so that an update also removes the fields that the draft no longer has. */
 const emptyDraft = {
+  metricsEndpoints: undefined,
   ssh: undefined,
   kubectl: undefined,
   tls: undefined,

@@ -3,9 +3,11 @@ import type { Source } from '../../capabilities/source';
 import { hasCode } from '../../core/base/errors';
 import type { ClusterFacts, MemberFacts } from '../../core/health/healthFacts';
 import { collectMembers } from '../../core/health/members/collectMembers';
+import { hasSharedEndpoint } from '../../core/health/members/quorum';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { problemText } from '../../report/errors/problemText';
+import { intermediaryTexts } from '../../report/intermediaryText';
 import { kineSentence } from '../../report/kineSentence';
 import { numberText, shortened } from '../../report/messageText';
 import type { Connections } from '../shared/connections/connection';
@@ -76,7 +78,8 @@ async function examine(
   }
   const facts = await collectMembers(store, { isBrief: true, signal });
   const unreachable = facts.members.filter(({ endpoint }) => endpoint === undefined);
-  const failed = failures(facts, unreachable, connections);
+  // Behind a load balancer, it is normal that the members do not answer at their own addresses.
+  const failed = failures(facts, hasSharedEndpoint(facts) ? [] : unreachable, connections);
   const hasQuorum = facts.quorum?.isProven ?? true;
   const lines = [
     ...stepLines(configuration, store),
@@ -84,11 +87,14 @@ async function examine(
     hasQuorum
       ? undefined
       : l10n.t('No linearizable read succeeded: the cluster has no quorum, or is overloaded. Writes may fail.'),
-    l10n.t(
-      'Reachable members: {0} of {1}',
-      numberText(facts.members.length - unreachable.length),
-      numberText(facts.members.length),
-    ),
+    ...intermediaryTexts(facts.intermediaries).map(text => l10n.t('Connected {0}', text)),
+    hasSharedEndpoint(facts)
+      ? undefined
+      : l10n.t(
+          'Reachable members: {0} of {1}',
+          numberText(facts.members.length - unreachable.length),
+          numberText(facts.members.length),
+        ),
     ...failed,
     l10n.t('Version: {0}', versionsOf(facts.members, version)),
   ];

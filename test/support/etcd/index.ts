@@ -14,4 +14,5 @@ export {
   type StartEtcdOptions,
   startEtcd,
 } from './startEtcd';
+export { type RunningProxy, startProxy } from './startProxy';
 export { type StartedEtcd, withEtcd } from './withEtcd';

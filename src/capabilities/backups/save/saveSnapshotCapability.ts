@@ -4,12 +4,12 @@ import type { ShapeType } from '../../../core/base/shape';
 import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import type { EtcdStore } from '../../../core/etcd';
-import type { ClusterFacts } from '../../../core/health/healthFacts';
+import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { collectMembers } from '../../../core/health/members/collectMembers';
-import { conditionOf } from '../../../core/health/members/quorum';
+import { conditionOf, hasSharedEndpoint } from '../../../core/health/members/quorum';
 import { type SaveProgress, saveSnapshot } from '../../../core/operations/saveSnapshot';
-import { snapshotSources } from '../../../core/operations/snapshotSources';
+import { type SnapshotSource, snapshotSources, sourceName } from '../../../core/operations/snapshotSources';
 import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { nameText, textLanguage } from '../../../report/messageText';
@@ -42,6 +42,14 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
   run: async (source, { file, member: named, overwrite }, { signal, progress }) => {
     const facts = await membersToSaveFrom(source.store, signal);
     const sources = snapshotSources(facts);
+    const isOwn = (each: MemberFacts) => each.endpoint !== undefined && !each.isEndpointShared;
+    if (
+      named !== undefined &&
+      hasSharedEndpoint(facts) &&
+      !(facts.quorum && isOwn(memberNamed(facts.members, named)))
+    ) {
+      throw new EtcdscopeError('operation.badInput', { reason: 'sharedEndpoint', member: nameText(named) });
+    }
     const member = named === undefined ? sources[0] : sources.find(each => each === memberNamed(facts.members, named));
     if (!member) {
       throw new EtcdscopeError('operation.badInput', { reason: 'silentMember', member: nameText(named ?? '') });
@@ -78,7 +86,7 @@ export async function membersToSaveFrom(store: EtcdStore, signal: AbortSignal | 
 
 interface SaveOptions {
   readonly facts: ClusterFacts;
-  readonly member: { readonly name: string; readonly endpoint: string };
+  readonly member: SnapshotSource;
   readonly keepsExisting?: boolean;
   readonly signal: AbortSignal | undefined;
   readonly onProgress: (progress: ReturnType<typeof progressOf>) => void;
@@ -107,7 +115,7 @@ export async function saveAndAudit(
     saved,
     audit,
     isQuorumLost: conditionOf(facts).outage !== undefined,
-    differingSource: facts.revisionGap && (member.name || member.endpoint),
+    differingSource: facts.revisionGap && sourceName(member),
   };
 }
 

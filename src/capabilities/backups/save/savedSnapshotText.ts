@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { SavedSnapshot } from '../../../core/operations';
+import { namespaceWarning } from '../../../report/intermediaryText';
 import { nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 
@@ -45,7 +46,14 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
       : undefined,
   ].filter(text => text !== undefined);
   const secrets = audit && encryptedText(audit, number);
-  const detail = [...(secrets ? [secrets] : []), ...warnings].join(' ');
+  const detail = [
+    ...(saved.intermediary
+      ? [l10n.t('It is unknown which member has sent it through the proxy or load balancer.')]
+      : []),
+    ...(saved.intermediary?.hasNamespace ? [namespaceWarning()] : []),
+    ...(secrets ? [secrets] : []),
+    ...warnings,
+  ].join(' ');
   return { sentence: facts, detail, isWarning: warnings.length > 0 };
 }
 

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
+import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelSymbols } from '../../../report/levels';
 import { nameText, numberText } from '../../../report/messageText';
 import { withoutPeriod } from '../../../report/sentences';
@@ -56,14 +57,16 @@ export function outdatedText(reason: OutdatedReason): string {
 }
 
 /** Returns the number of members and their versions, as far as known. */
-export function clusterText({ members }: ClusterFacts): readonly string[] {
+export function clusterText({ members, memberList, intermediaries }: ClusterFacts): readonly string[] {
   const versions = [...new Set(members.flatMap(({ status }) => status.value?.version ?? []))];
-  const count = members.length;
+  // A gRPC proxy shows one member of many.
+  const count = intermediaries && !memberList.value ? 0 : members.length;
   return [
     ...(count === 0
       ? []
       : [count === 1 ? l10n.t('1 member') : l10n.t('{count} members', { count: numberText(count) })]),
     ...(versions.length === 0 ? [] : [`etcd ${versions.slice(0, maxVersions).map(nameText).join(', ')}`]),
+    ...intermediaryTexts(intermediaries),
   ];
 }
 

@@ -3,6 +3,7 @@ import { failedMemberStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, EndpointFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
+import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
 import {
   type DashboardView,
@@ -95,7 +96,7 @@ function unmatchedViews(
 }
 
 function headFacts(
-  { members, clusterId, configuredEndpoints }: ClusterFacts,
+  { members, clusterId, configuredEndpoints, intermediaries }: ClusterFacts,
   { intervalSeconds }: ClusterViewOptions,
   { now }: ViewContext,
 ): readonly string[] {
@@ -111,7 +112,8 @@ function headFacts(
       : [l10n.t('etcd {versions}', { versions: shortened(versions.map(nameText).join(', ')) })]),
     ...(clusterId === undefined ? [] : [l10n.t('cluster {id}', { id: memberIdText(clusterId) })]),
     ...(revision === 0n ? [] : [l10n.t('revision {revision}', { revision: revision.toLocaleString(textLanguage) })]),
-    ...(configuredEndpoints.length === 1 && members.length > 1 && !members.some(wasNotAsked)
+    ...intermediaryTexts(intermediaries),
+    ...(configuredEndpoints.length === 1 && !intermediaries && members.length > 1 && !members.some(wasNotAsked)
       ? [l10n.t('one endpoint; the other members are contacted at the addresses that they advertise')]
       : []),
     intervalSeconds === undefined

@@ -59,6 +59,10 @@ export function memberNamed(members: readonly MemberFacts[], text: string): Memb
   const byId = members.filter(({ id }) => memberIdText(id) === text);
   const byName = members.filter(({ name, endpoints }) => name === text || endpoints.some(({ url }) => url === text));
   const [found, ...others] = byId.length > 0 || text === '' ? byId : byName;
+  if (!found && members.some(({ name, isEndpointShared }) => isEndpointShared && name === '')) {
+    // A gRPC proxy hides the names.
+    throw new EtcdscopeError('operation.badInput', { reason: 'throughProxy' });
+  }
   if (!found || others.length > 0) {
     throw new EtcdscopeError('operation.badInput', {
       reason: found ? 'severalMembers' : 'noMember',

@@ -122,7 +122,7 @@ export function metricsNotes({ members }: ClusterFacts, context: ViewContext): r
     const text =
       lacking.length === answering.length
         ? l10n.t(
-            'No member serves /metrics on the client port ({reason}), so the charts from WAL Fsync on are empty. If etcd runs with --listen-metrics-urls, it serves them at those addresses only.',
+            'No member serves /metrics on the client port ({reason}), so the charts from WAL Fsync on are empty. If etcd runs with --listen-metrics-urls, name them in metricsEndpoints of the connection.',
             { reason: summary },
           )
         : l10n.t(

@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
-import { wasNotAsked } from '../../../core/health/members/quorum';
+import { hasProvenQuorum, hasSharedEndpoint, wasNotAsked } from '../../../core/health/members/quorum';
 import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
+import { proxyReadsText } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
@@ -34,7 +35,7 @@ export function quorumView(
 ): QuorumView | undefined {
   const { members, quorum } = facts;
   if (!quorum) {
-    return isAnyoneReachable(facts) ? undefined : unreachableView(facts, known);
+    return isAnyoneReachable(facts) ? proxyView(facts) : unreachableView(facts, known);
   }
   const seats = members.toSorted((a, b) => seatRank(a) - seatRank(b));
   const drawn = (isLearner: boolean) =>
@@ -62,6 +63,20 @@ function isAnyoneReachable({ members, unmatchedEndpoints }: ClusterFacts): boole
     members.some(({ endpoint }) => endpoint !== undefined) ||
     unmatchedEndpoints.some(({ answeredBy }) => answeredBy?.value !== undefined)
   );
+}
+
+/** Returns the view behind a gRPC proxy, which shows whether there is a quorum, but not of how many members. */
+export function proxyView(facts: ClusterFacts): QuorumView | undefined {
+  if (!hasSharedEndpoint(facts)) {
+    return undefined;
+  }
+  const isProven = hasProvenQuorum(facts.members);
+  const own: Headline = {
+    level: isProven ? 'information' : 'bad',
+    sentence: `${proxyReadsText(isProven)}.`,
+    detail: l10n.t('The proxy does not list the members, so it is unknown how many of them can fail.'),
+  };
+  return { ...((isProven && alarmHeadline(facts.members)) || own), needed: 0, voters: [], learners: [], notes: [] };
 }
 
 /** Returns the view of a cluster without any reachable member. Not even its members are known. */

@@ -1,4 +1,5 @@
 /** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
+
 import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { CheckId } from '../../../core/health/healthReport';
@@ -9,7 +10,8 @@ import { millisecondsText, numberText, numberTexts, textLanguage } from '../../.
 import { quantityText, shareText } from '../../../report/quantityText';
 import { quorumText } from '../../../report/quorumText';
 import { pageAction, type ReportTile } from '../../../report/reportView';
-import { quorumLevel } from '../members/quorumView';
+import { withoutPeriod } from '../../../report/sentences';
+import { proxyView, quorumLevel } from '../members/quorumView';
 
 export interface JudgedTile extends ReportTile {
   /** The sentence for the headline, if it shows a problem. */
@@ -35,6 +37,18 @@ export function membersTile(
   if (first) {
     const { reachable, voters } = first;
     return pending(tile, l10n.t('{reachable} of {voters} reachable', numberTexts({ reachable, voters })));
+  }
+  const proxy = facts && !facts.quorum && proxyView(facts);
+  if (proxy) {
+    const isBad = proxy.level === 'bad';
+    const detail = withoutPeriod(proxy.sentence);
+    return {
+      ...tile,
+      level: isBad ? 'bad' : 'unknown',
+      figure: l10n.t('Behind a proxy'),
+      detail,
+      ...(isBad && { problem: detail }),
+    };
   }
   if (!facts?.quorum) {
     return facts?.members.every(({ endpoint }) => endpoint === undefined)

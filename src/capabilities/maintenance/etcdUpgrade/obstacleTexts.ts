@@ -33,7 +33,7 @@ function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change): Texts 
       return {
         level: 'bad',
         title: l10n.t('The list of members is unknown'),
-        text: l10n.t('The user of the connection may not have the permission to read it.'),
+        text: l10n.t('The user of the connection may not have the permission to read it, or a gRPC proxy hides it.'),
       };
     case 'noQuorum':
       return {

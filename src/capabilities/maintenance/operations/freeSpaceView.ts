@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { smallestQuota } from '../../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
+import { sharedEndpointText } from '../../../report/intermediaryText';
 import { millisecondsText, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import {
@@ -238,6 +239,7 @@ function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan) {
       sentence: l10n.t('No space can be freed: the cluster has no quorum'),
       detail: l10n.t('Start the members that are down, then check again.'),
     },
+    endpointShared: { sentence: l10n.t('No space can be freed through this connection'), detail: sharedEndpointText() },
     membersUnknown: {
       sentence: l10n.t('No space can be freed: the members are unknown'),
       detail: l10n.t('No member returned the list of members. The user of the connection may not have the permission.'),

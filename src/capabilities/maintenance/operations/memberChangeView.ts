@@ -144,6 +144,7 @@ const nameOrder = new Intl.Collator('en', { numeric: true });
 /** If the members could not be checked, a picture of their votes would be wrong. */
 const unknownVotes: readonly (MemberObstacle['reason'] | undefined)[] = [
   'membersUnknown',
+  'endpointShared',
   'noQuorum',
   'notPermitted',
   'memberNotAsked',

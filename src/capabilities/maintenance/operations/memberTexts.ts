@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberChange, MemberObstacle, MemberPlan } from '../../../core/operations';
+import { sharedEndpointText } from '../../../report/intermediaryText';
 import { nameText } from '../../../report/messageText';
 import { memberName } from './stepTexts';
 
@@ -36,6 +37,10 @@ export function changeQuestion(plan: MemberPlan, cluster: string): string {
 export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPlan) {
   const name = memberName(member, plan);
   const texts: Readonly<Record<MemberObstacle['reason'], { readonly sentence: string; readonly detail: string }>> = {
+    endpointShared: {
+      sentence: l10n.t('The members cannot be changed through this connection'),
+      detail: sharedEndpointText(),
+    },
     membersUnknown: {
       sentence: l10n.t('The members are unknown'),
       detail: l10n.t('No member returned the list of members. The user of the connection may not have the permission.'),

@@ -1,4 +1,5 @@
 /** Single steps of the guided operations, with the same checks before and after each step. */
+
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
@@ -8,6 +9,7 @@ import { spaceOf } from '../../../core/health/members/memberSpace';
 import { conditionOf } from '../../../core/health/members/quorum';
 import type { Plan, PlanReport, PlanStep } from '../../../core/operations';
 import { checkPlan } from '../../../core/operations/awaitCluster';
+import { requireOwnEndpoints } from '../../../core/operations/conditions';
 import { defragmentations, dispensableMembers, maintenancePlanOf } from '../../../core/operations/planFreeSpace';
 import { goodIfSeen } from '../../../report/verdict';
 import { argument, field, inputOf } from '../../capability';
@@ -85,7 +87,9 @@ export function possibleLeaders({ leader, members }: ClusterFacts): readonly Mem
   return members.filter(({ id, isLearner, status }) => id !== leader && !isLearner && status.value);
 }
 
-export function leaderSteps({ leader }: ClusterFacts, to: MemberFacts | undefined): ChosenSteps {
+export function leaderSteps(facts: ClusterFacts, to: MemberFacts | undefined): ChosenSteps {
+  requireOwnEndpoints(facts);
+  const { leader } = facts;
   if (leader === undefined || !to) {
     return l10n.t('There is no other member that could take over.');
   }
@@ -98,6 +102,7 @@ export function leaderSteps({ leader }: ClusterFacts, to: MemberFacts | undefine
 }
 
 export function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): ChosenSteps {
+  requireOwnEndpoints(facts);
   // Members that are down are skipped only if several were chosen. For a single member, the check of the plan reports that it is down.
   const skipped = members.length > 1 ? dispensableMembers(facts) : [];
   const ids = members.map(({ id }) => id).filter(id => !skipped.includes(id));

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../../core/operations';
 import { surpriseText } from '../../../report/errors/texts/operationTexts';
+import { namespaceWarning } from '../../../report/intermediaryText';
 import { millisecondsText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import type { Prose, ReportStep } from '../../../report/reportView';
@@ -217,5 +218,9 @@ export function planWarnings(plan: Plan): readonly string[] {
     { names: names.join(', ') },
   );
   const isPausing = names.length > 0 && plan.steps.some(({ kind }) => kind === 'defragment');
-  return [...differentDataWarnings(plan), ...(isPausing ? [pause] : [])];
+  return [
+    ...differentDataWarnings(plan),
+    ...(isPausing ? [pause] : []),
+    ...(plan.exceedsNamespace ? [namespaceWarning()] : []),
+  ];
 }

@@ -1,5 +1,6 @@
 import { isLoopback, isUnspecified } from '../../base/loopback';
 import { type Endpoint, parseEndpoints } from '../endpoint';
+import type { Transport } from '../transport';
 
 /** The reason why an advertised address of a member is not used. */
 export type UnusableAddress =
@@ -42,4 +43,22 @@ export function advertisedAddress(url: string, own: readonly Endpoint[]): Endpoi
     return 'plaintextAddress';
   }
   return endpoint;
+}
+
+/** kubeadm, k3s, RKE2 and Talos serve metrics without TLS on 2381 if clients use 2379, by default only on loopback. */
+const [usualClientPort, usualMetricsPort] = [2379, 2381];
+
+/**
+ * Returns the addresses at which a member probably serves its metrics. None is returned that would make a connection with TLS read
+ * unencrypted answers from the network.
+ */
+export function usualMetricsAddresses(
+  { host, port, socketPath }: Endpoint,
+  own: readonly Endpoint[],
+  transport: Transport | undefined,
+): readonly Endpoint[] {
+  const isPermitted = isLoopback(host) || transport?.isPerMember || own.every(({ isSecure }) => !isSecure);
+  const hosts = [...(isPermitted ? [host] : []), ...(transport && !transport.isPerMember ? ['127.0.0.1'] : [])];
+  const urls = hosts.map(each => `http://${each.includes(':') ? `[${each}]` : each}:${usualMetricsPort}`);
+  return port === usualClientPort && !socketPath && urls.length > 0 ? parseEndpoints(urls, false) : [];
 }

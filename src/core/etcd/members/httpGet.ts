@@ -22,6 +22,8 @@ export interface HttpAnswer {
 
 export interface HttpGetOptions {
   readonly maxBytes: number;
+  /** Does not use a kept connection. */
+  readonly isFresh?: boolean | undefined;
   /** Cancels the request with `cancelled`. */
   readonly signal: AbortSignal;
 }
@@ -94,10 +96,10 @@ export class HttpReader {
     this.secure.destroy();
   }
 
-  private attempt(endpoint: Target, path: string, { maxBytes, signal }: HttpGetOptions): Promise<HttpAnswer> {
+  private attempt(endpoint: Target, path: string, { maxBytes, signal, isFresh }: HttpGetOptions): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
       const sentAt = Date.now();
-      const call = this.open(endpoint, path, signal);
+      const call = this.open(endpoint, path, signal, isFresh);
       call.on('error', (error: NodeJS.ErrnoException) => {
         if (signal.aborted) {
           reject(new EtcdscopeError('cancelled', { endpoint: endpoint.url }));
@@ -153,15 +155,15 @@ export class HttpReader {
     return certificate;
   }
 
-  private open(endpoint: Target, path: string, signal: AbortSignal): ClientRequest {
+  private open(endpoint: Target, path: string, signal: AbortSignal, isFresh = false): ClientRequest {
     const target = { ...requestAddressOf(endpoint), path, method: 'GET', signal };
     if (!endpoint.isSecure) {
-      return httpRequest({ ...target, agent: this.plain });
+      return httpRequest({ ...target, agent: !isFresh && this.plain });
     }
     const { ca, certificate, key, serverName } = this.tls;
     return httpsRequest({
       ...target,
-      agent: this.secure,
+      agent: !isFresh && this.secure,
       ca,
       cert: certificate,
       key,

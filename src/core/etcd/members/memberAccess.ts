@@ -11,9 +11,10 @@ import { type ChannelOptions, MemberChannel } from '../memberChannel';
 import { reach } from '../reach';
 import type { Target } from '../transport';
 import type { Method } from '../wire';
-import { advertisedAddress, type UnusableAddress } from './advertisedAddress';
+import { advertisedAddress, type UnusableAddress, usualMetricsAddresses } from './advertisedAddress';
 import { type CertificateDetails, certificateOf, clientCertificate } from './handshake';
 import { type HttpAnswer, HttpReader } from './httpGet';
+import { Intermediaries, type Intermediary } from './intermediaries';
 import {
   type AuthenticationStatus,
   alarmListMethod,
@@ -27,6 +28,8 @@ import { type SnapshotChunk, type SnapshotStreamOptions, streamSnapshot } from '
 export interface HttpOptions extends MemberCallOptions {
   /** The maximum size of the body. Defaults to 4 MiB. */
   readonly maxBytes?: number;
+  /** Opens a separate connection, which a load balancer can lead to a different member. */
+  readonly isFresh?: boolean;
 }
 
 /** The calls of a keyspace reader, all sent to one member. */
@@ -61,7 +64,10 @@ export class MemberAccess {
   private readonly found = new Map<string, MemberChannel>();
   /** The URLs of advertised addresses that can be used. */
   private readonly accepted = new Set<string>();
+  /** The addresses of {@link metricsAddresses} by their URLs. They get only GET requests, and so never the token. */
+  private readonly forMetrics = new Map<string, Endpoint>();
   private readonly http: HttpReader;
+  private readonly intermediaries: Intermediaries;
   private prepared: Promise<unknown> | undefined;
 
   constructor(
@@ -70,8 +76,21 @@ export class MemberAccess {
     private readonly channelOptions: ChannelOptions,
     /** True if the connection authenticates with user name and password. */
     readonly hasCredentials: boolean,
+    /** Where the user says that the members serve their metrics. */
+    private readonly metricsEndpoints: readonly Endpoint[] = [],
   ) {
     this.http = new HttpReader(channelOptions.tls);
+    this.intermediaries = new Intermediaries({
+      members: (url, options) => this.members(url, options),
+      countEmptyKey: (url, options) =>
+        this.call(url, readTransactionMethod, [{ key: emptyBytes, countOnly: true, isSerializable: true }], options),
+      ...(!channelOptions.transport && {
+        membersOverNewConnection: (url, options) => {
+          const channel = this.newChannel(this.endpointOf(url));
+          return this.call(url, memberListMethod, undefined, options, channel).finally(() => channel.close());
+        },
+      }),
+    });
   }
 
   /** The endpoints of the connection. */
@@ -117,6 +136,11 @@ export class MemberAccess {
       pause(maxPreparationMilliseconds, done.signal),
     ]);
     await withSignal(this.prepared, signal);
+  }
+
+  /** See {@link Intermediaries.at}. */
+  intermediaryAt(endpoint: string, options: MemberCallOptions, memberId?: bigint): Promise<Intermediary | undefined> {
+    return this.intermediaries.at(endpoint, options, memberId);
   }
 
   status(endpoint: string, options: MemberCallOptions): Promise<MemberStatus> {
@@ -180,22 +204,33 @@ export class MemberAccess {
         const response = await this.call(endpoint, rangeMethod, request, options());
         return rangeResult(response, response.header.revision);
       },
-      ranges: async requests => {
-        if (requests.length === 0) {
-          return [];
-        }
-        const response = await this.call(endpoint, readTransactionMethod, requests, options());
-        return requests.map((_, index) => rangeResult(rangeOf(response, index), response.header.revision));
-      },
+      ranges: requests =>
+        this.cluster.operationLimit.read(requests, async some => {
+          const response = await this.call(endpoint, readTransactionMethod, some, options());
+          return some.map((_, index) => rangeResult(rangeOf(response, index), response.header.revision));
+        }),
     };
   }
 
-  /** Sends a GET request to the client port. The response can have any status. */
+  /** Returns where the member at an endpoint can serve its metrics, other than on its client port. */
+  metricsAddresses(endpoint: string): readonly string[] {
+    const { metricsEndpoints, own, channelOptions } = this;
+    const addresses =
+      metricsEndpoints.length > 0
+        ? metricsEndpoints
+        : usualMetricsAddresses(this.endpointOf(endpoint), own, channelOptions.transport);
+    for (const address of addresses) {
+      this.forMetrics.set(address.url, address);
+    }
+    return addresses.map(({ url }) => url);
+  }
+
+  /** Sends a GET request to a client port, or to one of {@link metricsAddresses}. The response can have any status. */
   httpGet(endpoint: string, path: string, options: HttpOptions): Promise<HttpAnswer> {
-    const target = this.endpointOf(endpoint);
-    const { maxBytes = defaultMostBytes } = options;
+    const target = this.forMetrics.get(endpoint) ?? this.endpointOf(endpoint);
+    const { maxBytes = defaultMostBytes, isFresh } = options;
     return withinDeadline(endpoint, options, async signal =>
-      this.http.get(await this.routed(target), path, { maxBytes, signal }),
+      this.http.get(await this.routed(target), path, { maxBytes, signal, isFresh }),
     );
   }
 
@@ -261,8 +296,8 @@ export class MemberAccess {
     method: Method<Request, Response>,
     request: Request,
     options: MemberCallOptions,
+    channel = this.channelTo(endpoint),
   ): Promise<Response> {
-    const channel = this.channelTo(endpoint);
     const { timeoutMilliseconds } = options;
     return withinDeadline(endpoint, options, signal =>
       this.cluster.callOver(channel, method, request, { timeoutMilliseconds, signal }),
@@ -282,11 +317,15 @@ export class MemberAccess {
     const target = this.endpointOf(endpoint);
     let channel = this.found.get(target.url);
     if (!channel) {
-      const maxReceivedBytes = Math.min(this.channelOptions.maxReceivedBytes, maxBytesFromAdvertised);
-      channel = new MemberChannel(target, { ...this.channelOptions, maxReceivedBytes });
+      channel = this.newChannel(target);
       this.found.set(target.url, channel);
     }
     return channel;
+  }
+
+  private newChannel(target: Endpoint): MemberChannel {
+    const maxReceivedBytes = Math.min(this.channelOptions.maxReceivedBytes, maxBytesFromAdvertised);
+    return new MemberChannel(target, { ...this.channelOptions, maxReceivedBytes });
   }
 
   /** @throws {EtcdscopeError} `configuration.invalid` for an address that {@link resolve} does not accept. */

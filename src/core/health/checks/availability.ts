@@ -1,7 +1,7 @@
 /** Checks whether the members are reachable, and whether they report themselves as healthy. */
 import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts } from '../healthFacts';
 import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
-import { unusedEndpoints as endpointsWithoutMember, wasNotAsked } from '../members/quorum';
+import { unusedEndpoints as endpointsWithoutMember, hasSharedEndpoint, wasNotAsked } from '../members/quorum';
 import { unreachedPeers } from '../members/unreachedPeers';
 import {
   type Check,
@@ -38,7 +38,11 @@ export const endpointHealth: Check<'endpointHealth'> = facts => {
     id: 'endpointHealth',
     theme: 'availability',
     status: findings.length === 0 ? 'critical' : gravestStatus(statuses),
-    measured: { healthy: statuses.filter(status => status === 'ok').length, members: findings.length },
+    measured: {
+      healthy: statuses.filter(status => status === 'ok').length,
+      members: findings.length,
+      ...(!facts.quorum && hasSharedEndpoint(facts) && { isThroughProxy: true }),
+    },
     members: findings,
   };
 };
@@ -69,7 +73,11 @@ function healthOf(member: MemberFacts, all: readonly MemberFacts[], failed: Chec
  * it was not asked.
  */
 function absence(member: MemberFacts, all: readonly MemberFacts[], failed: CheckStatus): CheckStatus {
-  if (member.endpoints.some(({ isConfigured }) => isConfigured)) {
+  if (member.status.problem?.facts.reason === 'behindBalancer') {
+    return 'unknown';
+  }
+  const isSilent = ({ answeredBy }: EndpointFacts) => answeredBy?.value === undefined;
+  if (member.endpoints.some(endpoint => endpoint.isConfigured && isSilent(endpoint))) {
     return failed;
   }
   const peers = all.flatMap(({ metrics }) => metrics.value?.activePeers ?? []);
@@ -130,7 +138,8 @@ export const advertisedAddresses: Check<'advertisedAddresses'> = ({ members }) =
   let failed = 0;
   const findings = members.flatMap(member => {
     const answers = member.endpoints.filter(({ isAdvertised, answeredBy }) => isAdvertised && answeredBy);
-    if (member.endpoint === undefined || answers.length === 0) {
+    // Members behind a load balancer advertise that, or addresses of a different network.
+    if (member.endpoint === undefined || member.isEndpointShared || answers.length === 0) {
       return [];
     }
     const wrong = answers.filter(endpoint => !leadsTo(endpoint, member));

@@ -11,6 +11,7 @@ import {
   notAsked,
 } from '../healthFacts';
 import { MetricsMemory } from '../metrics/memberMetrics';
+import { behindBalancer } from './behindBalancer';
 import { Deadline, firstThat, sleep } from './deadline';
 import { measureMember, unmeasured } from './measureMember';
 import { type EndpointAnswer, EndpointAnswers, firstMemberList, unlisted, whyUnreached } from './memberList';
@@ -52,6 +53,9 @@ const comparisonMilliseconds = 1000;
  */
 const headStart = 150;
 
+/** Milliseconds that a member has to answer at its own address, after it has answered through a load balancer. */
+const ownAddressMilliseconds = 1000;
+
 /**
  * Asks every member individually and in parallel: at the connection's endpoints and, for members to which none of these
  * leads, at their advertised addresses. A member that does not answer within the deadline is included with its problem.
@@ -74,6 +78,7 @@ export async function collectMembers(store: EtcdStore, options: CollectMembersOp
 /** A member that has answered; further answers are pending. */
 export interface ReachedMember {
   readonly endpoint: string;
+  readonly isEndpointShared?: true;
   readonly status: MemberFacts['status'];
 }
 
@@ -186,15 +191,29 @@ class Survey {
     return this.describe(member, advertised, answer);
   }
 
-  /** Returns the member's own answer, from whichever address answers first. */
-  private async find(
+  /** Returns the member's own answer: if possible from an address that leads only to it. */
+  private find(
+    member: ClusterMember,
+    advertised: readonly string[],
+    ownAnswers: Promise<readonly EndpointAnswer[]>,
+  ): Promise<EndpointAnswer | undefined> {
+    const direct = this.findDirectly(member, advertised, ownAnswers);
+    const shared = firstThat(
+      this.configured.map(url => this.answers.ask(url)),
+      ({ intermediary, memberId }) => intermediary !== undefined && memberId.value === member.id,
+    ).then(async answer => answer && ((await Promise.race([direct, sleep(ownAddressMilliseconds)])) ?? answer));
+    return firstThat([direct, shared], answer => answer !== undefined);
+  }
+
+  /** Returns the answer from whichever address of the member answers first. */
+  private async findDirectly(
     member: ClusterMember,
     advertised: readonly string[],
     ownAnswers: Promise<readonly EndpointAnswer[]>,
   ): Promise<EndpointAnswer | undefined> {
     // An endpoint that refuses to identify its member is assigned to the member that advertises its address.
-    const isIt = ({ memberId, isRefusal, url }: EndpointAnswer) =>
-      memberId.value === member.id || (isRefusal && advertised.includes(url));
+    const isIt = ({ memberId, isRefusal, url, intermediary }: EndpointAnswer) =>
+      !intermediary && (memberId.value === member.id || (isRefusal && advertised.includes(url)));
     const own = firstThat(
       this.configured.map(url => this.answers.ask(url)),
       isIt,
@@ -220,18 +239,19 @@ class Survey {
     const isStarted = hasStarted(member) || answer !== undefined;
     const status = answer?.status ?? { problem: whyUnreached(isStarted, endpoints) };
     const isSecure = (answer?.url ?? this.configured[0])?.startsWith('https:') ?? false;
-    const onRead = () => this.take({ id: member.id, ...(answer && { endpoint: answer.url }), status });
+    const place = answer && { endpoint: answer.url, ...(answer.intermediary && { isEndpointShared: true as const }) };
+    const onRead = () => this.take({ id: member.id, ...place, status });
     if (!answer) {
       onRead();
     }
-    const measures = answer ? await this.measure(answer, onRead) : unmeasured(isSecure);
+    const measures = answer ? await this.measure(member.id, answer, onRead) : unmeasured(isSecure);
     const { value: metrics } = measures.metrics;
     const earlierMetrics = metrics && memoryOf(this.store).next(member.id, metrics);
     const facts: MemberFacts = {
       ...member,
       isStarted,
       endpoints,
-      ...(answer && { endpoint: answer.url }),
+      ...place,
       status,
       ...roleOf(status.value),
       alarms: status.value ? statusAlarms(status.value) : [],
@@ -249,10 +269,11 @@ class Survey {
     return this.describe({ id, name: '', peerUrls: [], clientUrls: [], isLearner }, [], answer);
   }
 
-  private measure({ url, status }: EndpointAnswer, onRead: () => void) {
+  private measure(id: bigint, { url, status }: EndpointAnswer, onRead: () => void) {
     const { isBrief = false, isLinearizableEnough = false, signal } = this.options;
     return measureMember({
       access: this.store.memberAccess,
+      id,
       endpoint: url,
       status,
       deadline: this.deadline,
@@ -264,10 +285,10 @@ class Survey {
   }
 
   private take(member: MemberStanding): void {
-    const { endpoint, status } = member;
+    const { endpoint } = member;
     this.standings.push(member);
     if (endpoint !== undefined) {
-      this.listeners.onReached?.({ endpoint, status });
+      this.listeners.onReached?.({ ...member, endpoint });
     }
     if (this.standings.length === this.memberCount) {
       this.listeners.onAllReached?.(this.standings);
@@ -277,11 +298,15 @@ class Survey {
   /** Adds the endpoints of the connection at which a member answered only after it was described by its first answer. */
   private withLateEndpoints(member: MemberFacts): MemberFacts {
     const late = this.configured
-      .filter(
-        url => this.answers.at(url)?.memberId.value === member.id && member.endpoints.every(each => each.url !== url),
-      )
+      .filter(url => this.memberAt(url)?.value === member.id && member.endpoints.every(each => each.url !== url))
       .map(url => ({ url, isConfigured: true, isAdvertised: false, answeredBy: { value: member.id } }));
     return late.length === 0 ? member : { ...member, endpoints: [...member.endpoints, ...late] };
+  }
+
+  /** Returns the only member that an address leads to, if it has answered. */
+  private memberAt(url: string): Fact<bigint> | undefined {
+    const answer = this.answers.at(url);
+    return answer?.intermediary ? notAsked('sharedEndpoint') : answer?.memberId;
   }
 
   private endpointsOf(
@@ -292,14 +317,14 @@ class Survey {
     const byUrl = new Map<string, EndpointFacts>();
     for (const url of this.configured) {
       const found = this.answers.at(url);
-      if (found && (found.memberId.value === member.id || url === answer?.url)) {
+      if (found && (this.memberAt(url)?.value === member.id || url === answer?.url)) {
         byUrl.set(url, { url, isConfigured: true, isAdvertised: false, answeredBy: found.memberId });
       }
     }
     for (const [index, address] of advertised.entries()) {
       const url =
         'endpoint' in address ? address.endpoint : (member.clientUrls[index] ?? '').slice(0, maxUrlCharacters);
-      const answeredBy = 'endpoint' in address ? this.answers.at(url)?.memberId : whyNotAsked(address.reason, answer);
+      const answeredBy = 'endpoint' in address ? this.memberAt(url) : whyNotAsked(address.reason, answer);
       byUrl.set(url, {
         url,
         isConfigured: this.configured.includes(url),
@@ -314,8 +339,11 @@ class Survey {
   }
 
   private summary(memberList: Fact<readonly ClusterMember[]>, described: readonly MemberFacts[]): ClusterFacts {
-    const members = described.map(member => this.withLateEndpoints(member));
-    const matched = new Set(members.flatMap(({ endpoints }) => endpoints.map(({ url }) => url)));
+    const members = behindBalancer(described.map(member => this.withLateEndpoints(member)));
+    const intermediaries = this.configured.flatMap(url => this.answers.at(url)?.intermediary ?? []);
+    const matched = new Set(
+      [...members.flatMap(({ endpoints }) => endpoints), ...intermediaries].map(({ url }) => url),
+    );
     const leader = leaderOf(members);
     const { clientCertificate } = this.store.memberAccess;
     const lastMemberList = memberList.value ? undefined : memberLists.get(this.store);
@@ -336,6 +364,7 @@ class Survey {
           isAdvertised: false,
           answeredBy: this.answers.at(url)?.memberId ?? { problem: { code: 'call.timeout', facts: { endpoint: url } } },
         })),
+      ...(intermediaries.length > 0 && { intermediaries }),
       ...(memberList.value && { quorum: quorumOf(members) }),
       ...(leader !== undefined && { leader }),
       ...(clientCertificate && { clientCertificate }),

@@ -5,8 +5,10 @@ import { prefixRange } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd';
 import { currentRevision } from '../../keyspace/countKeys';
 import { type Fact, factOf, type MemberFacts, notAsked } from '../healthFacts';
+import { fetchMetrics } from '../metrics/fetchMetrics';
 import { type LoadCounters, type MemberCounters, type MethodCounters, readLoadCounters } from '../metrics/loadCounters';
 import { collectMembers } from './collectMembers';
+import { Deadline } from './deadline';
 
 export interface MethodLoad extends Pick<MethodCounters, 'calls' | 'failed' | 'messages'> {
   readonly method: string;
@@ -71,19 +73,20 @@ export async function beginLoad(store: EtcdStore, signal?: AbortSignal): Promise
 
 async function readMember(
   store: EtcdStore,
-  { endpoint, status }: MemberFacts,
+  { id, endpoint, status }: MemberFacts,
   signal?: AbortSignal,
 ): Promise<Fact<Reading>> {
   if (endpoint === undefined) {
     return status.problem ? { problem: status.problem } : notAsked('noAddress');
   }
-  const answer = await factOf(store.memberAccess.httpGet(endpoint, '/metrics', { timeoutMilliseconds, signal }));
+  const deadline = new Deadline(timeoutMilliseconds);
+  const { answer } = await fetchMetrics({ access: store.memberAccess, id, endpoint, deadline, signal });
   if (!answer.value) {
     return answer;
   }
   const counters = readLoadCounters(answer.value.body.toString('latin1'));
   // A response without any methods is not from etcd, which has at least counted our own calls.
-  return answer.value.status === 200 && counters.methods.size > 0
+  return counters.methods.size > 0
     ? { value: { counters, time: performance.now() } }
     : { problem: { code: 'call.unsupported', facts: { endpoint, path: '/metrics', status: answer.value.status } } };
 }

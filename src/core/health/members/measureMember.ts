@@ -1,13 +1,14 @@
 import { bytesFromText } from '../../base/bytes';
-import { EtcdscopeError, hasCode } from '../../base/errors';
+import { hasCode } from '../../base/errors';
 import type { CertificateDetails, HttpAnswer, MemberAccess, MemberStatus } from '../../etcd';
-import { type ClockOffset, type Fact, factOf, known, type MemberFacts, notAsked, problemOf } from '../healthFacts';
-import type { MemberMetrics } from '../metrics/memberMetrics';
+import { type ClockOffset, type Fact, factOf, known, type MemberFacts, notAsked, type Problem } from '../healthFacts';
+import { fetchMetrics } from '../metrics/fetchMetrics';
 import { readMemberMetrics } from '../metrics/readMemberMetrics';
 import { type Deadline, sleep } from './deadline';
 
 export interface MeasureOptions {
   readonly access: MemberAccess;
+  readonly id: bigint;
   readonly endpoint: string;
   readonly status: Fact<MemberStatus>;
   readonly deadline: Deadline;
@@ -20,7 +21,10 @@ export interface MeasureOptions {
   readonly onRead: () => void;
 }
 
-type Measures = Pick<MemberFacts, 'linearizableRead' | 'serializableRead' | 'metrics' | 'certificate' | 'clock'>;
+type Measures = Pick<
+  MemberFacts,
+  'linearizableRead' | 'serializableRead' | 'metrics' | 'metricsUrl' | 'certificate' | 'clock'
+>;
 
 /** How long no other requests are sent, so that they do not distort the timing of the reads. */
 const maxQuietMilliseconds = 250;
@@ -89,31 +93,21 @@ async function timeRead(
   return known(performance.now() - started);
 }
 
-type FromHttp = Pick<MemberFacts, 'metrics' | 'certificate' | 'clock'>;
+type FromHttp = Pick<MemberFacts, 'metrics' | 'metricsUrl' | 'certificate' | 'clock'>;
 
 async function readMetrics(options: MeasureOptions): Promise<FromHttp> {
-  const { access, endpoint, deadline, signal } = options;
-  const isSecure = endpoint.startsWith('https:');
-  const answer = await factOf(access.httpGet(endpoint, '/metrics', { timeoutMilliseconds: deadline.left, signal }));
-  if (!answer.value) {
-    const { problem } = answer;
-    const certificate = isSecure ? await byHandshake(options) : undefined;
-    return { metrics: { problem }, clock: { problem }, ...(certificate && { certificate }) };
-  }
+  const { endpoint } = options;
+  const { answer, url, ofClientPort } = await fetchMetrics(options);
+  const dated = answer.value ?? ofClientPort;
+  const certificate =
+    endpoint.startsWith('https:') &&
+    (ofClientPort ? shown(ofClientPort.certificate, endpoint) : await byHandshake(options));
   return {
-    metrics: metricsOf(answer.value, endpoint),
-    clock: clockOf(answer.value, endpoint),
-    ...(isSecure && { certificate: shown(answer.value.certificate, endpoint) }),
+    metrics: answer.value ? known(readMemberMetrics(answer.value.body, answer.value.answeredAt)) : answer,
+    ...(url !== undefined && { metricsUrl: url }),
+    clock: dated ? clockOf(dated, endpoint) : { problem: answer.problem as Problem },
+    ...(certificate && { certificate }),
   };
-}
-
-/** Parses the response to /metrics. */
-function metricsOf(answer: HttpAnswer, endpoint: string): Fact<MemberMetrics> {
-  if (answer.status !== 200) {
-    const facts = { endpoint, path: '/metrics', status: answer.status };
-    return { problem: problemOf(new EtcdscopeError('call.unsupported', facts)) };
-  }
-  return known(readMemberMetrics(answer.body, answer.answeredAt));
 }
 
 function clockOf(answer: HttpAnswer, endpoint: string): Fact<ClockOffset> {

@@ -1,5 +1,15 @@
-import type { ClusterMember, EtcdStore, MemberAccess, MemberCallOptions, MemberStatus, Members } from '../../etcd';
+import type {
+  ClusterMember,
+  EtcdStore,
+  Intermediary,
+  MemberAccess,
+  MemberCallOptions,
+  MemberStatus,
+  Members,
+} from '../../etcd';
+import { isListOfProxies } from '../../etcd/members/intermediaries';
 import { type EndpointFacts, type Fact, factOf, notAsked, type Problem } from '../healthFacts';
+import { metricsOwnerAt } from '../metrics/fetchMetrics';
 import { type Deadline, firstThat, sleep } from './deadline';
 
 export interface HeadStart {
@@ -33,8 +43,11 @@ export async function firstMemberList(
  * identify their members.
  */
 export function unlisted(answers: readonly EndpointAnswer[]): readonly EndpointAnswer[] {
+  // The answer at a member's own address comes last, and replaces one through a proxy.
   const byId = new Map(
-    answers.flatMap(answer => (answer.memberId.value === undefined ? [] : [[answer.memberId.value, answer] as const])),
+    answers
+      .toSorted((a, b) => Number(!a.intermediary) - Number(!b.intermediary))
+      .flatMap(answer => (answer.memberId.value === undefined ? [] : [[answer.memberId.value, answer] as const])),
   );
   return [...byId.values(), ...answers.filter(({ isRefusal }) => isRefusal)];
 }
@@ -45,7 +58,11 @@ export function whyUnreached(isStarted: boolean, endpoints: readonly EndpointFac
     return notAsked('notStarted').problem;
   }
   const problems = endpoints.map(({ answeredBy }) => answeredBy?.problem);
-  return problems.some(Boolean) ? mostSpecificProblem(problems) : notAsked('noAddress').problem;
+  if (problems.some(Boolean)) {
+    return mostSpecificProblem(problems);
+  }
+  // An address that has answered leads to a different member.
+  return notAsked(endpoints.some(({ answeredBy }) => answeredBy) ? 'sharedEndpoint' : 'noAddress').problem;
 }
 
 /** Returns the first problem that is more specific than a missing response, or else the first one. */
@@ -71,7 +88,12 @@ export interface EndpointAnswer {
    * status, 3.6.9 for both.
    */
   readonly isRefusal: boolean;
+  /** Set if the address leads to several members, of which the answer is from one. */
+  readonly intermediary?: Intermediary;
 }
+
+/** The number of further statuses that are requested from an address at which each call can reach a different member. */
+const maxStatuses = 6;
 
 /** Asks each address once which member answers there, and caches the answers. */
 export class EndpointAnswers {
@@ -109,7 +131,9 @@ export class EndpointAnswers {
   members(url: string): Promise<Fact<Members>> {
     let members = this.lists.get(url);
     if (!members) {
-      members = factOf(this.access.members(url, this.options));
+      members = factOf(this.access.members(url, this.options)).then(list =>
+        list.value && isListOfProxies(list.value) ? notAsked('grpcProxy') : list,
+      );
       members.catch(() => undefined);
       this.lists.set(url, members);
     }
@@ -117,7 +141,13 @@ export class EndpointAnswers {
   }
 
   private async question(url: string): Promise<EndpointAnswer> {
-    const status = await factOf(this.access.status(url, this.options));
+    const first = await factOf(this.access.status(url, this.options));
+    const intermediary =
+      first.value || /^auth\./.test(first.problem.code)
+        ? await this.access.intermediaryAt(url, this.options, first.value?.header.memberId)
+        : undefined;
+    const status =
+      intermediary && intermediary.kind !== 'connectionBalancer' ? await this.steadyStatus(intermediary, first) : first;
     const isRefused = /^auth\./.test(status.problem?.code ?? '');
     // The response to a different request, which may be permitted, also identifies the member.
     const header = status.value?.header ?? (isRefused ? (await this.members(url)).value?.header : undefined);
@@ -126,9 +156,28 @@ export class EndpointAnswers {
       status,
       memberId: header ? { value: header.memberId } : { problem: status.problem as Problem },
       isRefusal: isRefused && header === undefined,
+      ...(intermediary && { intermediary }),
     };
     this.answered.set(url, answer);
     return answer;
+  }
+
+  /**
+   * Returns the status of the same member each time, if that answers soon: of the one whose metrics are available, or else of the leader.
+   * Otherwise, a page would show a different member with each update.
+   */
+  private async steadyStatus({ url, kind }: Intermediary, first: Fact<MemberStatus>): Promise<Fact<MemberStatus>> {
+    // Leaves time for the reads if the proxy waits for a member that hangs.
+    const briefly = { ...this.options, timeoutMilliseconds: Math.ceil(this.deadline.left / 3) };
+    const owner = kind === 'grpcProxy' ? await metricsOwnerAt(this.access, url, briefly) : undefined;
+    let status = first;
+    for (let count = 0; count < maxStatuses && status.value; count++) {
+      if (status.value.header.memberId === (owner ?? status.value.leader)) {
+        return status;
+      }
+      status = await factOf(this.access.status(url, this.options));
+    }
+    return first;
   }
 
   private get options(): MemberCallOptions {

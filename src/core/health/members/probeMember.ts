@@ -6,6 +6,7 @@ import {
   factOf,
   known,
   type MemberFacts,
+  notAsked,
   type ProbeFacts,
   problemOf,
 } from '../healthFacts';
@@ -31,10 +32,20 @@ export interface Probes extends Pick<MemberFacts, 'health' | 'livez' | 'readyz' 
  * Requests the facts that a health check needs in addition to those of the dashboard.
  * @throws {EtcdscopeError} `cancelled`.
  */
-async function probeMember(endpoint: string, options: ProbeOptions): Promise<Probes> {
+async function probeMember(
+  {
+    endpoint,
+    isEndpointShared,
+    metricsUrl,
+  }: Pick<MemberFacts, 'isEndpointShared' | 'metricsUrl'> & { readonly endpoint: string },
+  options: ProbeOptions,
+): Promise<Probes> {
   const { access, deadline, signal } = options;
-  const get = (path: string) =>
-    factOf(access.httpGet(endpoint, path, { timeoutMilliseconds: deadline.left, signal, maxBytes }));
+  // The response to a probe does not name the member that has sent it.
+  const get = async (path: string) =>
+    isEndpointShared && metricsUrl === undefined
+      ? notAsked('sharedEndpoint')
+      : factOf(access.httpGet(metricsUrl ?? endpoint, path, { timeoutMilliseconds: deadline.left, signal, maxBytes }));
   const [{ livez, readyz, health }, acceptsNoCertificate] = await Promise.all([
     askProbes(get),
     withoutCertificate(endpoint, options),
@@ -147,11 +158,11 @@ export class MemberProbing {
 
   constructor(private readonly options: ProbingOptions) {}
 
-  begin(endpoint: string): void {
-    const work = probeMember(endpoint, this.options);
+  begin(member: Parameters<typeof probeMember>[0]): void {
+    const work = probeMember(member, this.options);
     // Awaited later, unless the signal has cancelled everything before.
     work.catch(() => undefined);
-    this.probes.set(endpoint, work);
+    this.probes.set(member.endpoint, work);
   }
 
   complete(member: MemberFacts): void {
@@ -166,7 +177,8 @@ export class MemberProbing {
   }
 
   private async add(member: MemberFacts): Promise<MemberFacts> {
-    const probes = await this.probes.get(member.endpoint ?? '');
+    const { endpoint = '', metricsUrl } = member;
+    const probes = await (metricsUrl ? probeMember({ endpoint, metricsUrl }, this.options) : this.probes.get(endpoint));
     const whole = probes ? withProbes(member, probes) : member;
     this.options.onMember?.(whole);
     return whole;

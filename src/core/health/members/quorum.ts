@@ -30,6 +30,11 @@ export function wasNotAsked({ isStarted, endpoint, status }: MemberFacts): boole
   return isStarted && endpoint === undefined && status.problem?.code === 'notAsked';
 }
 
+/** Returns true if a call cannot be sent to each member, because the connection leads through a proxy or a load balancer. */
+export function hasSharedEndpoint({ members }: Pick<ClusterFacts, 'members'>): boolean {
+  return members.some(({ isEndpointShared }) => isEndpointShared);
+}
+
 /**
  * Returns the endpoints of the connection that belong to no member. While a member is missing, one of them can be its address,
  * so there are none then.

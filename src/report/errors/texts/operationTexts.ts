@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Surprise } from '../../../core/operations';
+import { sharedEndpointText } from '../../intermediaryText';
 import { nameText } from '../../messageText';
 import { type ErrorTexts, ending, sentences } from './errorText';
 
@@ -32,10 +33,7 @@ export function surpriseText(reason: string, member: string | undefined): string
       '{name} does not report its quota, so the alarm was not disarmed. Run Free Space to enter it.',
       { name },
     ),
-    endpointShared: l10n.t(
-      'The endpoint of {name} leads to different members, as behind a load balancer. Add the endpoint of each member to the connection.',
-      { name },
-    ),
+    endpointShared: sharedEndpointText(),
     snapshotInProgress: l10n.t(
       'A snapshot is being saved from {name}. A defragmentation would block all requests to it until then. Wait for the snapshot or cancel it, then check again to continue.',
       { name },
@@ -75,6 +73,11 @@ export function operationTexts(): ErrorTexts<'operation'> {
           noMember: l10n.t('There is no member {member}. The members are: {members}.', { member, members }),
           severalMembers: l10n.t('Several members match {member}. Use the ID of one: {members}.', { member, members }),
           silentMember: l10n.t('The member {member} does not answer. Choose a different one.', { member }),
+          sharedEndpoint: l10n.t(
+            'The member {member} cannot be chosen: a call through the proxy or load balancer can reach any member. Connect to its own endpoint.',
+            { member },
+          ),
+          throughProxy: `${l10n.t('Nothing was changed.')} ${sharedEndpointText()}`,
           learner: l10n.t('A learner cannot be the leader. Promote it first.'),
           futureRevision: l10n.t('The cluster is only at revision {current}.', { current }),
           ageUnknown: l10n.t('The times of the revisions are unknown, because etcd stores none. Specify a revision.'),

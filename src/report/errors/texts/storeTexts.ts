@@ -160,6 +160,10 @@ export function storeTexts(): ErrorTexts<
       sentence: ({ cluster }) =>
         l10n.t('{cluster} has too many pending requests. Wait a moment and try again.', { cluster }),
     },
+    'cluster.memberDisconnected': {
+      summary: l10n.t('not connected to the cluster'),
+      sentence: () => l10n.t('The members that answered are not connected to it. It is down, or cut off from them.'),
+    },
     'cluster.membersNotReady': {
       summary: l10n.t('members not ready'),
       sentence: ({ cluster }) =>
@@ -205,13 +209,23 @@ export function storeTexts(): ErrorTexts<
     'request.tooLarge': {
       summary: l10n.t('too large'),
       sentence: ({ cluster, key, fact }) =>
-        sentences(
-          l10n.t('{key} was not written: it is larger than {cluster} accepts.', { key, cluster }),
-          ending(fact('size'), size => l10n.t('It has {size} bytes.', { size })),
-          ending(fact('operations'), operations => l10n.t('It takes {operations} operations.', { operations })),
-          ending(fact('limit'), limit => l10n.t('The limit is {limit}.', { limit })) ??
-            l10n.t('The limit is 1.5 MiB unless etcd runs with another --max-request-bytes.'),
-        ),
+        fact('reason') === 'proxy'
+          ? l10n.t(
+              '{key} was not written: a proxy before {cluster} refused its size (HTTP 413). Raise the limit of the proxy, such as client_max_body_size of nginx, or connect to a member.',
+              { key, cluster },
+            )
+          : fact('reason') === 'operations'
+            ? l10n.t(
+                'Nothing was changed: {cluster} accepts fewer operations in a transaction than this requires. Raise its --max-txn-ops.',
+                { cluster },
+              )
+            : sentences(
+                l10n.t('{key} was not written: it is larger than {cluster} accepts.', { key, cluster }),
+                ending(fact('size'), size => l10n.t('It has {size} bytes.', { size })),
+                ending(fact('operations'), operations => l10n.t('It takes {operations} operations.', { operations })),
+                ending(fact('limit'), limit => l10n.t('The limit is {limit}.', { limit })) ??
+                  l10n.t('The limit is 1.5 MiB unless etcd runs with another --max-request-bytes.'),
+              ),
     },
     'call.timeout': {
       summary: l10n.t('no answer in time'),

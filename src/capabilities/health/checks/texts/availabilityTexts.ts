@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { UnusableAddress } from '../../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
+import { proxyReadsText } from '../../../../report/intermediaryText';
 import { numberText, numberTexts } from '../../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../../report/quorumText';
 import type { TextsOf } from './checkText';
@@ -21,7 +22,10 @@ export const availabilityTexts: TextsOf<
 > = () => ({
   endpointHealth: {
     name: l10n.t('Member health'),
-    found: ({ healthy, members }, check) => {
+    found: ({ healthy, members, isThroughProxy }, check) => {
+      if (isThroughProxy) {
+        return proxyReadsText(healthy > 0);
+      }
       const unknown = (check.members ?? []).filter(({ status }) => status === 'unknown');
       const unhealthy = members - healthy - unknown.length;
       if (members === 0) {
@@ -306,7 +310,7 @@ function isNobodyReached({ members = [] }: CheckOf<'endpointHealth'>): boolean {
 
 function unknownHealth(unknown: readonly MemberFinding[], members: number): string {
   const count = unknown.length;
-  if (unknown.some(({ problem }) => problem?.code !== 'notAsked')) {
+  if (unknown.some(({ problem }) => problem?.code !== 'notAsked' || problem.facts.reason === 'behindBalancer')) {
     return l10n.t(
       'The health of {count} of {members} members is unknown: they are not reachable from this machine.',
       numberTexts({ count, members }),
