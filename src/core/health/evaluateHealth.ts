@@ -21,7 +21,14 @@ import {
   raftIndexLag,
   raftTerm,
 } from './checks/consensus';
-import { eventsShare, largestResource, memberNodes, secretsEncryption } from './checks/kubernetes';
+import {
+  apiServices,
+  eventsShare,
+  largestResource,
+  memberNodes,
+  restoredRevision,
+  secretsEncryption,
+} from './checks/kubernetes';
 import { backendCommit, peerRoundTrip, readLatency, requestLatency, walFsync } from './checks/latency';
 import { authentication, certificateExpiry, clientCertificate, clockSkew, plainHttp } from './checks/security';
 import { compaction, databaseSize, largeObjects, quotaUse, reclaimableSpace } from './checks/space';
@@ -72,6 +79,8 @@ const checks: readonly Check[] = [
   authentication,
   plainHttp,
   secretsEncryption,
+  restoredRevision,
+  apiServices,
   eventsShare,
   largeObjects,
   largestResource,

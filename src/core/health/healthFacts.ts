@@ -1,6 +1,9 @@
-import { type ErrorCode, type ErrorFacts, type EtcdscopeError, isEtcdscopeError } from '../base/errors';
 /** The facts that the members and the store reported, and the reasons why others are unknown. They contain no judgement. */
+
+import { type ErrorCode, type ErrorFacts, type EtcdscopeError, isEtcdscopeError } from '../base/errors';
 import type { CertificateDetails, ClusterMember, Intermediary, MemberStatus } from '../etcd';
+import type { UnavailableApi } from '../kubernetes/apiServices';
+import type { LargestField } from '../kubernetes/largestField';
 import type { MemberMetrics } from './metrics/memberMetrics';
 
 export type MemberRole = 'leader' | 'follower' | 'learner';
@@ -196,6 +199,8 @@ export interface LargeObject {
   readonly resource: string;
   /** Size of the value in bytes. */
   readonly size: number;
+  /** For a Kubernetes object near the limit of a request: the innermost field that takes most of it. */
+  readonly largestField?: LargestField;
 }
 
 export interface KubernetesFacts {
@@ -255,6 +260,8 @@ export interface HealthFacts extends ClusterFacts {
    * that it serves.
    */
   readonly membersWithoutNode?: readonly bigint[];
+  /** Absent if there are none, or if they could not be read. */
+  readonly unavailableApis?: readonly UnavailableApi[];
   /** The other keys by top-level prefix, which is the name of the resource: `/app/`. Absent if no member was reached. */
   readonly otherPrefixes?: Fact<readonly ResourceFacts[]>;
   /** Absent if no member was reached. */

@@ -2,6 +2,9 @@
  * The result of a health check, as plain data that JSON can represent: 64-bit numbers are strings, member ids are
  * hexadecimal as in etcdctl, byte sizes and counts are numbers.
  */
+
+import type { UnavailableApi } from '../kubernetes/apiServices';
+import type { LargestField } from '../kubernetes/largestField';
 import type { Problem } from './healthFacts';
 
 export type CheckStatus = 'ok' | 'warning' | 'critical' | 'unknown';
@@ -86,7 +89,11 @@ export interface CheckMeasures {
   /** The advertised addresses that were tried, and how many of them do not lead to their member. */
   readonly advertisedAddresses: { readonly tried: number; readonly failed: number };
   /** Members that work, but to whose peer URLs the others cannot connect. */
-  readonly peerUrls: { readonly unreached: number };
+  readonly peerUrls: {
+    readonly unreached: number;
+    /** For the only member, which has no peer that would notice: its peer URL on the host of its client URL. */
+    readonly moved?: string;
+  };
   readonly quorum: {
     readonly voters: number;
     readonly quorum: number;
@@ -201,6 +208,9 @@ export interface CheckMeasures {
     /** Set if there can be Secrets of further API servers. */
     readonly hasOtherRegistries?: true;
   };
+  readonly apiServices: { readonly unavailable: readonly UnavailableApi[] };
+  /** About the revision of the snapshot that the cluster was restored from. */
+  readonly restoredRevision: { readonly revision: string };
   /** The number of members without a Node object. */
   readonly memberNodes: { readonly missing: number };
   /** Without `share` if the size of the data is unknown. Then `estimatedBytes` is the least that it can be. */
@@ -213,7 +223,12 @@ export interface CheckMeasures {
     /** Size of the largest value that was read, in bytes. */
     readonly largest: number;
     /** The values over the limit, largest first. */
-    readonly objects: readonly { readonly key: string; readonly resource: string; readonly size: number }[];
+    readonly objects: readonly {
+      readonly key: string;
+      readonly resource: string;
+      readonly size: number;
+      readonly largestField?: LargestField;
+    }[];
   };
   readonly largestResource: {
     readonly resource: string;

@@ -66,3 +66,9 @@ export function thresholdsWith(changes: ThresholdChanges): HealthThresholds {
   });
   return Object.fromEntries(entries) as HealthThresholds;
 }
+
+/**
+ * Bytes of a value from which a small change can exceed the default of --max-request-bytes. Deleting an object with a finalizer is such a
+ * change: it adds the time of the deletion.
+ */
+export const nearRequestLimit = 1.5 * mebibyte - 16 * 1024;

@@ -48,6 +48,15 @@ export function objectCommands(
     .join('\n');
 }
 
+/** Returns the command that removes a field below `status`. Undefined for any other field, and if a name does not fit. */
+export function clearStatusCommand(key: Uint8Array, path: readonly string[]): string | undefined {
+  const isPlain = path[0] === 'status' && path.length > 1 && path.every(name => /^[a-zA-Z]\w*$/.test(name));
+  const patch = isPlain && objectCommands({ keys: [key], count: 1 }, 'patch');
+  // YAML without quotes, which every shell passes on unchanged. kubectl would take a text that begins with a brace for JSON.
+  const removal = path.reduceRight((inner, name) => `{${name}: ${inner}}`, 'null').slice(1, -1);
+  return patch ? `${patch} --subresource=status --type=merge --patch '${removal}'` : undefined;
+}
+
 /** Returns a command that lists the objects of a namespace, of the resources that the keys have. Undefined if a name does not fit. */
 export function listCommand(keys: readonly Uint8Array[], namespace: string): string | undefined {
   const resources = new Set(keys.flatMap(key => namedByKubectl(key) ?? []).map(resourceNameOf));

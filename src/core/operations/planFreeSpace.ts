@@ -1,7 +1,9 @@
 import { hashKv } from '../health/checks/alarms';
 import type { ClusterFacts, HealthFacts, MemberFacts, ResourceFacts } from '../health/healthFacts';
+import type { HealthCheck } from '../health/healthReport';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
+import { spaceConcern } from '../health/spaceConcern';
 import { defaultThresholds } from '../health/thresholds';
 import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
 
@@ -72,6 +74,8 @@ export interface FreeSpacePlan extends Plan {
   readonly keptHistory?: number;
   /** The prefixes with the most data, largest first. */
   readonly largest: readonly ResourceFacts[];
+  /** See {@link spaceConcern}. */
+  readonly concern?: HealthCheck;
   /** If there are any, there are no steps. */
   readonly obstacles: readonly PlanObstacle[];
 }
@@ -113,6 +117,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
   const largest = [...(facts.kubernetes?.value?.resources ?? []), ...(facts.otherPrefixes?.value ?? [])]
     .sort((a, b) => b.estimatedBytes - a.estimatedBytes)
     .slice(0, maxLargest);
+  const concern = spaceConcern(facts);
   const plan = {
     clusterId,
     members,
@@ -124,6 +129,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     ...(hashKv(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
     ...retentionOf(facts, options, compactRevision),
     largest,
+    ...(concern && { concern }),
     obstacles,
   };
   if (obstacles.length > 0) {

@@ -148,7 +148,7 @@ describe('the limits and ports of a server', function () {
       const store = await open();
       const keys = Array.from({ length: 40 }, (_, index) => bytesFromText(`/app/${index}/k`));
       const changes = keys.map(key => ({ key, value: key, lease: 0n }));
-      const report = await applyChanges(store, { changes });
+      const report = await applyChanges(store, { changes, unchanged: 0 });
       assert.deepEqual(new Set(report.changes.map(({ outcome }) => outcome)), new Set(['done']));
       const read = await store.ranges(keys.map(key => ({ key })));
       assert.deepEqual(

@@ -319,7 +319,7 @@ describe('a situation from a public report @anyEtcd', function () {
       const [finding] = leftoverView({ ...state, report }).sections[0]?.findings ?? [];
       assert.match(JSON.stringify(finding?.paragraphs), /conversion webhook does not answer/);
       assert.deepEqual(finding?.commands, [
-        "kubectl patch customresourcedefinitions widgets.stable.example.com --type=merge --patch '{spec: {conversion: {strategy: None, webhook: null}}}'",
+        "kubectl patch customresourcedefinitions widgets.stable.example.com --type=merge --patch 'spec: {conversion: {strategy: None, webhook: null}}'",
       ]);
     }));
 

@@ -53,6 +53,10 @@ export const sampleMeasures: CheckMeasures = {
   authentication: { isEnabled: false, acceptsNoCertificate: true },
   plainHttp: { endpoints: ['http://10.0.0.1:2379'] },
   memberNodes: { missing: 1 },
+  apiServices: {
+    unavailable: [{ name: 'v1beta1.metrics.k8s.io', service: 'kube-system/metrics-server', reason: 'ServiceNotFound' }],
+  },
+  restoredRevision: { revision: '1469' },
   secretsEncryption: { count: 25, sampled: 25, plaintext: 9, hasEncrypted: false },
   eventsShare: { share: 0.7, count: 120_000, estimatedBytes: 90_000_000 },
   largeObjects: {

@@ -163,10 +163,19 @@ function clusterOf(result: HealthResult): Cluster {
     ),
     hasQuorum: facts.quorum?.isProven !== false,
     hasInvalidCertificate: facts.members.some(({ status }) => invalidCertificate.has(status.problem?.code)),
+    hasNoMajority: hasNoMajority(result),
     hasKubernetes: storesKubernetes(result),
     asksForPassword: configuration.username !== undefined,
     ...(leader !== undefined && { leader }),
   };
+}
+
+/** Returns true if all voting members were compared, and no majority of them has the same revision or hash. */
+function hasNoMajority({ report, facts }: HealthResult): boolean {
+  const { status, members = [] } = report.checks.find(({ id }) => id === 'hashKv') ?? {};
+  const states = members.flatMap(({ details }) => (details ? [details.join()] : []));
+  const largest = Math.max(0, ...states.map(state => states.filter(other => other === state).length));
+  return status === 'critical' && states.length === facts.members.length && largest * 2 <= states.length;
 }
 
 const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
@@ -193,7 +202,9 @@ const byWeight = [
   'appliedLag',
   'walFsync',
   'leaderChanges',
+  'restoredRevision',
   'peerUrls',
+  'apiServices',
   'authentication',
   'plainHttp',
   'versionKnownBad',

@@ -13,6 +13,7 @@ import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/regi
 import { counted, keyItems } from '../../../report/foundObjects';
 import { nameText, numberText, quotedText } from '../../../report/messageText';
 import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
+import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
 import type { Level } from '../../../report/verdict';
 
 type Finding = Omit<ReportFinding, 'action'>;
@@ -56,6 +57,21 @@ export function terminatingFinding(
   const untouchedCount = count - waiting.reduce((sum, leftover) => sum + leftover.count, 0);
   const deletion = objectCommands({ keys: untouched, count: untouchedCount }, 'delete');
   const unconverted = unconvertedResources(namespace, etcdPrefixes);
+  const [api] = namespace.apis ?? [];
+  if (api) {
+    const { text, commands } = unavailableApiAdvice(namespace.apis ?? []);
+    const names = { ...facts, api: nameText(api.name), why: unavailableApiText(api) };
+    return {
+      level: 'warning',
+      title: l10n.t('The deletion of the namespace {name} waits for the APIService {api}: {why}', names),
+      items: [...reported, ...(count > 0 ? keyItems(namespace) : [])],
+      paragraphs: [
+        paragraph(`${l10n.t('So will that of every other namespace.')} ${text}`),
+        ...finalizerParagraphs([...waiting.map(({ cause }) => cause), ...finalizers]),
+      ],
+      commands,
+    };
+  }
   return {
     level: isStuck ? 'warning' : 'information',
     title: isStuck
@@ -107,8 +123,8 @@ function unconvertedResources(
 }
 
 function conversionCommand(resource: string): string {
-  // YAML without quotes, which every shell passes on unchanged.
-  return `kubectl patch customresourcedefinitions ${resource} --type=merge --patch '{spec: {conversion: {strategy: None, webhook: null}}}'`;
+  // YAML without quotes, which every shell passes on unchanged. kubectl would take a text that begins with a brace for JSON.
+  return `kubectl patch customresourcedefinitions ${resource} --type=merge --patch 'spec: {conversion: {strategy: None, webhook: null}}'`;
 }
 
 /** @param untouched The number of objects whose deletion has not begun. */

@@ -13,6 +13,7 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
+import { concernVerdict } from '../../health/checks/concernVerdict';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
 import { differentDataWarnings, memberName } from './stepTexts';
 
@@ -78,6 +79,9 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
   }
   const { use, isComplete } = quotaUse(plan);
   const estimate = estimateVerdict(plan, freed);
+  if (plan.concern) {
+    return concernVerdict(plan.concern, estimate, `${estimate.sentence}. ${estimate.detail}`);
+  }
   if (use < roomyQuotaUse) {
     const details = [
       ...(freed < noticeable ? [] : [l10n.t('The plan would free about {amount}.', { amount })]),

@@ -1,3 +1,4 @@
+import type { HealthCheck } from '../../../core/health/healthReport';
 import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
 import type { Totals } from '../../../core/inspection/space/spaceTree';
 
@@ -32,6 +33,8 @@ export interface SpaceAnalysis {
   readonly time: string;
   /** Absent for a file and for an earlier revision. */
   readonly database?: DatabaseSpace;
+  /** What the health check finds about the space of a cluster. */
+  readonly concern?: HealthCheck;
   /** The analysis before this one. */
   readonly before?: EarlierAnalysis;
   /** True if the user of the connection cannot read all keys. */

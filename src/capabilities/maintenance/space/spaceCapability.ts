@@ -1,8 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { text } from '../../../core/base/shape';
-import type { EtcdStore } from '../../../core/etcd';
-import { collectMembers } from '../../../core/health/members/collectMembers';
+import type { Check } from '../../../core/health/checks/checkTools';
+import { largeObjects } from '../../../core/health/checks/space';
+import { collectFacts } from '../../../core/health/collectFacts';
+import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
+import { spaceConcern } from '../../../core/health/spaceConcern';
+import { nearRequestLimit } from '../../../core/health/thresholds';
 import { measureSpace } from '../../../core/inspection/space/measureSpace';
 import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -28,7 +32,8 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
     const store = currentStore(source);
     const report = await measureSpace(reader, { ...readOptions(context), kept, delimiter });
     const takenAt = Date.now();
-    const database = store && !store.isKine && (await databaseSpace(store, context.signal));
+    const facts = store && !store.isKine && (await collectFacts(store, { signal: context.signal, isLight: true }));
+    const [database, concern] = facts ? [databaseSpace(facts), spaceConcern(facts, [valuesAtLimit(report.root)])] : [];
     const time = dateTimeText(takenAt, textLanguage);
     const registries = [...prefixesOfBoth(source)];
     return {
@@ -39,6 +44,7 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
       time,
       isPartial: isPartlyReadable(source),
       ...(database && { database }),
+      ...(concern && { concern }),
     };
   },
   report: spaceView,
@@ -53,8 +59,7 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
 };
 
 /** Returns the space of the member whose database is closest to its quota. Undefined if no member reports it. */
-async function databaseSpace(store: EtcdStore, signal: AbortSignal | undefined): Promise<DatabaseSpace | undefined> {
-  const { members } = await collectMembers(store, { signal });
+function databaseSpace({ members }: ClusterFacts): DatabaseSpace | undefined {
   const isCertain = members.every(member => {
     const { size, quotaSource } = spaceOf(member);
     return size !== undefined && quotaSource !== 'assumed' && member.alarms.length === 0;
@@ -65,6 +70,17 @@ async function databaseSpace(store: EtcdStore, signal: AbortSignal | undefined):
       return size === undefined || !quota ? [] : [{ size, quota, isCertain, ...(inUse !== undefined && { inUse }) }];
     })
     .sort((a, b) => b.size / b.quota - a.size / a.quota)[0];
+}
+
+/** Returns the check of large values for those that the analysis has found at the limit. A light health check reads too few values. */
+function valuesAtLimit(root: Area): Check {
+  const keysIn = (area: Area): readonly Area[] => (area.isPrefix ? area.parts.flatMap(keysIn) : [area]);
+  const largest = keysIn(root)
+    .filter(({ bytes }) => bytes >= nearRequestLimit)
+    .map(({ key, bytes }) => ({ key, resource: '', size: bytes - key.length }))
+    .sort((a, b) => b.size - a.size);
+  const valueSizes = { value: { count: root.keys, examined: root.keys, largest } };
+  return (facts, thresholds) => largeObjects({ ...facts, valueSizes }, thresholds);
 }
 
 /** Returns the lines of the CSV file: every area, each after the one that contains it. */

@@ -4,8 +4,10 @@ import { roomyQuotaUse } from '../../../core/operations/plan';
 import { durationText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { ReportView } from '../../../report/reportView';
+import { withoutPeriod } from '../../../report/sentences';
 import { shownKey } from '../../../report/shownKey';
 import { goodIfSeen } from '../../../report/verdict';
+import { concernVerdict } from '../../health/checks/concernVerdict';
 import { type SpaceAnalysis, timeLeft } from './spaceAnalysis';
 
 /** Milliseconds. */
@@ -15,6 +17,13 @@ const soon = 30 * day;
 
 /** Returns the worst thing that is true about the space. */
 export function spaceVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
+  const own = ownVerdict(analysis);
+  // A good headline says that nothing is to be done.
+  const detail = own.level === 'good' ? own.detail : `${withoutPeriod(own.sentence)}. ${own.detail}`;
+  return concernVerdict(analysis.concern, own, detail ?? '');
+}
+
+function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   const { report, database } = analysis;
   const { root } = report;
   const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);

@@ -2,7 +2,7 @@
 import type { EndpointFacts, Fact, HealthFacts, MemberFacts, ProbeFacts } from '../healthFacts';
 import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
 import { unusedEndpoints as endpointsWithoutMember, hasSharedEndpoint, wasNotAsked } from '../members/quorum';
-import { unreachedPeers } from '../members/unreachedPeers';
+import { movedPeerUrl, unreachedPeers } from '../members/unreachedPeers';
 import {
   type Check,
   failedMemberStatus,
@@ -167,14 +167,15 @@ export const advertisedAddresses: Check<'advertisedAddresses'> = ({ members }) =
 };
 
 export const peerUrls: Check<'peerUrls'> = ({ members }) => {
-  const unreached = unreachedPeers(members);
+  const moved = members.length === 1 ? movedPeerUrl(members[0]) : undefined;
+  const unreached = moved === undefined ? unreachedPeers(members) : members;
   return unreached.length === 0
     ? undefined
     : {
         id: 'peerUrls',
         theme: 'availability',
         status: 'warning',
-        measured: { unreached: unreached.length },
+        measured: { unreached: unreached.length, ...(moved !== undefined && { moved }) },
         members: unreached.map(member => findingOf(member, { status: 'warning', details: member.peerUrls })),
       };
 };

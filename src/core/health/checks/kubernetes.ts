@@ -55,6 +55,27 @@ export const memberNodes: Check<'memberNodes'> = ({ membersWithoutNode, members 
   };
 };
 
+export const apiServices: Check<'apiServices'> = ({ unavailableApis: unavailable }) =>
+  unavailable && { id: 'apiServices', theme: 'kubernetes', status: 'warning', measured: { unavailable } };
+
+/** An API server has a watch for each resource. */
+const minWatchersOfApiServer = 20;
+
+/**
+ * Finds a restore without `--bump-revision` below a running API server. Each revision takes an entry of the raft log, and a restore
+ * begins a new log, so only a restore leaves the revision ahead of the index. A raised revision is also marked as compacted. Once Kubernetes
+ * has compacted, the two cannot be told apart.
+ */
+export const restoredRevision: Check<'restoredRevision'> = ({ kubernetes, members, compaction }) => {
+  const ahead = members.flatMap(({ status: { value } }) => (value ? [value.header.revision - value.raftIndex] : []));
+  const revision = ahead.reduce((least, each) => (each < least ? each : least), ahead[0] ?? 0n);
+  const watchers = members.reduce((sum, { metrics }) => sum + (metrics.value?.watchers ?? 0), 0);
+  const isUnraised = compaction.value !== undefined && compaction.value.compactRevision < revision;
+  return kubernetes && isUnraised && watchers >= minWatchersOfApiServer
+    ? { id: 'restoredRevision', theme: 'kubernetes', status: 'warning', measured: { revision: String(revision) } }
+    : undefined;
+};
+
 function check<Id extends KubernetesId>(
   id: Id,
   theme: CheckTheme,

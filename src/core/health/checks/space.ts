@@ -1,6 +1,7 @@
+/** Checks how full the database is, and whether it is compacted and defragmented. */
+
 import { hexFromBytes, textFromBytes } from '../../base/bytes';
 import { type CompactionFacts, type HealthFacts, known } from '../healthFacts';
-/** Checks how full the database is, and whether it is compacted and defragmented. */
 import type { CheckStatus, Limit } from '../healthReport';
 import { spaceOf } from '../members/memberSpace';
 import {
@@ -132,7 +133,7 @@ export const largeObjects: Check<'largeObjects'> = ({ valueSizes }, thresholds) 
       largest,
       objects: objects
         .filter(({ size }) => grade(size, threshold) !== 'ok')
-        .map(({ key, resource, size }) => ({ key: keyTextOf(key), resource, size })),
+        .map(({ key, ...object }) => ({ ...object, key: keyTextOf(key) })),
     },
     threshold,
   };

@@ -5,16 +5,20 @@ import { prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { listLevel } from '../../keyspace/listLevel';
+import { unavailableApis } from '../../kubernetes/apiServices';
 import { decodeValue } from '../../kubernetes/decodeValue';
+import { largestField } from '../../kubernetes/largestField';
 import {
   type Fact,
   factOf,
   type HealthFacts,
   type KubernetesFacts,
+  type LargeObject,
   type ResourceFacts,
   type ValueSizeFacts,
 } from '../healthFacts';
 import type { Deadline } from '../members/deadline';
+import { nearRequestLimit } from '../thresholds';
 import { estimateBytes } from './estimateBytes';
 import { kubernetesFacts } from './kubernetesFacts';
 import { membersWithoutNode } from './memberNodes';
@@ -73,17 +77,42 @@ export async function withKeyspace(
     return facts;
   }
   const [registry] = kubernetes.value.prefixes;
-  const [{ value: withoutNode }, compaction] = await Promise.all([
+  const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
+  const [{ value: withoutNode }, compaction, { value: apis = [] }, sizes] = await Promise.all([
     // Not permitted for every user.
     factOf(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
     withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
+    factOf(unavailableApis(reader, registries, { signal })),
+    withLargestFields(sampled.valueSizes, reader, signal),
   ]);
   return {
     ...facts,
     kubernetes: { value: kubernetes.value },
     ...(withoutNode && { membersWithoutNode: withoutNode }),
+    ...(apis.length > 0 && { unavailableApis: apis }),
+    valueSizes: sizes,
     compaction,
   };
+}
+
+/** The number of objects near the limit that are read again, for their largest fields. */
+const maxExplained = 3;
+
+async function withLargestFields(
+  sizes: Fact<ValueSizeFacts>,
+  reader: KeyspaceReader,
+  signal: AbortSignal | undefined,
+): Promise<Fact<ValueSizeFacts>> {
+  const explained = async (object: LargeObject, index: number): Promise<LargeObject> => {
+    const { key, resource, size } = object;
+    const isNear = resource !== '' && size >= nearRequestLimit && index < maxExplained;
+    const [stored] = (isNear && (await factOf(reader.range({ key }, { signal }))).value?.keyValues) || [];
+    const field = stored && largestField(decodeValue(key, stored.value).object);
+    return field ? { ...object, largestField: field } : object;
+  };
+  return sizes.value
+    ? { value: { ...sizes.value, largest: await Promise.all(sizes.value.largest.map(explained)) } }
+    : sizes;
 }
 
 async function withAge(

@@ -1,5 +1,7 @@
 import { bytesFromText } from '../../base/bytes';
+import { throwUnless } from '../../base/errors';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
+import { isApiNamedIn, unavailableApis } from '../../kubernetes/apiServices';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
 import { LeftoverCollector } from './leftoverCollector';
@@ -34,12 +36,19 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
   const inspection = await inspectSummaries(reader, all, { ...readOptions, prefixes });
   const results = collectors.map(collector => collector.result(time));
   const encrypted = results.map(result => result.encrypted).filter(({ count }) => count > 0);
+  const terminating = results.flatMap(result => result.terminating);
+  const reading = unavailableApis(reader, terminating.length > 0 ? registries : [], { signal: options.signal });
+  const unavailable = (await reading.catch(error => throwUnless(error, 'auth.permissionDenied'))) ?? [];
   return {
     ...inspection,
     leftovers: results
       .flatMap(({ leftovers }) => leftovers)
       .sort((a, b) => reasons.indexOf(a.reason) - reasons.indexOf(b.reason) || b.count - a.count),
-    terminating: results.flatMap(({ terminating }) => terminating),
+    terminating: terminating.map(namespace => {
+      const apis = unavailable.filter(api => namespace.messages.some(message => isApiNamedIn(message, api)));
+      // Waiting longer does not help then.
+      return apis.length > 0 ? { ...namespace, apis, isStuck: true } : namespace;
+    }),
     encrypted: {
       resource: encrypted.length === 1 ? (encrypted[0]?.resource ?? '') : '',
       count: encrypted.reduce((sum, { count }) => sum + count, 0),

@@ -1,5 +1,6 @@
 /** The result of Find Leftovers, as data. */
 
+import type { UnavailableApi } from '../../kubernetes/apiServices';
 import type { Inspection } from '../inspect';
 
 /**
@@ -53,6 +54,8 @@ export interface TerminatingNamespace extends FoundObjects {
   readonly finalizers: readonly string[];
   /** The messages of its conditions, in which the API server says what it waits for. */
   readonly messages: readonly string[];
+  /** The aggregated APIs that these messages name, and that are unavailable; absent if there are none. */
+  readonly apis?: readonly UnavailableApi[];
 }
 
 export interface LeftoverReport extends Inspection {

@@ -138,21 +138,31 @@ export const availabilityTexts: TextsOf<
   },
   peerUrls: {
     name: l10n.t('Peer URLs'),
-    found: ({ unreached }) =>
-      unreached === 1
-        ? l10n.t('1 member works, but the others cannot connect to its peer URL')
-        : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
-            unreached: numberText(unreached),
-          }),
+    found: ({ unreached, moved }) =>
+      moved !== undefined
+        ? l10n.t('The peer URL of the only member is on a different address than its client URL')
+        : unreached === 1
+          ? l10n.t('1 member works, but the others cannot connect to its peer URL')
+          : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
+              unreached: numberText(unreached),
+            }),
     said: ({ details = [] }) => l10n.t('peer URL {urls}', { urls: details.join(', ') }),
     why: l10n.t(
       'Such a member gets the writes over connections that it has opened itself. If it falls far behind, it cannot catch up: the leader sends snapshots to its peer URL.',
     ),
-    advice: () => ({
-      text: l10n.t(
-        'If the member has just started, run the health check again. If its address has changed, edit its peer URLs: a new `--initial-advertise-peer-urls` alone does not change the member list. Otherwise, check its firewall and its peer certificate.',
-      ),
-    }),
+    advice: ({ measured, members: [member] = [] }, { etcdctl }) =>
+      measured?.moved !== undefined
+        ? {
+            text: l10n.t(
+              'If its peers use a separate network, nothing has to be done. If its address has changed, no member can join, and k3s and RKE2 refuse to start. Start those once with `--cluster-reset`. Otherwise, update the peer URL:',
+            ),
+            commands: [etcdctl(['member', 'update', member?.memberId ?? '', `--peer-urls=${measured.moved}`])],
+          }
+        : {
+            text: l10n.t(
+              'If the member has just started, run the health check again. If its address has changed, edit its peer URLs: a new `--initial-advertise-peer-urls` alone does not change the member list. Otherwise, check its firewall and its peer certificate.',
+            ),
+          },
   },
   quorum: {
     name: l10n.t('Quorum'),
@@ -256,9 +266,11 @@ export const availabilityTexts: TextsOf<
         ? l10n.t(
             'It can also be the endpoint of the member that was added and has not joined yet. Solve that first, and remove the endpoint only if this finding remains.',
           )
-        : l10n.t(
+        : `${l10n.t(
             'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
-          ),
+          )} ${l10n.t(
+            'If its member was removed and is meant to return, keep the endpoint: empty its data directory, add it again with **etcd: Add Member…** or `etcdscope member add`, and start it with `--initial-cluster-state=existing`.',
+          )}`,
       remedies: ['editConnection'],
     }),
   },

@@ -35,6 +35,8 @@ export interface Cluster {
   readonly hasQuorum: boolean;
   /** True if a member presents a certificate that is expired, not valid yet, or for a different host. */
   readonly hasInvalidCertificate: boolean;
+  /** True if the data of the members differs, and no majority of them agrees. */
+  readonly hasNoMajority: boolean;
   /** True if the cluster stores Kubernetes objects; undefined if unknown. */
   readonly hasKubernetes: boolean | undefined;
   /** Hexadecimal member id. */

@@ -6,9 +6,14 @@ import type { Cluster, TextsOf } from './checkText';
 export const consistencyTexts: TextsOf<
   'alarmCorrupt' | 'alarmOther' | 'hashKv' | 'versionsEqual' | 'versionSupported' | 'versionKnownBad'
 > = () => {
-  const replace = l10n.t(
-    'Save a snapshot of every member and stop client writes. Remove the member that disagrees with the majority and add it again with an empty data directory. Restarting or defragmenting does not fix this.',
-  );
+  const repair = ({ hasNoMajority }: Cluster) =>
+    hasNoMajority
+      ? l10n.t(
+          'No majority of the members agrees, so removing one does not help. Save a snapshot of every member, stop client writes, and check again. If the result is the same, restore all members from one snapshot, usually that with the highest revision: open the file, and follow its restore plan.',
+        )
+      : l10n.t(
+          'Save a snapshot of every member and stop client writes. Remove the member that disagrees with the majority and add it again with an empty data directory. Restarting or defragmenting does not fix this.',
+        );
   return {
     alarmCorrupt: {
       name: l10n.t('CORRUPT alarm'),
@@ -27,7 +32,7 @@ export const consistencyTexts: TextsOf<
       advice: ({ measured }, cluster) => ({
         text:
           measured?.equalAt === undefined
-            ? `${replace} ${l10n.t('When all members agree again, run `etcdctl alarm disarm`; until then, writes stay blocked.')}`
+            ? `${repair(cluster)} ${l10n.t('When all members agree again, run `etcdctl alarm disarm`; until then, writes stay blocked.')}`
             : l10n.t(
                 'If the corrupted member has been replaced, run `etcdctl alarm disarm`. Otherwise, first save a snapshot of every member, and search their logs for the reason of the alarm: the difference may be in revisions that have been compacted since.',
               ),
@@ -75,7 +80,11 @@ export const consistencyTexts: TextsOf<
       why: l10n.t(
         'What a client reads depends on the member that answers. Members whose data differs do not recover automatically, and every write can make it worse.',
       ),
-      advice: (_check, cluster) => ({ text: replace, commands: snapshotOfEach(cluster) }),
+      advice: (_check, cluster) => ({
+        text: repair(cluster),
+        commands: snapshotOfEach(cluster),
+        ...(cluster.hasNoMajority && { remedies: ['saveSnapshot', 'planRestore'] }),
+      }),
     },
     versionsEqual: {
       name: l10n.t('Member versions'),

@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { nameText, numberText, numberTexts } from '../../../../report/messageText';
+import { unavailableApiAdvice, unavailableApiText } from '../../../../report/unavailableApiText';
 import type { TextsOf } from './checkText';
 import { bytesText, quantityText, shareText } from './measureText';
 
 /** Texts about the objects of Kubernetes. */
 export const kubernetesTexts: TextsOf<
-  'secretsEncryption' | 'memberNodes' | 'eventsShare' | 'largestResource'
+  'secretsEncryption' | 'memberNodes' | 'apiServices' | 'restoredRevision' | 'eventsShare' | 'largestResource'
 > = () => ({
   secretsEncryption: {
     name: l10n.t('Encryption at rest'),
@@ -48,6 +49,33 @@ export const kubernetesTexts: TextsOf<
       'The other members have the names of nodes, so this node was probably deleted. That does not remove its etcd member, which still counts towards the quorum. While it is down, `kubeadm join` fails.',
     ),
     advice: () => ({ text: l10n.t('If the machine does not return, remove the member.') }),
+  },
+  apiServices: {
+    name: l10n.t('Aggregated APIs'),
+    found: ({ unavailable: [first, ...others] }) =>
+      others.length === 0
+        ? l10n.t('The APIService {name} is unavailable', { name: nameText(first?.name ?? '') })
+        : l10n.t('{count} APIServices are unavailable', { count: numberText(others.length + 1) }),
+    items: ({ unavailable }) => unavailable.map(api => ({ name: api.name, text: unavailableApiText(api) })),
+    why: l10n.t('While an aggregated API is unavailable, the deletion of a namespace does not end.'),
+    // Without the commands: those of a finding are copied together, and these are only for what was uninstalled.
+    advice: () => ({ text: unavailableApiAdvice([]).text, commands: ['kubectl get apiservices'] }),
+  },
+  restoredRevision: {
+    name: l10n.t('Restore'),
+    found: ({ revision }) =>
+      l10n.t(
+        'This cluster was restored from a snapshot at about revision {revision}, and its revision was not raised',
+        { revision },
+      ),
+    why: l10n.t(
+      'Clients that kept running wait for revisions that are higher than the current one. They show objects that no longer exist, and miss changes.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'If you have not done so since the restore, restart all API servers, then the controllers and the kubelets. Next time, restore with `--bump-revision` and `--mark-compacted`.',
+      ),
+    }),
   },
   eventsShare: {
     name: l10n.t('Events'),

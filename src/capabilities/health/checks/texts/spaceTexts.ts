@@ -1,7 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../../../core/base/bytes';
 import type { CheckMeasures, SpaceUse } from '../../../../core/health/healthReport';
+import { clearStatusCommand } from '../../../../core/kubernetes/kubectlCommands';
+import { pathText } from '../../../../core/kubernetes/problem';
 import { patient } from '../../../../report/etcdctlCommand';
-import { durationText, numberText } from '../../../../report/messageText';
+import { durationText, numberText, shortened } from '../../../../report/messageText';
 import type { CheckItem, Cluster, TextsOf } from './checkText';
 import { bytesText, quantityText, shareText } from './measureText';
 import { defragmentOneByOne, failing } from './operatorCommands';
@@ -68,7 +71,7 @@ export const spaceTexts: TextsOf<
     },
     compaction: {
       name: l10n.t('Compaction'),
-      found: ({ revisions, oldestAge, lastCompactionAge }) => {
+      found: ({ revisions, compactRevision, oldestAge, lastCompactionAge }, { status }) => {
         const kept =
           revisions === 1
             ? l10n.t('1 revision is kept')
@@ -77,7 +80,9 @@ export const spaceTexts: TextsOf<
           ? l10n.t('{kept}, the oldest is {age} old', { kept, age: durationText(oldestAge * 1000) })
           : lastCompactionAge !== undefined
             ? l10n.t('{kept}, last compaction {age} ago', { kept, age: durationText(lastCompactionAge * 1000) })
-            : kept;
+            : status !== 'ok' && compactRevision === '0'
+              ? l10n.t('The history has never been compacted: {kept}', { kept })
+              : kept;
       },
       allowance: count => l10n.t('{count} revisions', { count }),
       why: l10n.t(
@@ -135,13 +140,30 @@ export const spaceTexts: TextsOf<
     largeObjects: {
       name: l10n.t('Large values'),
       found: measured => largestText(measured),
-      items: ({ objects }) => objects.map(({ key, size }) => ({ name: key, text: bytesText(size) })),
+      items: ({ objects }) =>
+        objects.map(({ key, size, largestField: field }) => ({
+          name: key,
+          text: field
+            ? l10n.t('{size}, of which {field} takes {share}', {
+                size: bytesText(size),
+                field: shortened(pathText(field.path)),
+                share: shareText(field.share),
+              })
+            : bytesText(size),
+        })),
       why: l10n.t(
         'By default, etcd rejects requests larger than 1.5 MiB. Each change of a large value sends all of it to every member and every watcher.',
       ),
-      advice: () => ({
-        text: l10n.t(
-          'Split the value, or store it elsewhere. In Kubernetes, these are usually ConfigMaps, Secrets of Helm releases, and custom resources with a long history.',
+      advice: ({ measured }) => ({
+        text: measured?.objects.some(({ largestField }) => largestField)
+          ? l10n.t(
+              'An object is at the default limit: the API server may be unable to update it, or to delete it if it has a finalizer. Make the named field smaller first. For a status, which its controller writes again, the command removes it.',
+            )
+          : l10n.t(
+              'Split the value, or store it elsewhere. In Kubernetes, these are usually ConfigMaps, Secrets of Helm releases, and custom resources with a long history.',
+            ),
+        commands: (measured?.objects ?? []).flatMap(
+          ({ key, largestField }) => (largestField && clearStatusCommand(bytesFromText(key), largestField.path)) ?? [],
         ),
       }),
     },

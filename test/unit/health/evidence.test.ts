@@ -1,0 +1,121 @@
+/** Advice that a fact at hand makes specific. The situations are from public issue trackers. */
+import assert from 'node:assert/strict';
+import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
+import { terminatingFinding } from '../../../src/capabilities/maintenance/leftovers/leftoverFindings';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import type { HealthFacts } from '../../../src/core/health/healthFacts';
+import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
+import type { JsonObject } from '../../../src/core/kubernetes/json';
+import { largestField } from '../../../src/core/kubernetes/largestField';
+import { textOfReport } from '../../../src/report/writers/reportText';
+import { assertIncludes } from '../../support/eventually';
+import { healthFacts, memberFacts, metricsFacts, statusFacts, statusOf } from '../../support/healthFacts';
+import { MemoryReader } from '../../support/memoryReader';
+
+function textOf(facts: HealthFacts): string {
+  const configuration = { id: 'a', name: 'a', endpoints: facts.configuredEndpoints };
+  const outcome = { kind: 'examined', configuration, facts, report: evaluateHealth(facts) } as const;
+  return textOfReport(healthReport(outcome, { wording: { connections: { all: [] } } }));
+}
+
+describe('the advice of a health check', () => {
+  it('speaks of a majority only if there is one', () => {
+    const withHashes = (...hashes: number[]) =>
+      healthFacts({
+        members: hashes.map((hash, index) =>
+          memberFacts(BigInt(index + 1), { hash: { value: { hash, compactRevision: 0n } } }),
+        ),
+      });
+    assert.match(textOf(withHashes(1, 1, 2)), /Remove the member that disagrees with the majority/);
+    for (const facts of [withHashes(1, 2, 3), withHashes(1, 2)]) {
+      assert.match(textOf(facts), /No majority of the members agrees.*restore all members from one snapshot/);
+      assert.doesNotMatch(textOf(facts), /Remove the member/);
+    }
+  });
+
+  it('names the old address of the only member', () => {
+    const withPeer = (url: string) => healthFacts({ members: [memberFacts(1n, { peerUrls: [url] })] });
+    assert.match(
+      textOf(withPeer('https://10.0.0.9:2380')),
+      /peer URL https:\/\/10\.0\.0\.9:2380[\s\S]+--cluster-reset[\s\S]+member update 1 --peer-urls=https:\/\/10\.0\.0\.1:2380/,
+    );
+    for (const url of [
+      'https://10.0.0.1:2380',
+      'http://localhost:2380',
+      'https://127.0.0.1:2380',
+      'https://etcd-0:2380',
+      '?',
+    ]) {
+      assert.equal(statusOf(withPeer(url), 'peerUrls'), undefined, url);
+    }
+  });
+
+  it('recognizes a restore that has not raised the revision, below a running API server', () => {
+    const restored = (compactRevision: bigint, watchers: number, raftIndex = 100n) =>
+      healthFacts({
+        members: [memberFacts(1n, { status: statusFacts(1n, { raftIndex }), metrics: metricsFacts(1n, { watchers }) })],
+        compaction: { value: { currentRevision: 5000n, compactRevision } },
+      });
+    assert.match(
+      textOf(restored(0n, 120)),
+      /restored from a snapshot at about revision 4900[\s\S]+restart all API servers/,
+    );
+    for (const facts of [restored(4950n, 120), restored(0n, 1), restored(0n, 120, 6000n)]) {
+      assert.equal(statusOf(facts, 'restoredRevision'), undefined);
+    }
+  });
+
+  it('names the field that fills an object, and removes only a status', () => {
+    const filled = (field: string) => {
+      const object: JsonObject = { metadata: { name: 'a' }, [field]: { phase: 'x', records: ['x'.repeat(10_000)] } };
+      const key = bytesFromText('/registry/chaos-mesh.org/podchaos/shop/a');
+      const largest = [
+        { key, resource: 'podchaos.chaos-mesh.org', size: 1_572_000, largestField: largestField(object) },
+      ];
+      return textOf(healthFacts({ valueSizes: { value: { count: 1, examined: 1, largest } } }));
+    };
+    assertIncludes(filled('status'), 'of which status.records takes 99%');
+    assertIncludes(
+      filled('status'),
+      "kubectl patch podchaos.chaos-mesh.org a --namespace shop --subresource=status --type=merge --patch 'status: {records: null}'",
+    );
+    assert.doesNotMatch(filled('spec'), /kubectl patch/);
+  });
+});
+
+describe('a namespace that waits for an aggregated API', () => {
+  it('is reported at once, with that API and without a command that empties its finalizers', async () => {
+    const stored = (key: string, object: object) =>
+      [`/registry/${key}`, bytesFromText(JSON.stringify(object))] as const;
+    const api = (name: string, status: string) =>
+      stored(`apiregistration.k8s.io/apiservices/${name}`, {
+        apiVersion: 'apiregistration.k8s.io/v1',
+        kind: 'APIService',
+        metadata: { name },
+        spec: { service: { namespace: 'kube-system', name: 'metrics-server' } },
+        status: { conditions: [{ type: 'Available', status, reason: 'ServiceNotFound' }] },
+      });
+    const time = '2026-12-28T03:00:00Z';
+    const message = 'Discovery failed for some groups, 1 failing: metrics.k8s.io/v1beta1: stale GroupVersion discovery';
+    const reader = new MemoryReader();
+    reader.put(
+      api('v1beta1.metrics.k8s.io', 'False'),
+      api('v1.other.example.com', 'False'),
+      api('v1.apps', 'True'),
+      stored('namespaces/shop', {
+        apiVersion: 'v1',
+        kind: 'Namespace',
+        metadata: { name: 'shop', creationTimestamp: time, deletionTimestamp: time },
+        status: { conditions: [{ status: 'True', message }] },
+      }),
+    );
+    const [namespace = assert.fail()] = (await findLeftovers(reader)).terminating;
+    const { level, title, commands } = terminatingFinding(namespace, true, reader.etcdPrefixes);
+    assert.match(
+      title,
+      /waits for the APIService v1beta1\.metrics\.k8s\.io: its Service kube-system\/metrics-server does not exist/,
+    );
+    assert.deepEqual([level, commands], ['warning', ['kubectl delete apiservice v1beta1.metrics.k8s.io']]);
+  });
+});
