@@ -62,7 +62,7 @@ export const kubernetesTexts: TextsOf<
     advice: () => ({ text: unavailableApiAdvice([]).text, commands: ['kubectl get apiservices'] }),
   },
   restoredRevision: {
-    name: l10n.t('Restore'),
+    name: l10n.t('Revision after a restore'),
     found: ({ revision }) =>
       l10n.t(
         'This cluster was restored from a snapshot at about revision {revision}, and its revision was not raised',
