@@ -109,6 +109,8 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       await treeRow(page, 'a').waitFor({ state: 'detached' });
       await clickRow(treeRow(page, 'd'));
       await focusedRow('d').waitFor();
+      // A later test changes this key.
+      await put('/config/a', 'host: db\nport: 1\n');
     });
 
     it('renames a connection, and asks before it removes one', async () => {
