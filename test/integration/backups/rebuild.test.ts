@@ -283,6 +283,13 @@ describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
       const flags = ['--bump-revision=1000000000', '--mark-compacted'];
       const raised = await restoreSnapshot(member.oldBackup, { into: newPath(), flags });
       await withEtcd({ dataDirectory: raised }, async ({ etcd }) => {
+        // The leases of the snapshot can expire before an API server is back, and those with keys take a revision.
+        const { leases = [] } = (await postJson(etcd.endpoints[0] ?? '', 'lease/leases', {})) as {
+          leases?: { ID: string }[];
+        };
+        for (const { ID } of leases) {
+          await postJson(etcd.endpoints[0] ?? '', 'lease/revoke', { ID });
+        }
         const requests = new RegistryRequests(seededRandom(3));
         for (let sent = 0; sent < 40; sent++) {
           await requests.send(etcd.endpoints[0] ?? '');

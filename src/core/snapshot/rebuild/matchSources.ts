@@ -1,7 +1,9 @@
 /** Checks that sources are of one cluster, and finds those from before it was restored. Their changes are compared later, while they are read. */
+
 import { EtcdscopeError } from '../../base/errors';
 import { matchDatabase } from '../wal/databaseMatch';
 import { readIfPossible } from '../wal/databaseStart';
+import { LeasedKeys } from '../wal/leasedKeys';
 import { visitRows } from '../wal/loggedDatabase';
 import { hashOfRow } from '../wal/replayLog';
 import { findAnchors } from '../wal/unknownStart';
@@ -100,10 +102,26 @@ export function* findOrigin(
     });
   }
   tree.index = index;
-  const { anchors, startRevision } = yield* findAnchors(
-    log.requests,
-    { first: index + 1, last: log.lastFrom(index + 1) },
-    undefined,
-  );
-  return { tree, revision: anchors.length > 0 && startRevision > own + minBump ? startRevision : own };
+  const range = { first: index + 1, last: log.lastFrom(index + 1) };
+  const rough = yield* findAnchors(log.requests, range, undefined);
+  if (rough.anchors.length === 0 || rough.startRevision <= own + minBump) {
+    return { tree, revision: own };
+  }
+  // If the start were wrong by one, the first comparison of a revision would fail in the replay, and its write would be lost.
+  const { startRevision } = yield* findAnchors(log.requests, range, undefined, yield* leasedKeysOf(tree.again()));
+  return { tree, revision: startRevision };
+}
+
+const rowsAStep = 4096;
+
+function* leasedKeysOf(tree: StoredTree): Generator<number, LeasedKeys> {
+  const leased = new LeasedKeys();
+  for (let count = 1; tree.row; count++, tree.advance()) {
+    const { source, key, lease, isDeletion } = tree.row;
+    leased.write(source, key, isDeletion ? 0n : lease);
+    if (count % rowsAStep === 0) {
+      yield 0;
+    }
+  }
+  return leased;
 }

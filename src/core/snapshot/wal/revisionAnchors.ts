@@ -2,12 +2,14 @@
  * Finds revisions in a log whose start is unknown. Requests do not contain the revision that they get, but a transaction of the
  * Kubernetes API server names the one of the object's last write. That proves which entry had it.
  */
+
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { firstNotBefore } from '../../base/collections';
 import { KeyTable } from '../keyIndex/keyTable';
 import type { RevisionAnchor } from './anchoredReplay';
 import type { EntryRange } from './entryRequests';
 import { guardOf } from './guardedWrite';
+import type { LeasedKeys } from './leasedKeys';
 import type { LoggedCompare, LoggedOperation, LoggedRequest, Span } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
 
@@ -70,7 +72,11 @@ export class AnchorFinder {
   /** No fewer revisions than this were made before the log. */
   private lowest = 0;
 
-  constructor(private readonly range: EntryRange) {
+  /** @param leased The keys before the first entry, if they are known. */
+  constructor(
+    private readonly range: EntryRange,
+    private readonly leased?: LeasedKeys,
+  ) {
     const entries = Math.max(0, range.last - range.first + 1);
     this.revisions = new Float64Array(entries);
     this.possibleAt = new Uint32Array(entries);
@@ -95,6 +101,7 @@ export class AnchorFinder {
       }
       case 'revoke':
         this.possible++;
+        this.probable += this.leased?.revoke(request.lease) ? 1 : 0;
         break;
     }
     const place = entry - this.range.first;
@@ -210,6 +217,9 @@ export class AnchorFinder {
           this.before.push({ key: state.key, revision: 0, version: 0 });
         }
         state.exists = change.kind === 'put';
+        if (change.kind === 'delete' || !change.keepsLease) {
+          this.leased?.write(source, change.key, change.kind === 'put' ? change.lease : 0n);
+        }
         state.written = entry - this.range.first + 1;
       }
     }

@@ -1,7 +1,9 @@
 /** Replays the part of a log whose start is unknown, up to a database or to the end. */
+
 import { AnchoredReplay } from './anchoredReplay';
 import type { EntryRange, EntryRequests } from './entryRequests';
 import type { EntryRevisions } from './entryRevisions';
+import type { LeasedKeys } from './leasedKeys';
 import { type LoggedDatabase, visitRows } from './loggedDatabase';
 import { noSource } from './recordedRows';
 import type { Replay } from './replay';
@@ -45,8 +47,9 @@ export function* findAnchors(
   requests: EntryRequests,
   range: EntryRange,
   database: LoggedDatabase | undefined,
+  leased?: LeasedKeys,
 ): Generator<number, FoundAnchors> {
-  const finder = new AnchorFinder(range);
+  const finder = new AnchorFinder(range, leased);
   yield* requests.visit(range, (entry, request, source) => {
     if (request) {
       finder.apply(entry, request, source);
