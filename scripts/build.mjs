@@ -88,7 +88,11 @@ const bundle = {
 };
 
 /** With the threads and the panels, the package must have at most 100 JavaScript files. The first connection waits for gRPC. */
-const chunkLimits = { maxFiles: 92, lean: ['src/core/etcd/index.ts', 'src/core/etcd/typedClients.ts'] };
+const chunkLimits = {
+  maxFiles: 92,
+  lean: ['src/core/etcd/index.ts', 'src/core/etcd/typedClients.ts'],
+  heavy: /schema\.generated|@grpc\/grpc-js/,
+};
 
 const commonJsNames =
   "import{createRequire as requireFrom}from'node:module';const require=requireFrom(import.meta.url),__dirname=import.meta.dirname,__filename=import.meta.filename;";

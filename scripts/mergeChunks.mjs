@@ -9,12 +9,12 @@ import { resolve } from 'node:path';
  * Returns the plugin for the second build.
  * @param {import('esbuild').Metafile} metafile The result of the first build.
  * @param {import('esbuild').BuildOptions} options Its options.
- * @param {{ maxFiles: number, lean: string[] }} limits The result can have a few files more. `lean` names the targets of `import()` that
- * must not grow. The entry points of the options never do.
+ * @param {{ maxFiles: number, lean: string[], heavy: RegExp }} limits The result can have a few files more. `lean` names the targets of `import()` that
+ * must not grow. The entry points of the options never do. `heavy` matches the files that no entry point gets unless it needs them.
  * @returns {import('esbuild').Plugin}
  */
-export function mergeChunks({ outputs }, { entryPoints, absWorkingDir }, { maxFiles, lean }) {
-  const added = planImports(outputs, [...Object.values(entryPoints), ...lean], maxFiles);
+export function mergeChunks({ outputs }, { entryPoints, absWorkingDir }, { maxFiles, lean, heavy }) {
+  const added = planImports(readChunks(outputs, heavy), [...Object.values(entryPoints), ...lean], maxFiles);
   const byPath = new Map([...added].map(([entry, files]) => [resolve(absWorkingDir, entry), files]));
   return {
     name: 'merge-chunks',
@@ -39,13 +39,12 @@ const packageWeight = 2;
 /**
  * Returns the files that each entry point must also import. Repeatedly merges the two chunks that enlarge the entry points least, in
  * relation to their size.
- * @param {import('esbuild').Metafile['outputs']} outputs
+ * @param {ReturnType<typeof readChunks>} all
  * @param {string[]} lean The entry points that must not grow.
  * @param {number} maxFiles
  * @returns {Map<string, string[]>}
  */
-function planImports(outputs, lean, maxFiles) {
-  const all = readChunks(outputs);
+function planImports(all, lean, maxFiles) {
   const entries = all
     .filter(({ entryPoint }) => entryPoint)
     .map(({ entryPoint, needs }) => ({
@@ -75,6 +74,7 @@ function planImports(outputs, lean, maxFiles) {
     kept.files.push(...merged.files);
     kept.weight += merged.weight;
     kept.isForVsCode ||= merged.isForVsCode;
+    kept.isHeavy ||= merged.isHeavy;
     const needed = [...kept.needs, ...merged.needs];
     for (const chunk of [...shared].filter(({ needs }) => needs.has(kept) || needs.has(merged))) {
       chunk.needs = new Set([...chunk.needs, ...needed].filter(each => each !== merged));
@@ -84,7 +84,7 @@ function planImports(outputs, lean, maxFiles) {
 }
 
 /** Returns the chunks of a build. `needs` contains the chunk itself, and all that it imports directly or indirectly. */
-function readChunks(outputs) {
+function readChunks(outputs, heavy) {
   const chunks = new Map();
   for (const [name, { entryPoint, inputs, imports }] of Object.entries(outputs)) {
     const weights = Object.entries(inputs).map(
@@ -95,6 +95,7 @@ function readChunks(outputs) {
       files: Object.keys(inputs).filter(isOwn),
       weight: weights.reduce((sum, weight) => sum + weight, 0),
       isForVsCode: imports.some(({ path }) => path === 'vscode'),
+      isHeavy: Object.keys(inputs).some(file => heavy.test(file)),
       imported: imports.filter(({ kind, external }) => kind === 'import-statement' && !external),
     });
   }
@@ -135,7 +136,7 @@ function costOfLoading({ loaded, weight, growth, isFixed, hasVsCode }, chunk) {
     return 0;
   }
   const more = [...chunk.needs].filter(each => !loaded.has(each));
-  const isForbidden = isFixed || (!hasVsCode && needsVsCode(more));
+  const isForbidden = isFixed || more.some(({ isHeavy }) => isHeavy) || (!hasVsCode && needsVsCode(more));
   return isForbidden ? Number.POSITIVE_INFINITY : (growth + weightOf(more) / weight) ** 2 - growth ** 2;
 }
 
