@@ -178,7 +178,7 @@ describe('the limits and ports of a server', function () {
         );
         assert.match(
           await answer(`http://127.0.0.1:${http}`, 'list', '/'),
-          /etcd 3\.5\.\d+ answers .* over HTTP, but gRPC does not get through/,
+          /answers over HTTP as etcd 3\.5\.\d+, but gRPC does not get through/,
         );
       }),
     );

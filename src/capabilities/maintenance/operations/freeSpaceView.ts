@@ -79,7 +79,8 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
   }
   const { use, isComplete } = quotaUse(plan);
   const estimate = estimateVerdict(plan, freed);
-  if (plan.concern) {
+  // Otherwise, the headline would say that all is well.
+  if (plan.concern && (use < roomyQuotaUse || estimate.level === 'good')) {
     return concernVerdict(plan.concern, estimate, `${estimate.sentence}. ${estimate.detail}`);
   }
   if (use < roomyQuotaUse) {

@@ -1,12 +1,12 @@
 import { type MemberFacts, notAsked } from '../healthFacts';
-import { hasSharedEndpoint } from './quorum';
 
 /**
  * Corrects why members did not answer, if one was reached only through a load balancer. This machine is then outside their network,
  * and silence at their addresses proves nothing. Only a member that works, and is not connected to them, shows that they are down.
  */
 export function behindBalancer(members: readonly MemberFacts[]): readonly MemberFacts[] {
-  if (!hasSharedEndpoint({ members })) {
+  const { endpoint } = members.find(({ isEndpointShared }) => isEndpointShared) ?? {};
+  if (endpoint === undefined) {
     return members;
   }
   const peerLists = members.flatMap(({ linearizableRead, metrics }) =>
@@ -18,7 +18,7 @@ export function behindBalancer(members: readonly MemberFacts[]): readonly Member
     }
     const isDisconnected = peerLists.length > 0 && !peerLists.flat().includes(member.id);
     const status = isDisconnected
-      ? { problem: { code: 'cluster.memberDisconnected' as const, facts: {} } }
+      ? { problem: { code: 'cluster.memberDisconnected' as const, facts: { endpoint } } }
       : notAsked('behindBalancer');
     return { ...member, status };
   });

@@ -78,8 +78,8 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
       summary: l10n.t('gRPC does not get through'),
       sentence: ({ cluster, fact }) =>
         l10n.t(
-          'etcd {version} answers at {cluster} over HTTP, but gRPC does not get through. If this is a proxy, let it forward gRPC or TCP, or connect to a member. If etcd runs with --listen-client-http-urls, use a port of --listen-client-urls.',
-          { cluster, version: fact('version') ?? '' },
+          '{cluster} answers over HTTP as etcd {version}, but gRPC does not get through. If this is a proxy, let it forward gRPC or TCP, or connect to a member. If etcd runs with --listen-client-http-urls, use a port of --listen-client-urls.',
+          { cluster, version: fact('version') ?? '3' },
         ),
     },
     'connection.apiServer': {

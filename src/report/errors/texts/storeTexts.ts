@@ -162,7 +162,8 @@ export function storeTexts(): ErrorTexts<
     },
     'cluster.memberDisconnected': {
       summary: l10n.t('not connected to the cluster'),
-      sentence: () => l10n.t('The members that answered are not connected to it. It is down, or cut off from them.'),
+      sentence: ({ cluster }) =>
+        l10n.t('{cluster} has lost its connection to this member. The member is down, or cut off.', { cluster }),
     },
     'cluster.membersNotReady': {
       summary: l10n.t('members not ready'),
