@@ -5,7 +5,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { watchersOf } from '../../support/etcd/watchers';
 import { eventually } from '../../support/eventually';
-import { waitForActiveTab } from '../support/editor';
+import { closeAllEditors, waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
@@ -99,7 +99,7 @@ describe('a tree that follows what others write', () => {
   it('is switched off again', async () => {
     const { page } = workbench();
     // An open key has a watch, too.
-    await runCommand(page, 'View: Close All Editors');
+    await closeAllEditors(page);
     await runCommand(page, 'etcd: Stop Auto-Refresh');
     await eventually('the watch to end', async () => assert.equal(await watchersOf(etcd), 0));
   });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { findKine, kineBuildMilliseconds, type RunningKine, startKine } from '../../support/etcd/startKine';
-import { waitForEditorText } from '../support/editor';
+import { closeAllEditors, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
@@ -36,8 +36,7 @@ describe('browsing a k3s without an etcd', () => {
     await page.getByText('is kine, which emulates only a part of etcd').first().waitFor();
     await runCommand(page, 'etcdscope: Open Overview');
     await panelPage(page).locator('.verdict', { hasText: 'is kine' }).waitFor();
-    await runCommand(page, 'View: Close All Editors');
-    await page.locator('.tab').waitFor({ state: 'detached' });
+    await closeAllEditors(page);
   });
 
   it('opens a key, and follows it', async () => {

@@ -12,7 +12,7 @@ import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 import { assertAccessible } from '../support/accessibility';
-import { waitForEditorText } from '../support/editor';
+import { closeAllEditors, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
 import { acceptInput, enterText, pick, quickInput, runCommand } from '../support/quickInput';
@@ -141,7 +141,7 @@ describe('proving encryption at rest', () => {
   describe('against its configuration', () => {
     it('takes a file and tells what is stale', async () => {
       const { page, screenshot } = workbench();
-      await runCommand(page, 'View: Close All Editors');
+      await closeAllEditors(page);
       await runCommand(page, 'etcd: Audit Encryption at Rest…');
       await quickInput(page).getByText('configmaps').click();
       await quickInput(page).getByText('widgets.lab.example.com').click();
@@ -209,7 +209,7 @@ describe('proving encryption at rest', () => {
         );
       }
       const selected = (hasText: string) => grid().getByRole('row', { selected: true }).filter({ hasText });
-      await runCommand(page, 'View: Close All Editors');
+      await closeAllEditors(page);
       await runCommand(page, 'etcd: Audit Encryption at Rest…');
       await quickInput(page).getByText('configmaps').click();
       await quickInput(page).getByRole('button', { name: 'OK' }).click();
@@ -242,7 +242,7 @@ describe('proving encryption at rest', () => {
         etcd.endpoints[0] as string,
         secrets.map(({ key }) => ({ key, value })),
       );
-      await runCommand(page, 'View: Close All Editors');
+      await closeAllEditors(page);
       await runCommand(page, 'etcd: Audit Encryption at Rest…');
       await quickInput(page).getByText('configmaps').waitFor();
       await acceptInput(page);

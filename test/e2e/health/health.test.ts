@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { assertAccessible } from '../support/accessibility';
+import { closeAllEditors } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { waitForNotification } from '../support/messages';
 import { activeFrame, panelPage } from '../support/panel';
@@ -56,7 +57,7 @@ describe('checking the health of a cluster', () => {
 
   it('opens the report again from the status bar', async () => {
     const { page } = workbench();
-    await runCommand(page, 'View: Close All Editors');
+    await closeAllEditors(page);
     await page.locator('.part.statusbar .statusbar-item', { hasText: 'production' }).click();
     await heading().waitFor();
   });
@@ -65,14 +66,12 @@ describe('checking the health of a cluster', () => {
     const { page } = workbench();
     const unhealthy = report().getByRole('heading', { name: '1 of 3 members is unhealthy' });
     // An open report is also renewed automatically, and would not show when the command has ended.
-    await runCommand(page, 'View: Close All Editors');
-    await page.locator('.tab').waitFor({ state: 'detached' });
+    await closeAllEditors(page);
     await etcd.members[2]?.restart();
     await runCommand(page, 'etcd: Run Health Check');
     await heading().waitFor();
     await unhealthy.waitFor({ state: 'detached' });
-    await runCommand(page, 'View: Close All Editors');
-    await page.locator('.tab').waitFor({ state: 'detached' });
+    await closeAllEditors(page);
     await haveThirdFollow(etcd);
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');

@@ -5,6 +5,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedWrites } from '../../support/recordedIncidents';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { assertAccessible } from '../support/accessibility';
+import { closeAllEditors } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterPath, pick, runCommand } from '../support/quickInput';
@@ -72,7 +73,7 @@ describe('the story of a rollout that failed', () => {
     await enterPath(page, folder, name);
     await treeRow(page, name).filter({ hasText: 'revisions' }).waitFor();
     await treeRow(page, 'clusterroles').waitFor();
-    await runCommand(page, 'View: Close All Editors');
+    await closeAllEditors(page);
     await runCommand(page, 'etcd: What Changed…');
     await pick(page, 'All History');
     await panel().getByRole('button', { name: 'Open Audit Log…' }).click();

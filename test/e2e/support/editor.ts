@@ -1,5 +1,6 @@
 import type { Locator, Page } from 'playwright-core';
 import { exactly } from './patterns';
+import { runCommand } from './quickInput';
 
 /** The editor that has the focus, or had it last. */
 export function activeEditor(page: Page): Locator {
@@ -77,4 +78,10 @@ export async function waitForDirty(page: Page, isDirty: boolean): Promise<void> 
 
 function activeTabElement(page: Page): Locator {
   return page.locator('.editor-group-container.active .tab.active');
+}
+
+/** Closes all editors, none of which may be dirty. The palette runs its command late, which would also close what a test opens next. */
+export async function closeAllEditors(page: Page): Promise<void> {
+  await runCommand(page, 'View: Close All Editors');
+  await page.locator('.tab').first().waitFor({ state: 'detached' });
 }

@@ -5,7 +5,7 @@ import { openEtcd } from '../../../src/core/etcd';
 import { encodeNew } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { waitForActiveTab } from '../support/editor';
+import { closeAllEditors, waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterText, runCommand } from '../support/quickInput';
@@ -75,7 +75,7 @@ describe('reading Helm releases', function () {
 
   it('treats a Helm release in a ConfigMap as a Secret', async () => {
     const { page } = workbench();
-    await runCommand(page, 'View: Close All Editors');
+    await closeAllEditors(page);
     await open('/registry/configmaps/shop/sh.helm.release.v1.api.v1');
     await page.locator('.part.statusbar').getByText('etcd Secret (YAML)').waitFor();
     await runCommand(page, 'etcd: Show Decoded Data');
