@@ -6,6 +6,7 @@
  * either, so every text is neutralized here. The functions are called like those of `vscode.window`. What the user
  * types is never changed, and callers receive their own items.
  */
+import { isDeepStrictEqual } from 'node:util';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import { withoutIcons, withoutLinks } from './inertText';
@@ -196,7 +197,10 @@ export class StatusBarEntry implements Disposable {
     item.text = `$(${icon}) ${withoutIcons(text)}`;
     item.tooltip = tooltip;
     item.accessibilityInformation = { label: label ?? text };
-    item.command = command;
+    // VS Code registers a command with arguments under a new id each time it is set, and a click on the old one fails.
+    if (!isDeepStrictEqual(item.command, command)) {
+      item.command = command;
+    }
     item.backgroundColor = background && new vscode.ThemeColor(`statusBarItem.${background}Background`);
     item.show();
   }
