@@ -1,4 +1,5 @@
 /** Real members that run as if systemd had started them, so that a test can run the commands of a diagnosis as they are printed. */
+import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
@@ -93,9 +94,11 @@ export async function startServiceNodes(
   const nodes = [nodeOf(1), nodeOf(2), nodeOf(3)] as const;
   const untilHealthy = async (size: number) => {
     for (const node of nodes.slice(0, size)) {
-      await eventually(`${node.name} to answer`, async () =>
-        (await node.shell('etcdctl get /key --command-timeout=2s').catch(() => '')).includes('value'),
-      );
+      await eventually(`${node.name} to answer`, async () => {
+        const answer = await node.shell('etcdctl get /key --command-timeout=2s').catch(() => '');
+        const log = answer.includes('value') ? undefined : await readFile(join(node.folder, 'etcd.log'), 'utf8');
+        assert.ok(log === undefined, `Its log ends with: ${log?.slice(-3000)}`);
+      });
     }
   };
   const stop = async () => {
