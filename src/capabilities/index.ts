@@ -35,6 +35,8 @@ const list = {
   load: entry(health, 'loadCapability', 'etcd_check'),
   get: entry(browse, 'getCapability', 'etcd_read'),
   list: entry(browse, 'listCapability', 'etcd_read'),
+  // Not for agents: the value of a lock can be the token that releases it.
+  locks: entry(keys, 'locksCapability'),
   search: entry(search, 'searchCapability', 'etcd_find'),
   changes: entry(history, 'whatChangedCapability', 'etcd_changes'),
   why: entry(history, 'whyCapability', 'etcd_changes'),

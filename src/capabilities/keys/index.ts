@@ -5,5 +5,15 @@ export { exportedKeys, importCapability, importTexts } from './importCapability'
 export { interruptedProgress } from './interruptedProgress';
 export { type KeyWrites, keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
 export { type LeaseTimes, leaseWords } from './leaseNotes';
+export {
+  clientText,
+  type HeldLock,
+  type LockClient,
+  noLocksText,
+  positionText,
+  readClients,
+  readLocks,
+} from './lockClients';
+export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
 export { lockLine } from './runningProcesses';

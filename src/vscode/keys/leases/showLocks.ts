@@ -1,10 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
+import {
+  clientText,
+  type HeldLock,
+  type LockClient,
+  noLocksText,
+  positionText,
+  readClients,
+  readLocks,
+} from '../../../capabilities/keys';
 import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { leaseText } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
-import { findLocks, isElection, type Lock } from '../../../core/keyspace/locks';
 import { quoted } from '../../../report/keyInput';
 import { durationText, numberText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
@@ -14,14 +22,6 @@ import { isPrefixTarget } from '../../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 import { openKey } from '../openKey';
 import { chooseCluster, type LiveCluster } from './liveCluster';
-import { clientText, type LockClient, readClients } from './lockClients';
-
-/** A lock, and who holds it. */
-interface HeldLock {
-  readonly lock: Lock;
-  readonly holder: LockClient;
-  readonly isElection: boolean;
-}
 
 /** The maximum number of other keys of a lease to name. */
 const maxNamed = 3;
@@ -35,16 +35,12 @@ export async function showLocks(services: Services, target: unknown): Promise<vo
   }
   const prefix = isPrefixTarget(target) ? target.prefix : new Uint8Array(0);
   const name = prefix.length > 0 ? shortened(keyText(prefix)) : shortened(cluster.configuration.name);
+  const reader = await readableReader(services.connections, cluster.configuration.id);
   const { locks, isPartial } = await withCancellableProgress(l10n.t('Looking for locks'), undefined, (report, signal) =>
-    readLocks(services, cluster, { prefix, signal, onProgress: share => report({ share }) }),
+    readLocks({ ...cluster, reader }, { prefix, signal, onProgress: share => report({ share }) }),
   );
   if (locks.length === 0) {
-    void showInformationMessage(
-      l10n.t(
-        "'{0}' has no locks of etcd's client libraries or of Vitess. Kubernetes uses Lease objects instead.",
-        name,
-      ),
-    );
+    void showInformationMessage(noLocksText(name));
     return;
   }
   const placeHolder = isPartial
@@ -59,27 +55,6 @@ export async function showLocks(services: Services, target: unknown): Promise<vo
   if (chosen) {
     await showClients(services, cluster, chosen.held);
   }
-}
-
-async function readLocks(
-  { connections }: Services,
-  cluster: LiveCluster,
-  options: NonNullable<Parameters<typeof findLocks>[1]> & { readonly signal: AbortSignal },
-): Promise<{ readonly locks: readonly HeldLock[]; readonly isPartial: boolean }> {
-  const reader = await readableReader(connections, cluster.configuration.id);
-  const { locks, isPartial } = await findLocks(reader, options);
-  const { signal } = options;
-  const holders = await readClients(
-    cluster,
-    reader,
-    locks.flatMap(({ keys: [holder] }) => holder ?? []),
-    { signal },
-  );
-  const held = locks.flatMap((lock, index) => {
-    const holder = holders[index];
-    return holder ? [{ lock, holder, isElection: isElection(lock, holder.keyValue.value) }] : [];
-  });
-  return { locks: held, isPartial };
 }
 
 function lockItem({ lock, holder, isElection }: HeldLock): vscode.QuickPickItem {
@@ -114,7 +89,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
   const { lock, isElection } = held;
   const reader = await readableReader(services.connections, connectionId);
   const known = await withCancellableProgress(l10n.t('Reading clients'), undefined, (_report, signal) =>
-    readClients(cluster, reader, lock.keys, { signal }),
+    readClients({ ...cluster, reader }, lock.keys, { signal }),
   );
   const clients = known.filter(({ isGone }) => !isGone);
   const [holder] = clients;
@@ -122,12 +97,11 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     void showInformationMessage(l10n.t('{0} has been released in the meantime.', quoted(lock.name)));
     return;
   }
-  const holds = isElection ? l10n.t('is the leader') : l10n.t('holds the lock');
   const items = clients.map((client, index): ClientItem => {
     const detail = clientDetail(client);
     return {
       label: clientText(client),
-      description: index === 0 ? holds : l10n.t('position {0} in the queue', numberText(index)),
+      description: positionText(index, isElection),
       ...(detail !== '' && { detail }),
       key: client.keyValue.key,
     };

@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readClients } from '../../../../src/capabilities/keys/lockClients';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../../src/core/etcd';
 import { compareKeyspaces } from '../../../../src/core/keyspace/compare/compareKeyspaces';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { findLocks, isElection } from '../../../../src/core/keyspace/locks';
-import type { LiveCluster } from '../../../../src/vscode/keys/leases/liveCluster';
-import { readClients } from '../../../../src/vscode/keys/leases/lockClients';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 import { eventually } from '../../../support/eventually';
 
@@ -90,7 +89,7 @@ describe('leases and locks @anyEtcd @newEtcd', function () {
       assert.ok(await store.leases.read(holder.lease));
       // The list can be older than what happens to the lock.
       await store.delete(holder.key);
-      const known = await readClients({ store } as LiveCluster, store, lock?.keys ?? [], {});
+      const known = await readClients({ store, reader: store }, lock?.keys ?? [], {});
       assert.deepEqual(
         known.map(({ isGone }) => isGone),
         [true, false],

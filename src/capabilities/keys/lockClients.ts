@@ -1,14 +1,18 @@
 /** Who holds a lock: what each client wrote into its key, and the other keys that it keeps alive with the same lease. */
-import { equalBytes, textFromBytes } from '../../../core/base/bytes';
-import { throwUnless } from '../../../core/base/errors';
-import { type CallOptions, type KeyValue, leaseText } from '../../../core/base/keyValue';
-import { Limiter } from '../../../core/base/limiter';
-import type { Lease } from '../../../core/etcd/leases';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
-import { isSecretByName } from '../../../core/kubernetes/secrets/secretKeys';
-import { shortened } from '../../../report/messageText';
-import type { LiveCluster } from './liveCluster';
+
+import * as l10n from '@vscode/l10n';
+import { equalBytes, textFromBytes } from '../../core/base/bytes';
+import { throwUnless } from '../../core/base/errors';
+import { type CallOptions, type KeyValue, leaseText } from '../../core/base/keyValue';
+import { Limiter } from '../../core/base/limiter';
+import type { EtcdStore } from '../../core/etcd/etcdStore';
+import type { Lease } from '../../core/etcd/leases';
+import { keyText } from '../../core/keyspace/keyText';
+import type { Lock } from '../../core/keyspace/locks';
+import { findLocks, isElection } from '../../core/keyspace/locks';
+import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
+import { numberText, shortened } from '../../report/messageText';
+import type { Source } from '../source';
 
 export interface LockClient {
   readonly keyValue: KeyValue;
@@ -22,16 +26,58 @@ export interface LockClient {
   readonly otherKeys: readonly Uint8Array[];
 }
 
+/** A lock, and who holds it. */
+export interface HeldLock {
+  readonly lock: Lock;
+  readonly holder: LockClient;
+  readonly isElection: boolean;
+}
+
+/** Without a store, as for a snapshot, leases are known only by their ids. */
+type LockSource = Pick<Source, 'store' | 'reader'>;
+
 /** Each takes two calls. */
 const maxClients = 1000;
 const maxReadsTogether = 16;
 /** Names, addresses and small JSON objects. */
 const maxNameLength = 300;
 
+/**
+ * Returns the locks and elections below a prefix, each with its holder.
+ * @throws whatever the reader throws; `cancelled`.
+ */
+export async function readLocks(
+  source: LockSource,
+  options: NonNullable<Parameters<typeof findLocks>[1]>,
+): Promise<{ readonly locks: readonly HeldLock[]; readonly isPartial: boolean }> {
+  const { locks, isPartial } = await findLocks(source.reader, options);
+  const keys = locks.flatMap(({ keys: [holder] }) => holder ?? []);
+  const holders = await readClients(source, keys, { signal: options.signal });
+  const held = locks.flatMap((lock, index) => {
+    const holder = holders[index];
+    return holder ? [{ lock, holder, isElection: isElection(lock, holder.keyValue.value) }] : [];
+  });
+  return { locks: held, isPartial };
+}
+
+/** Says what the client at a place in the queue does. The first one has the lock. */
+export function positionText(place: number, isElection: boolean): string {
+  if (place > 0) {
+    return l10n.t('position {0} in the queue', numberText(place));
+  }
+  return isElection ? l10n.t('is the leader') : l10n.t('holds the lock');
+}
+
+export function noLocksText(name: string): string {
+  return l10n.t(
+    "'{0}' has no locks of etcd's client libraries or of Vitess. Kubernetes uses Lease objects instead.",
+    name,
+  );
+}
+
 /** Returns the clients behind keys of locks, up to 1000, in the same order. Those after them are only known by their leases. */
 export async function readClients(
-  { store }: LiveCluster,
-  reader: KeyspaceReader,
+  { store, reader }: LockSource,
   keys: readonly KeyValue[],
   options: CallOptions,
 ): Promise<readonly LockClient[]> {
@@ -39,14 +85,14 @@ export async function readClients(
   const read = async (keyValue: KeyValue): Promise<LockClient> => {
     const [{ keyValues }, lease] = await Promise.all([
       reader.range({ key: keyValue.key }, options),
-      readLease(store, keyValue.lease, options),
+      store && readLease(store, keyValue.lease, options),
     ]);
     const current = keyValues[0] ?? keyValue;
     const name = nameIn(current.value);
     return {
       keyValue: current,
       isGone: keyValues.length === 0,
-      ...(name !== undefined && !isSecretByName(current.key, store.etcdPrefixes) && { name }),
+      ...(name !== undefined && !isSecretByName(current.key, reader.etcdPrefixes, current.value) && { name }),
       lease,
       otherKeys: lease?.keys.filter(key => !equalBytes(key, current.key)) ?? [],
     };
@@ -61,7 +107,7 @@ export async function readClients(
 }
 
 /** etcd returns the keys of a lease only to users who can read all of them, and they can be too many. */
-async function readLease(store: LiveCluster['store'], id: bigint, options: CallOptions): Promise<Lease | undefined> {
+async function readLease(store: EtcdStore, id: bigint, options: CallOptions): Promise<Lease | undefined> {
   for (const withKeys of [true, false]) {
     try {
       return await store.leases.read(id, { ...options, withKeys });

@@ -1,0 +1,104 @@
+import * as l10n from '@vscode/l10n';
+import { leaseText } from '../../core/base/keyValue';
+import type { ShapeType } from '../../core/base/shape';
+import { currentRevision } from '../../core/keyspace/countKeys';
+import { keyText } from '../../core/keyspace/keyText';
+import { prefixFromInput } from '../../report/keyInput';
+import { durationText, numberText } from '../../report/messageText';
+import type { ReportView } from '../../report/reportView';
+import { jsonText } from '../../report/writers/dataFormats';
+import { argument, type Capability, field, inputOf } from '../capability';
+import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import { clientText, type LockClient, noLocksText, positionText, readClients, readLocks } from './lockClients';
+
+const input = inputOf({ prefix: argument(field.key(l10n.t('Only keys with this prefix.'))), ...pageFields() });
+
+/** A client that holds a lock, or waits for it. */
+interface QueuedClient {
+  readonly lock: Uint8Array;
+  readonly isElection: boolean;
+  /** 0 for the holder. */
+  readonly position: number;
+  readonly key: Uint8Array;
+  readonly name: string;
+  /** Hexadecimal, as in etcdctl. */
+  readonly lease: string;
+  /** Until the lease expires, unless the client keeps it alive. Unknown in a file. */
+  readonly remainingSeconds: number | undefined;
+}
+
+interface FoundLocks {
+  readonly source: SourceFacts;
+  readonly prefix: string;
+  readonly count: number;
+  readonly clients: Listed<QueuedClient>;
+}
+
+export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, FoundLocks> = {
+  title: l10n.t('Locks and Elections'),
+  description: l10n.t('Lists who holds each lock or leads each election, and who waits.'),
+  needs: 'keyspace',
+  effect: 'reads',
+  input,
+  run: async (source, { prefix = '', ...page }, { signal, progress, completeness }) => {
+    const { locks, isPartial } = await readLocks(source, {
+      prefix: prefixFromInput(prefix),
+      signal,
+      onProgress: progress,
+    });
+    if (isPartial) {
+      completeness?.omit(l10n.t('There are too many locks to list them all. Specify a prefix.'));
+    }
+    const queued = await pageOf(
+      locks.flatMap(({ lock, isElection }) =>
+        lock.keys.map((keyValue, position) => ({ lock: lock.name, isElection, position, keyValue })),
+      ),
+      page,
+    );
+    const clients = await readClients(
+      source,
+      queued.items.map(({ keyValue }) => keyValue),
+      { signal },
+    );
+    const items = queued.items.map(({ keyValue: { key, lease }, ...place }, index) => {
+      const client = clients[index] as LockClient;
+      return {
+        ...place,
+        key,
+        name: clientText(client),
+        lease: leaseText(lease),
+        remainingSeconds: client.lease?.remaining,
+      };
+    });
+    const revision = await currentRevision(source.reader, { signal });
+    return { source: sourceFacts(source, revision), prefix, count: locks.length, clients: { ...queued, items } };
+  },
+  report: locksView,
+  formats: [{ ending: 'json', description: l10n.t('the entries of a page'), write: jsonText }],
+};
+
+function locksView({ source, prefix, count, clients }: FoundLocks): ReportView {
+  const rows = clients.items.map(({ lock, isElection, position, name, lease, remainingSeconds }) => [
+    [{ code: keyText(lock) }],
+    [name],
+    [positionText(position, isElection)],
+    [lease],
+    remainingSeconds === undefined ? [] : [durationText(remainingSeconds * 1000)],
+  ]);
+  const head = [l10n.t('Name'), l10n.t('Client'), l10n.t('State'), l10n.t('Lease'), l10n.t('Time left')].map(name => [
+    name,
+  ]);
+  return {
+    ...sourceHeader(source),
+    title: locksCapability.title,
+    verdict: {
+      level: 'information',
+      sentence:
+        count === 0 ? noLocksText(prefix || source.name) : l10n.t('Locks and elections: {0}', numberText(count)),
+      detail: '',
+    },
+    sections:
+      count === 0 ? [] : [{ title: l10n.t('Holders and Queues'), text: pageText(clients), table: { head, rows } }],
+  };
+}
