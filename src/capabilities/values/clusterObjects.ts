@@ -1,8 +1,9 @@
 /** Reads the other objects of a cluster that the editor needs for validation and completion. */
-import { bytesFromText, textFromBytes } from '../../core/base/bytes';
+import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { RecentMap } from '../../core/base/collections';
 import { isEtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
+import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readKey } from '../../core/keyspace/readKey';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
@@ -20,6 +21,27 @@ export interface ObjectSource {
 /** The maximum number of cached definitions for each reader. One can take megabytes. */
 const maxKept = 4;
 const kept = new WeakMap<KeyspaceReader, RecentMap<string, JsonObject>>();
+
+/** Each can have 1.5 MiB. */
+const maxNeighbors = 8;
+/** The number of directories above a key in which neighbors are searched. */
+const maxLevels = 3;
+
+/** Returns the values of some other keys in the nearest directory that has any; none if they cannot be read. */
+export async function readNeighbors({ reader }: ObjectSource, key: Uint8Array): Promise<readonly Uint8Array[]> {
+  const delimiters = delimitersFrom('/');
+  let directory = parentOf(key, delimiters);
+  // The keys at the top belong to different programs.
+  for (let level = 0; reader && level < maxLevels && directory.length > 1; level++) {
+    const found = await unlessUnreadable(() => reader.range({ ...prefixRange(directory), limit: maxNeighbors }));
+    const others = found?.keyValues.filter(each => !equalBytes(each.key, key)) ?? [];
+    if (!found || others.length > 0) {
+      return others.map(({ value }) => value);
+    }
+    directory = parentOf(directory, delimiters);
+  }
+  return [];
+}
 
 /** Returns the CustomResourceDefinition of a custom resource; undefined for other keys, and if it cannot be read. */
 export async function readDefinition(

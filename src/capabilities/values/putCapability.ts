@@ -25,7 +25,7 @@ import { singleOutcome } from '../keys/applyPlan';
 import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
 import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
 import { brokenSentence } from './brokenSentence';
-import { isObjectKey } from './documentFormat';
+import { editModeOf, isObjectKey } from './documentFormat';
 import { editProblemSentence } from './editProblemSentence';
 import { type DocumentText, encodeDocument } from './encodeDocument';
 import { objectionLines, remarkLines, reviewWrite } from './reviewWrite';
@@ -35,7 +35,9 @@ const input = inputOf({
   value: argument(field.text(l10n.t('The value. For a Kubernetes object, YAML or JSON.'), text(maxValueFileBytes))),
   file: field.file(l10n.t('The file that contains the value.')),
   exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
-  skipValidation: field.flag(l10n.t('Writes a Kubernetes object even if the API server would refuse it.')),
+  skipValidation: field.flag(
+    l10n.t('Writes a value even if the API server would refuse it, or if its format is unusual for its key.'),
+  ),
 });
 
 export const putCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
@@ -92,9 +94,11 @@ async function keyWrite(
       l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
     );
   }
+  const trimmed =
+    isExact || !stored ? undefined : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
   const { plaintext, layers } = await encoded(
     target,
-    given.plaintext,
+    trimmed ?? given.plaintext,
     before && stored && { ...before, value: stored.plaintext },
     isExact,
     store.etcdPrefixes,
@@ -116,12 +120,14 @@ async function keyWrite(
       ),
     );
   }
-  if (review.objection && !skipValidation) {
+  if (review.objection && !skipValidation && !(isExact && review.objection === 'unusual')) {
     return {
       ...refusedChange(
-        review.objection === 'refused'
-          ? l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key))
-          : l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
+        {
+          refused: l10n.t('Nothing was written: the API server would refuse {0}.', quoted(key)),
+          omitted: l10n.t('Nothing was written: {0} would be incomplete without the API server.', quoted(key)),
+          unusual: l10n.t('Nothing was written: programs that read {0} can fail on this value.', quoted(key)),
+        }[review.objection],
         l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
       ),
       consequences: [
@@ -154,6 +160,11 @@ async function keyWrite(
           value.length,
         ]),
         ...remarkLines(review.remarks),
+        trimmed &&
+          l10n.t(
+            'The line break at the end is not written, because the current value has none. To keep it, use {0}.',
+            optionName('exact'),
+          ),
         before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
         before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),
         layers && l10n.t('Packed as the current value is: {0}.', layersText(layers)),
@@ -172,6 +183,24 @@ async function keyWrite(
       return singleOutcome(cluster, key, { before, value, revision }, sentence, store.etcdPrefixes);
     },
   };
+}
+
+/** Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise undefined. */
+function withoutAddedLineEnd(
+  key: Uint8Array,
+  content: Uint8Array,
+  stored: Uint8Array,
+  etcdPrefixes: EtcdPrefixes,
+): Uint8Array | undefined {
+  const before = decodeContent(key, stored, etcdPrefixes);
+  const lacksEnd = editModeOf(key, before, etcdPrefixes) === 'text' && before.text && !before.text.endsWith('\n');
+  const [end] =
+    (lacksEnd &&
+      textFromBytes(content)
+        ?.slice(-2)
+        .match(/\r?\n$/)) ||
+    [];
+  return end === undefined ? undefined : content.subarray(0, -end.length);
 }
 
 /** Encodes text as a save in the editor does. Other bytes stay as they are, except that an object keeps its uid. */
@@ -217,6 +246,6 @@ function invalidValueLines(error: EtcdscopeError): Lines {
       : reason === 'badJson'
         ? l10n.t('The value was {0} and no longer is: see line {1}, column {2}.', 'JSON', String(line), String(column))
         : l10n.t('The current value is not text.'),
-    l10n.t("To write these bytes anyway, use the option 'exact'."),
+    l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName('exact')),
   ];
 }

@@ -1,4 +1,4 @@
-/** What an API server would have refused or done, had the user sent it a value. The editor, Load Value and `put` all ask this. */
+/** What an API server would have refused or done with a value, and what can break a different program. The editor, Load Value and `put` all ask this. */
 import * as l10n from '@vscode/l10n';
 import { throwUnless } from '../../core/base/errors';
 import { removalOf } from '../../core/inspection/versions/releases';
@@ -6,10 +6,12 @@ import { newestRelease } from '../../core/inspection/versions/removedVersions.ge
 import { corruptedObjectAt } from '../../core/kubernetes/corruption';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
+import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../core/kubernetes/diff/formatChanges';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
 import { placeOfKey } from '../../core/kubernetes/encode/checkIdentity';
 import { isEditError } from '../../core/kubernetes/encode/editError';
 import { type FieldPath, isJsonObject, type JsonObject, textAt } from '../../core/kubernetes/json';
+import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { pathText } from '../../core/kubernetes/problem';
 import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
@@ -19,11 +21,11 @@ import type { Validation } from '../../core/kubernetes/validation';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { firstTexts, shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';
-import { type ObjectSource, readDefinition } from './clusterObjects';
+import { type ObjectSource, readDefinition, readNeighbors } from './clusterObjects';
 import { isKubernetesObject, isListedByApiServer, isObjectKey } from './documentFormat';
 
 export interface Remark {
-  readonly level: 'refused' | 'omitted' | 'warning' | 'unchecked' | 'information';
+  readonly level: 'refused' | 'omitted' | 'unusual' | 'warning' | 'unchecked' | 'information';
   readonly code: string;
   readonly path: FieldPath;
   /** Never contains a value of the object. */
@@ -36,19 +38,27 @@ export interface WriteReview {
    * - `undecodable`: the API server could not list the resource while this value exists.
    * - `refused`: the API server would have refused the object.
    * - `omitted`: the object lacks something that only the API server adds.
+   * - `unusual`: the value has a different format than what its program has read so far.
    */
-  readonly objection?: 'undecodable' | 'refused' | 'omitted' | undefined;
+  readonly objection?: 'undecodable' | 'refused' | 'omitted' | 'unusual' | undefined;
   /** They are about what the write changes. That there are none does not mean that the object is valid. */
   readonly remarks: readonly Remark[];
   /** True if the write bypasses an API server. */
   readonly isKubernetes: boolean;
 }
 
-/** @param values Decrypted. `stored` is undefined for a new key. */
+/** Decrypted. */
+interface WrittenValues {
+  readonly edited: Uint8Array;
+  /** Undefined for a new key. */
+  readonly stored: Uint8Array | undefined;
+}
+
+/** Returns what speaks against a write. It reads the definition of a custom resource, or some neighbors of a key outside Kubernetes. */
 export async function reviewWrite(
   source: ObjectSource,
   target: ConnectionKey,
-  values: { readonly edited: Uint8Array; readonly stored: Uint8Array | undefined },
+  values: WrittenValues,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<WriteReview> {
   const { key } = target;
@@ -70,9 +80,49 @@ export async function reviewWrite(
         ...misplaced(described, object, stored),
         ...(await remarksAbout(object, stored, await readDefinition(source, target))),
       ]
-    : [];
-  const objection = (['refused', 'omitted'] as const).find(level => remarks.some(remark => remark.level === level));
+    : await formatRemarks(source, key, values, etcdPrefixes);
+  const objection = (['refused', 'omitted', 'unusual'] as const).find(level =>
+    remarks.some(remark => remark.level === level),
+  );
   return { objection, remarks, isKubernetes: isObject };
+}
+
+async function formatRemarks(
+  source: ObjectSource,
+  key: Uint8Array,
+  { edited, stored }: WrittenValues,
+  etcdPrefixes: EtcdPrefixes,
+): Promise<readonly Remark[]> {
+  const content = decodeContent(key, edited, etcdPrefixes);
+  const neighbors = dependsOnNeighbors(content) ? await readNeighbors(source, key) : [];
+  const changes = formatChanges(
+    content,
+    stored && decodeContent(key, stored, etcdPrefixes),
+    neighbors.map(value => decodeValue(key, value)),
+  );
+  return changes.map(change => ({
+    level: change.code === 'scalarType' ? 'warning' : 'unusual',
+    code: change.code,
+    path: 'path' in change ? change.path : [],
+    sentence: formatSentence(change, stored !== undefined),
+  }));
+}
+
+function formatSentence(change: FormatChange, exists: boolean): string {
+  if ('path' in change) {
+    const facts = { field: fieldText(change.path), from: change.from, to: change.to };
+    return change.path.length === 0
+      ? l10n.t('The type of the value changes from {from} to {to}.', facts)
+      : l10n.t("'{field}' has the type {to}. So far, it has had the type {from}.", facts);
+  }
+  if (change.code === 'notJson') {
+    return exists
+      ? l10n.t('The value is not valid JSON, but the current one is.')
+      : l10n.t('The value is not valid JSON, but those of the neighboring keys are.');
+  }
+  return exists
+    ? l10n.t('The value ends with a line break, but the current one does not.')
+    : l10n.t('The value ends with a line break, but those of the neighboring keys do not.');
 }
 
 /** Returns true for an object of a built-in resource that has a different kind, or a field that its kind cannot hold. */
@@ -195,6 +245,9 @@ export function objectionLines(
   { objection, remarks }: WriteReview,
   etcdPrefixes: EtcdPrefixes,
 ): readonly string[] {
+  if (objection === 'unusual') {
+    return remarkLines(remarks);
+  }
   if (objection !== 'undecodable') {
     return [...remarkLines(remarks), l10n.t('Not checked: admission policies, webhooks and quotas.')];
   }

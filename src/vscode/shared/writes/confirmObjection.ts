@@ -26,6 +26,7 @@ export async function confirmObjection(
     undecodable: l10n.t("'{0}' would not be a Kubernetes object. Save it?", name),
     refused: l10n.t("The API server would refuse '{0}'. Write it directly to etcd?", name),
     omitted: l10n.t("'{0}' would be incomplete without the API server. Write it directly to etcd?", name),
+    unusual: l10n.t("Programs that read '{0}' can fail on this value. Save it?", name),
   }[review.objection];
   const save = review.objection === 'undecodable' ? l10n.t('Save Invalid Object') : l10n.t('Save Anyway');
   const detail = [connectionLine(configuration), ...objectionLines(key, review, etcdPrefixes)].join('\n');

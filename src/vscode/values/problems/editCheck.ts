@@ -217,7 +217,7 @@ function remarkDiagnostics(remarks: readonly Remark[], text: string | undefined)
     const severity = level === 'unchecked' || level === 'information' ? Information : Warning;
     const diagnostic = new vscode.Diagnostic(new vscode.Range(line, start, line, end), sentence, severity);
     diagnostic.code = code;
-    diagnostic.source = kubernetesSource;
+    diagnostic.source = level === 'unusual' || code === 'scalarType' ? 'etcdscope' : kubernetesSource;
     return diagnostic;
   });
 }

@@ -1,0 +1,109 @@
+/** Compares a value with the one that it replaces and with its neighbors. They are all that is known of the program that reads it. */
+
+import type { DecodedValue } from '../decodedValue';
+import { type FieldPath, isJsonObject, type JsonValue } from '../json';
+import { pathText } from '../problem';
+
+/** `boolean` and the other names of JSON Schema. */
+export type JsonType = 'object' | 'array' | 'string' | 'number' | 'boolean';
+
+export type FormatChange =
+  /** `notJson`: it begins like JSON, and is not. `lineEnd`: a single line has gained one. */
+  | { readonly code: 'notJson' | 'lineEnd' }
+  /** `fieldType`: of a field in JSON. `scalarType`: of a bare number or boolean, which its program can also read as a string. */
+  | {
+      readonly code: 'fieldType' | 'scalarType';
+      readonly path: FieldPath;
+      readonly from: JsonType;
+      readonly to: JsonType;
+    };
+
+const maxFields = 20_000;
+const maxDepth = 32;
+const maxChanges = 20;
+
+/** Returns true for a text of one line that ends with a line end, as `echo` writes it. In JSON, that has no meaning. */
+export function isLineWithEnd({ format, text = '' }: DecodedValue): boolean {
+  return format === 'text' && /^[^\r\n]+[\r\n]+$/.test(text);
+}
+
+/** Returns true if the neighbors of a key can change the result of {@link formatChanges} for this value. */
+export function dependsOnNeighbors(edited: DecodedValue): boolean {
+  return beginsLikeJson(edited) || isLineWithEnd(edited);
+}
+
+/**
+ * Returns how the format of a value differs from what its program has read so far, up to 20 differences.
+ * @param stored Undefined for a new key.
+ */
+export function formatChanges(
+  edited: DecodedValue,
+  stored: DecodedValue | undefined,
+  neighbors: readonly DecodedValue[],
+): readonly FormatChange[] {
+  if (edited.format === 'json') {
+    return typeChanges(edited, stored, neighbors);
+  }
+  const isUsual = (isSo: (value: DecodedValue) => boolean) =>
+    stored ? isSo(stored) : neighbors.length > 0 && neighbors.filter(isSo).length * 2 >= neighbors.length;
+  if ((stored || beginsLikeJson(edited)) && isUsual(({ format }) => format === 'json')) {
+    return [{ code: 'notJson' }];
+  }
+  if (isLineWithEnd(edited) && isUsual(({ format, text = '' }) => format === 'text' && /^[^\r\n]+$/.test(text))) {
+    return [{ code: 'lineEnd' }];
+  }
+  const [from, to] = [scalarTypeOf(stored), scalarTypeOf(edited)];
+  return from !== 'string' && from !== to ? [{ code: 'scalarType', path: [], from, to }] : [];
+}
+
+/** A bracket before a letter begins a section of an INI file, and one before a colon an IPv6 address. */
+function beginsLikeJson({ format, text = '' }: DecodedValue): boolean {
+  return format === 'json' || /^(?:\{|\[\s*(?:["'{[]|\d+\s*,))/.test(text.trimStart());
+}
+
+function scalarTypeOf(value: DecodedValue | undefined): JsonType {
+  const text = value?.text?.trim() ?? '';
+  return /^-?\d+(?:\.\d+)?$/.test(text) ? 'number' : /^(?:true|false)$/.test(text) ? 'boolean' : 'string';
+}
+
+function typeChanges(
+  edited: DecodedValue,
+  stored: DecodedValue | undefined,
+  neighbors: readonly DecodedValue[],
+): readonly FormatChange[] {
+  const own = typesIn(stored);
+  const others = neighbors.map(typesIn);
+  const changes = [...typesIn(edited)].flatMap(([field, types]) => {
+    const ofOwn = [...(own.get(field)?.keys() ?? [])];
+    // One directory can have objects and arrays. Only fields of the same name are comparable.
+    const ofOthers = field === '' ? [] : others.flatMap(each => [...(each.get(field)?.keys() ?? [])]);
+    const [from, ...more] = new Set(ofOwn.length > 0 ? ofOwn : ofOthers);
+    // An edit that returns to the type of all neighbors is a repair.
+    const isRepair = (to: JsonType) => ofOthers.length > 0 && ofOthers.every(type => type === to);
+    return [...types].flatMap(([to, path]): FormatChange[] =>
+      from && more.length === 0 && from !== to && !isRepair(to) ? [{ code: 'fieldType', path, from, to }] : [],
+    );
+  });
+  return changes.slice(0, maxChanges);
+}
+
+/** Returns the types of each field, each with its first place. The items of an array are one field, and `null` has no type. */
+function typesIn(decoded: DecodedValue | undefined): ReadonlyMap<string, ReadonlyMap<JsonType, FieldPath>> {
+  const fields = new Map<string, Map<JsonType, FieldPath>>();
+  let left = maxFields;
+  const visit = (value: JsonValue, path: FieldPath) => {
+    if (value === null || left-- <= 0 || path.length > maxDepth) {
+      return;
+    }
+    const type = Array.isArray(value) ? 'array' : typeof value === 'bigint' ? 'number' : (typeof value as JsonType);
+    const field = pathText(path.map(part => (typeof part === 'number' ? 0 : part)));
+    const types = fields.get(field) ?? new Map<JsonType, FieldPath>();
+    fields.set(field, types.set(type, types.get(type) ?? path));
+    const children = Array.isArray(value) ? value.entries() : isJsonObject(value) ? Object.entries(value) : [];
+    for (const [name, child] of children) {
+      visit(child, [...path, name]);
+    }
+  };
+  visit((decoded?.format === 'json' && decoded.object) || null, []);
+  return fields;
+}
