@@ -7,7 +7,9 @@ import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { type AtRestNames, isEncryptedAtRest, readAtRestNames } from '../../core/kubernetes/atRest/atRestNames';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
+import { isLineWithEnd } from '../../core/kubernetes/diff/formatChanges';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
+import { numberReadings } from '../../core/kubernetes/render/numberReadings';
 import { renderYaml, writeJson } from '../../core/kubernetes/render/renderValue';
 import { keyFromInput } from '../../report/keyInput';
 import { nameText, numberText, textLanguage } from '../../report/messageText';
@@ -17,6 +19,7 @@ import { argument, type Capability, field, inputOf, type RunContext, required } 
 import { atField, contentOf, readerAt } from '../keyContent';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
+import { editModeOf } from '../values/documentFormat';
 
 const input = inputOf({
   key: argument(required(field.key(l10n.t('The key, such as /registry/deployments/shop/web.')))),
@@ -33,8 +36,10 @@ export interface ReadValue {
   readonly size: number;
   readonly encryption?: AtRestNames;
   readonly content: DecodedValue;
-  /** The content as YAML, as text, or as a hex dump in comments. */
+  /** The content as `put` takes it: an object of Kubernetes as YAML, any other text as it is. Other bytes are a hex dump in comments. */
   readonly text: string;
+  /** False for the keys of other programs, whose encryption cannot be recognized. */
+  readonly isObject: boolean;
 }
 
 async function run(source: Source, input: Input, context: RunContext): Promise<ReadValue> {
@@ -54,8 +59,28 @@ async function run(source: Source, input: Input, context: RunContext): Promise<R
     size: stored.value.length,
     ...(provider !== undefined && { encryption: { provider, version, keyName } }),
     content,
-    text: renderYaml(content, { hideManagedFields: !input.showManagedFields }),
+    text: (editModeOf(key, content, reader.etcdPrefixes) === 'text' && content.text) || yamlOf(content, input),
+    isObject: content.kind !== undefined,
   };
+}
+
+function yamlOf(content: DecodedValue, { showManagedFields }: Input): string {
+  // A number can be valid protobuf by chance, which has no hex dump.
+  const readings = content.format === 'protobuf' ? numberReadings(content.value) : [];
+  return renderYaml(content, { hideManagedFields: !showManagedFields }) + readings.map(line => `# ${line}\n`).join('');
+}
+
+/** @throws EtcdscopeError `encryption.locked`, because a script could mistake a hex dump for the object. */
+function printed({ keyValue, content }: ReadValue, text: string): string {
+  if (isEncryptedAtRest(content.value)) {
+    throw new EtcdscopeError('encryption.locked', { key: keyText(keyValue.key), ...content.atRest });
+  }
+  return text.endsWith('\n') ? text : `${text}\n`;
+}
+
+/** Returns what the printed value does not show. */
+function lineEndText(content: DecodedValue): string {
+  return isLineWithEnd(content) ? l10n.t('The stored value ends with a line break.') : '';
 }
 
 export const getCapability: Capability<'keyspace', Input, ReadValue> = {
@@ -71,15 +96,18 @@ export const getCapability: Capability<'keyspace', Input, ReadValue> = {
   formats: [
     { ending: 'json', description: l10n.t('the stored bytes, the revisions and the object'), write: valueJson },
   ],
-  preferredStream: 'yaml',
+  preferredStream: 'value',
   streams: {
-    async *yaml(...given) {
-      const { keyValue, content, text } = await run(...given);
-      // This fails instead of printing a hex dump, which a script could mistake for the object.
-      if (isEncryptedAtRest(content.value)) {
-        throw new EtcdscopeError('encryption.locked', { key: keyText(keyValue.key), ...content.atRest });
+    async *value(source, input, context) {
+      const read = await run(source, input, context);
+      yield printed(read, read.text);
+      if (isLineWithEnd(read.content)) {
+        context.warn?.(lineEndText(read.content));
       }
-      yield text.endsWith('\n') ? text : `${text}\n`;
+    },
+    async *yaml(source, input, context) {
+      const read = await run(source, input, context);
+      yield printed(read, yamlOf(read.content, input));
     },
     async *raw(...given) {
       yield (await run(...given)).keyValue.value;
@@ -103,7 +131,7 @@ function valueJson({ keyValue, content: { object }, encryption }: ReadValue): st
   });
 }
 
-function valueView({ source, keyValue, size, encryption, content, text }: ReadValue): ReportView {
+function valueView({ source, keyValue, size, encryption, content, text, isObject }: ReadValue): ReportView {
   const { key, createRevision, modRevision, version, lease } = keyValue;
   const isLocked = isEncryptedAtRest(content.value);
   const label = encryption && [encryption.provider, encryption.version, encryption.keyName].map(nameText).join(' ');
@@ -113,7 +141,7 @@ function valueView({ source, keyValue, size, encryption, content, text }: ReadVa
     [l10n.t('Last written at revision'), numberText(modRevision)],
     ...(version === 0n ? [] : [[l10n.t('Writes'), numberText(version)]]),
     ...(lease === 0n ? [] : [[l10n.t('Lease'), leaseText(lease)]]),
-    [l10n.t('Encrypted at rest'), label ?? l10n.t('no')],
+    ...(label || isObject ? [[l10n.t('Encrypted at rest'), label ?? l10n.t('no')]] : []),
   ];
   return {
     ...sourceHeader(source),
@@ -125,7 +153,7 @@ function valueView({ source, keyValue, size, encryption, content, text }: ReadVa
         ? l10n.t('The value cannot be decrypted with the keys of this connection.')
         : content.problem
           ? l10n.t('A part of the value cannot be decoded.')
-          : '',
+          : lineEndText(content),
     },
     sections: [
       { title: l10n.t('Details'), table: { rows: rows.map(row => row.map(cell => [cell])) } },

@@ -40,6 +40,8 @@ export class RawFilter {
         (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||
       escapedWord.test(text) ||
       text.includes(packedReleaseStart) ||
+      // JSON in base64.
+      text.includes('"eyJ') ||
       isPacked(value)
     );
   }

@@ -1,5 +1,6 @@
 import { hexFromBytes } from '../../base/bytes';
 import type { WireField } from '../protobuf/structure';
+import { numberReadings } from './numberReadings';
 
 /** Maximum length of text in characters, and of binary content in bytes, on one line. */
 const maxText = 200;
@@ -62,7 +63,7 @@ export interface HexOptions {
 
 /**
  * Returns bytes as offset, hexadecimal digits and printable ASCII. The first line says that this is a hex dump, and of
- * how many bytes. For reading only: nothing parses the result.
+ * how many bytes. A short value is followed by the numbers that it can be. For reading only: nothing parses the result.
  */
 export function renderHex(bytes: Uint8Array, { limit = defaultLimit }: HexOptions = {}): string {
   const shown = Math.min(bytes.length, Math.max(0, Math.floor(limit)));
@@ -73,7 +74,7 @@ export function renderHex(bytes: Uint8Array, { limit = defaultLimit }: HexOption
   if (shown < bytes.length) {
     lines.push(`… ${countBytes(bytes.length - shown)} more`);
   }
-  return `${lines.join('\n')}\n`;
+  return `${[...lines, ...numberReadings(bytes)].join('\n')}\n`;
 }
 
 function line(bytes: Uint8Array, offset: number): string {

@@ -78,9 +78,15 @@ function matchTexts(
   );
 }
 
-/** Returns the decoded data of a Secret, and what is packed in it; empty for other values, and undefined if it is too large. */
+/** Returns the JSON objects that a program has stored in fields of its JSON. Go writes bytes in base64, in which `{"` is `eyJ`. */
+function embeddedJsonOf({ format, kind, text = '' }: DecodedValue): readonly Uint8Array[] {
+  const strings = format === 'json' && kind === undefined ? text.matchAll(/"(eyJ[A-Za-z0-9+/]*={0,2})"/g) : [];
+  return Array.from(strings, ([, encoded = '']) => Buffer.from(encoded, 'base64'));
+}
+
+/** Returns the decoded data of a Secret or of base64 in JSON, and what is packed in it; empty for other values, and undefined if it is too large. */
 function textOfSecret(decoded: DecodedValue, maxUnpacked: number): string | undefined {
-  const data = secretDataOf(decoded).map(([, bytes]) => bytes);
+  const data = [...secretDataOf(decoded).map(([, bytes]) => bytes), ...embeddedJsonOf(decoded)];
   const texts = packedTextsOf(data, maxUnpacked).map(
     (packed, index) =>
       packed && [textFromBytes(data[index] as Uint8Array) ?? '', ...packed.map(({ text }) => text)].join('\n'),
