@@ -1,6 +1,11 @@
 /** Helpers of the capabilities that read keys: they resolve the revision of an input, and decrypt and conceal values. */
 import * as l10n from '@vscode/l10n';
+import { concatBytes } from '../core/base/bytes';
 import type { KeyValue } from '../core/base/keyValue';
+import { prefixRange } from '../core/base/keyValue';
+import { text } from '../core/base/shape';
+import { factOf } from '../core/health/healthFacts';
+import { delimitersFrom, withoutDelimiter } from '../core/keyspace/delimiters';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
 import {
@@ -10,7 +15,9 @@ import {
   describeDecryptedChange,
 } from '../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../core/kubernetes/registryPath';
-import { numberText } from '../report/messageText';
+import { registryOfKey } from '../core/kubernetes/registryPath';
+import { quoted } from '../report/keyInput';
+import { keysText, numberText } from '../report/messageText';
 import { field, type RunContext } from './capability';
 import { resolveRevision } from './history/resolveRevision';
 import { utcSpanText } from './history/timeSpanTexts';
@@ -80,4 +87,23 @@ export async function describeWrite(
   }
   const decrypted = { key, ...(before && { before: old ?? before }), ...(after && { after: current ?? after }) };
   return describeDecryptedChange(stored, decrypted, maxFields, etcdPrefixes);
+}
+
+export const delimiterField = () =>
+  field.text(l10n.t("What separates the parts of a key. Several, or any byte: '/ \\x00'. Default: /"), text(16));
+
+/**
+ * Says that a directory has further entries after a zero byte, which nobody sees in a key. SeaweedFS stores the files of `docs/` as
+ * `docs\x00NAME`. Undefined if there are none.
+ */
+export async function zeroDelimitedText(reader: KeyspaceReader, prefix: Uint8Array): Promise<string | undefined> {
+  const name = withoutDelimiter(prefix, delimitersFrom('/'));
+  if (name.length === 0 || name.length === prefix.length || registryOfKey(prefix, reader.etcdPrefixes) !== undefined) {
+    return undefined;
+  }
+  const other = concatBytes(name, Uint8Array.of(0));
+  const { count } = (await factOf(reader.range({ ...prefixRange(other), countOnly: true }))).value ?? {};
+  return count
+    ? l10n.t('Not included: {0} with the prefix {1}, which ends with a zero byte.', keysText(count), quoted(other))
+    : undefined;
 }

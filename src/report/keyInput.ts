@@ -1,11 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { byteFromHex, bytesFromText, emptyBytes } from '../core/base/bytes';
+import { emptyBytes } from '../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
-import { keyText } from '../core/keyspace/keyText';
+import { bytesFromKeyText, keyText } from '../core/keyspace/keyText';
 import { shortened } from './messageText';
-
-const backslash = 0x5c;
-const letterX = 0x78;
 
 /**
  * Returns the key for a text that the user typed, in the notation in which keys are shown (`keyText`): `\xff` for a
@@ -16,23 +13,11 @@ export function keyFromInput(text: string): Uint8Array {
   if (text === '') {
     throw new EtcdscopeError('key.invalid', { reason: 'empty' });
   }
-  const typed = bytesFromText(text);
-  const key = new Uint8Array(typed.length);
-  let length = 0;
-  for (let at = 0; at < typed.length; at++) {
-    let byte = typed[at] as number;
-    if (byte === backslash) {
-      const next = typed[++at];
-      const spelled = next === letterX ? byteFromHex(typed, at + 1) : next === backslash ? backslash : undefined;
-      if (spelled === undefined) {
-        throw new EtcdscopeError('key.invalid', { reason: 'escape' });
-      }
-      byte = spelled;
-      at += next === letterX ? 2 : 0;
-    }
-    key[length++] = byte;
+  const key = bytesFromKeyText(text);
+  if (!key) {
+    throw new EtcdscopeError('key.invalid', { reason: 'escape' });
   }
-  return key.slice(0, length);
+  return key;
 }
 
 /** Like {@link keyFromInput}, but accepts an empty text, which is the prefix of every key. */

@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { bytesFromText, concatBytes, equalBytes } from '../../core/base/bytes';
 import { endOfKeyspace, type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
 import type { Access, KeyPermission } from '../../core/etcd';
+import { delimitersFrom } from '../../core/keyspace/delimiters';
 import { quoted } from '../../report/keyInput';
 import { firstNames, shortened } from '../../report/messageText';
 import type { ClusterSource } from '../source';
@@ -50,7 +51,7 @@ export async function surpriseOf(
   signal: AbortSignal | undefined,
 ): Promise<string | undefined> {
   const { key } = range;
-  const delimiter = bytesFromText([...(configuration.delimiter ?? '')][0] ?? '/');
+  const [delimiter = bytesFromText('/')] = delimitersFrom(configuration.delimiter ?? '');
   switch (isSurprising(range) && rangeKind(range)) {
     case 'from':
       return l10n.t('The range has no end: it covers every key that sorts after {0}, with any prefix.', quoted(key));

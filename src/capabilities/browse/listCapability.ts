@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { compareBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
-import { type ShapeType, text } from '../../core/base/shape';
+import type { ShapeType } from '../../core/base/shape';
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
@@ -11,7 +11,7 @@ import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf } from '../capability';
-import { atField, readerAt } from '../keyContent';
+import { atField, delimiterField, readerAt, zeroDelimitedText } from '../keyContent';
 import { defaultLimit, limitField } from '../listed';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -19,7 +19,7 @@ import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 const input = inputOf({
   prefix: argument(field.key(l10n.t('What the keys begin with, such as /registry/pods/. Default: all keys.'))),
   recursive: field.flag(l10n.t('Lists all keys with the prefix, instead of one level.')),
-  delimiter: field.text(l10n.t('What separates the parts of a key. Default: /'), text(16)),
+  delimiter: delimiterField(),
   at: atField(),
   limit: limitField(),
   start: field.key(l10n.t('The entry to begin with, for the next page.')),
@@ -34,6 +34,8 @@ export interface Listing {
   readonly entries: readonly Omit<LevelChild, 'name'>[];
   /** The `start` of the next page. */
   readonly next?: Uint8Array;
+  /** Names keys that probably belong to this directory, but have a different prefix. */
+  readonly note?: string | undefined;
 }
 
 /** The maximum number of entries that `listLevel` returns at once. */
@@ -65,6 +67,7 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
       source: sourceFacts(source, page.revision),
       prefix,
       count,
+      note: await zeroDelimitedText(reader, prefix),
       entries: page.children.map(({ name: _, ...entry }) => entry),
       ...(page.next && { next: page.next.from }),
     };
@@ -77,6 +80,10 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
       const { prefix, ...level } = levelOf(source, input);
       const { signal } = context;
       const reader = await readerAt(source.reader, input.at, context);
+      const note = await zeroDelimitedText(reader, prefix);
+      if (note) {
+        context.warn?.(note);
+      }
       if (input.recursive && input.limit === undefined && !level.from) {
         for await (const { keys } of walkKeys(reader, prefix, { signal })) {
           yield linesOf(keys);
@@ -101,12 +108,13 @@ function linesOf(keys: readonly Uint8Array[]): string {
   return keys.map(key => `${keyText(key)}\n`).join('');
 }
 
-function listingView({ source, prefix, count, entries, next }: Listing): ReportView {
+function listingView({ source, prefix, count, entries, next, note }: Listing): ReportView {
   const listed = entries.reduce((sum, entry) => sum + entry.count, 0);
   const names = { keys: keysText(count), prefix: keyText(prefix) };
   return {
     ...sourceHeader(source),
     title: l10n.t('Keys'),
+    ...(note && { notice: [note] }),
     verdict: {
       level: 'information',
       sentence: prefix.length === 0 ? names.keys : l10n.t("{keys} with the prefix '{prefix}'", names),

@@ -1,12 +1,14 @@
 /** Lines that the questions of several changes share. */
 
 import * as l10n from '@vscode/l10n';
+import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes/diff/describeChange';
 import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
 import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
+import { namesOf } from '../../report/namesOf';
 import { quantityText } from '../../report/quantityText';
 import type { QuestionParts } from '../clusterChange';
 
@@ -32,6 +34,26 @@ export function bypassLine(
 ): string | undefined {
   return changes.some(({ key }) => registryOfKey(key, etcdPrefixes) !== undefined)
     ? l10n.t('This changes the state of a Kubernetes cluster without its API server.')
+    : undefined;
+}
+
+/** Warns if the names of deleted keys say that other data is encrypted with them, such as `core/keyring` of Vault. */
+export function keyMaterialLine(
+  deleted: readonly { readonly key: Uint8Array }[],
+  etcdPrefixes: EtcdPrefixes,
+): string | undefined {
+  const keys = deleted
+    .map(({ key }) => key)
+    .filter(
+      key =>
+        /(?:keyring|(?:master|root|encryption)[-_]?keys?)$/i.test(keyText(key.subarray(-16))) &&
+        registryOfKey(key, etcdPrefixes) === undefined,
+    );
+  return keys.length > 0
+    ? l10n.t(
+        '⚠ These names suggest encryption keys: {0}. Data that was encrypted with them cannot be read without them.',
+        namesOf(keys),
+      )
     : undefined;
 }
 

@@ -15,10 +15,18 @@ import { quoted } from '../../report/keyInput';
 import { keysText, numberText, shortened } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { type ChangeOutcome, type ChangeQuestion, type ClusterChange, noChange, questionOf } from '../clusterChange';
+import { zeroDelimitedText } from '../keyContent';
 import { knownRegistries } from '../knownRegistries';
 import { singleOutcome, writeOf } from './applyPlan';
 import { type ChangedCluster, undoLine, withReason } from './changedCluster';
-import { connectionLine, deletedList, deleteLabel, kubernetesLine, maxListedKeys } from './changeLines';
+import {
+  connectionLine,
+  deletedList,
+  deleteLabel,
+  keyMaterialLine,
+  kubernetesLine,
+  maxListedKeys,
+} from './changeLines';
 import { outcomeSentences } from './outcomeSentences';
 import { lockLine } from './runningProcesses';
 import type { UndoableWrite } from './undoableWrite';
@@ -50,6 +58,7 @@ export async function keyDeletionQuestion(
         : l10n.t('Last changed at revision {0}.', revision),
       lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
       await lockLine(store, [current]),
+      keyMaterialLine([current], etcdPrefixes),
       kubernetesLine(key, etcdPrefixes),
       undo,
     ],
@@ -89,6 +98,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       prefix.length === 0
         ? l10n.t("'{0}' has no keys.", shortened(configuration.name))
         : l10n.t('There are no keys with the prefix {0}.', quoted(prefix)),
+      await zeroDelimitedText(store, prefix),
     );
   }
   const kubernetes = [prefix, ...keys].map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean);
@@ -101,6 +111,8 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       lines: [
         connectionLine(configuration),
         await lockLine(store, first),
+        keyMaterialLine(first, cluster.etcdPrefixes),
+        await zeroDelimitedText(store, prefix),
         count > maxLockKeys &&
           !kubernetes &&
           l10n.t('Only the first {0} were checked for locks and elections.', keysText(maxLockKeys)),

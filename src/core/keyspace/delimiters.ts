@@ -1,12 +1,15 @@
 import { bytesFromText, concatBytes, emptyBytes, indexOfBytes, startsWithBytes } from '../base/bytes';
+import { bytesFromKeyText } from './keyText';
 
 /** The strings that separate the segments of keys. Empty for a flat list, in which every key is one segment. */
 export type Delimiters = readonly Uint8Array[];
 
-/** Returns the delimiters in a text, which are separated by spaces: `/`, or `/ :` for keys such as `/app:web`. */
+/** Returns the delimiters in a text, which are separated by spaces: `/`, or `/ :` for keys such as `/app:web`. `\x00` is a byte. */
 export function delimitersFrom(text: string): Delimiters {
   const several = text.split(' ').filter(part => part !== '');
-  return (several.length > 0 || text === '' ? several : [text]).map(bytesFromText);
+  return (several.length > 0 || text === '' ? several : [text]).map(
+    part => bytesFromKeyText(part) ?? bytesFromText(part),
+  );
 }
 
 /** Returns where the next delimiter of a key begins and ends; undefined after the last one. */

@@ -1,6 +1,6 @@
 /** Displays keys as text: readable characters are unchanged, every other byte is escaped, and no two keys have the same text. */
 
-import { bytesFromText } from '../base/bytes';
+import { byteFromHex, bytesFromText } from '../base/bytes';
 
 /**
  * Characters that are well-formed UTF-8 but would hide, reorder or imitate others on a screen: controls, white space
@@ -83,6 +83,30 @@ const spelledBytes = spellBytes(byte => (byte === 0x5c ? '\\\\' : `\\x${byte.toS
  */
 export function keyText(key: Uint8Array): string {
   return escapedText(key, '\\', spelledBytes);
+}
+
+const backslash = 0x5c;
+const letterX = 0x78;
+
+/** The reverse of {@link keyText}. Returns undefined if a backslash begins no escape sequence. */
+export function bytesFromKeyText(text: string): Uint8Array | undefined {
+  const typed = bytesFromText(text);
+  const key = new Uint8Array(typed.length);
+  let length = 0;
+  for (let at = 0; at < typed.length; at++) {
+    let byte = typed[at] as number;
+    if (byte === backslash) {
+      const next = typed[++at];
+      const spelled = next === letterX ? byteFromHex(typed, at + 1) : next === backslash ? backslash : undefined;
+      if (spelled === undefined) {
+        return undefined;
+      }
+      byte = spelled;
+      at += next === letterX ? 2 : 0;
+    }
+    key[length++] = byte;
+  }
+  return key.slice(0, length);
 }
 
 function isUnseen(codePoint: number): boolean {

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { text } from '../../../core/base/shape';
 import type { Check } from '../../../core/health/checks/checkTools';
 import { largeObjects } from '../../../core/health/checks/space';
 import { collectFacts } from '../../../core/health/collectFacts';
@@ -14,7 +13,8 @@ import { prefixesOfBoth } from '../../../core/kubernetes/registryObjects';
 import { textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, field, inputOf, readOptions } from '../../capability';
+import { type Capability, inputOf, readOptions } from '../../capability';
+import { delimiterField } from '../../keyContent';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import type { DatabaseSpace, SpaceAnalysis } from './spaceAnalysis';
@@ -25,7 +25,7 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
   description: l10n.t('Shows which prefixes and keys take the space, and which are written most often.'),
   needs: 'keyspace',
   effect: 'reads',
-  input: inputOf({ delimiter: field.text(l10n.t('What separates the parts of a key. Default: /'), text(16)) }),
+  input: inputOf({ delimiter: delimiterField() }),
   run: async (source, { delimiter = '/' }, context) => {
     const { configuration, reader, kept } = source;
     const { name } = configuration;

@@ -217,7 +217,7 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
         [quantityText(bytes, 'bytes', textLanguage)],
         [shareText(bytes / root.bytes, textLanguage)],
         [isPart ? '' : quantityText(keys, 'count', textLanguage)],
-        [isPart ? '' : quantityText(writes, 'count', textLanguage)],
+        [isPart || writes === 0 ? '' : quantityText(writes, 'count', textLanguage)],
       ];
     });
   return {
@@ -254,7 +254,8 @@ function rankingTable(
     rows: shown.map(({ key, bytes: size, writes, writer }) => [
       [{ code: shownKey(key) }],
       [bytes(size)],
-      [l10n.t('{count}', { count: numberText(writes) })],
+      // kine does not count the writes of a key.
+      [writes === 0 ? '' : numberText(writes)],
       [writer === undefined ? '' : nameText(writer)],
     ]),
     numbers: [1, 2],
