@@ -15,7 +15,7 @@ import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { headerOf, lossLines, omissionLines } from './manifestHeader';
+import { headerOf, lossLines, omissionLines, preparationLines } from './manifestHeader';
 import { collectManifests, type ReadObjects } from './manifestSource';
 
 const prefixField = () => argument(field.key(l10n.t('Only keys with this prefix.')));
@@ -180,6 +180,9 @@ export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifes
       }
       if (list.secrets > 0 && !hasSecrets) {
         context.warn?.(l10n.t('Not included: Secrets ({0}).', numberText(list.secrets)));
+      }
+      for (const line of preparationLines(list)) {
+        context.warn?.(line);
       }
       yield headerOf(list, {
         connection: source.name,

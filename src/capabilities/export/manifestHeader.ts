@@ -1,9 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
 import type { ManifestList, OmissionReason } from '../../core/kubernetes';
-import { atRevision, numberText } from '../../report/messageText';
+import { reserveVolumeCommand } from '../../core/kubernetes/kubectlCommands';
+import { atRevision, firstTexts, nameText, numberText } from '../../report/messageText';
 
 const maxNamespaces = 20;
+const maxVolumes = 100;
 
 export interface ManifestOrigin {
   /** The name of the connection. */
@@ -32,6 +34,7 @@ export function headerOf(
     ...(list.namespaces.length > 0
       ? [l10n.t('These namespaces must exist first: {0}.', namesOf(list.namespaces))]
       : []),
+    ...preparationLines(list),
     l10n.t('Read this file, then run: {0}', `kubectl apply ${list.isLarge ? '--server-side ' : ''}-f FILE`),
     ...(list.definesKinds
       ? [l10n.t('Run it twice: kubectl knows the new kinds only after their definitions were applied.')]
@@ -42,6 +45,33 @@ export function headerOf(
   ];
   // A name from the cluster must not end the comment.
   return lines.map(line => `# ${line.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ')}\n`).join('');
+}
+
+/** Returns what `kubectl apply` alone does not bring back. */
+export function preparationLines({ volumes, servicesWithNewAddresses: services }: ManifestList): readonly string[] {
+  return [
+    ...(volumes.length > 0
+      ? [
+          l10n.t(
+            'A new claim stays Pending while its volume is Released. Check with kubectl get persistentvolumes, and run this for each Released volume:',
+          ),
+          ...firstTexts(
+            volumes,
+            maxVolumes,
+            name => `  ${reserveVolumeCommand(name) ?? l10n.t('The name of this volume is in its claim.')}`,
+          ),
+          l10n.t('If a volume no longer exists, remove volumeName from its claim to get a new, empty one.'),
+        ]
+      : []),
+    ...(services.length > 0
+      ? [
+          l10n.t(
+            'These Services get new cluster IPs or node ports: {0}. Their comments have the former ones.',
+            namesOf(services.map(nameText)),
+          ),
+        ]
+      : []),
+  ];
 }
 
 function namesOf(names: readonly string[]): string {

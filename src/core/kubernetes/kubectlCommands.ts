@@ -81,3 +81,10 @@ export function finalizeCommand(key: Uint8Array, finalizer?: 'kubernetes'): stri
     ? `kubectl get namespace ${name} -o json | jq ${filter} | kubectl replace --raw /api/v1/namespaces/${name}/finalize -f -`
     : undefined;
 }
+
+/** Returns the command that reserves a released volume for a new claim with the name of its former one. Undefined if its name does not fit. */
+export function reserveVolumeCommand(name: string): string | undefined {
+  return isPlainName(name)
+    ? `kubectl patch persistentvolume ${name} --type=merge --patch 'spec: {claimRef: {uid: null, resourceVersion: null}}'`
+    : undefined;
+}

@@ -109,7 +109,7 @@ function wholeLogActivity(content: LogActivityContent): ReportView {
   const commands = namespaces.slice(0, maxNamespaces).flatMap(keys => {
     const { key, namespace = '' } = keys.find(({ isNamespace }) => isNamespace) as LostKey;
     return [
-      `etcdscope manifests --namespace=${shellWord(namespace)} --at=${revisionBefore(keys, content.requests)} SOURCE`,
+      `etcdscope manifests --namespace=${shellWord(namespace)} --at=${revisionBefore(keys, content.requests)} --include-secrets SOURCE`,
       `etcdscope restore ${keyWord(key)} --from=FILE CLUSTER`,
     ];
   });

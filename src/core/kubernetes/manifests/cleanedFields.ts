@@ -71,7 +71,7 @@ function volumeNotes(object: JsonObject): readonly string[] {
 }
 
 /** Names the addresses that Kubernetes will choose again, because load balancers and firewalls can depend on the old ones. */
-function addressNotes(object: JsonObject, cleaned: JsonObject): readonly string[] {
+export function addressNotes(object: JsonObject, cleaned: JsonObject): readonly string[] {
   const [before, after] = [objectAt(object, 'spec'), objectAt(cleaned, 'spec')];
   const ports = objectsAt(before, 'ports').flatMap(({ nodePort }, index) =>
     nodePort !== undefined && !('nodePort' in (objectsAt(after, 'ports')[index] ?? {})) ? [numberOf(nodePort)] : [],

@@ -1,8 +1,9 @@
 import { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
-import { objectAt } from '../json';
+import { objectAt, textAt } from '../json';
 import { writeYaml } from '../render/writeYaml';
 import { isHelmConfigMap } from '../secrets/secretContent';
+import { addressNotes } from './cleanedFields';
 import { type Manifest, madeNamespaces, manifestOf, type OmissionReason } from './manifestOf';
 import { placeOfKind } from './manifestOrder';
 
@@ -25,6 +26,8 @@ export class ManifestList {
   /** The namespaces of the objects, and those that are in the list themselves. */
   private readonly used = new Set<string>();
   private readonly defined = new Set<string>();
+  private readonly claimed = new Set<string>();
+  private readonly readdressed: string[] = [];
   private characters = 0;
   private added = 0;
   private hasDefinitions = false;
@@ -60,6 +63,16 @@ export class ManifestList {
     return [...this.used].filter(name => !this.defined.has(name) && !madeNamespaces.has(name)).sort();
   }
 
+  /** The names of the volumes that claims of the list were bound to. */
+  get volumes(): readonly string[] {
+    return [...this.claimed];
+  }
+
+  /** The names of the Services for which Kubernetes chooses a new cluster IP or new node ports. */
+  get servicesWithNewAddresses(): readonly string[] {
+    return this.readdressed;
+  }
+
   /** @throws EtcdscopeError `message.tooLarge` if all manifests together would be too large for one file. */
   add(key: Uint8Array, value: DecodedValue): void {
     const manifest = manifestOf(key, value);
@@ -84,6 +97,17 @@ export class ManifestList {
       this.defined.add(name);
     } else if (typeof namespace === 'string') {
       this.used.add(namespace);
+    }
+    const volume = manifest.kind === 'PersistentVolumeClaim' && textAt(manifest.object, 'spec', 'volumeName');
+    if (volume) {
+      this.claimed.add(volume);
+    }
+    if (
+      manifest.kind === 'Service' &&
+      manifest.apiVersion === 'v1' &&
+      addressNotes(objectAt(value.object), manifest.object).length > 0
+    ) {
+      this.readdressed.push(String(name));
     }
     this.added++;
     this.hasLarge ||= document.length > maxAnnotations;
