@@ -37,6 +37,7 @@ export {
 } from './logActivity/logActivityView';
 export { describeLogCopy, type LogCopy } from './logActivity/logCopy';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';
+export { definitionContent } from './restore/definitionContent';
 export { keyRestoration, readFormerState } from './restore/keyRestoration';
 export { type ComparedKeys, keysRestoration, limitedText, unlistedText } from './restore/keysRestoration';
 export { restoreCapability } from './restore/restoreCapability';

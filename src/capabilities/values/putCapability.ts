@@ -54,27 +54,36 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
       return refusedChange(l10n.t('Nothing was written: specify either a value or a file.'));
     }
     const content = file === undefined ? bytesFromText(value ?? '') : await readRegularFile(file, maxValueFileBytes);
-    try {
-      return await keyWrite(cluster, keyFromInput(key), content, options, context);
-    } catch (error) {
-      throwUnless(error, 'edit.invalid');
-      return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error));
-    }
+    const stored = keyFromInput(key);
+    return keyWrite(cluster, stored, content, { ...options, before: await readKey(cluster.store, stored) }, context);
   },
   report: change => changeReport(putCapability.title, change),
 };
 
+interface WriteOptions extends Pick<ShapeType<typeof input>, 'exact' | 'skipValidation'> {
+  /** The state that the write replaces; undefined for a new key. */
+  readonly before: KeyValue | undefined;
+}
+
 /** Plans the write of one key. It refuses what the editor would only warn about, because `--yes` is given before a warning can be read. */
-async function keyWrite(
+export async function keyWrite(...given: Parameters<typeof checkedWrite>): Promise<ClusterChange> {
+  try {
+    return await checkedWrite(...given);
+  } catch (error) {
+    throwUnless(error, 'edit.invalid');
+    return refusedChange(l10n.t('Nothing was written.'), ...invalidValueLines(error));
+  }
+}
+
+async function checkedWrite(
   cluster: ChangedCluster,
   key: Uint8Array,
   content: Uint8Array,
-  { exact: isExact = false, skipValidation = false }: Pick<ShapeType<typeof input>, 'exact' | 'skipValidation'>,
+  { exact: isExact = false, skipValidation = false, before }: WriteOptions,
   context: RunContext,
 ): Promise<ClusterChange> {
   const { atRest, configuration, store } = cluster;
   const target = { connectionId: configuration.id, key };
-  const before = await readKey(store, key);
   const stored = before && (await decrypted(atRest, target, before.value));
   const given = await decrypted(atRest, target, content);
   // kubectl prints the revision of an object, and the API server refuses to replace a later one.

@@ -104,3 +104,20 @@ function equalLists(a: JsonValue, b: JsonValue): boolean {
     a.every((item: JsonValue, index) => equalJson(item, b[index]))
   );
 }
+
+/** Returns a copy with a different value at a path, or without that field for undefined. Missing objects on the path are created. */
+export function withValueAt(
+  value: JsonValue | undefined,
+  [name, ...rest]: FieldPath,
+  replacement: JsonValue | undefined,
+): JsonValue | undefined {
+  if (name === undefined) {
+    return replacement;
+  }
+  const child = withValueAt(childOf(value, name), rest, replacement);
+  if (Array.isArray(value)) {
+    return value.flatMap((item, index) => (index !== name ? [item] : child === undefined ? [] : [child]));
+  }
+  const { [name]: _, ...others } = objectAt(value);
+  return child === undefined ? others : { ...objectAt(value), [name]: child };
+}

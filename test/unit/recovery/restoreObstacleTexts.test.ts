@@ -16,6 +16,7 @@ const none: Obstacles = {
   claims: [],
   bindings: new Map(),
   reclaimed: [],
+  required: [],
   conflicts: [],
   jobs: [],
   cronJobs: [],

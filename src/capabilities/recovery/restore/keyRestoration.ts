@@ -10,7 +10,7 @@ import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { beforeDeletion } from '../../../core/writes/beforeDeletion';
 import { findObstacles } from '../../../core/writes/restoration/obstacles';
 import { planRestoration } from '../../../core/writes/restoration/restoration';
-import { valueToWrite } from '../../../core/writes/restoration/valueToWrite';
+import { valueToWrite, withLaterGeneration } from '../../../core/writes/restoration/valueToWrite';
 import { quoted } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
@@ -85,10 +85,11 @@ export async function keyRestoration(
   const expectedModRevision = current?.modRevision ?? 0n;
   const plan = await planRestoration(from, store, [{ key, revision: leftRevision, expectedModRevision }]);
   const obstacles = await findObstacles(from, to, plan);
-  const value = await valueToWrite(from.codec, former, {
+  const adapted = await valueToWrite(from.codec, former, {
     uids: plan.uids,
     binding: obstacles.bindings.get(keyText(key)),
   });
+  const value = current ? await withLaterGeneration(from.codec, { key, value: adapted }, current.value) : adapted;
   if (current && equalBytes(current.value, value)) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }

@@ -20,13 +20,21 @@ import { isSelected } from '../compare/comparisonRequest';
 import { DifferenceList } from '../compare/differenceList';
 import { findDeleted } from '../deleted/findDeleted';
 import { checkAfterRestoring } from './checkKept';
+import { definitionContent } from './definitionContent';
+import { fieldRestoration, revisionChoice } from './editedKey';
 import { keyRestoration, readFormerState } from './keyRestoration';
 import { type KeysRestoration, keysRestoration, limitedText, unlistedText } from './keysRestoration';
 import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({
   key: required(
-    argument(field.key(l10n.t('The key to restore. That of a Kubernetes namespace also selects everything in it.'))),
+    argument(
+      field.key(
+        l10n.t(
+          'The key to restore. That of a Kubernetes namespace, or of a deleted CustomResourceDefinition, also selects its objects.',
+        ),
+      ),
+    ),
   ),
   prefix: field.flag(l10n.t('Restores all keys that begin with the key. An empty key selects EVERY key.')),
   from: field.source(
@@ -37,6 +45,7 @@ const input = inputOf({
       'The revision to restore. Without it, a history or a log restores each deleted key as it was before its deletion.',
     ),
   ),
+  field: field.text(l10n.t('Restores only this field of a Kubernetes object, such as spec.replicas.')),
   onlyDeleted: field.flag(l10n.t('Overwrites no key that exists.')),
   overwriteLeased: overwriteLeasedField(),
   wait: field.count(
@@ -54,14 +63,17 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   input,
   run: async (
     target,
-    { key: typed, prefix: isPrefix, from, revision, onlyDeleted, overwriteLeased, wait = 5 },
+    { key: typed, prefix: isPrefix, from, revision, field: path, onlyDeleted, overwriteLeased, wait = 5 },
     context,
   ) => {
     const cluster = await writableCluster(target, context);
+    if (isPrefix && path !== undefined) {
+      return refusedChange(l10n.t('Nothing was written: specify either a prefix or a field.'));
+    }
     const source = await sourceOf(cluster, from, context);
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
     const { etcdPrefixes } = cluster;
-    const namespace = isPrefix ? undefined : namespaceOfKey(key, etcdPrefixes);
+    const namespace = isPrefix || path !== undefined ? undefined : namespaceOfKey(key, etcdPrefixes);
     const request = {
       left: { connectionId: source.configuration.id },
       right: { connectionId: cluster.configuration.id },
@@ -99,6 +111,11 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
         l10n.t('The search for deleted keys is incomplete: some can be missing.'),
     ];
     const first = differences.find(({ kind }) => kind !== 'created');
+    const isEdited = !first && !isState && !isPrefix && !namespace && !onlyDeleted && count > 0;
+    const choice = isEdited && (await revisionChoice(source, key, context));
+    if (choice) {
+      return choice;
+    }
     if (!first) {
       const reason = searchedHistory
         ? l10n.t(
@@ -115,8 +132,16 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased };
       return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
     }
+    const state = await readFormerState(source, first);
+    if (path !== undefined) {
+      return fieldRestoration(cluster, source, state, path, context);
+    }
+    const content = await definitionContent(cluster, source, state, context);
+    if (content) {
+      return withCheck(cluster, await keysRestoration(cluster, source, content, context), wait * 1000);
+    }
     const current = await readKey(cluster.store, key);
-    const change = await keyRestoration(cluster, source, await readFormerState(source, first), current, {
+    const change = await keyRestoration(cluster, source, state, current, {
       overwriteLeased,
       valueLine: async after =>
         changeLine(await describeWrite(key, current?.value ?? emptyBytes, after, etcdPrefixes, context), [

@@ -16,11 +16,17 @@ export interface RestoreObstacleTexts {
 
 /** Describes what will not be as it was. */
 export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPrefixes): RestoreObstacleTexts {
-  const { reclaimed, ownersUnknown, conflicts, jobs, cronJobs, unknown, isComplete } = obstacles;
+  const { required, reclaimed, ownersUnknown, conflicts, jobs, cronJobs, unknown, isComplete } = obstacles;
   const hosts = conflicts.filter(({ address }) => address.kind === 'host');
   const addresses = conflicts.filter(({ address }) => address.kind !== 'host');
   const lines = [
     ...volumeLines(obstacles),
+    required.length > 0
+      ? l10n.t(
+          '⚠ ALSO NEEDED, but missing in the cluster: {0}. Restoring a namespace or a definition also restores its objects.',
+          namesOf(required),
+        )
+      : undefined,
     reclaimed.length > 0
       ? l10n.t(
           '⚠ Kubernetes will DELETE these volumes again with their data, because no claim uses them: {0}.',

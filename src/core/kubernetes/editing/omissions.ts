@@ -28,12 +28,17 @@ export function omissionsOf(object: JsonObject, stored: JsonObject | undefined):
  */
 function keepsGeneration(object: JsonObject, stored: JsonObject): boolean {
   const { generation } = objectAt(stored, 'metadata');
-  const desired = (each: JsonObject) => without(each, 'apiVersion', 'metadata', 'status');
   return (
     Boolean(generation) &&
     generation === objectAt(object, 'metadata').generation &&
-    !equalJson(desired(object), desired(stored))
+    !hasSameDesiredState(object, stored)
   );
+}
+
+/** Returns true if two objects differ at most in their metadata and their status. */
+export function hasSameDesiredState(object: JsonObject, other: JsonObject): boolean {
+  const desired = (each: JsonObject) => without(each, 'apiVersion', 'metadata', 'status');
+  return equalJson(desired(object), desired(other));
 }
 
 /** Returns the addresses and ports of a Service that nothing has allocated. Source: kubernetes, pkg/registry/core/service/storage/alloc.go. */

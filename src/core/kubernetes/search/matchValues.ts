@@ -1,6 +1,6 @@
 import { emptyBytes, textFromBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
-import { type FieldPath, isJsonObject, type JsonValue } from '../json';
+import { isJsonObject, withValueAt } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
@@ -155,7 +155,7 @@ function linesInText(text: string, places: readonly FieldPlace[], found: readonl
 function linesInDocument(decoded: DecodedValue, found: readonly FoundField[]): readonly number[] {
   const fields = found.slice(0, maxLines);
   const marked = fields.reduce(
-    (object, { path }, index) => withValueAt(object, path, `etcdscope-found-${index}-field`),
+    (object, { path }, index) => withValueAt(object, path, `etcdscope-found-${index}-field`) ?? null,
     decoded.object ?? null,
   );
   const numbers: number[] = [];
@@ -170,16 +170,6 @@ function linesInDocument(decoded: DecodedValue, found: readonly FoundField[]): r
     }
   }
   return numbers;
-}
-
-function withValueAt(value: JsonValue, [name, ...rest]: FieldPath, replacement: string): JsonValue {
-  if (name === undefined) {
-    return replacement;
-  }
-  if (Array.isArray(value)) {
-    return value.map((item, index) => (index === name ? withValueAt(item, rest, replacement) : item));
-  }
-  return isJsonObject(value) ? { ...value, [name]: withValueAt(value[name] ?? null, rest, replacement) } : value;
 }
 
 /** The line that begins a field of the outermost object. */

@@ -1,8 +1,3 @@
-/**
- * Finds out why restored objects were deleted. etcd does not record which client deletes a key, but the last state of an object and its
- * owners show what the garbage collector and the namespace controller do.
- */
-import { bytesFromText } from '../../base/bytes';
 import { batchesOf } from '../../base/collections';
 import { hasCode, isEtcdscopeError } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
@@ -14,7 +9,7 @@ import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObj
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
-import { linksOf, type ObjectLinks, type OwnerLink } from './objectLinks';
+import { linksOf, type ObjectLinks, type OwnerLink, whatItDependsOn } from './objectLinks';
 import { keysOfOwner } from './planReturn';
 import type { ValueCodec } from './valueCodec';
 
@@ -181,15 +176,6 @@ function hasExpired({ object, owners }: PastObject): boolean {
     (spec.ttlSecondsAfterFinished !== undefined || owners.some(owner => owner.kind === 'CronJob')) &&
     conditions.some(each => isJsonObject(each) && (each.type === 'Complete' || each.type === 'Failed'))
   );
-}
-
-/** Returns the keys of the objects with which an object is deleted, besides its owners. */
-function whatItDependsOn({ prefix, described: { namespace, group, resource, what } }: StoredPlace) {
-  const definitions = `${prefix}/apiextensions.k8s.io/customresourcedefinitions`;
-  return {
-    ...(namespace !== undefined && { namespace: bytesFromText(`${prefix}/namespaces/${namespace}`) }),
-    ...(what === 'customResource' && { definition: bytesFromText(`${definitions}/${resource}.${group}`) }),
-  };
 }
 
 /** Returns the keys of what decides over an object, at the revision of its last state. */

@@ -1,6 +1,8 @@
+import { bytesFromText } from '../../base/bytes';
 import { decodeValueMetadata, type JsonValue } from '../../kubernetes';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { objectAt, textAt } from '../../kubernetes/json';
+import type { StoredPlace } from '../../kubernetes/registryObjects';
 
 /** An entry of `metadata.ownerReferences`. */
 export interface OwnerLink {
@@ -68,4 +70,13 @@ function ownerOf(reference: JsonValue): readonly OwnerLink[] {
     typeof uid === 'string'
     ? [{ apiVersion, kind, name, uid, isController: controller === true }]
     : [];
+}
+
+/** Returns the keys of the objects with which an object is deleted, besides its owners. */
+export function whatItDependsOn({ prefix, described: { namespace, group, resource, what } }: StoredPlace) {
+  const definitions = `${prefix}/apiextensions.k8s.io/customresourcedefinitions`;
+  return {
+    ...(namespace !== undefined && { namespace: bytesFromText(`${prefix}/namespaces/${namespace}`) }),
+    ...(what === 'customResource' && { definition: bytesFromText(`${definitions}/${resource}.${group}`) }),
+  };
 }

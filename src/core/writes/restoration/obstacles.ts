@@ -1,11 +1,14 @@
 /** Finds out what will not be as it was when deleted Kubernetes objects return. */
+
+import { throwUnless } from '../../base/errors';
 import type { CallOptions } from '../../base/keyValue';
 import { keyText } from '../../keyspace/keyText';
 import { type JsonObject, objectAt, objectsAt } from '../../kubernetes/json';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import { type AddressConflict, addressesOf, findConflicts } from './addresses';
 import { type ClaimedVolumes, claimFacts, findReclaimed, findVolumes, volumeFacts } from './claimedVolumes';
-import { formerFacts, type ObjectSource } from './readObjects';
+import { whatItDependsOn } from './objectLinks';
+import { currentFacts, formerFacts, type ObjectSource } from './readObjects';
 import { replaceUids } from './replaceUids';
 import type { RestorationPlan } from './restoration';
 
@@ -19,6 +22,8 @@ export interface Obstacles extends ClaimedVolumes {
   readonly ownersUnknown: readonly Uint8Array[];
   /** Addresses of Services and Ingresses that others have now. */
   readonly conflicts: readonly AddressConflict[];
+  /** The keys of the namespaces and definitions that returning objects require, and that neither exist nor return. */
+  readonly required: readonly Uint8Array[];
   /** Jobs that were not finished, and run again. Those of a CronJob are included: they do so regardless of its schedule. */
   readonly jobs: readonly Uint8Array[];
   /** CronJobs that are not suspended. They start at once if they have missed a run. */
@@ -75,8 +80,19 @@ export async function findObstacles(
     ({ links, exists, place }) => links.isUnreadable && !exists && ownersIn.has(place.described.namespace),
   );
   const returning = new Set(planned.map(({ key }) => keyText(key)));
+  const parents = planned
+    // The objects of OpenShift have their namespaces below a different prefix.
+    .flatMap(({ place, exists }) =>
+      exists || place.prefix === '/openshift.io' ? [] : Object.values(whatItDependsOn(place)),
+    )
+    .filter(key => !returning.has(keyText(key)));
+  const required = [...new Map(parents.map(key => [keyText(key), key])).values()];
+  const existing = await currentFacts(target, required, () => true, options).catch(error =>
+    throwUnless(error, 'auth.permissionDenied'),
+  );
   return {
     ...claimed,
+    required: required.filter(key => existing && !existing.has(keyText(key))),
     ...(await findConflicts(target, addressed, returning, options)),
     reclaimed: await findReclaimed(target, claims, volumes, claimed.bindings, options),
     ownersUnknown: ownersUnknown.map(({ key }) => key),

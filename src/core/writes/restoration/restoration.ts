@@ -14,7 +14,7 @@ import { linksOf, type ObjectLinks } from './objectLinks';
 import { planReturn, type ReturningKey, type ReturnPlan } from './planReturn';
 import { readAtOnce, readStates, usableStates } from './usableStates';
 import type { ValueCodec } from './valueCodec';
-import { valueToWrite } from './valueToWrite';
+import { valueToWrite, withLaterGeneration } from './valueToWrite';
 
 /** A key to restore. */
 export interface FormerKey {
@@ -188,9 +188,14 @@ async function changesOf(
   const changes: PlannedChange[] = [];
   const conflicts: AppliedChange[] = [];
   for (const [{ key, exists, expectedModRevision }, desired] of wanted) {
-    const change = exists ? overwritten.get(keyText(key)) : { ...desired, lease: desired.lease ?? 0n };
+    const change: PlannedChange | undefined = exists
+      ? overwritten.get(keyText(key))
+      : { ...desired, lease: desired.lease ?? 0n };
     if (change && (change.before?.modRevision ?? 0n) === expectedModRevision) {
-      changes.push(change);
+      const { value, before } = change;
+      changes.push(
+        value && before ? { ...change, value: await withLaterGeneration(codec, { key, value }, before.value) } : change,
+      );
     } else if (change) {
       conflicts.push({ change, outcome: 'conflict', conflict: key });
     }

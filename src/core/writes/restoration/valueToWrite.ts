@@ -1,4 +1,10 @@
+import { throwUnless } from '../../base/errors';
 import type { KeyValue } from '../../base/keyValue';
+import { decodeValue } from '../../kubernetes/decodeValue';
+import { hasSameDesiredState } from '../../kubernetes/editing/omissions';
+import { numberAt, objectAt } from '../../kubernetes/json';
+import { renderJson } from '../../kubernetes/render/renderValue';
+import { encodeEditInThread } from '../../kubernetes/thread';
 import { type Binding, withBinding } from './binding';
 import { replaceUids } from './replaceUids';
 import { changedValue, type ValueCodec } from './valueCodec';
@@ -12,5 +18,33 @@ export function valueToWrite(
   return changedValue(codec, state, async plaintext => {
     const replaced = replaceUids(plaintext, uids);
     return binding ? withBinding(state.key, replaced, binding) : replaced;
+  });
+}
+
+/**
+ * Returns a former object whose generation continues that of the current one, as with an API server. Controllers ignore a generation that
+ * they have already seen. Any other value is returned as it is.
+ */
+export function withLaterGeneration(
+  codec: ValueCodec,
+  state: Pick<KeyValue, 'key' | 'value'>,
+  current: Uint8Array,
+): Promise<Uint8Array> {
+  const { key } = state;
+  return changedValue(codec, state, async value => {
+    const decoded = decodeValue(key, value);
+    const [object, stored] = [
+      objectAt(decoded.object),
+      objectAt(decodeValue(key, await codec.plaintextOf(key, current)).object),
+    ];
+    const [former, last] = [object, stored].map(each => numberAt(each, 'metadata', 'generation'));
+    const generation = last && (hasSameDesiredState(object, stored) ? last : last + 1);
+    if (decoded.kind === undefined || !generation || (former ?? 0) >= generation) {
+      return value;
+    }
+    const raised = { ...object, metadata: { ...objectAt(object, 'metadata'), generation } };
+    // An object that the schema does not permit is written as it is.
+    const encoding = encodeEditInThread(decoded, renderJson({ ...decoded, object: raised }), 'json');
+    return (await encoding.catch(error => throwUnless(error, 'edit.invalid'))) ?? value;
   });
 }

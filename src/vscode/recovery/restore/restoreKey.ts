@@ -4,6 +4,7 @@ import { changeLine } from '../../../capabilities/keys/changeLines';
 import {
   adoptPrefixes,
   type ComparisonRequest,
+  definitionContent,
   keyRestoration,
   type ListedDifference,
   readFormerState,
@@ -19,6 +20,7 @@ import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterCha
 import { untilUnchanged } from '../../shared/writes/keyChanges';
 import { closeDifference, openDifference } from '../compare/openDifference';
 import { followRestoration } from './restoreCheck';
+import { restoreKeys } from './restoreKeys';
 
 /**
  * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The transaction expects
@@ -51,6 +53,11 @@ async function showAndRestore(
   });
   await adoptPrefixes(cluster, source);
   const former = await readFormerState(source, listed);
+  const content = await definitionContent(cluster, source, former);
+  if (content) {
+    await restoreKeys(services, { ...request, prefix: content.prefix }, content, cluster.generation);
+    return true;
+  }
   const describeChange = await loadDescribeChange(cluster.etcdPrefixes);
   return untilUnchanged(async isRetry => {
     const { keyValues, revision: now } = await cluster.store.range({ key });

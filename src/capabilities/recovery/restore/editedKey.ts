@@ -1,0 +1,110 @@
+/** Restores of a key that was not deleted, but edited. */
+
+import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../../core/base/bytes';
+import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
+import { keyText } from '../../../core/keyspace/keyText';
+import { readKey } from '../../../core/keyspace/readKey';
+import { hasSameDesiredState } from '../../../core/kubernetes/editing/omissions';
+import { fieldAt, numberAt, objectAt, textAt, withValueAt } from '../../../core/kubernetes/json';
+import { writeJson } from '../../../core/kubernetes/render/renderValue';
+import { factsIn } from '../../../core/writes/restoration/readObjects';
+import { quoted } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import type { RunContext } from '../../capability';
+import { type ClusterChange, refusedChange } from '../../clusterChange';
+import { optionName } from '../../commandText';
+import { historyCapability } from '../../history/historyCapability';
+import type { ChangedCluster } from '../../keys/changedCluster';
+import type { Source } from '../../source';
+import { keyWrite } from '../../values/putCapability';
+import type { FormerState } from './keyRestoration';
+import { corruptionLines, isFromOtherCluster, sidesOf } from './restoreSource';
+
+const maxOffered = 5;
+
+/**
+ * Returns the refusal that lists the last edits of a key, each with the option that restores the value before it. Undefined if it has none.
+ * The last edit is not simply taken back, because repeating that restore would bring it back.
+ */
+export async function revisionChoice(
+  source: Source,
+  key: Uint8Array,
+  context: RunContext,
+): Promise<ClusterChange | undefined> {
+  const { writes } = await historyCapability.run(source, { key: keyText(key), limit: maxOffered }, context);
+  const created = writes.items.findIndex(({ version }) => version === 1n);
+  const edits = created < 0 ? writes.items : writes.items.slice(0, created);
+  if (edits.length === 0) {
+    return undefined;
+  }
+  const oldest = await oldestRevision(source.reader, key, edits[0]?.revision ?? 1n, context);
+  const items = edits
+    .filter(({ revision }) => revision > oldest)
+    .map(({ revision, summary }) => [
+      { code: `${optionName('revision')} ${revision - 1n}` },
+      ' ',
+      l10n.t('before: {0}', summary),
+    ]);
+  return {
+    ...refusedChange(
+      l10n.t('Nothing was written: {0} was not deleted, but edited.', quoted(key)),
+      items.length > 0
+        ? l10n.t('Specify the revision to restore, and {0} for a single field.', optionName('field'))
+        : l10n.t('Earlier revisions were compacted. A snapshot or a write-ahead log can have them.'),
+    ),
+    consequences: items.length > 0 ? [{ title: l10n.t('Newest First'), items }] : [],
+  };
+}
+
+/**
+ * Returns the write that gives one field of an object its former value, or removes it if it had none. It is checked like any other edit.
+ * @param field As reports print it: `spec.containers[0].image`.
+ */
+export async function fieldRestoration(
+  cluster: ChangedCluster,
+  source: Source,
+  { keyValue: former }: FormerState,
+  field: string,
+  context: RunContext,
+): Promise<ClusterChange> {
+  const { key } = former;
+  const { from, to } = sidesOf(cluster, source);
+  const current = await readKey(cluster.store, key);
+  const before = await factsIn(from, former, object => object);
+  const now = current && (await factsIn(to, current, object => object));
+  // The questions about such sources are part of the restore of a whole key.
+  if (!before || !now || (await corruptionLines(source)).length > 0 || (await isFromOtherCluster(cluster, source))) {
+    return refusedChange(
+      l10n.t(
+        'Nothing was written: a field can only be restored in an existing Kubernetes object, from an intact source of the same cluster.',
+      ),
+    );
+  }
+  const path = [...field.matchAll(/\["([^"]+)"\]|\[(\d+)\]|([^.[\]"]+)/g)].map(
+    ([, name, index, plain]) => name ?? plain ?? Number(index),
+  );
+  const value = fieldAt(before, path);
+  const isKnown = path.length > 0 && (value !== undefined || fieldAt(now, path) !== undefined);
+  // A position in a list can be a different container by now.
+  const isSameItem = path.every((part, at) => {
+    const [one, other] = [before, now].map(object => fieldAt(object, path.slice(0, at + 1)));
+    return (
+      typeof part === 'string' ||
+      (one !== undefined && other !== undefined && textAt(one, 'name') === textAt(other, 'name'))
+    );
+  });
+  if (!isKnown || !isSameItem) {
+    return refusedChange(
+      l10n.t(
+        "Nothing was written: the two revisions have no common field '{0}'. Name a field as in spec.containers[0].image, or a whole list.",
+        shortened(field),
+      ),
+    );
+  }
+  const edited = objectAt(withValueAt(now, path, value));
+  const last = numberAt(now, 'metadata', 'generation');
+  const generation = last && (hasSameDesiredState(edited, now) ? last : last + 1);
+  const text = writeJson(withValueAt(edited, ['metadata', 'generation'], generation) ?? null);
+  return keyWrite(cluster, key, bytesFromText(text), { before: current }, context);
+}
