@@ -79,6 +79,7 @@ function show(view: ReportView): void {
     ...(notice ? [element('div', { class: 'notice' }, icon(icons.information), paragraph(notice))] : []),
     ...(stages ? [drawStages(stages)] : []),
     progress ? progressLine(title, progress) : drawVerdict(verdict, verdictActions),
+    ...(view.secondVerdict && !progress ? [drawSecondVerdict(view.secondVerdict)] : []),
     ...sections.map(keptSection),
   ]);
   drawn.finish();
@@ -88,6 +89,15 @@ function show(view: ReportView): void {
 
 function drawVerdict(verdict: ReportView['verdict'], actions: readonly ReportAction[]): HTMLElement {
   return drawn.of([verdict, actions], () => verdictCard({ ...verdict, buttons: actions.map(actionButton) }));
+}
+
+function drawSecondVerdict({ level, sentence, detail }: ReportView['verdict']): HTMLElement {
+  return element(
+    'p',
+    { class: `second-verdict ${level}` },
+    icon(icons[level]),
+    element('span', {}, element('strong', {}, sentence), ' ', detail),
+  );
 }
 
 /** Leaves a section in place if it has not changed. Not those with a state of their own, such as the rows of a list. */

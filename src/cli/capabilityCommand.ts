@@ -21,6 +21,7 @@ import { bytesFromText } from '../core/base/bytes';
 import { replacePrivateFile } from '../core/base/partialFiles';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
 import { notWrittenSentence } from '../report/notWrittenSentence';
+import { verdictsOf } from '../report/reportView';
 import type { Level } from '../report/verdict';
 import { jsonLine, jsonText } from '../report/writers/dataFormats';
 import { htmlOfReport } from '../report/writers/reportHtml';
@@ -284,7 +285,8 @@ async function answer(
   const gaps = context.completeness?.sentences ?? [];
   const report = withGaps(capability.report(result), gaps);
   const isFailure = (level: Level) => level === 'bad' || (level === 'warning' && options.failOn === 'warning');
-  const isFailed = gaps.length > 0 || (capability.fails?.(result) ?? isFailure(report.verdict.level));
+  const isFailed =
+    gaps.length > 0 || (capability.fails?.(result) ?? verdictsOf(report).some(({ level }) => isFailure(level)));
   const data = (ending: string) => {
     const text = capability.formats?.find(format => format.ending === ending)?.write(result) ?? jsonText(report);
     return ending === 'json' && gaps.length > 0

@@ -741,11 +741,7 @@ export const commandList = {
     palette: [context.isBrowsingRevision],
     menus: [keyspace.row('2_open@4', is('past')), keyspace.row('inline@1', is('past'))],
   },
-  runHealthCheck: {
-    title: 'Run Health Check',
-    icon: 'pulse',
-    menus: [inCheck('0_health@1', is('connection live'), notKine)],
-  },
+  runHealthCheck: { title: 'Run Health Check', icon: 'pulse', menus: [inCheck('0_health@1', is('connection live'))] },
   diagnose: {
     title: 'Diagnose…',
     icon: 'pulse',

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { andMore } from './messageText';
+import { andMore, numberText } from './messageText';
 import type { Prose } from './reportView';
 import { shownKey } from './shownKey';
 
@@ -42,4 +42,16 @@ export function gapText(gap: 'file' | 'permissions'): string {
 /** Returns the note of a report that is not about the current keys of a cluster. */
 export function notCurrentText(): string {
   return l10n.t('This is a snapshot or an earlier revision. Check the cluster itself before you change anything.');
+}
+
+export function undecodableText(count: number): string {
+  return counted(count, l10n.t('1 object cannot be decoded'), more =>
+    l10n.t('{count} objects cannot be decoded', { count: numberText(more) }),
+  );
+}
+
+export function atLimitAdvice(): string {
+  return l10n.t(
+    'An object is at the default limit: the API server may be unable to update it, or to delete it if it has a finalizer. Make the named field smaller first. For a status, which its controller writes again, the command removes it.',
+  );
 }

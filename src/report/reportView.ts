@@ -276,8 +276,14 @@ export interface ReportView {
   readonly finder?: ReportAction;
   readonly verdict: Verdict;
   readonly verdictActions?: readonly ReportAction[];
+  /** The answer to a second question, below the first. It is less urgent, but its level can be worse. */
+  readonly secondVerdict?: Verdict;
   readonly sections: readonly ReportSection[];
   readonly actions: readonly ReportAction[];
+}
+
+export function verdictsOf({ verdict, secondVerdict }: ReportView): readonly Verdict[] {
+  return secondVerdict ? [verdict, secondVerdict] : [verdict];
 }
 
 /** Returns a paragraph of a finding, from a text as {@link prose} takes it. */

@@ -5,7 +5,7 @@ import { isPlainName } from '../core/kubernetes/kubectlCommands';
 import { nameText } from './messageText';
 
 /** Returns why it is unavailable, without a period. */
-export function unavailableApiText({ service, reason }: UnavailableApi): string {
+export function unavailableApiText({ service, reason }: Omit<UnavailableApi, 'name'>): string {
   const facts = { service: nameText(service), reason: nameText(reason) };
   switch (reason) {
     case 'ServiceNotFound':

@@ -169,6 +169,7 @@ for (const series of ['0.17', '0.13'] as const) {
         [['list', '/registry/'], /configmaps/],
         [['get', '/registry/namespaces/shop'], /kind: Namespace/],
         [['search', 'of /x/a_b', '--in', 'values'], /\/x\/a_b/],
+        [['health'], /kine works[\s\S]*revisions are kept/],
         [['space'], /\/registry\//],
       ] as const) {
         const { stdout, stderr } = await run(...args);
@@ -178,7 +179,7 @@ for (const series of ['0.17', '0.13'] as const) {
 
     it('refuses writes and maintenance, and says why', async () => {
       await rejectsWith(store.put(bytes('/new'), emptyBytes), 'store.readOnly', { reason: 'kine' });
-      for (const args of [['delete', '/x/a', '--yes'], ['health'], ['members'], ['access', 'show'], ['free-space']]) {
+      for (const args of [['delete', '/x/a', '--yes'], ['members'], ['access', 'show'], ['free-space']]) {
         assert.match((await run(...args)).stderr, /is kine, which emulates only a part of etcd/, args[0]);
       }
       assert.ok(await store.get(bytes('/x/a')));

@@ -1,5 +1,8 @@
+import { bytesFromText } from '../base/bytes';
 import { throwIfAborted } from '../base/errors';
 import type { EtcdStore } from '../etcd';
+import { oldestRevision } from '../keyspace/history/oldestRevision';
+import { mapFact } from './checks/checkTools';
 import {
   authenticationFacts,
   compactionFacts,
@@ -21,6 +24,7 @@ import { type SampledKeyspace, sampleKeyspace, withKeyspace } from './kubernetes
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
 import { Deadline } from './members/deadline';
 import { MemberProbing } from './members/probeMember';
+import { withOtherPorts } from './members/probePorts';
 import { alarmType } from './members/statusAlarms';
 
 export interface CollectFactsOptions {
@@ -96,7 +100,12 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     standings.wait.then((members = []) => hashMembers(members, { ...comparing, isSkipped: isLight })),
     standings.wait.then((members = []) => findRevisionGap(members, comparing)),
   ]);
-  const members = await Promise.all(cluster.members.map(member => probing.whole(member)));
+  const members = await Promise.all(
+    cluster.members.map(async member => {
+      const probed = await probing.whole(member);
+      return isLight ? probed : withOtherPorts(probed, comparing);
+    }),
+  );
   const facts: HealthFacts = {
     ...cluster,
     ...(isLight && { isLight }),
@@ -111,6 +120,43 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   };
   const sampled = await sampling;
   return sampled ? withKeyspace(facts, sampled, signal) : facts;
+}
+
+/**
+ * Collects the facts that kine has: those of its keys, its history and the size of its database.
+ * @throws {EtcdscopeError} `cancelled`, and the error of the first read.
+ */
+export async function collectKineFacts(
+  store: EtcdStore,
+  { signal, isLight }: CollectFactsOptions = {},
+): Promise<HealthFacts> {
+  const [takenAt, started] = [Date.now(), performance.now()];
+  const key = bytesFromText('/registry/health');
+  const { revision: currentRevision } = await store.range({ key }, { signal });
+  const readMilliseconds = performance.now() - started;
+  const [status, oldest, sampled] = await Promise.all([
+    factOf(store.status({ signal })),
+    factOf(oldestRevision(store, key, currentRevision, { signal })),
+    sampleKeyspace(store, new Deadline(defaultDeadline), signal, isLight ? maxLightBytes : undefined),
+  ]);
+  const absent = notAsked('notWanted');
+  const facts: HealthFacts = {
+    takenAt,
+    durationMilliseconds: performance.now() - started,
+    ...(isLight && { isLight }),
+    kine: { readMilliseconds, ...(status.value && { databaseSize: Number(status.value.databaseSize) }) },
+    configuredEndpoints: store.endpoints,
+    members: [],
+    unmatchedEndpoints: [],
+    hasCredentials: false,
+    hasClientCertificate: store.memberAccess.hasClientCertificate,
+    memberList: absent,
+    alarmList: absent,
+    authentication: absent,
+    consistency: absent,
+    compaction: mapFact(oldest, revision => known({ currentRevision, compactRevision: revision > 1n ? revision : 0n })),
+  };
+  return withKeyspace(facts, sampled, signal);
 }
 
 function withHash(member: MemberFacts, { members }: ClusterFacts, hash: MemberFacts['hash']): MemberFacts {

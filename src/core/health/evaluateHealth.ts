@@ -21,6 +21,7 @@ import {
   raftIndexLag,
   raftTerm,
 } from './checks/consensus';
+import { kineReads, kineSize } from './checks/kine';
 import {
   apiServices,
   eventsShare,
@@ -28,14 +29,32 @@ import {
   memberNodes,
   restoredRevision,
   secretsEncryption,
+  stuckDeletions,
+  undecodableObjects,
+  webhooks,
 } from './checks/kubernetes';
 import { backendCommit, peerRoundTrip, readLatency, requestLatency, walFsync } from './checks/latency';
+import { gateway, peerCertificates } from './checks/ports';
 import { authentication, certificateExpiry, clientCertificate, clockSkew, plainHttp } from './checks/security';
 import { compaction, databaseSize, largeObjects, quotaUse, reclaimableSpace } from './checks/space';
 import { versionKnownBad, versionSupported, versionsEqual } from './checks/versions';
 import type { HealthFacts } from './healthFacts';
-import type { CheckId, HealthCheck, HealthReport } from './healthReport';
+import type { CheckId, CheckStatus, HealthArea, HealthCheck, HealthReport } from './healthReport';
 import { type ThresholdChanges, thresholdsWith } from './thresholds';
+
+const keyspaceChecks: readonly Check[] = [
+  secretsEncryption,
+  restoredRevision,
+  apiServices,
+  webhooks,
+  undecodableObjects,
+  stuckDeletions,
+  eventsShare,
+  largeObjects,
+  largestResource,
+];
+
+const kineChecks: readonly Check[] = [kineReads, kineSize, compaction, plainHttp, ...keyspaceChecks];
 
 /** By group. `checkViews` sorts them for display. */
 const checks: readonly Check[] = [
@@ -45,6 +64,7 @@ const checks: readonly Check[] = [
   readyz,
   advertisedAddresses,
   peerUrls,
+  gateway,
   memberCount,
   unstartedMembers,
   unusedEndpoints,
@@ -75,15 +95,11 @@ const checks: readonly Check[] = [
   versionSupported,
   versionKnownBad,
   certificateExpiry,
+  peerCertificates,
   clientCertificate,
   authentication,
   plainHttp,
-  secretsEncryption,
-  restoredRevision,
-  apiServices,
-  eventsShare,
-  largeObjects,
-  largestResource,
+  ...keyspaceChecks,
 ];
 
 /**
@@ -103,29 +119,59 @@ const provingHealth: ReadonlySet<CheckId> = new Set([
   'secretsEncryption',
 ]);
 
+/** Certificates are not among them, because an expired one stops the cluster. */
+const aboutSecurity: ReadonlySet<CheckId> = new Set([
+  'secretsEncryption',
+  'authentication',
+  'plainHttp',
+  'versionsEqual',
+  'versionSupported',
+  'versionKnownBad',
+]);
+
+export function areaOfCheck(id: CheckId): HealthArea {
+  return aboutSecurity.has(id) ? 'security' : 'operation';
+}
+
 /**
  * Evaluates the facts. The same facts always produce the same report. The report is plain data that can be serialized as
  * JSON.
+ * @param only Omits the checks of the other area.
  */
-export function evaluateHealth(facts: HealthFacts, changes: ThresholdChanges = {}): HealthReport {
+export function evaluateHealth(facts: HealthFacts, changes: ThresholdChanges = {}, only?: HealthArea): HealthReport {
   const thresholds = thresholdsWith(changes);
   // Each check returns a result with its own id, so every result is a member of the union.
-  const results = checks.flatMap(check => check(facts, thresholds) ?? []) as readonly HealthCheck[];
-  const counts = { ok: 0, warning: 0, critical: 0, unknown: 0 };
-  for (const { status } of results) {
-    counts[status]++;
-  }
-  const notChecked = results
-    .filter(({ id, status }) => status === 'unknown' && provingHealth.has(id))
-    .map(({ id }) => id);
+  const all = (facts.kine ? kineChecks : checks).flatMap(
+    check => check(facts, thresholds) ?? [],
+  ) as readonly HealthCheck[];
+  const ofArea = (area: HealthArea) => all.filter(({ id }) => areaOfCheck(id) === area);
+  const results = only ? ofArea(only) : all;
+  const areas = only ? [only] : (['operation', 'security'] as const);
   return {
-    verdict:
-      counts.critical > 0 ? 'critical' : counts.warning > 0 ? 'warning' : notChecked.length > 0 ? 'unknown' : 'ok',
-    notChecked,
-    counts,
+    verdict: verdictOf(results),
+    verdicts: Object.fromEntries(areas.map(area => [area, verdictOf(ofArea(area))])),
+    notChecked: results.filter(lacksProof).map(({ id }) => id),
+    counts: countStatuses(results),
     checks: results,
     takenAt: facts.takenAt,
     durationMilliseconds: facts.durationMilliseconds,
     ...(facts.clusterId !== undefined && { clusterId: hex(facts.clusterId) }),
   };
+}
+
+export function countStatuses(results: readonly { readonly status: CheckStatus }[]): HealthReport['counts'] {
+  const counts = { ok: 0, warning: 0, critical: 0, unknown: 0 };
+  for (const { status } of results) {
+    counts[status]++;
+  }
+  return counts;
+}
+
+function lacksProof({ id, status }: HealthCheck): boolean {
+  return status === 'unknown' && provingHealth.has(id);
+}
+
+function verdictOf(results: readonly HealthCheck[]): CheckStatus {
+  const problem = (['critical', 'warning'] as const).find(status => results.some(result => result.status === status));
+  return problem ?? (results.some(lacksProof) ? 'unknown' : 'ok');
 }

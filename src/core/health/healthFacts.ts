@@ -2,8 +2,10 @@
 
 import { type ErrorCode, type ErrorFacts, type EtcdscopeError, isEtcdscopeError } from '../base/errors';
 import type { CertificateDetails, ClusterMember, Intermediary, MemberStatus } from '../etcd';
+import type { PeerCertificate } from '../etcd/members/handshake';
 import type { UnavailableApi } from '../kubernetes/apiServices';
 import type { LargestField } from '../kubernetes/largestField';
+import type { DeadWebhook } from './kubernetes/deadWebhooks';
 import type { MemberMetrics } from './metrics/memberMetrics';
 
 export type MemberRole = 'leader' | 'follower' | 'learner';
@@ -97,6 +99,29 @@ export interface MemberFacts {
   readonly hash?: Fact<HashFacts>;
   /** Whether the member accepts clients without a certificate; absent without TLS. */
   readonly acceptsNoCertificate?: Fact<boolean>;
+  /** These two are absent in a light check, and if their ports do not answer from here. */
+  readonly gateway?: GatewayState;
+  readonly peerCertificate?: PeerCertificate;
+}
+
+/** The JSON API below `/v3/`. `refusesCommonName`: with authentication, it accepts no client certificate that has one. */
+export type GatewayState = 'works' | 'off' | 'fails' | 'refusesCommonName';
+
+/** Objects with the same problem. All texts are from the cluster. */
+export interface BlockedObjects {
+  /** The first one. */
+  readonly key: string;
+  readonly count: number;
+  /** The finalizers that they wait for; can be empty. */
+  readonly cause: string;
+}
+
+/** What makes Kubernetes fail to list or to delete something. Only reading all objects shows it. */
+export interface ObjectProblems {
+  readonly undecodable: readonly BlockedObjects[];
+  readonly stuck: readonly BlockedObjects[];
+  /** False if some objects are encrypted, or cannot be read by the user. */
+  readonly isWhole: boolean;
 }
 
 export interface QuorumFacts {
@@ -262,6 +287,12 @@ export interface HealthFacts extends ClusterFacts {
   readonly membersWithoutNode?: readonly bigint[];
   /** Absent if there are none, or if they could not be read. */
   readonly unavailableApis?: readonly UnavailableApi[];
+  /** Absent in a light check. */
+  readonly deadWebhooks?: readonly DeadWebhook[];
+  /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */
+  readonly objectProblems?: Fact<ObjectProblems>;
+  /** Set for kine, which has no members. Its size is in bytes. */
+  readonly kine?: { readonly readMilliseconds: number; readonly databaseSize?: number };
   /** The other keys by top-level prefix, which is the name of the resource: `/app/`. Absent if no member was reached. */
   readonly otherPrefixes?: Fact<readonly ResourceFacts[]>;
   /** Absent if no member was reached. */
@@ -295,6 +326,8 @@ export type NotAskedReason =
   | 'grpcProxy'
   /** Hashing reads the whole database, which is larger than the limit; facts `size`, `limit`. */
   | 'databaseTooLarge'
+  /** Reading all objects would load the cluster for too long. */
+  | 'tooManyObjects'
   /** Fewer than two members can be compared. */
   | 'nothingToCompare'
   /** Too few observations for a percentile; facts `metric`, `observations`, `needed`. */

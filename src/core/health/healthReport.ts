@@ -5,7 +5,8 @@
 
 import type { UnavailableApi } from '../kubernetes/apiServices';
 import type { LargestField } from '../kubernetes/largestField';
-import type { Problem } from './healthFacts';
+import type { BlockedObjects, GatewayState, Problem } from './healthFacts';
+import type { DeadWebhook } from './kubernetes/deadWebhooks';
 
 export type CheckStatus = 'ok' | 'warning' | 'critical' | 'unknown';
 
@@ -209,6 +210,19 @@ export interface CheckMeasures {
     readonly hasOtherRegistries?: true;
   };
   readonly apiServices: { readonly unavailable: readonly UnavailableApi[] };
+  readonly webhooks: { readonly dead: readonly DeadWebhook[] };
+  readonly undecodableObjects: {
+    readonly count: number;
+    readonly objects: readonly BlockedObjects[];
+    readonly isWhole: boolean;
+  };
+  readonly stuckDeletions: CheckMeasures['undecodableObjects'];
+  /** Days until the first one expires, and how many lack the host of their peer URL. */
+  readonly peerCertificates: { readonly worst: number; readonly wrongHosts: number };
+  /** The worst state, and the members that have it. */
+  readonly gateway: { readonly state: GatewayState; readonly names: readonly string[] };
+  readonly kineReads: { readonly worst: number };
+  readonly kineSize: { readonly worst: number };
   /** About the revision of the snapshot that the cluster was restored from. */
   readonly restoredRevision: { readonly revision: string };
   /** The number of members without a Node object. */
@@ -261,9 +275,14 @@ export interface CheckOf<Id extends CheckId> {
 /** A union that is discriminated by `id`. */
 export type HealthCheck = { readonly [Id in CheckId]: CheckOf<Id> }[CheckId];
 
+/** The two questions of a health check: whether the cluster works, and what is wrong with its security and its versions. */
+export type HealthArea = 'operation' | 'security';
+
 export interface HealthReport {
   /** The worst status of all checks; `unknown` if there is no problem, but `notChecked` is not empty. */
   readonly verdict: CheckStatus;
+  /** The same for each area that was evaluated. */
+  readonly verdicts: { readonly [Area in HealthArea]?: CheckStatus };
   /** The checks without a result that a cluster must pass to be called healthy. */
   readonly notChecked: readonly CheckId[];
   readonly counts: Readonly<Record<CheckStatus, number>>;

@@ -132,6 +132,12 @@ function notAskedTexts(): Readonly<Record<NotAskedReason, ProblemText>> {
       summary: l10n.t('too few operations'),
       sentence: l10n.t('The members have handled too few operations to calculate a percentile.'),
     },
+    tooManyObjects: {
+      summary: l10n.t('not checked'),
+      sentence: l10n.t(
+        'A health check does not read this many objects. Find Leftovers, or etcdscope leftovers, checks all of them.',
+      ),
+    },
     notWanted: { summary: l10n.t('not checked'), sentence: l10n.t('This was not checked.') },
   };
 }

@@ -1,5 +1,6 @@
 import { levelSymbols } from '../levels';
 import type { Prose, ReportFinding, ReportSection, ReportTable, ReportView } from '../reportView';
+import { verdictsOf } from '../reportView';
 import { visible } from './markdownText';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 
@@ -21,8 +22,8 @@ const style = `
  * Returns a report as one HTML file without scripts and without anything to load, for auditors and printers. Text from a cluster stays
  * text.
  */
-export function htmlOfReport({ title, facts, notice, verdict, sections }: ReportView): string {
-  const { level, sentence, detail } = verdict;
+export function htmlOfReport(report: ReportView): string {
+  const { title, facts, notice, sections } = report;
   return [
     '<!doctype html>',
     '<html lang="en">',
@@ -37,7 +38,10 @@ export function htmlOfReport({ title, facts, notice, verdict, sections }: Report
     `<h1>${textHtml(title)}</h1>`,
     `<p class="facts">${facts.map(textHtml).join(' · ')}</p>`,
     ...(notice ? [`<p>${proseHtml(notice)}</p>`] : []),
-    `<div class="verdict ${level}"><strong>${levelSymbols[level]} ${textHtml(sentence)}</strong><br>${textHtml(detail)}</div>`,
+    ...verdictsOf(report).map(
+      ({ level, sentence, detail }) =>
+        `<div class="verdict ${level}"><strong>${levelSymbols[level]} ${textHtml(sentence)}</strong><br>${textHtml(detail)}</div>`,
+    ),
     ...sections.flatMap(sectionHtml),
     '</body>',
     '</html>',

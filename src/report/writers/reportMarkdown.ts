@@ -12,18 +12,21 @@ import {
   type ReportTable,
   type ReportTreemap,
   type ReportView,
+  verdictsOf,
 } from '../reportView';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from './markdownText';
 
 /** Returns a report as Markdown, for files, tickets and chats. Text from a cluster stays text. */
-export function markdownOfReport({ title, facts, notice, verdict, sections }: ReportView): string {
-  const { level, sentence, detail } = verdict;
+export function markdownOfReport(report: ReportView): string {
+  const { title, facts, notice, sections } = report;
   return [
     `# ${markdownText(title)}`,
     facts.map(markdownText).join(' · '),
     ...(notice ? [proseMarkdown(notice)] : []),
-    `**${levelSymbols[level]} ${markdownText(sentence)}**`,
-    ...(detail === '' ? [] : [markdownText(detail)]),
+    ...verdictsOf(report).flatMap(({ level, sentence, detail }) => [
+      `**${levelSymbols[level]} ${markdownText(sentence)}**`,
+      ...(detail === '' ? [] : [markdownText(detail)]),
+    ]),
     ...sections.flatMap(sectionMarkdown),
     '',
   ].join('\n\n');

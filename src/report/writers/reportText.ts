@@ -1,5 +1,6 @@
 import { levelSymbols } from '../levels';
 import type { Prose, ReportFinding, ReportSection, ReportStep, ReportTable, ReportView } from '../reportView';
+import { verdictsOf } from '../reportView';
 import type { Level } from '../verdict';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 
@@ -18,15 +19,15 @@ export function terminalText(text: string): string {
 }
 
 /** Returns a report as plain text, for a terminal or an agent. Line breaks in text from a cluster are removed. */
-export function textOfReport(
-  { title, facts, notice, verdict, sections }: ReportView,
-  options: TextOptions = {},
-): string {
+export function textOfReport(report: ReportView, options: TextOptions = {}): string {
+  const { title, facts, notice, sections } = report;
   const page = new Page(options);
   page.add([[title, ...facts].join(' · ')], { style: 'faint' });
   page.gap();
-  page.headline(verdict.level, verdict.sentence);
-  page.add([verdict.detail], { first: '  ' });
+  for (const { level, sentence, detail } of verdictsOf(report)) {
+    page.headline(level, sentence);
+    page.add([detail], { first: '  ' });
+  }
   if (notice) {
     page.add(notice, { first: `${levelSymbols.warning} `, style: 'warning' });
   }

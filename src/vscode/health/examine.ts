@@ -2,7 +2,7 @@ import { type HealthOutcome, healthCapability, storesKubernetes } from '../../ca
 import type { ClusterSource } from '../../capabilities/source';
 import { isOutage } from '../../core/base/errors';
 import type { ThresholdChanges } from '../../core/health/thresholds';
-import { connectedCluster } from '../shared/connections/connectedSource';
+import { connectedServer } from '../shared/connections/connectedSource';
 import type { Connections } from '../shared/connections/connection';
 
 export interface ExamineOptions {
@@ -28,7 +28,7 @@ export async function examine(
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
   let source: ClusterSource;
   try {
-    source = await connectedCluster(connections, connectionId);
+    source = await connectedServer(connections, connectionId);
   } catch (error) {
     const connection = connections.find(connectionId);
     if (connection === undefined || !isOutage(error)) {

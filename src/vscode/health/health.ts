@@ -17,7 +17,7 @@ import { Emitter } from '../../core/base/emitter';
 import { hasCode, isOutage } from '../../core/base/errors';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
-import { type Connection, isKine, isLive } from '../shared/connections/connection';
+import { type Connection, isLive } from '../shared/connections/connection';
 import { Poller } from '../shared/connections/poller';
 import { setStatusBarMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { saveResult } from '../shared/dialogs/saveReport';
@@ -112,7 +112,7 @@ export class Health extends DisposableOwner {
     const connection = this.services.connections.find(connectionId);
     const last = this.checks.last(connectionId);
     const isKnown = last && (this.fullyChecked.has(connectionId) || Date.now() - takenAtOf(last) < maxGlanceAge);
-    if (!connection || isKine(connection) || isKnown) {
+    if (!connection || isKnown) {
       return;
     }
     if (isLive(connection)) {
@@ -161,7 +161,7 @@ export class Health extends DisposableOwner {
     for (const connection of this.services.connections.all) {
       const { id } = connection.configuration;
       // The result of a running check is shown by the command that started it.
-      if (signal.aborted || this.checks.isRunning(id) || isKine(connection)) {
+      if (signal.aborted || this.checks.isRunning(id)) {
         continue;
       }
       if (isLive(connection)) {
@@ -175,12 +175,7 @@ export class Health extends DisposableOwner {
   /** Runs a new check if the last verdict may be outdated, or if there is none yet and checks are repeated. */
   private recheck(connection: Connection | undefined): void {
     const id = connection?.configuration.id ?? '';
-    if (
-      !connection ||
-      isKine(connection) ||
-      this.checks.isRunning(id) ||
-      !(this.checks.last(id) || this.rounds.isRunning)
-    ) {
+    if (!connection || this.checks.isRunning(id) || !(this.checks.last(id) || this.rounds.isRunning)) {
       return;
     }
     if (isLive(connection)) {

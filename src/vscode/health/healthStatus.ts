@@ -41,6 +41,7 @@ export function healthStatus(outcome: HealthOutcome, views: readonly CheckView[]
     summary: outage ?? (isUnreached ? l10n.t('not reachable') : summaryOf(verdict, grave.length)),
     threat: threatOf(grave),
     problems: isUnreached ? [problemText(outcome.error, wording).sentence] : grave.map(({ found }) => found),
+    hasPlaintext: grave.some(({ id }) => id === 'secretsEncryption'),
     isOutage: outage !== undefined,
     icon: outage ? 'error' : icons[verdict],
     checkedAt: takenAtOf(outcome),

@@ -3,7 +3,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 
-describe('the findings about a database @slow', function () {
+describe('the findings about a database @anyEtcd @slow', function () {
   this.timeout(240_000);
 
   it('are the same in Health, Space and Free Space if it is never compacted, however little of its quota it uses', () =>
@@ -23,6 +23,24 @@ describe('the findings about a database @slow', function () {
         }),
       );
       assert.equal(new Set(lines).size, 1, lines.join('\n'));
+    }));
+
+  it('have two headlines, of which the worse one or the chosen one sets the exit code', () =>
+    withEtcd({}, async ({ etcd }) => {
+      const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'a', namespace: 'default' } };
+      await etcd.etcdctl(['put', '/registry/secrets/default/a', JSON.stringify(secret)]);
+      const thresholds = JSON.stringify({ readLatency: { warning: 60_000, critical: 60_000 } });
+      const health = (...words: string[]) =>
+        runCommandLine(['health', `--endpoints=${etcd.endpoints}`, `--thresholds=${thresholds}`, ...words]);
+      const both = await health();
+      assert.match(
+        both.stdout,
+        /^✕ Security and versions: 1 of 1 checked Secrets.*\n.*\n▲ etcd works, with a warning/m,
+      );
+      assert.deepEqual(
+        [both.code, (await health('--only=operation')).code, (await health('--only=security')).code],
+        [1, 0, 1],
+      );
     }));
 
   it('are not good in Space while a value is at the limit of a request', () =>

@@ -5,6 +5,7 @@ import { terminatingFinding } from '../../../src/capabilities/maintenance/leftov
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
+import type { CheckStatus } from '../../../src/core/health/healthReport';
 import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
 import type { JsonObject } from '../../../src/core/kubernetes/json';
 import { largestField } from '../../../src/core/kubernetes/largestField';
@@ -12,6 +13,7 @@ import { textOfReport } from '../../../src/report/writers/reportText';
 import { assertIncludes } from '../../support/eventually';
 import { healthFacts, memberFacts, metricsFacts, statusFacts, statusOf } from '../../support/healthFacts';
 import { MemoryReader } from '../../support/memoryReader';
+import { sampleCheck, sampleResult } from './samples';
 
 function textOf(facts: HealthFacts): string {
   const configuration = { id: 'a', name: 'a', endpoints: facts.configuredEndpoints };
@@ -32,6 +34,29 @@ describe('the advice of a health check', () => {
       assert.match(textOf(facts), /No majority of the members agrees.*restore all members from one snapshot/);
       assert.doesNotMatch(textOf(facts), /Remove the member/);
     }
+  });
+
+  it('does not begin with a compaction if current data fills the database', () => {
+    const withCurrent = (estimatedBytes: number) =>
+      healthFacts({
+        members: [memberFacts(1n, { status: statusFacts(1n, { databaseSize: 2_000_000_000n }) })],
+        otherPrefixes: {
+          value: [{ resource: '/jobs/', count: 9000, sampled: 20, sampledBytes: 1000, estimatedBytes }],
+        },
+      });
+    assert.match(textOf(withCurrent(1.8e9)), /Current data fills most of the database/);
+    assert.match(textOf(withCurrent(1e6)), /Compact and defragment the database first/);
+  });
+
+  it('blames the disk for elections only if it is slow', () => {
+    const advice = (walFsync: CheckStatus) =>
+      textOfReport(
+        healthReport(sampleResult([sampleCheck('leaderChanges', 'warning'), sampleCheck('walFsync', walFsync)]), {
+          wording: { connections: { all: [] } },
+        }),
+      );
+    assert.match(advice('critical'), /has also found a slow disk/);
+    assert.doesNotMatch(advice('ok'), /has also found a slow disk/);
   });
 
   it('names the old address of the only member', () => {

@@ -1,5 +1,7 @@
 import type { HealthResult } from '../../../src/capabilities/health/checks/healthOutcome';
 import type { MemberStatus } from '../../../src/core/etcd';
+import { worstStatus } from '../../../src/core/health/checks/checkTools';
+import { areaOfCheck } from '../../../src/core/health/evaluateHealth';
 import { type HealthFacts, known, type MemberFacts, notAsked } from '../../../src/core/health/healthFacts';
 import type {
   CheckId,
@@ -56,6 +58,26 @@ export const sampleMeasures: CheckMeasures = {
   apiServices: {
     unavailable: [{ name: 'v1beta1.metrics.k8s.io', service: 'kube-system/metrics-server', reason: 'ServiceNotFound' }],
   },
+  webhooks: {
+    dead: [
+      {
+        resource: 'validatingwebhookconfigurations',
+        name: 'policy',
+        service: 'policy/hook',
+        reason: 'ServiceNotFound',
+      },
+    ],
+  },
+  undecodableObjects: { count: 2, objects: [{ key: '/registry/pods/shop/web', count: 2, cause: '' }], isWhole: true },
+  stuckDeletions: {
+    count: 1,
+    objects: [{ key: '/registry/namespaces/shop', count: 1, cause: 'example.com/a' }],
+    isWhole: true,
+  },
+  peerCertificates: { worst: 5, wrongHosts: 0 },
+  gateway: { state: 'fails', names: ['member1'] },
+  kineReads: { worst: 800 },
+  kineSize: { worst: 3_000_000_000 },
   restoredRevision: { revision: '1469' },
   secretsEncryption: { count: 25, sampled: 25, plaintext: 9, hasEncrypted: false },
   eventsShare: { share: 0.7, count: 120_000, estimatedBytes: 90_000_000 },
@@ -91,7 +113,20 @@ export function sampleReport(checks: readonly HealthCheck[]): HealthReport {
     counts[status]++;
   }
   const verdict = (['critical', 'warning', 'ok'] as const).find(status => counts[status] > 0) ?? 'unknown';
-  return { verdict, notChecked: [], counts, checks, takenAt: Date.UTC(2026, 4, 6, 3, 7, 8), durationMilliseconds: 812 };
+  const verdicts = Object.fromEntries(
+    checks
+      .map(({ id }) => areaOfCheck(id))
+      .map(area => [area, worstStatus(checks.filter(({ id }) => areaOfCheck(id) === area).map(check => check.status))]),
+  );
+  return {
+    verdict,
+    verdicts,
+    notChecked: [],
+    counts,
+    checks,
+    takenAt: Date.UTC(2026, 4, 6, 3, 7, 8),
+    durationMilliseconds: 812,
+  };
 }
 
 const status: MemberStatus = {

@@ -1,33 +1,55 @@
 import * as l10n from '@vscode/l10n';
-import type { Shape } from '../../../core/base/shape';
-import { collectFacts } from '../../../core/health/collectFacts';
+import type { Shape, ShapeType } from '../../../core/base/shape';
+import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import { evaluateHealth } from '../../../core/health/evaluateHealth';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { type Capability, field, inputOf } from '../../capability';
 import { type HealthOutcome, healthExport } from './healthOutcome';
 import { healthReport } from './healthReportView';
+import { findObjectProblems } from './objectProblems';
 import { parseThresholds } from './thresholdSetting';
 
 const thresholds: Shape<ThresholdChanges> = (value): value is ThresholdChanges =>
   parseThresholds(value).problems.length === 0;
 
-export const thresholdsInput = inputOf({
-  thresholds: field.json(l10n.t('Limits of the checks, as in the setting etcdscope.health.thresholds.'), thresholds),
+const thresholdsField = field.json(
+  l10n.t('Limits of the checks, as in the setting etcdscope.health.thresholds.'),
+  thresholds,
+);
+
+export const thresholdsInput = inputOf({ thresholds: thresholdsField });
+
+const input = inputOf({
+  thresholds: thresholdsField,
+  only: field.choice(
+    l10n.t('Checks only whether etcd works, or only its security and its versions.'),
+    'operation',
+    'security',
+  ),
 });
 
 export const healthCapability: Capability<
   'cluster',
-  { readonly thresholds?: ThresholdChanges | undefined; readonly isLight?: boolean },
+  ShapeType<typeof input> & { readonly isLight?: boolean },
   HealthOutcome
 > = {
   title: l10n.t('Run Health Check'),
   description: l10n.t('Checks all members, and says what needs attention and how to fix it.'),
   needs: 'cluster',
   effect: 'reads',
-  input: thresholdsInput,
-  run: async ({ configuration, store }, input, { signal }) => {
-    const facts = await collectFacts(store, { signal, isLight: input.isLight === true });
-    return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, input.thresholds) };
+  input,
+  run: async (source, { thresholds, only, isLight = false }, context) => {
+    const { configuration, store } = source;
+    const collected = await (store.isKine ? collectKineFacts : collectFacts)(store, {
+      signal: context.signal,
+      isLight,
+    });
+    const objectProblems =
+      isLight || only === 'security' ? undefined : await findObjectProblems(source, collected, context);
+    const facts = objectProblems
+      ? { ...collected, objectProblems, durationMilliseconds: Date.now() - collected.takenAt }
+      : collected;
+    return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, thresholds, only) };
   },
   report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),
   formats: [{ ending: 'json', description: l10n.t('all facts and the result of each check'), write: healthExport }],

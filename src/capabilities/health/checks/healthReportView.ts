@@ -15,7 +15,8 @@ import {
 } from '../../../report/reportView';
 import { sentencesOf, withoutPeriod } from '../../../report/sentences';
 import { dateTimeText } from '../../../report/timeText';
-import { goodIfSeen } from '../../../report/verdict';
+import type { Verdict } from '../../../report/verdict';
+import { healthHeadlines } from './healthHeadlines';
 import {
   type HealthOutcome,
   type HealthResult,
@@ -23,7 +24,7 @@ import {
   storesKubernetes,
   type Unreached,
 } from './healthOutcome';
-import { clusterText, countsText, outdatedText, verdictReasons, verdictWord } from './healthVerdict';
+import { clusterText, outdatedText } from './healthVerdict';
 import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
 import { absentMembers, codes, memberSection } from './memberTable';
 import type { CheckItem, Remedy } from './texts/checkText';
@@ -74,51 +75,30 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
   };
 }
 
-type Content = Pick<ReportView, 'facts' | 'takenAt' | 'verdict' | 'sections'>;
+type Content = Pick<ReportView, 'facts' | 'takenAt' | 'verdict' | 'secondVerdict' | 'sections'>;
 
 function examined(result: HealthResult, { wording }: ReportOptions): Content {
   const { configuration, facts, report } = result;
   const views = checkViews(result, wording);
-  const [reason = '', ...others] = verdictReasons(views);
-  const isGrave = report.verdict === 'critical' || report.verdict === 'warning';
-  const detail = [
-    ...(report.notChecked.length > 0 ? [notCheckedText(report, views)] : []),
-    ...(isGrave ? others.map(sentence => `${sentence}.`) : [`${reason}.`]),
-    countsText(report),
-  ].join(' ');
+  const [verdict, secondVerdict] = healthHeadlines(result, views).values();
   return {
     facts: [
       configuration.name,
-      ...clusterText(facts),
+      ...(facts.kine ? ['kine'] : clusterText(facts)),
       dateTimeText(report.takenAt, textLanguage),
       l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
     ],
     takenAt: report.takenAt,
-    verdict: isGrave
-      ? { level: report.verdict === 'critical' ? 'bad' : 'warning', sentence: reason, detail }
-      : goodIfSeen(
-          report.notChecked.length === 0,
-          { sentence: verdictWord(report.verdict), detail },
-          {
-            level: 'information',
-            sentence: l10n.t('No problem was found, but not everything could be checked'),
-            detail,
-          },
-        ),
+    verdict: verdict as Verdict,
+    ...(secondVerdict && { secondVerdict }),
     sections: [
       ...findingSection(result, views),
-      memberSection(result, wording),
+      ...(facts.kine ? [] : [memberSection(result, wording)]),
       ...noteSection(views),
       ...unknownSection(views),
       ...passedSection(result, views),
     ],
   };
-}
-
-/** Returns what is missing before the cluster can be called healthy. */
-function notCheckedText({ notChecked }: HealthResult['report'], views: readonly CheckView[]): string {
-  const names = views.filter(({ id }) => notChecked.includes(id)).map(({ name }) => name);
-  return l10n.t('Not checked: {names}.', { names: names.join(', ') });
 }
 
 function findingSection({ facts }: HealthResult, views: readonly CheckView[]): readonly ReportSection[] {
@@ -161,6 +141,7 @@ function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 
     diagnose: l10n.t('Diagnose'),
     editConnection: l10n.t('Edit Connection…'),
     editPeerUrls: l10n.t('Edit Peer URLs…'),
+    findLeftovers: l10n.t('Find Leftovers'),
     freeSpace: l10n.t('Free Space…'),
     moveLeader: l10n.t('Move Leader…'),
     planRestore: l10n.t('Restore Plan…'),

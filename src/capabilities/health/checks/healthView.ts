@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ErrorCode } from '../../../core/base/errors';
+import { spaceUses } from '../../../core/health/checks/checkTools';
 import { type HealthFacts, notAsked } from '../../../core/health/healthFacts';
 import type {
   Allowance,
@@ -164,6 +165,10 @@ function clusterOf(result: HealthResult): Cluster {
     hasQuorum: facts.quorum?.isProven !== false,
     hasInvalidCertificate: facts.members.some(({ status }) => invalidCertificate.has(status.problem?.code)),
     hasNoMajority: hasNoMajority(result),
+    isKine: facts.kine !== undefined,
+    hasTls: reached.every(endpoint => endpoint.startsWith('https:')),
+    isFullOfCurrentData: isFullOfCurrentData(facts),
+    statusOf: id => result.report.checks.find(check => check.id === id)?.status ?? 'unknown',
     hasKubernetes: storesKubernetes(result),
     asksForPassword: configuration.username !== undefined,
     ...(leader !== undefined && { leader }),
@@ -176,6 +181,13 @@ function hasNoMajority({ report, facts }: HealthResult): boolean {
   const states = members.flatMap(({ details }) => (details ? [details.join()] : []));
   const largest = Math.max(0, ...states.map(state => states.filter(other => other === state).length));
   return status === 'critical' && states.length === facts.members.length && largest * 2 <= states.length;
+}
+
+/** bbolt needs up to twice the size of its values, so little can be freed if they take most of the file. */
+function isFullOfCurrentData(facts: HealthFacts): boolean {
+  const current = spaceUses(facts).reduce((sum, { estimatedBytes }) => sum + estimatedBytes, 0);
+  const sizes = facts.members.flatMap(({ status }) => (status.value ? [Number(status.value.databaseSize)] : []));
+  return sizes.length > 0 && current > 0.6 * Math.max(...sizes);
 }
 
 const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
@@ -193,7 +205,10 @@ const byWeight = [
   'leaderAgreement',
   'endpointHealth',
   'certificateExpiry',
+  'peerCertificates',
   'clientCertificate',
+  'undecodableObjects',
+  'kineReads',
   'quotaUse',
   'readyz',
   'livez',
@@ -205,6 +220,9 @@ const byWeight = [
   'restoredRevision',
   'peerUrls',
   'apiServices',
+  'webhooks',
+  'stuckDeletions',
+  'gateway',
   'authentication',
   'plainHttp',
   'versionKnownBad',
@@ -219,6 +237,7 @@ const byWeight = [
   'proposalsFailed',
   'compaction',
   'databaseSize',
+  'kineSize',
   'reclaimableSpace',
   'memberCount',
   'learners',
@@ -250,8 +269,6 @@ export const threatsToService: ReadonlySet<CheckId> = new Set([
 
 /** Checks for problems that do not affect whether etcd works or keeps its data. */
 export const securityChecks: ReadonlySet<CheckId> = new Set(['secretsEncryption', 'authentication', 'plainHttp']);
-
-/** Problems first, unknown results before passed checks. */
 
 /**
  * Returns the checks in display order: threats to the service first, then by severity, then by urgency. A member that is down is

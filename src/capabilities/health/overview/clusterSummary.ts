@@ -14,6 +14,8 @@ export interface CheckResult {
   readonly threat?: string | undefined;
   /** One sentence for each problem, the most severe first. */
   readonly problems: readonly string[];
+  /** True if one of them is that Secrets are in plaintext, which both the health check and the audit find. */
+  readonly hasPlaintext?: boolean;
   /** True for a lost quorum or an alarm: etcd does not accept writes, or its data must not be trusted. Only outages are shown in red. */
   readonly isOutage: boolean;
 }
@@ -66,7 +68,8 @@ function summaryOfChecks(results: readonly CheckResult[]): ClusterSummary {
   if (!worst) {
     return { urgency: 'unchecked', summary: l10n.t('not checked') };
   }
-  const count = results.reduce((sum, { problems }) => sum + problems.length, 0);
+  const repeated = results.filter(({ hasPlaintext }) => hasPlaintext).slice(1).length;
+  const count = results.reduce((sum, { problems }) => sum + problems.length, 0) - repeated;
   if (worst.isOutage || count === 0) {
     return { urgency: worst.isOutage ? 'outage' : 'fine', summary: shortened(worst.summary) };
   }

@@ -29,7 +29,7 @@ export function fileOverview(status: ReportView, known: FileKnowledge): ReportVi
     ...fileTiles(known),
     encryptionTile(kept, undefined, now),
     upgradesTile(kept, { kubernetes: true, etcd: false }, now),
-    leftoversTile(kept, now),
+    leftoversTile(kept, undefined, now),
   ];
   return {
     ...status,

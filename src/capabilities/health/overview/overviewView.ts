@@ -1,5 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { areaOfCheck } from '../../../core/health/evaluateHealth';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
+import type { HealthArea } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { kineSentence } from '../../../report/kineSentence';
@@ -13,7 +15,8 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
-import { goodIfSeen } from '../../../report/verdict';
+import { goodIfSeen, type Verdict } from '../../../report/verdict';
+import { healthHeadlines } from '../checks/healthHeadlines';
 import { type HealthOutcome, type OutdatedReason, storesKubernetes, takenAtOf } from '../checks/healthOutcome';
 import { healthReport } from '../checks/healthReportView';
 import { clusterText } from '../checks/healthVerdict';
@@ -62,7 +65,7 @@ const maxResources = 6;
 export function overviewView(known: ClusterKnowledge): ReportView {
   const { name, state, health, wording, outdated, now } = known;
   const report = health && healthReport(health, { wording, outdated });
-  const facts = newestFacts(known);
+  const facts = state === 'kine' ? undefined : newestFacts(known);
   const isBlocked = health?.kind === 'unreached' ? !facts : facts !== undefined && !!conditionOf(facts).outage;
   const tiles = tilesOf(known, facts, isBlocked);
   const [first, ...rest] = report?.sections ?? [];
@@ -122,7 +125,7 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
     ...(has.etcd ? [backupTile(kept, now)] : []),
     ...(has.kubernetes ? [dimmed(encryptionTile(kept, health, now))] : []),
     dimmed(upgradesTile(kept, has, now)),
-    ...(has.kubernetes ? [dimmed(leftoversTile(kept, now))] : []),
+    ...(has.kubernetes ? [dimmed(leftoversTile(kept, health, now))] : []),
   ];
 }
 
@@ -130,9 +133,10 @@ interface Problem {
   readonly level: 'warning' | 'bad';
   readonly sentence: string;
   readonly actions: readonly ReportAction[];
+  readonly area: HealthArea;
 }
 
-type Headline = Pick<ReportView, 'verdict' | 'verdictActions'>;
+type Headline = Pick<ReportView, 'secondVerdict' | 'verdict' | 'verdictActions'>;
 
 function headline(
   known: ClusterKnowledge,
@@ -158,7 +162,8 @@ function headline(
       verdictActions: [diagnose, edit, { ...connect, isPrimary: false }],
     };
   }
-  const [worst, ...others] = problemsOf(known, findings, tiles);
+  const problems = problemsOf(known, findings, tiles);
+  const [worst] = problems;
   // Until the health check has ended, only a threat that the members report can become the headline.
   if (!health && state !== 'kine' && !tiles.some(({ problem, isThreat }) => problem && isThreat)) {
     const sentence = state === 'connecting' ? l10n.t('Connecting…') : l10n.t('Checking the cluster…');
@@ -167,12 +172,32 @@ function headline(
   if (!worst) {
     return { verdict: calmVerdict(known, tiles) };
   }
-  const also = [...others.slice(0, maxAlso).map(({ sentence }) => sentence), ...andMore(others.length - maxAlso)];
-  const detail = also.length > 0 ? l10n.t('Also: {0}', also.join(' · ')) : '';
+  const verdictOf = (area: HealthArea) => problemVerdict(problems.filter(problem => problem.area === area));
+  const otherArea = worst.area === 'security' ? 'operation' : 'security';
+  const secondVerdict = verdictOf(otherArea) ?? (otherArea === 'operation' ? workingVerdict(known) : undefined);
   return {
-    verdict: { level: worst.level, sentence: worst.sentence, detail },
+    verdict: verdictOf(worst.area) as Verdict,
     verdictActions: worst.actions.map((action, index) => ({ ...action, isPrimary: index === 0 })),
+    ...(secondVerdict && { secondVerdict }),
   };
+}
+
+function problemVerdict([worst, ...others]: readonly Problem[]): Verdict | undefined {
+  const also = [...others.slice(0, maxAlso).map(({ sentence }) => sentence), ...andMore(others.length - maxAlso)];
+  return (
+    worst && {
+      level: worst.level,
+      sentence: worst.sentence,
+      detail: also.length > 0 ? l10n.t('Also: {0}', also.join(' · ')) : '',
+    }
+  );
+}
+
+/** Returns whether etcd works, for a cluster that has problems only with its security or its versions. */
+function workingVerdict({ health, wording, outdated }: ClusterKnowledge): Verdict | undefined {
+  return health?.kind === 'examined' && !outdated
+    ? healthHeadlines(health, checkViews(health, wording)).get('operation')
+    : undefined;
 }
 
 /** Returns the problems: what threatens the service first, then by severity. */
@@ -188,6 +213,7 @@ function problemsOf(
     return {
       level: level === 'bad' ? level : 'warning',
       sentence: withoutPeriod(title),
+      area: areaOfCheck(ids[index] ?? 'quorum'),
       actions: [action, ...nextActions, audit].flatMap(each => each || []),
     };
   });
@@ -195,7 +221,7 @@ function problemsOf(
   const ofTiles = tiles.flatMap(({ level, problem, actions, checks = [], isThreat }) => {
     const isFound = found.some((each, index) => each.level === level && checks.some(id => id === ids[index]));
     return problem && !isFound && (level === 'bad' || level === 'warning')
-      ? [{ level, sentence: problem, actions: actions.slice(0, 1), isThreat }]
+      ? [{ level, sentence: problem, actions: actions.slice(0, 1), isThreat, area: areaOfCheck(checks[0] ?? 'quorum') }]
       : [];
   });
   // The health check lists threats to the service first, regardless of their severity. This counts them.

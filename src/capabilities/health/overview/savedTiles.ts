@@ -1,10 +1,12 @@
 /** The tiles that show what an earlier check has found, and how long ago. */
 import * as l10n from '@vscode/l10n';
+import { isProblem } from '../../../core/health/checks/checkTools';
 import { levelRanks } from '../../../report/levels';
 import { ageText, durationText, numberTexts } from '../../../report/messageText';
 import { pageAction, type ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
+import { concernVerdict } from '../checks/concernVerdict';
 import type { HealthOutcome } from '../checks/healthOutcome';
 import type { JudgedTile } from './liveTiles';
 import type { ResultsOfCluster, SavedCheck } from './savedResults';
@@ -88,10 +90,22 @@ export function upgradesTile(
   );
 }
 
-export function leftoversTile({ leftovers }: ResultsOfCluster, now: number): JudgedTile {
+/** Shows the last search, unless a later health check has found objects that cannot be listed or deleted. */
+export function leftoversTile(
+  { leftovers }: ResultsOfCluster,
+  health: HealthOutcome | undefined,
+  now: number,
+): JudgedTile {
+  const actions = [{ id: pageAction('leftovers'), label: l10n.t('Find Leftovers') }];
+  const tile = { title: l10n.t('Leftovers'), actions, checks: ['undecodableObjects', 'stuckDeletions'] } as const;
+  const report =
+    health?.kind === 'examined' && health.report.takenAt > (leftovers?.at ?? 0) ? health.report : undefined;
+  const concern = report?.checks.find(({ id, status }) => tile.checks.some(each => each === id) && isProblem(status));
   return savedTile(
-    { title: l10n.t('Leftovers'), actions: [{ id: pageAction('leftovers'), label: l10n.t('Find Leftovers') }] },
-    leftovers,
+    tile,
+    report && concern
+      ? { ...concernVerdict(concern, { level: 'information', sentence: '', detail: '' }, ''), at: report.takenAt }
+      : leftovers,
     now,
     { good: l10n.t('None found') },
     l10n.t('Which objects does nobody clean up?'),
@@ -113,7 +127,7 @@ function savedTile(
     return { ...tile, level: 'unknown', age: '', figure: l10n.t('Not checked'), detail: question };
   }
   const { sentence, summary, at } = result;
-  const isProblem = result.level === 'bad' || result.level === 'warning';
+  const needsAttention = result.level === 'bad' || result.level === 'warning';
   const level: ReportTile['level'] = result.level === 'good' && now - at > maxAge ? 'information' : result.level;
   const age = ageText(at, now);
   const figure = summary ?? (sentence.length <= maxFigure ? sentence : figures[result.level]);
@@ -121,8 +135,8 @@ function savedTile(
     ...tile,
     level,
     age,
-    figure: figure ?? (isProblem ? l10n.t('Needs attention') : l10n.t('Checked')),
+    figure: figure ?? (needsAttention ? l10n.t('Needs attention') : l10n.t('Checked')),
     detail: figure === sentence ? question : sentence,
-    ...(isProblem && { problem: `${withoutPeriod(sentence)} (${tile.title}, ${age})` }),
+    ...(needsAttention && { problem: `${withoutPeriod(sentence)} (${tile.title}, ${age})` }),
   };
 }

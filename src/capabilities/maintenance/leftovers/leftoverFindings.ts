@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import type { Leftover, LeftoverReason, TerminatingNamespace } from '../../../core/inspection/leftovers/leftoverReport';
 import {
+  clearStatusCommand,
   finalizeCommand,
   isPlainName,
   listCommand,
@@ -10,7 +11,7 @@ import {
 } from '../../../core/kubernetes/kubectlCommands';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
-import { counted, keyItems } from '../../../report/foundObjects';
+import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
 import { nameText, numberText, quotedText } from '../../../report/messageText';
 import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
 import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
@@ -22,6 +23,7 @@ export const levelOf: Readonly<Record<LeftoverReason, Level>> = {
   corrupted: 'bad',
   namespaceGone: 'warning',
   definitionGone: 'warning',
+  tooLarge: 'warning',
   stuckDeletion: 'warning',
   ownerGone: 'information',
   neverExpires: 'information',
@@ -209,6 +211,15 @@ function textsOf(leftover: Leftover): Texts {
         text: l10n.t(
           'No request to the API server shows them. To manage them with `kubectl`, create the definition again. If an aggregated API server keeps its objects here, they are in use.',
         ),
+      };
+    case 'tooLarge':
+      return {
+        title: [
+          l10n.t('{resource}: at the size limit of a request', { resource }),
+          ...(leftover.cause ? [`(${cause})`] : []),
+        ].join(' '),
+        text: atLimitAdvice(),
+        command: keys.flatMap(key => clearStatusCommand(key, leftover.cause.split('.')) ?? []).join('\n') || undefined,
       };
     case 'stuckDeletion':
       return { title: stuckTitle(count, resource, leftover.cause && cause) };

@@ -6,7 +6,7 @@ import type {
   TerminatingNamespace,
 } from '../../../core/inspection/leftovers/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
-import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
+import { counted, gapText, notCurrentText, otherRegistriesText, undecodableText } from '../../../report/foundObjects';
 import { numberText, numberTexts } from '../../../report/messageText';
 import { againAction, exportAction, type ReportView } from '../../../report/reportView';
 import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
@@ -162,9 +162,7 @@ function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
   if (corrupted > 0) {
     return verdict(
       'bad',
-      counted(corrupted, l10n.t('1 object cannot be decoded'), more =>
-        l10n.t('{count} objects cannot be decoded', { count: numberText(more) }),
-      ),
+      undecodableText(corrupted),
       l10n.t('If the API server cannot read them either, every list that contains them fails.'),
       readFirst,
     );

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Check } from '../../../core/health/checks/checkTools';
 import { largeObjects } from '../../../core/health/checks/space';
-import { collectFacts } from '../../../core/health/collectFacts';
+import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { spaceConcern } from '../../../core/health/spaceConcern';
@@ -32,7 +32,9 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
     const store = currentStore(source);
     const report = await measureSpace(reader, { ...readOptions(context), kept, delimiter });
     const takenAt = Date.now();
-    const facts = store && !store.isKine && (await collectFacts(store, { signal: context.signal, isLight: true }));
+    const facts =
+      store &&
+      (await (store.isKine ? collectKineFacts : collectFacts)(store, { signal: context.signal, isLight: true }));
     const [database, concern] = facts ? [databaseSpace(facts), spaceConcern(facts, [valuesAtLimit(report.root)])] : [];
     const time = dateTimeText(takenAt, textLanguage);
     const registries = [...prefixesOfBoth(source)];

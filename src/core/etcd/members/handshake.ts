@@ -30,9 +30,42 @@ const maxCharacters = 200;
  */
 export async function certificateOf(
   endpoint: Target,
-  { ca, certificate: cert, key, serverName }: TlsMaterial,
+  tls: TlsMaterial,
   signal: AbortSignal,
 ): Promise<CertificateDetails | undefined> {
+  const { certificate, distrust } = await shakeHands(endpoint, tls, signal);
+  if (distrust !== undefined && distrust !== 'CERT_HAS_EXPIRED') {
+    throw new EtcdscopeError('tls.other', { endpoint: endpoint.url, reason: distrust });
+  }
+  return certificate && detailsOf(certificate);
+}
+
+/** The certificate at a peer URL. It is not verified, because peers often have a separate authority. */
+export interface PeerCertificate extends CertificateDetails {
+  /** False if it lacks the host of that URL. */
+  readonly hasHost: boolean;
+}
+
+/** @throws {EtcdscopeError} as {@link certificateOf} does. */
+export async function peerCertificateOf(endpoint: Target, signal: AbortSignal): Promise<PeerCertificate | undefined> {
+  // Without the client certificate, which is not meant for this port. TLS 1.3 shows that of the server before it asks for one.
+  const { certificate } = await shakeHands(endpoint, {}, signal);
+  if (!certificate) {
+    return undefined;
+  }
+  const { host } = endpoint;
+  const name = isIP(host) ? certificate.checkIP(host) : certificate.checkHost(host, { subject: 'never' });
+  // With --peer-auto-tls, each member signs its own certificate, and peers verify nothing.
+  return certificate.subject === certificate.issuer
+    ? undefined
+    : { ...detailsOf(certificate), hasHost: name !== undefined };
+}
+
+async function shakeHands(
+  endpoint: Target,
+  { ca, certificate: cert, key, serverName }: Partial<TlsMaterial>,
+  signal: AbortSignal,
+): Promise<{ readonly certificate: X509Certificate | undefined; readonly distrust: string | undefined }> {
   throwIfAborted(signal);
   return new Promise((resolve, reject) => {
     const { url } = endpoint;
@@ -44,18 +77,14 @@ export async function certificateOf(
       key,
       ALPNProtocols: ['h2'],
       ...nameToAskFor(endpoint, serverName),
-      // Checked below, while the certificate is still available. Nothing is sent over this connection.
+      // The caller checks it, and gets the certificate in any case. Nothing is sent over this connection.
       rejectUnauthorized: false,
     });
     const forget = onAbort(signal, () => socket.destroy(new EtcdscopeError('cancelled', { endpoint: url })));
     socket.once('secureConnect', () => {
       // Declared as an Error, but Node sets it to the error code if there is one.
       const distrust = socket.authorized ? undefined : String(socket.authorizationError);
-      if (distrust === undefined || distrust === 'CERT_HAS_EXPIRED') {
-        resolve(serverCertificate(socket));
-      } else {
-        reject(new EtcdscopeError('tls.other', { endpoint: url, reason: distrust }));
-      }
+      resolve({ certificate: socket.getPeerX509Certificate(), distrust });
       socket.destroy();
     });
     socket.once('error', (error: NodeJS.ErrnoException) => {

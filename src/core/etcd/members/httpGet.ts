@@ -24,6 +24,8 @@ export interface HttpGetOptions {
   readonly maxBytes: number;
   /** Does not use a kept connection. */
   readonly isFresh?: boolean | undefined;
+  /** GET by default. A POST has no body, and must only read, because it can be repeated. */
+  readonly method?: 'POST' | undefined;
   /** Cancels the request with `cancelled`. */
   readonly signal: AbortSignal;
 }
@@ -96,10 +98,11 @@ export class HttpReader {
     this.secure.destroy();
   }
 
-  private attempt(endpoint: Target, path: string, { maxBytes, signal, isFresh }: HttpGetOptions): Promise<HttpAnswer> {
+  private attempt(endpoint: Target, path: string, options: HttpGetOptions): Promise<HttpAnswer> {
+    const { maxBytes, signal } = options;
     return new Promise((resolve, reject) => {
       const sentAt = Date.now();
-      const call = this.open(endpoint, path, signal, isFresh);
+      const call = this.open(endpoint, path, options);
       call.on('error', (error: NodeJS.ErrnoException) => {
         if (signal.aborted) {
           reject(new EtcdscopeError('cancelled', { endpoint: endpoint.url }));
@@ -155,8 +158,8 @@ export class HttpReader {
     return certificate;
   }
 
-  private open(endpoint: Target, path: string, signal: AbortSignal, isFresh = false): ClientRequest {
-    const target = { ...requestAddressOf(endpoint), path, method: 'GET', signal };
+  private open(endpoint: Target, path: string, { signal, isFresh, method }: HttpGetOptions): ClientRequest {
+    const target = { ...requestAddressOf(endpoint), path, method, signal };
     if (!endpoint.isSecure) {
       return httpRequest({ ...target, agent: !isFresh && this.plain });
     }

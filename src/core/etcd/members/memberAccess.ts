@@ -12,7 +12,13 @@ import { reach } from '../reach';
 import type { Target } from '../transport';
 import type { Method } from '../wire';
 import { advertisedAddress, type UnusableAddress, usualMetricsAddresses } from './advertisedAddress';
-import { type CertificateDetails, certificateOf, clientCertificate } from './handshake';
+import {
+  type CertificateDetails,
+  certificateOf,
+  clientCertificate,
+  type PeerCertificate,
+  peerCertificateOf,
+} from './handshake';
 import { type HttpAnswer, HttpReader } from './httpGet';
 import { Intermediaries, type Intermediary } from './intermediaries';
 import {
@@ -50,6 +56,7 @@ const maxBytesFromAdvertised = 16 * 1024 * 1024;
 const maxPreparationMilliseconds = 10_000;
 
 const defaultMostBytes = 4 * 1024 * 1024;
+const maxStatusBytes = 64 * 1024;
 
 /**
  * Calls individual members, at the endpoints of the connection and at those that the members advertise, always with the
@@ -243,6 +250,26 @@ export class MemberAccess {
     return withinDeadline(endpoint, options, async signal =>
       certificateOf(await this.routed(target), this.channelOptions.tls, signal),
     );
+  }
+
+  /** Asks for the status through the JSON gateway, without credentials. The response can have any status. */
+  gatewayStatus(endpoint: string, options: MemberCallOptions): Promise<HttpAnswer> {
+    const target = this.endpointOf(endpoint);
+    return withinDeadline(endpoint, options, async signal =>
+      this.http.get(await this.routed(target), '/v3/maintenance/status', {
+        maxBytes: maxStatusBytes,
+        signal,
+        method: 'POST',
+      }),
+    );
+  }
+
+  /** Returns the certificate at a peer URL. Undefined without TLS, and if {@link resolve} does not accept the address. */
+  async peerCertificate(url: string, options: MemberCallOptions): Promise<PeerCertificate | undefined> {
+    const target = url.startsWith('https:') ? this.advertised(url) : undefined;
+    return typeof target === 'object'
+      ? withinDeadline(url, options, async signal => peerCertificateOf(await this.routed(target), signal))
+      : undefined;
   }
 
   /**

@@ -209,3 +209,7 @@ export function memberCountStatus({ voters }: QuorumFacts, limit: Limit): CheckS
   const status = grade(voters, limit);
   return status === 'ok' && voters % 2 === 0 ? 'warning' : status;
 }
+
+export function isProblem(status: CheckStatus | undefined): boolean {
+  return status === 'warning' || status === 'critical';
+}

@@ -58,6 +58,27 @@ export const memberNodes: Check<'memberNodes'> = ({ membersWithoutNode, members 
 export const apiServices: Check<'apiServices'> = ({ unavailableApis: unavailable }) =>
   unavailable && { id: 'apiServices', theme: 'kubernetes', status: 'warning', measured: { unavailable } };
 
+export const webhooks: Check<'webhooks'> = ({ deadWebhooks: dead = [] }) =>
+  dead.length > 0 ? { id: 'webhooks', theme: 'kubernetes', status: 'warning', measured: { dead } } : undefined;
+
+export const undecodableObjects = checkObjects('undecodableObjects', 'undecodable', 'critical');
+export const stuckDeletions = checkObjects('stuckDeletions', 'stuck', 'warning');
+
+function checkObjects(
+  id: 'undecodableObjects' | 'stuckDeletions',
+  kind: 'undecodable' | 'stuck',
+  status: CheckStatus,
+): Check {
+  return ({ objectProblems: fact }) => {
+    if (!fact?.value) {
+      return fact && { id, theme: 'kubernetes', status: 'unknown', problem: reported(fact.problem) };
+    }
+    const { [kind]: objects, isWhole } = fact.value;
+    const count = objects.reduce((sum, each) => sum + each.count, 0);
+    return { id, theme: 'kubernetes', status: count > 0 ? status : 'ok', measured: { count, objects, isWhole } };
+  };
+}
+
 /** An API server has a watch for each resource. */
 const minWatchersOfApiServer = 20;
 

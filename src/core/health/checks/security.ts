@@ -109,7 +109,7 @@ function isLocal({ endpoint }: MemberFacts): boolean {
 
 /** Without TLS, keys, values and tokens cross the network unencrypted. */
 export const plainHttp: Check<'plainHttp'> = ({ members, configuredEndpoints, hasCredentials }) => {
-  const used = [...configuredEndpoints, ...members.flatMap(({ clientUrls }) => clientUrls)];
+  const used = [...configuredEndpoints, ...members.flatMap(({ clientUrls, peerUrls }) => [...clientUrls, ...peerUrls])];
   const endpoints = [...new Set(used.filter(isUnencrypted))].sort().slice(0, maxEndpoints);
   const isExposed = configuredEndpoints.some(isUnencrypted);
   return {

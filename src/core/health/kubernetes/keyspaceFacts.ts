@@ -19,6 +19,7 @@ import {
 } from '../healthFacts';
 import type { Deadline } from '../members/deadline';
 import { nearRequestLimit } from '../thresholds';
+import { deadWebhooks } from './deadWebhooks';
 import { estimateBytes } from './estimateBytes';
 import { kubernetesFacts } from './kubernetesFacts';
 import { membersWithoutNode } from './memberNodes';
@@ -78,18 +79,20 @@ export async function withKeyspace(
   }
   const [registry] = kubernetes.value.prefixes;
   const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
-  const [{ value: withoutNode }, compaction, { value: apis = [] }, sizes] = await Promise.all([
+  const [{ value: withoutNode }, compaction, { value: apis = [] }, sizes, webhooks] = await Promise.all([
     // Not permitted for every user.
     factOf(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
     withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
     factOf(unavailableApis(reader, registries, { signal })),
     withLargestFields(sampled.valueSizes, reader, signal),
+    registry && !known.isLight ? factOf(deadWebhooks(reader, registry, { signal })) : undefined,
   ]);
   return {
     ...facts,
     kubernetes: { value: kubernetes.value },
     ...(withoutNode && { membersWithoutNode: withoutNode }),
     ...(apis.length > 0 && { unavailableApis: apis }),
+    ...(webhooks?.value && { deadWebhooks: webhooks.value }),
     valueSizes: sizes,
     compaction,
   };

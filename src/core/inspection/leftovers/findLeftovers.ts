@@ -63,6 +63,7 @@ const reasons: readonly LeftoverReason[] = [
   'corrupted',
   'namespaceGone',
   'definitionGone',
+  'tooLarge',
   'stuckDeletion',
   'ownerGone',
   'neverExpires',

@@ -107,7 +107,10 @@ export class LeftoverCollector {
     if (text !== this.lastDetails.text) {
       this.lastDetails = { text, details: JSON.parse(text || '{}') };
     }
-    const { owners, deletion, isClusterScoped } = this.lastDetails.details;
+    const { owners, deletion, isClusterScoped, fullField } = this.lastDetails.details;
+    if (fullField !== undefined) {
+      this.report('tooLarge', fullField, object);
+    }
     if (resource === definitionsResource) {
       this.definitions.set(nameOf(key), !isClusterScoped);
     }

@@ -9,6 +9,7 @@ import type { Inspection } from '../inspect';
  * - `corrupted`: its value cannot be decoded.
  * - `namespaceGone`: its namespace no longer exists, so that deleting the namespace cannot delete it.
  * - `definitionGone`: it is a custom resource without a CustomResourceDefinition, and no request to the API server shows it.
+ * - `tooLarge`: it is so close to the limit of a request that it can neither be updated nor marked as deleted.
  * - `stuckDeletion`: it was deleted, and waits for a finalizer or a node.
  * - `ownerGone`: none of the owners that it names exists, so that the garbage collector should have deleted it.
  * - `neverExpires`: an Event without an etcd lease.
@@ -18,6 +19,7 @@ export type LeftoverReason =
   | 'corrupted'
   | 'namespaceGone'
   | 'definitionGone'
+  | 'tooLarge'
   | 'stuckDeletion'
   | 'ownerGone'
   | 'neverExpires'
@@ -35,7 +37,7 @@ export interface FoundObjects {
 /** Objects that are left over for the same reason. */
 export interface Leftover extends FoundObjects {
   readonly reason: LeftoverReason;
-  /** What is gone or waited for: the kind of the owners, the namespace, the finalizers. Empty for other reasons. */
+  /** What is gone or waited for: the kind of the owners, the namespace, the finalizers; or the field that is too large. Empty for other reasons. */
   readonly cause: string;
 }
 

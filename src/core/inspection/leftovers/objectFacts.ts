@@ -1,5 +1,6 @@
 /** What a search for leftovers learns from a single value, which anybody may have written. */
 import type { KeyValue } from '../../base/keyValue';
+import { nearRequestLimit } from '../../health/thresholds';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
@@ -14,6 +15,8 @@ import {
   textAt,
   timeAt,
 } from '../../kubernetes/json';
+import { largestField } from '../../kubernetes/largestField';
+import { pathText } from '../../kubernetes/problem';
 
 const maxTexts = 10;
 /** Characters of what the API server reports about a namespace. */
@@ -45,6 +48,8 @@ export interface ObjectDetails {
     readonly cause: string;
     readonly messages: readonly string[];
   };
+  /** Set for an object at the limit of a request: the field that fills it, or empty. */
+  readonly fullField?: string;
   /** Of a CustomResourceDefinition. */
   readonly isClusterScoped?: true;
 }
@@ -64,7 +69,11 @@ export function summarizeObject({ key, lease }: KeyValue, plaintext: Uint8Array 
     (lease === 0n ? 0 : traits.leased) |
     (metadata ? traits.metadata : 0) |
     (uid === undefined ? 0 : traits.uid);
-  const details = metadata && detailsOf(decoded, metadata);
+  const usual = metadata && detailsOf(decoded, metadata);
+  const details =
+    plaintext.length < nearRequestLimit
+      ? usual
+      : { ...usual, fullField: pathText(largestField(decoded.object)?.path ?? []) };
   return {
     numbers: [bits, uid ?? 0, timeAt(metadata, 'creationTimestamp') ?? 0],
     text: details ? JSON.stringify(details) : '',

@@ -238,6 +238,7 @@ function auditStatus(connectionId: string, { level, sentence, summary, at }: Sav
     subject: auditSubject(),
     summary,
     problems: level === 'warning' || level === 'bad' ? [sentence] : [],
+    hasPlaintext: level === 'bad',
     isOutage: false,
     icon: icons[level],
     checkedAt: at,

@@ -160,7 +160,7 @@ export class ClusterStatus extends DisposableOwner {
       title: l10n.t('Open Overview'),
       arguments: [{ connectionId: connection.configuration.id }],
     };
-    const details = isAboutAvailability(first) ? overview : (worst?.command ?? overview);
+    const details = isAboutAvailability(first) || verdicts.length > 1 ? overview : (worst?.command ?? overview);
     this.entry.show({
       icon: urgency === 'outage' ? 'error' : urgency === 'threat' ? 'warning' : (worst?.icon ?? 'question'),
       text,

@@ -27,11 +27,17 @@ export async function shownSource(connections: Connections, connectionId: string
  * @throws EtcdscopeError `store.notLive` for a file; `call.unsupported` for kine.
  */
 export async function connectedCluster(connections: Connections, connectionId: string): Promise<ClusterSource> {
+  const source = await connectedServer(connections, connectionId);
+  source.store.requireEtcd();
+  return source;
+}
+
+/** As {@link connectedCluster}, but also for kine. */
+export async function connectedServer(connections: Connections, connectionId: string): Promise<ClusterSource> {
   const source = await connectedSource(connections, connectionId);
   if (source.kind !== 'cluster') {
     throw new EtcdscopeError('store.notLive', { connectionId });
   }
-  source.store.requireEtcd();
   return source;
 }
 

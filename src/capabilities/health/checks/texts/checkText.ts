@@ -1,10 +1,11 @@
-import type { CheckId, CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
+import type { CheckId, CheckMeasures, CheckOf, CheckStatus, MemberFinding } from '../../../../core/health/healthReport';
 
 /** A command that a finding offers as a button. */
 export type Remedy =
   | 'diagnose'
   | 'editConnection'
   | 'editPeerUrls'
+  | 'findLeftovers'
   | 'freeSpace'
   | 'moveLeader'
   | 'planRestore'
@@ -39,6 +40,13 @@ export interface Cluster {
   readonly hasNoMajority: boolean;
   /** True if the cluster stores Kubernetes objects; undefined if unknown. */
   readonly hasKubernetes: boolean | undefined;
+  readonly isKine: boolean;
+  /** True if all reachable members were reached with TLS. */
+  readonly hasTls: boolean;
+  /** True if current values, not old revisions, take most of the largest database. An estimate. */
+  readonly isFullOfCurrentData: boolean;
+  /** Returns the result of a different check. */
+  readonly statusOf: (id: CheckId) => CheckStatus;
   /** Hexadecimal member id. */
   readonly leader?: string;
   /** True if etcdctl asks for a password. */

@@ -2,8 +2,10 @@ import { availabilityTexts } from './availabilityTexts';
 import type { CheckTexts } from './checkText';
 import { consensusTexts } from './consensusTexts';
 import { consistencyTexts } from './consistencyTexts';
+import { kineTexts } from './kineTexts';
 import { kubernetesTexts } from './kubernetesTexts';
 import { latencyTexts } from './latencyTexts';
+import { portTexts } from './portTexts';
 import { securityTexts } from './securityTexts';
 import { spaceTexts } from './spaceTexts';
 
@@ -17,5 +19,7 @@ export function checkTexts(): CheckTexts {
     ...consistencyTexts(),
     ...securityTexts(),
     ...kubernetesTexts(),
+    ...portTexts(),
+    ...kineTexts(),
   };
 }

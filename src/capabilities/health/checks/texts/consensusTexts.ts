@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { numberText } from '../../../../report/messageText';
 import type { TextsOf } from './checkText';
 import { quantityText } from './measureText';
+import { slownessAdvice } from './slownessAdvice';
 
 /** Texts about the agreement between the members. */
 export const consensusTexts: TextsOf<
@@ -44,9 +45,12 @@ export const consensusTexts: TextsOf<
     why: l10n.t(
       'Each election blocks writes for about a second. Frequent elections indicate slow disks, an unreliable network or too little CPU.',
     ),
-    advice: () => ({
-      text: l10n.t(
-        'Check the WAL fsync and the round trip between members in this report. If the members are far apart, set `--heartbeat-interval` to their round-trip time and `--election-timeout` to ten times that, with the same values on all members.',
+    advice: (_check, cluster) => ({
+      text: slownessAdvice(
+        cluster,
+        l10n.t(
+          'Check the WAL fsync and the round trip between members in this report. If the members are far apart, set `--heartbeat-interval` to their round-trip time and `--election-timeout` to ten times that, with the same values on all members.',
+        ),
       ),
     }),
   },
@@ -71,9 +75,12 @@ export const consensusTexts: TextsOf<
         ? l10n.t('No reachable member lags behind')
         : l10n.t('The slowest member is {count} entries behind', { count: quantityText(worst, 'count') }),
     why: l10n.t('A member that is far behind answers reads late and cannot replace one that fails.'),
-    advice: () => ({
-      text: l10n.t(
-        'Compare its disk and network with those of the other members. If the gap grows, give it a faster disk, or remove it and add it again as a learner.',
+    advice: (_check, cluster) => ({
+      text: slownessAdvice(
+        cluster,
+        l10n.t(
+          'Compare its disk and network with those of the other members. If the gap grows, give it a faster disk, or remove it and add it again as a learner.',
+        ),
       ),
     }),
   },
@@ -84,8 +91,11 @@ export const consensusTexts: TextsOf<
         ? l10n.t('All reachable members have applied all committed entries')
         : l10n.t('{count} committed entries are not applied yet', { count: quantityText(worst, 'count') }),
     why: l10n.t('At 5,000 such entries, etcd rejects writes with "too many requests".'),
-    advice: () => ({
-      text: l10n.t('Check the backend commit in this report, and whether clients read or write large ranges.'),
+    advice: (_check, cluster) => ({
+      text: slownessAdvice(
+        cluster,
+        l10n.t('Check the backend commit in this report, and whether clients read or write large ranges.'),
+      ),
     }),
   },
 });

@@ -1,12 +1,22 @@
 import * as l10n from '@vscode/l10n';
-import { nameText, numberText, numberTexts } from '../../../../report/messageText';
+import type { CheckMeasures } from '../../../../core/health/healthReport';
+import { counted, undecodableText } from '../../../../report/foundObjects';
+import { andMore, nameText, numberText, numberTexts, shortened } from '../../../../report/messageText';
 import { unavailableApiAdvice, unavailableApiText } from '../../../../report/unavailableApiText';
-import type { TextsOf } from './checkText';
+import type { Advice, CheckItem, TextsOf } from './checkText';
 import { bytesText, quantityText, shareText } from './measureText';
 
 /** Texts about the objects of Kubernetes. */
 export const kubernetesTexts: TextsOf<
-  'secretsEncryption' | 'memberNodes' | 'apiServices' | 'restoredRevision' | 'eventsShare' | 'largestResource'
+  | 'secretsEncryption'
+  | 'memberNodes'
+  | 'apiServices'
+  | 'webhooks'
+  | 'undecodableObjects'
+  | 'stuckDeletions'
+  | 'restoredRevision'
+  | 'eventsShare'
+  | 'largestResource'
 > = () => ({
   secretsEncryption: {
     name: l10n.t('Encryption at rest'),
@@ -60,6 +70,41 @@ export const kubernetesTexts: TextsOf<
     why: l10n.t('While an aggregated API is unavailable, the deletion of a namespace does not end.'),
     // Without the commands: those of a finding are copied together, and these are only for what was uninstalled.
     advice: () => ({ text: unavailableApiAdvice([]).text, commands: ['kubectl get apiservices'] }),
+  },
+  webhooks: {
+    name: l10n.t('Webhooks'),
+    found: ({ dead: [first, ...others] }) =>
+      others.length === 0
+        ? l10n.t('The API server cannot call the webhook of {name}', { name: nameText(first?.name ?? '') })
+        : l10n.t('The API server cannot call {count} webhooks', { count: numberText(others.length + 1) }),
+    items: ({ dead }) => dead.map(hook => ({ name: `${hook.resource}/${hook.name}`, text: unavailableApiText(hook) })),
+    why: l10n.t(
+      'Every request that requires such a webhook fails: the writes that an admission webhook selects, and the lists of a custom resource that must be converted.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'Start the server behind the Service. If it was uninstalled for good, delete its webhook configuration. Do not delete a CustomResourceDefinition, which would delete its objects: set its conversion to `strategy: None` instead.',
+      ),
+    }),
+  },
+  undecodableObjects: {
+    name: l10n.t('Stored objects'),
+    found: ({ count, isWhole }) => (count > 0 ? undecodableText(count) : noProblemText(isWhole)),
+    items: blockedItems,
+    why: l10n.t('If the API server cannot read them either, every list that contains them fails.'),
+    advice: leftoversAdvice,
+  },
+  stuckDeletions: {
+    name: l10n.t('Deletions'),
+    found: ({ count, isWhole }) =>
+      count > 0
+        ? counted(count, l10n.t('The deletion of 1 object does not end'), more =>
+            l10n.t('The deletion of {0} objects does not end', numberText(more)),
+          )
+        : noProblemText(isWhole),
+    items: blockedItems,
+    why: l10n.t('Until an object is gone, none of the same name can be created.'),
+    advice: leftoversAdvice,
   },
   restoredRevision: {
     name: l10n.t('Revision after a restore'),
@@ -127,3 +172,23 @@ export const kubernetesTexts: TextsOf<
     }),
   },
 });
+
+function noProblemText(isWhole: boolean): string {
+  return isWhole
+    ? l10n.t('No object has a problem')
+    : l10n.t('No problem in the objects that could be read and decrypted');
+}
+
+function blockedItems({ objects }: CheckMeasures['stuckDeletions']): readonly CheckItem[] {
+  return objects.map(({ key, count, cause }) => {
+    const text = [...andMore(count - 1), ...(cause ? [l10n.t('waits for {0}', shortened(cause))] : [])].join(' · ');
+    return { name: shortened(key), ...(text && { text }) };
+  });
+}
+
+function leftoversAdvice(): Advice {
+  return {
+    text: l10n.t('**Find Leftovers**, or `etcdscope leftovers`, has the steps for each of them.'),
+    remedies: ['findLeftovers'],
+  };
+}

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { millisecondsText } from '../../../../report/messageText';
 import type { TextsOf } from './checkText';
 import { quantityText } from './measureText';
+import { slownessAdvice } from './slownessAdvice';
 
 /** Texts about the latency of requests, of the network and of the disks. */
 export const latencyTexts: TextsOf<
@@ -53,9 +54,12 @@ export const latencyTexts: TextsOf<
     name: l10n.t('Request latency'),
     found: ({ worst }) => l10n.t('A request takes {time} (p99)', { time: millisecondsText(worst) }),
     why: l10n.t('This is how long clients such as the API server wait.'),
-    advice: () => ({
-      text: l10n.t(
-        'Check whether the disks or the network are also slow. If they are not, check whether clients list whole resources.',
+    advice: (_check, cluster) => ({
+      text: slownessAdvice(
+        cluster,
+        l10n.t(
+          'Check whether the disks or the network are also slow. If they are not, check whether clients list whole resources.',
+        ),
       ),
     }),
   },
@@ -112,9 +116,12 @@ export const latencyTexts: TextsOf<
         ? l10n.t('No proposals are pending')
         : l10n.t('{count} proposals are pending', { count: quantityText(worst, 'count') }),
     why: l10n.t('A queue that does not drain means more writes than the cluster can handle, or no quorum.'),
-    advice: () => ({
-      text: l10n.t(
-        'Run the health check again. If proposals are still pending, check the quorum and the disks, then check whether a client floods etcd with writes.',
+    advice: (_check, cluster) => ({
+      text: slownessAdvice(
+        cluster,
+        l10n.t(
+          'Run the health check again. If proposals are still pending, check the quorum and the disks, then check whether a client floods etcd with writes.',
+        ),
       ),
     }),
   },

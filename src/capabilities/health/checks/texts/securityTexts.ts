@@ -85,10 +85,14 @@ export const securityTexts: TextsOf<
           ? l10n.t('Anyone who can reach the client port can read and write everything')
           : l10n.t('Clients must present a certificate'),
     why: l10n.t('Anyone who can write to the etcd of a Kubernetes cluster controls the cluster.'),
-    advice: () => ({
-      text: l10n.t(
-        'Set `--client-cert-auth=true` and `--trusted-ca-file` on every member, and restrict access to the client port with a firewall.',
-      ),
+    advice: (_check, { hasTls }) => ({
+      text: !hasTls
+        ? l10n.t(
+            'Restrict access to the client port with a firewall. Then turn on TLS with `--client-cert-auth=true`, which has no effect without TLS, or add users and enable authentication. Give all clients their credentials first.',
+          )
+        : l10n.t(
+            'Set `--client-cert-auth=true` and `--trusted-ca-file` on every member, and restrict access to the client port with a firewall.',
+          ),
     }),
   },
   plainHttp: {
@@ -103,7 +107,7 @@ export const securityTexts: TextsOf<
     why: l10n.t('Anyone on the network path can read keys, values and passwords.'),
     advice: () => ({
       text: l10n.t(
-        'Give the members a certificate with `--cert-file` and `--key-file`, and listen on `https://`. Metrics can stay unencrypted on a loopback address.',
+        'Give the members a certificate with `--cert-file` and `--key-file`, and listen on `https://`. Peer URLs require `--peer-cert-file` and `--peer-key-file`, and an update in the member list. Metrics can stay unencrypted on a loopback address.',
       ),
     }),
   },

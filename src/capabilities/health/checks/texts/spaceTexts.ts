@@ -4,8 +4,10 @@ import type { CheckMeasures, SpaceUse } from '../../../../core/health/healthRepo
 import { clearStatusCommand } from '../../../../core/kubernetes/kubectlCommands';
 import { pathText } from '../../../../core/kubernetes/problem';
 import { patient } from '../../../../report/etcdctlCommand';
+import { atLimitAdvice } from '../../../../report/foundObjects';
 import { durationText, numberText, shortened } from '../../../../report/messageText';
 import type { CheckItem, Cluster, TextsOf } from './checkText';
+import { kineCompactionAdvice } from './kineTexts';
 import { bytesText, quantityText, shareText } from './measureText';
 import { defragmentOneByOne, failing } from './operatorCommands';
 
@@ -18,6 +20,9 @@ export const spaceTexts: TextsOf<
   );
   const sameQuota = l10n.t(
     'The members have different quotas, and the smallest one limits the whole cluster. Give all of them the largest `--quota-backend-bytes`, and restart those that you changed, one at a time.',
+  );
+  const currentData = l10n.t(
+    'Current data fills most of the database, so a compaction alone will probably free little. First delete what is not needed from the largest prefixes and resources, or raise `--quota-backend-bytes` on every member, up to 8 GiB. Then run the commands.',
   );
   const causes = ({ largest, smallQuota }: Pick<CheckMeasures['quotaUse'], 'largest' | 'smallQuota'>) =>
     smallQuota
@@ -43,9 +48,13 @@ export const spaceTexts: TextsOf<
         check.measured?.smallQuota
           ? { text: sameQuota }
           : {
-              text: `${l10n.t(
-                'Compact and defragment the database first: often, old revisions fill it. If that does not free enough, check whether the largest prefixes and resources are needed, or raise `--quota-backend-bytes` on every member, up to 8 GiB.',
-              )} ${oneByOne}`,
+              text: `${
+                cluster.isFullOfCurrentData
+                  ? currentData
+                  : l10n.t(
+                      'Compact and defragment the database first: often, old revisions fill it. If that does not free enough, check whether the largest prefixes and resources are needed, or raise `--quota-backend-bytes` on every member, up to 8 GiB.',
+                    )
+              } ${oneByOne}`,
               commands: [...compact(cluster), ...defragmentOneByOne(failing(check), cluster)],
             },
     },
@@ -88,16 +97,19 @@ export const spaceTexts: TextsOf<
       why: l10n.t(
         'etcd keeps old revisions until they are compacted. Without compaction, the database grows until it is full.',
       ),
-      advice: (_check, cluster) => ({
-        text: cluster.hasKubernetes
-          ? l10n.t(
-              'The API server compacts every five minutes. Check that it is running, and that it does not have `--etcd-compaction-interval=0`. Until then, compact manually.',
-            )
-          : l10n.t(
-              'Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member. Until then, compact manually.',
-            ),
-        commands: compact(cluster),
-      }),
+      advice: (_check, cluster) =>
+        cluster.isKine
+          ? kineCompactionAdvice()
+          : {
+              text: cluster.hasKubernetes
+                ? l10n.t(
+                    'The API server compacts every five minutes. Check that it is running, and that it does not have `--etcd-compaction-interval=0`. Until then, compact manually.',
+                  )
+                : l10n.t(
+                    'Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member. Until then, compact manually.',
+                  ),
+              commands: compact(cluster),
+            },
     },
     alarmNoSpace: {
       name: l10n.t('NOSPACE alarm'),
@@ -126,9 +138,13 @@ export const spaceTexts: TextsOf<
               commands: [cluster.etcdctl(['alarm', 'disarm']), cluster.etcdctl(['alarm', 'list'])],
             }
           : {
-              text: `${l10n.t(
-                'First compact, defragment and disarm the alarm, in this order: often, old revisions fill the database. Only if that does not free enough, delete keys that are no longer needed, or raise `--quota-backend-bytes`.',
-              )} ${oneByOne}`,
+              text: `${
+                cluster.isFullOfCurrentData
+                  ? currentData
+                  : l10n.t(
+                      'First compact, defragment and disarm the alarm, in this order: often, old revisions fill the database. Only if that does not free enough, delete keys that are no longer needed, or raise `--quota-backend-bytes`.',
+                    )
+              } ${oneByOne}`,
               commands: [
                 ...compact(cluster),
                 ...defragmentOneByOne(cluster.members, cluster),
@@ -156,9 +172,7 @@ export const spaceTexts: TextsOf<
       ),
       advice: ({ measured }) => ({
         text: measured?.objects.some(({ largestField }) => largestField)
-          ? l10n.t(
-              'An object is at the default limit: the API server may be unable to update it, or to delete it if it has a finalizer. Make the named field smaller first. For a status, which its controller writes again, the command removes it.',
-            )
+          ? atLimitAdvice()
           : l10n.t(
               'Split the value, or store it elsewhere. In Kubernetes, these are usually ConfigMaps, Secrets of Helm releases, and custom resources with a long history.',
             ),

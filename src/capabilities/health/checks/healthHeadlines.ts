@@ -1,0 +1,67 @@
+/** The two headlines of a health check. One alone would hide a lost member behind a plaintext Secret, or the other way round. */
+
+import * as l10n from '@vscode/l10n';
+import { isProblem } from '../../../core/health/checks/checkTools';
+import { areaOfCheck, countStatuses } from '../../../core/health/evaluateHealth';
+import type { HealthArea } from '../../../core/health/healthReport';
+import { goodIfSeen, type Verdict } from '../../../report/verdict';
+import type { HealthResult } from './healthOutcome';
+import { countsText, verdictReasons } from './healthVerdict';
+import { type CheckView, threatsToService } from './healthView';
+
+/**
+ * Returns the headline of each area that was evaluated, the more urgent one first.
+ * @param views The most urgent first.
+ */
+export function healthHeadlines(result: HealthResult, views: readonly CheckView[]): ReadonlyMap<HealthArea, Verdict> {
+  const { verdicts } = result.report;
+  const urgent = [...views.filter(({ status }) => isProblem(status)).map(({ id }) => id), ...result.report.notChecked];
+  const areas = new Set([...urgent.map(areaOfCheck), ...(Object.keys(verdicts) as HealthArea[])]);
+  return new Map(
+    [...areas].map(area => [
+      area,
+      headlineOf(
+        area,
+        result,
+        views.filter(({ id }) => areaOfCheck(id) === area),
+      ),
+    ]),
+  );
+}
+
+function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: readonly CheckView[]): Verdict {
+  const status = report.verdicts[area];
+  const server = facts.kine ? 'kine' : 'etcd';
+  const [reason = '', ...others] = verdictReasons(views);
+  const names = views.filter(({ id }) => report.notChecked.includes(id)).map(({ name }) => name);
+  const detail = [
+    ...(names.length > 0 ? [l10n.t('Not checked: {names}.', { names: names.join(', ') })] : []),
+    ...others.map(sentence => `${sentence}.`),
+    countsText({ counts: countStatuses(views) }),
+  ].join(' ');
+  const labeled = (sentence: string) =>
+    area === 'security' ? l10n.t('Security and versions: {0}', sentence) : sentence;
+  if (isProblem(status)) {
+    const isServing = views.every(
+      view => view.status === 'ok' || !threatsToService.has(view.id) || view.id === 'hashKv',
+    );
+    const canWait = area === 'operation' && status === 'warning' && isServing;
+    return {
+      level: status === 'critical' ? 'bad' : 'warning',
+      sentence: canWait ? l10n.t('{server} works, with a warning: {reason}', { server, reason }) : labeled(reason),
+      detail,
+    };
+  }
+  return goodIfSeen(
+    status === 'ok',
+    {
+      sentence: area === 'security' ? labeled(reason) : l10n.t('{server} works: {reason}', { server, reason }),
+      detail,
+    },
+    {
+      level: 'information',
+      sentence: labeled(l10n.t('No problem was found, but not everything could be checked')),
+      detail,
+    },
+  );
+}

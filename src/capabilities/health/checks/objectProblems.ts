@@ -1,0 +1,67 @@
+/** The part of Find Leftovers that is a finding of health. */
+
+import { emptyBytes } from '../../../core/base/bytes';
+import { withinDeadline } from '../../../core/etcd/abort';
+import { mapFact } from '../../../core/health/checks/checkTools';
+import {
+  type Fact,
+  factOf,
+  type HealthFacts,
+  known,
+  notAsked,
+  type ObjectProblems,
+} from '../../../core/health/healthFacts';
+import { findLeftovers } from '../../../core/inspection/leftovers/findLeftovers';
+import type { LeftoverReason } from '../../../core/inspection/leftovers/leftoverReport';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { RunContext } from '../../capability';
+import type { ClusterSource } from '../../source';
+import { isPartlyReadable } from '../../sourceGaps';
+
+/** Reading and decoding this takes about five seconds. A health check must not be what overloads a cluster in trouble. */
+const maxBytes = 100 * 1024 * 1024;
+const maxMilliseconds = 15_000;
+
+/**
+ * Returns the objects that Kubernetes cannot list or delete. Undefined without Kubernetes, and without a quorum.
+ * @throws EtcdscopeError `cancelled`.
+ */
+export async function findObjectProblems(
+  source: ClusterSource,
+  { kubernetes, quorum }: HealthFacts,
+  { signal, decrypt }: RunContext,
+): Promise<Fact<ObjectProblems> | undefined> {
+  if (!kubernetes?.value || quorum?.isProven === false) {
+    return undefined;
+  }
+  const { resources, prefixes } = kubernetes.value;
+  if (resources.reduce((sum, { estimatedBytes }) => sum + estimatedBytes, 0) > maxBytes) {
+    return notAsked('tooManyObjects');
+  }
+  const options = { registries: prefixes.map(prefix => prefix.slice(0, -1)), time: Date.now(), decrypt };
+  const found = await factOf(
+    withinDeadline(source.store.endpoints[0] ?? '', { timeoutMilliseconds: maxMilliseconds, signal }, limited =>
+      findLeftovers(source.reader, { ...options, signal: limited }),
+    ),
+  );
+  return mapFact(found, ({ leftovers, terminating, encrypted, isEachChecked }) => {
+    const objectsWith = (wanted: LeftoverReason) =>
+      leftovers
+        .filter(({ reason }) => reason === wanted)
+        .map(({ keys: [key = emptyBytes], count, cause }) => ({ key: keyText(key), count, cause }));
+    const namespaces = terminating
+      .filter(({ isStuck }) => isStuck)
+      .map(({ key, apis = [], waiting, finalizers }) => ({
+        key: keyText(key),
+        count: 1,
+        cause: [
+          ...new Set([...apis.map(({ name }) => name), ...waiting.flatMap(({ cause }) => cause || []), ...finalizers]),
+        ].join(', '),
+      }));
+    return known({
+      undecodable: objectsWith('corrupted'),
+      stuck: [...namespaces, ...objectsWith('stuckDeletion')],
+      isWhole: isEachChecked && encrypted.count === 0 && !isPartlyReadable(source),
+    });
+  });
+}

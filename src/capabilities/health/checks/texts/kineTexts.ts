@@ -1,0 +1,41 @@
+import * as l10n from '@vscode/l10n';
+import { isProblem } from '../../../../core/health/checks/checkTools';
+import { millisecondsText } from '../../../../report/messageText';
+import type { Advice, TextsOf } from './checkText';
+import { bytesText } from './measureText';
+
+/** Texts about kine and its SQL database. */
+export const kineTexts: TextsOf<'kineReads' | 'kineSize'> = () => ({
+  kineReads: {
+    name: l10n.t('Read latency'),
+    found: ({ worst }) => l10n.t('kine answers a read in {0}', millisecondsText(worst)),
+    why: l10n.t('This is how long clients such as the API server wait.'),
+    advice: (_check, { statusOf }) =>
+      isProblem(statusOf('compaction'))
+        ? kineCompactionAdvice()
+        : {
+            text: l10n.t(
+              'Search the log of kine or k3s for "Slow SQL", and check the disk and the load of its database.',
+            ),
+          },
+  },
+  kineSize: {
+    name: l10n.t('Database size'),
+    found: ({ worst }) => l10n.t('The database of kine has {0}', bytesText(worst)),
+    why: l10n.t('kine has no quota, but its queries get slower with each row.'),
+    advice: (_check, { statusOf }) =>
+      isProblem(statusOf('compaction'))
+        ? kineCompactionAdvice()
+        : { text: l10n.t('**Analyze Space**, or `etcdscope space`, shows what uses it.') },
+  },
+});
+
+/** Source: k3s-io/kine, pkg/logstructured/sqllog/sql.go. */
+export function kineCompactionAdvice(): Advice {
+  return {
+    text: l10n.t(
+      'kine compacts every five minutes, but gives up if its database is too slow or locked. Search the log of kine or k3s for "Compact failed". If it times out, reduce the load, or raise `--compact-timeout` of kine.',
+    ),
+    remedies: [],
+  };
+}

@@ -1,0 +1,58 @@
+import * as l10n from '@vscode/l10n';
+import type { TextsOf } from './checkText';
+import { quantityText } from './measureText';
+
+/** Texts about what the peers of a member and other clients depend on. */
+export const portTexts: TextsOf<'peerCertificates' | 'gateway'> = () => ({
+  peerCertificates: {
+    name: l10n.t('Peer certificates'),
+    found: ({ worst, wrongHosts }) =>
+      worst < 0
+        ? l10n.t('A peer certificate has expired')
+        : wrongHosts > 0
+          ? l10n.t('A peer certificate is not valid for the peer URL of its member')
+          : l10n.t('The first peer certificate expires in {0}', quantityText(worst, 'days')),
+    said: ({ value = 0, details: [url, ...names] = [] }) =>
+      url === undefined
+        ? quantityText(value, 'days')
+        : l10n.t('{0} presents a certificate for {1}', url, names.join(', ')),
+    why: l10n.t('Open connections between members keep working, so the failure shows only when one of them restarts.'),
+    advice: () => ({
+      text: l10n.t(
+        'Before you restart any member, replace `--peer-cert-file` and its key with a valid certificate that has the host of the peer URL. With kubeadm, `kubeadm certs renew etcd-peer` renews it with the same names.',
+      ),
+    }),
+  },
+  gateway: {
+    name: l10n.t('HTTP gateway'),
+    found: ({ state }) =>
+      ({
+        works: l10n.t('The HTTP gateway below /v3/ answers'),
+        off: l10n.t('The HTTP gateway is off: requests below /v3/ get 404'),
+        fails: l10n.t('The HTTP gateway cannot reach its own member: requests below /v3/ get 503'),
+        refusesCommonName: l10n.t(
+          'The HTTP gateway refuses the client certificate of this connection, because it has a common name',
+        ),
+      })[state],
+    items: ({ state, names }) => (state === 'works' ? [] : names.map(name => ({ name }))),
+    why: l10n.t('Clients without gRPC, such as Patroni and APISIX, depend on it. Kubernetes and etcdctl do not.'),
+    advice: ({ measured }, { hasTls }) => ({
+      text:
+        measured?.state === 'off'
+          ? l10n.t(
+              'If a client such as Patroni or APISIX requires it, set `enable-grpc-gateway: true`. With `--config-file`, it can be off unless the file has that line.',
+            )
+          : measured?.state === 'refusesCommonName'
+            ? l10n.t(
+                'With authentication, its clients need a certificate without a common name, and a user with a password.',
+              )
+            : hasTls
+              ? l10n.t(
+                  'The gateway presents the server certificate as a client. Issue that with the usage `clientAuth` too, from an authority in `--trusted-ca-file`.',
+                )
+              : l10n.t(
+                  'Check whether the member can connect to its own `--listen-client-urls`, and whether it has `HTTPS_PROXY` without `NO_PROXY`.',
+                ),
+    }),
+  },
+});
