@@ -1,0 +1,135 @@
+import assert from 'node:assert/strict';
+import { runCommandLine } from '../support/commandLine';
+import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
+import { eventually } from '../support/eventually';
+import type { AnyObject } from '../support/recordedIncidents';
+
+const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const widgets = '/apis/example.com/v1/namespaces/default/widgets';
+const configMaps = '/api/v1/namespaces/default/configmaps';
+
+describe('findings and restores, with a real API server', function () {
+  this.timeout(300_000);
+  let plane: ControlPlane;
+
+  const run = async (...words: readonly string[]) => {
+    const { stdout, stderr } = await runCommandLine([...words, `--endpoints=${plane.etcd.endpoints}`]);
+    return stdout + stderr;
+  };
+  const served = () =>
+    eventually('widgets to be served', () =>
+      plane.api.list(widgets).then(
+        () => true,
+        () => false,
+      ),
+    );
+
+  before(async () => {
+    plane = await startControlPlane();
+    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+    const versions = [{ name: 'v1', served: true, storage: true, schema }];
+    const spec = { group: 'example.com', scope: 'Namespaced', names: { plural: 'widgets', kind: 'Widget' }, versions };
+    await plane.api.create(definitions, { metadata: { name: 'widgets.example.com' }, spec });
+    await served();
+  });
+  after(() => plane?.stop());
+
+  const type = { apiVersion: 'example.com/v1', kind: 'Widget' };
+  const createWidget = (name: string) =>
+    plane.api.create(widgets, { ...type, metadata: { name }, spec: { size: 1, color: 'red' } });
+
+  it('bring back a definition with its objects and what these owned, and nothing else', async () => {
+    const { api } = plane;
+    const [owner] = await Promise.all(['a', 'b', 'unwanted'].map(createWidget));
+    await api.create(configMaps, {
+      metadata: { name: 'child', ownerReferences: [{ ...type, name: 'a', uid: owner?.metadata.uid }] },
+    });
+    await api.create(configMaps, { metadata: { name: 'unrelated' } });
+    await api.delete(`${widgets}/unwanted`);
+    await api.delete(`${definitions}/widgets.example.com`);
+    await eventually('the deletion', async () => !(await api.get(`${definitions}/widgets.example.com`)));
+    // The garbage collector takes up to 30 seconds to learn of a new resource.
+    await Promise.all(['child', 'unrelated'].map(name => api.delete(`${configMaps}/${name}`)));
+    assert.match(
+      await run('restore', '/registry/example.com/widgets/default/a', '--dry-run'),
+      /ALSO NEEDED.*widgets.example.com/,
+    );
+    assert.match(
+      await run('restore', '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com', '--yes'),
+      /Wrote 4 of 4 keys/,
+    );
+    await served();
+    const restored = await api.list(widgets);
+    assert.deepEqual(
+      restored.map(({ metadata }) => metadata.name),
+      ['a', 'b'],
+    );
+    const child: AnyObject = await api.get(`${configMaps}/child`);
+    assert.equal(child.metadata.ownerReferences[0].uid, restored[0]?.metadata.uid);
+  });
+
+  it('take back an edit, or one field of it, with a later generation', async () => {
+    const key = '/registry/example.com/widgets/default/edited';
+    const edit = () => plane.api.patch(`${widgets}/edited`, { spec: { size: 2, color: 'blue' } });
+    await createWidget('edited');
+    await edit();
+    const offer = await run('restore', key, '--yes');
+    const revision = /--revision (\d+) before: .*size 1 → 2/.exec(offer)?.[1] ?? assert.fail(offer);
+    const restored = async (...words: string[]) => {
+      const output = await run('restore', key, `--revision=${revision}`, '--yes', '--wait=0', ...words);
+      const { spec, metadata }: AnyObject = await plane.api.get(`${widgets}/edited`);
+      return `${spec.size} ${spec.color} ${metadata.generation}\n${output}`;
+    };
+    assert.match(await restored('--field=spec.sise'), /^2 blue 2\n.*no common field/s);
+    assert.match(await restored('--field=spec.size'), /^1 blue 3\n/);
+    assert.match(await restored(), /^1 red 4\n/);
+    assert.match(await restored(), /^1 red 4\n/);
+    await edit();
+    assert.match(await restored('--prefix'), /^1 red 6\n/);
+  });
+
+  it('say what a released volume needs before manifests are applied', async () => {
+    const storage = { storage: '1Gi' };
+    await plane.api.create('/api/v1/namespaces/default/persistentvolumeclaims', {
+      metadata: { name: 'data' },
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: storage }, volumeName: 'disk-1' },
+    });
+    const { stdout, stderr } = await runCommandLine([
+      'manifests',
+      '-n',
+      'default',
+      `--endpoints=${plane.etcd.endpoints}`,
+    ]);
+    for (const text of [stdout.split('---')[0] ?? '', stderr]) {
+      assert.match(text, /kubectl patch persistentvolume disk-1 .*uid: null/);
+    }
+  });
+
+  it('show in the health check what makes the API server fail', async () => {
+    const { api, etcd } = plane;
+    assert.doesNotMatch(await run('health'), /cannot be decoded|cannot call|does not end/);
+    const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['DELETE'], resources: ['configmaps'] }];
+    const clientConfig = { service: { namespace: 'policy', name: 'hook' } };
+    await api.create('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
+      metadata: { name: 'policy' },
+      webhooks: [{ name: 'a.example.com', rules, clientConfig, sideEffects: 'None', admissionReviewVersions: ['v1'] }],
+    });
+    const metadata = {
+      name: 'stuck',
+      namespace: 'default',
+      finalizers: ['example.com/a'],
+      deletionTimestamp: '2026-01-01T00:00:00Z',
+    };
+    await etcd.etcdctl(['put', '/registry/example.com/widgets/default/stuck', JSON.stringify({ ...type, metadata })]);
+    await api.create(widgets, { ...type, metadata: { name: 'full' }, status: { records: 'a'.repeat(1_560_000) } });
+    await etcd.etcdctl(['put', '/registry/pods/default/broken', 'not an object']);
+    const health = await run('health');
+    assert.match(health, /^✕ 1 object cannot be decoded/m);
+    assert.match(health, /validatingwebhookconfigurations\/policy · its Service policy\/hook does not exist/);
+    assert.match(health, /widgets\/default\/stuck · waits for example.com\/a/);
+    assert.match(
+      await run('leftovers'),
+      /^✕ 1 object cannot be decoded[\s\S]*size limit of a request \(status.records\)/m,
+    );
+  });
+});

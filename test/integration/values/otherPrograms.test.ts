@@ -1,0 +1,91 @@
+/** What real programs other than Kubernetes have left in etcd. */
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { bytesFromText, emptyBytes, textFromBytes } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { openFileSource } from '../../../src/sources/openFileSource';
+import { runCommandLine } from '../../support/commandLine';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+describe('the keys of other programs @anyEtcd @slow', () => {
+  let etcd: RunningEtcd;
+  let store: EtcdStore;
+  let folder: string;
+
+  const fileOf = (name: string) => join(repositoryRoot, `test/fixtures/programs/${name}.db.gz`);
+  const run = (...words: string[]) => runCommandLine([...words, `--endpoints=${etcd.endpoints}`]);
+  const output = (...words: string[]) => run(...words).then(({ stdout, stderr }) => stdout + stderr);
+  const stored = async (key: string) => textFromBytes((await store.get(bytesFromText(key)))?.value ?? emptyBytes);
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'programs-'));
+    etcd = await startEtcd();
+    store = await openEtcd({ endpoints: etcd.endpoints });
+    for (const name of ['coredns', 'dex', 'seaweedfs', 'traefik', 'vault']) {
+      const file = await openFileSource(fileOf(name));
+      const { keyValues } = await file.reader.range(prefixRange(emptyBytes)).finally(file.close);
+      await Promise.all(keyValues.map(({ key, value }) => store.put(key, value)));
+    }
+  });
+  after(async () => {
+    store?.close();
+    await etcd?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  it('refuse a value in a format that neither they nor their neighbors have', async () => {
+    const record = '/skydns/test/example/web/x9';
+    for (const [key, value, reason] of [
+      [record, '{"host":"192.0.2.1",}', /not valid JSON, but those of the neighboring keys are/],
+      [record, '{"host":["192.0.2.1"]}', /'host' has the type array. So far, it has had the type string/],
+      ['traefik/http/routers/new/priority', '20\n', /ends with a line break/],
+    ] as const) {
+      assert.match(await output('put', key, value, '--yes'), reason);
+      assert.equal(await stored(key), '');
+    }
+    assert.equal((await run('put', record, '{"host":"192.0.2.1","ttl":60}', '--yes')).code, 0);
+    assert.equal((await run('put', record, '{"host":"192.0.2.1","ttl":"60"}', '--yes')).code, 2);
+    assert.equal((await run('put', record, '{"host":"192.0.2.1","ttl":"60"}', '--yes', '--skip-validation')).code, 0);
+  });
+
+  it('keep their format through get, an edit and put', async () => {
+    const file = join(folder, 'value');
+    for (const key of ['dex/client/shop', 'traefik/http/routers/shop/rule']) {
+      const before = (await stored(key)) ?? '';
+      assert.match(before, /shop/);
+      await writeFile(file, (await run('get', key)).stdout.replace('shop', 'mall'));
+      assert.match(await output('put', key, '--file', file, '--yes'), /line break at the end is not written/);
+      assert.equal(await stored(key), before.replace('shop', 'mall'));
+    }
+    const atFault = ['get', 'traefik/http/routers/shop/priority', '--at=20', `--snapshot=${fileOf('traefik')}`];
+    assert.match((await runCommandLine(atFault)).stderr, /ends with a line break/);
+  });
+
+  it('show who holds a lock and who waits', async () => {
+    const { stdout } = await runCommandLine(['locks', `--snapshot=${fileOf('locks')}`]);
+    assert.match(stdout, /\/election\/scheduler +node-\w +is the leader.*\n.*node-\w +position 1 in the queue/);
+    const [, lease = ''] = (await etcd.etcdctl(['lease', 'grant', '600'])).split(' ');
+    await etcd.etcdctl(['put', '/service/db/leader', 'pg2', `--lease=${lease}`]);
+    assert.match(await output('locks', '/service/'), /pg2 +is the leader +\w+ +\d+.* min/);
+  });
+
+  it('can be separated by a zero byte', async () => {
+    assert.match(await output('list', 'seaweedfs./', '--delimiter=/ \\x00'), /^seaweedfs.\/docs\\x00$/m);
+    for (const words of [['list'], ['delete', '--prefix', '--dry-run']]) {
+      assert.match(
+        await output(...words, 'seaweedfs./docs/'),
+        /Not included: \d keys with the prefix 'seaweedfs.\/docs\\x00'/,
+      );
+    }
+  });
+
+  it('are searched inside base64, and not called plaintext', async () => {
+    assert.match(await output('search', 'madeup-github', '--in=values'), /dex\/connector\/github/);
+    assert.doesNotMatch(await output('get', '/vault/core/keyring', '-o', 'table'), /Encrypted at rest/);
+    assert.match(await output('delete', '/vault/core/keyring', '--dry-run'), /suggest encryption keys/);
+  });
+});
