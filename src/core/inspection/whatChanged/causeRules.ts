@@ -251,6 +251,7 @@ export const rules: readonly Rule[] = [
   rule('namespace', 86, /^LimitRange$/, /^notCreated$/, isInNamespace, says(/usage per|ratio per|must be less than or equal|must specify/)),
   rule('namespace', 84, /^LimitRange$/, /^(memory|unschedulable)$/, isInNamespace, isImposed, isBeforePods, isDefaulted),
   rule('namespace', 55, /^(ResourceQuota|LimitRange)$/, /^(notCreated|waiting)$/, isInNamespace, isImposed, not(says(/quota/))),
+  rule('admission', 86, any, /^notCreated$/, isUsedAs('parameter'), isAltered),
   rule('admission', 62, admission, /^notCreated$/, isImposed, says(/webhook|Policy/)),
   rule('admission', 50, /^Mutating/, ofPods, isImposed, isBeforePods),
 

@@ -15,7 +15,7 @@ import { addMessage, hasEndpoints } from './symptoms';
 import { jsonOf, podLabelsOf, subjectsOf, without } from './writtenObject';
 
 /** How an object is used. A variable is read only when a container starts, and a volume is updated while it runs. */
-export type Use = 'variable' | 'volume' | 'pull' | 'other';
+export type Use = 'variable' | 'volume' | 'pull' | 'parameter' | 'other';
 
 /** A harm, with what its object depends on. All ids are those of `idOf`. */
 export interface Dependent extends Harm {
@@ -214,6 +214,9 @@ export async function dependentOf(
       }
     }
   }
+  for (const id of /AdmissionPolicy/.test(text) ? await parametersOf(objects, harm, words) : []) {
+    uses.set(id, 'parameter');
+  }
   const names = settings
     .join()
     .slice(0, maxSearched)
@@ -290,6 +293,30 @@ async function selectedBy(
     objects.list(`${registry}/${resource}/${namespace}/`, sample.revision),
   );
   return (await Promise.all(lists)).flat().filter(workload => matchesSelector({ matchLabels }, podLabelsOf(workload)));
+}
+
+/** Returns the objects that configure the admission policies which a message names. */
+async function parametersOf(
+  objects: ObjectReader,
+  { registry, object, sample }: Harm,
+  words: ReadonlySet<string>,
+): Promise<readonly string[]> {
+  const named = async (resource: string) =>
+    (await objects.list(`${registry}/${resource}/`, sample.revision)).filter(each =>
+      words.has(textAt(each, 'metadata', 'name') ?? ''),
+    );
+  const [[policy], bindings] = await Promise.all([
+    named('validatingadmissionpolicies'),
+    named('validatingadmissionpolicybindings'),
+  ]);
+  const kind = textAt(policy, 'spec', 'paramKind', 'kind') ?? '';
+  return bindings.flatMap(binding => {
+    const [name = '', given] = ['name', 'namespace'].map(field => textAt(binding, 'spec', 'paramRef', field));
+    // Without a namespace, it is in that of the request, or in none.
+    return (given ? [given] : [object.namespace, undefined]).map(namespace =>
+      idOf(registry, { kind, name, namespace }),
+    );
+  });
 }
 
 async function admissionSelectorsOf(objects: ObjectReader, { registry, sample }: Harm): Promise<string> {

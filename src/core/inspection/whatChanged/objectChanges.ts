@@ -343,11 +343,14 @@ function removalsOf({ kind, before, after }: ObjectWrite): number {
  * Adds the taints of a node to its changed fields, because "spec.taints added" does not say which. This is done only for nodes, because
  * `after` is not concealed.
  */
-function withTaints(described: Opening, { place, after }: ObjectWrite): Opening {
+function withTaints(described: Opening, { place, before, after }: ObjectWrite): Opening {
   if (place.what !== 'node') {
     return described;
   }
-  const taints = listAt(after, 'spec', 'taints').map(each => `${textAt(each, 'key')}:${textAt(each, 'effect')}`);
+  const [former = [], current = []] = [before, after].map(node =>
+    listAt(node, 'spec', 'taints').map(each => `${textAt(each, 'key')}:${textAt(each, 'effect')}`),
+  );
+  const taints = current.filter(taint => !former.includes(taint));
   const fields = described.fields?.map(field =>
     field.what === 'added' && /^spec\.taints(\[[^\]]*\])?$/.test(field.path)
       ? { ...field, path: 'spec.taints', after: shownValue(taints.join(' ')) }

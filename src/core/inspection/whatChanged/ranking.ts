@@ -53,6 +53,9 @@ const maxCandidates = 12;
 /** How long before a harm without a cause a change is listed with it, in milliseconds. */
 const maxNearby = 15 * 60_000;
 
+/** A rollout without a ready Pod after this many milliseconds is not harm yet, but more suspect than other changes. */
+const usualStart = 5000;
+
 type SharesLine = (first: Change, change: Change) => boolean;
 
 /** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged, if they can share a line. */
@@ -116,7 +119,14 @@ export async function rank(
       relations.set(change, [...(relations.get(change) ?? []), relation]);
     }
   }
-  return ordered(changes, relations, change => !unwell.has(change.root) || hasStarted(facts, change), canShareLine);
+  const pendingFor = (change: Change) => (hasStarted(facts, change) ? undefined : facts.pending.get(change.root));
+  const isWell = (change: Change) =>
+    (!unwell.has(change.root) || hasStarted(facts, change)) && pendingFor(change) === undefined;
+  const concerns = new Map(concernOf(changes));
+  for (const change of changes.filter(each => (pendingFor(each) ?? 0) >= usualStart && hasEndedHealthy(each, true))) {
+    concerns.set(change, (concerns.get(change) ?? 0) + riskOf(change));
+  }
+  return ordered(changes, { relations, concerns }, isWell, canShareLine);
 }
 
 /** Returns each change with its best rule, the best change first. */
@@ -374,11 +384,13 @@ const roles: readonly Role[] = ['likely', 'possible', 'trigger', 'repair', 'befo
 
 function ordered(
   changes: readonly Change[],
-  relations: ReadonlyMap<Change, readonly Relation[]>,
+  {
+    relations,
+    concerns,
+  }: { readonly relations: ReadonlyMap<Change, readonly Relation[]>; readonly concerns: ReadonlyMap<Change, number> },
   isWell: (change: Change) => boolean,
   canShareLine: SharesLine,
 ): readonly RankedChange[] {
-  const concerns = concernOf(changes);
   const groups = new Map<string, RankedChange & { score: number }>();
   const lines: (RankedChange & { score: number })[] = [];
   for (const change of changes) {

@@ -152,6 +152,8 @@ export class StoryFacts {
   readonly starts = new AgingMap<readonly { readonly created: Moment; readonly ready: Moment }[]>(2 * mebibyte);
   /** The objects whose last state shows whether they are unwell, by the id of their keys. */
   readonly unsettled = new Map<string, { readonly subject: Subject; write: Write }>();
+  /** The workloads that wait for Pods at the end of the span, too briefly to call it harm: for how many milliseconds. */
+  readonly pending = new AgingMap<number>(mebibyte);
   readonly harms: Harm[] = [];
   /** By root and symptom. */
   readonly lastHarms = new Map<string, Harm>();

@@ -118,7 +118,7 @@ function signOfWorkload(workload: JsonObject): Sign | undefined {
     (workload.kind === 'StatefulSet' && number('status', 'readyReplicas') < number('status', 'replicas'));
   const pods = { missing: Math.max(0, missing) || 0, isPending: true };
   if (failure && workload.kind !== 'Deployment') {
-    return { ...signOfCondition('notCreated', failure), ...pods };
+    return { ...signOfCondition('notCreated', failure), missing: pods.missing };
   }
   // The condition counts only if its Pods show nothing.
   return isUnseen || (missing > 0 && !isWaiting) ? { symptom: 'notCreated', ...pods } : signOfOther(workload);
@@ -391,6 +391,9 @@ export function observeState(
   const isUnused = sign.symptom === 'noEndpoints' && (numberAt(object, 'metadata', 'generation') ?? 2) < 2;
   if ((isLasting || !sign.isPending) && !isUnused) {
     addHarm(facts, subject, write, object, sign, start);
+  } else if (place && sign.symptom !== 'terminating' && !isUnused) {
+    const root = idOf(place.registry, rootOf(place, kindOf(place, textAt(object, 'kind')), object));
+    facts.pending.set(root, Math.max(age ?? 0, facts.pending.get(root) ?? 0));
   }
 }
 

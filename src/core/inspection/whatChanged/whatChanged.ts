@@ -8,8 +8,9 @@ import { groupBy } from '../../base/collections';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
 import { textAt } from '../../kubernetes/json';
+import { matchesSelector } from '../../kubernetes/references/selectors';
 import { internalRecords } from '../../kubernetes/registryObjects';
-import { type Change, elapsed } from './change';
+import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
 import { systemWriter } from './concern';
 import { addWarnings, type Dependent, dependentOf, keyOf, markUnused } from './dependencies';
@@ -69,6 +70,8 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   );
   const found = facts.harms
     .filter(harm => isHarm(harm) && !(harm.symptom === 'warning' && unwell.has(harm.root)))
+    // Events stay for an hour, also those of an earlier incident.
+    .filter(({ end }) => !end || canPrecede({ time: recordedSince }, end))
     .sort((a, b) => weight(b) - weight(a));
   const harms: Dependent[] = [];
   for (const harm of found.slice(0, maxExplained)) {
@@ -76,8 +79,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   }
   await markUnused(facts, objects);
   const byId = entries && groupBy(entries, idOfEntry);
-  const isAskedFor = (change: Change) =>
-    focus ? change.root === focus.root || focus.uses.has(change.id) : change.isWanted;
+  const isAskedFor = (change: Change) => (focus ? governs(facts, change, focus) : change.isWanted);
   const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
   // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
   const canShareLine = (first: Change, change: Change) =>
@@ -163,11 +165,7 @@ function isHarm({ symptom, count, start, end, created }: Harm): boolean {
 }
 
 /** Returns the workload of the object that was asked about, and what it uses. */
-async function focusOf(
-  facts: StoryFacts,
-  objects: ObjectReader,
-  key: Uint8Array,
-): Promise<Pick<Dependent, 'root' | 'uses'> | undefined> {
+async function focusOf(facts: StoryFacts, objects: ObjectReader, key: Uint8Array): Promise<Dependent | undefined> {
   const place = placeOf(key, facts.source.etcdPrefixes);
   const sample = { key, revision: facts.until };
   const state = (await objects.read(sample, without.content)) ?? undefined;
@@ -186,6 +184,25 @@ async function focusOf(
     open: 0,
   };
   return dependentOf(facts, objects, { ...well, symptom: 'warning', messages: [] });
+}
+
+/** Returns true if a change concerns the object that was asked about, even if that shows no harm. */
+function governs(
+  { reached }: StoryFacts,
+  change: Change,
+  { root, registry, object, uses, selected, labels }: Dependent,
+): boolean {
+  const { kind = '', namespace } = change.cause.object ?? {};
+  const isPolicy =
+    /^(NetworkPolicy|ResourceQuota|LimitRange)$/.test(kind) &&
+    namespace === object.namespace &&
+    change.id.startsWith(`${registry} `) &&
+    (object.kind === 'Service' || (change.traits.selectors?.some(each => matchesSelector(each, labels)) ?? true));
+  return (
+    isPolicy ||
+    uses.has(change.id) ||
+    [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
+  );
 }
 
 function harmOf({
