@@ -34,9 +34,14 @@ import { hostCauseTexts } from './hostCauseTexts';
 import { lanesOf } from './lanesView';
 import { memberCauseTexts } from './memberCauseTexts';
 import { type OtherText, remarkTexts, symptomTexts, unreadText } from './otherTexts';
+import { refusedRequestText } from './refusalTexts';
 import { namesOfMembers, type Remedy } from './remedies';
 
-const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = { ...memberCauseTexts, ...hostCauseTexts };
+const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = {
+  ...memberCauseTexts,
+  ...hostCauseTexts,
+  'request-refused': refusedRequestText,
+};
 
 const maxRows = 5;
 const maxUnread = 20;

@@ -29,6 +29,15 @@ const replaced =
     ...replace(words.cluster, words.members, words.causes),
   });
 
+/** A restore sets the applied index to the number of members, and keeps the revision. Otherwise, each revision takes an entry. */
+function hasRestoredDatabase({ files }: Member): boolean {
+  return files.some(({ directory }) => {
+    const database = typeof directory?.database === 'object' ? directory.database : undefined;
+    const index = database?.consistentIndex;
+    return database && index !== undefined && index <= 9n && database.status.revision > index;
+  });
+}
+
 const keepSnapshot = () => l10n.t('Keep the snapshot, and do not start anew with empty data directories.');
 
 export const memberCauseTexts = {
@@ -60,10 +69,26 @@ export const memberCauseTexts = {
   'raft-log-lost': replaced(names => l10n.t('{0} has lost a part of its write-ahead log, or all of it', names)),
   'db-damaged': replaced(names => l10n.t('The database file of {0} is corrupted', names)),
   'wal-damaged': replaced(names => l10n.t('The write-ahead log or a snap file of {0} is corrupted or missing', names)),
-  'db-not-recoverable': replaced(
-    names => l10n.t('{0} cannot start: its database is missing, or older than its write-ahead log requires', names),
-    () => l10n.t('This is usual after a power failure. The .snap.db file that etcd asks for has never existed.'),
-  ),
+  'db-not-recoverable': words => ({
+    title: l10n.t('{0} cannot start: its database is missing, or older than its write-ahead log requires', words.names),
+    ...(words.members.every(hasRestoredDatabase) && words.cluster.quorum !== 'kept'
+      ? {
+          meaning: l10n.t(
+            'The database is fresh from a restore, but the write-ahead log is the old one. Probably only the file db was copied.',
+          ),
+          remedy: l10n.t(
+            'Move the old data directory away on each member, and use the whole directory that the restore has written.',
+          ),
+          danger: l10n.t('Keep the old directories: their logs have the writes after the backup.'),
+          plan: 'restore',
+        }
+      : {
+          meaning: l10n.t(
+            'This happens after a power failure, or if the file db was replaced with a backup, which is no restore. The .snap.db file that etcd asks for has never existed.',
+          ),
+          ...replace(words.cluster, words.members, words.causes),
+        }),
+  }),
   'data-inconsistent': ({ cluster, on }) => ({
     title: l10n.t('The members have different data'),
     remedy: l10n.t('Compare their hashes, replace the member that differs from the majority, then disarm the alarm.'),

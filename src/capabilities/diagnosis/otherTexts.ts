@@ -31,7 +31,7 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
   }),
   'client-failed': () => ({
     title: l10n.t('A client cannot use etcd, for a reason that this material does not show'),
-    advice: l10n.t('Bring the logs of all members, from their last start.'),
+    advice: `${l10n.t('If etcd answers, run the health check with the endpoints and credentials of that client.')} ${l10n.t('Bring the logs of all members, from their last start.')}`,
   }),
   slow: ({ names }) => ({
     title: l10n.t('Slow, for a reason that this material does not show: {0}', names),
@@ -66,6 +66,14 @@ export const remarkTexts: Readonly<Record<RemarkId, (words: Words) => OtherText>
     title: l10n.t('{0} was started with --force-new-cluster', names),
     advice: l10n.t('Remove that flag. With it, each start removes all other members.'),
   }),
+  'flags-ignored': ({ names }) => ({
+    title: l10n.t('{0} ignores its flags, because it has --config-file', names),
+    advice: l10n.t('Move all settings into that file, also the quota and the compaction.'),
+  }),
+  'gateway-off': ({ names }) => ({
+    title: l10n.t('The HTTP gateway of {0} is off', names),
+    advice: l10n.t('Clients without gRPC, such as Patroni and APISIX, require enable-grpc-gateway: true.'),
+  }),
   'gateway-refused': ({ names }) => ({
     title: l10n.t('{0} refuses a certificate without the usage clientAuth, probably its own', names),
     advice: l10n.t('etcd calls itself with its server certificate. Without that usage, only its HTTP gateway fails.'),
@@ -79,6 +87,9 @@ export const remarkTexts: Readonly<Record<RemarkId, (words: Words) => OtherText>
 export function unreadText(reason: UnreadReason): string {
   return {
     unknown: l10n.t('has nothing about etcd that etcdscope knows'),
+    unknownError: l10n.t(
+      'has an error that etcdscope does not know: if it is from a client of etcd, run the health check with its endpoints and credentials',
+    ),
     binary: l10n.t('is not text, or is compressed with something other than gzip or zip'),
     link: l10n.t('is a link that leaves the folder'),
     privateKey: l10n.t('is a private key, which is never needed'),

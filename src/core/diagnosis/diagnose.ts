@@ -7,7 +7,7 @@ import type { Finding, RemarkId, Rule, SymptomId } from './finding';
 import { signalsOf } from './logs/run';
 import { type MaterialFile, readMaterial, type UnreadFile } from './readMaterial';
 import { certificates, schemeMismatch, unreachablePeers } from './rules/connectionRules';
-import { alarms, clockSkew, expensiveReads, slowMember } from './rules/loadRules';
+import { alarms, clockSkew, expensiveReads, refusedRequests, slowMember } from './rules/loadRules';
 import {
   addedMemberNotStarted,
   clusterIdMismatch,
@@ -55,6 +55,7 @@ const causeRules: readonly Rule[] = [
   expensiveReads,
   clockSkew,
   learnerNotPromoted,
+  refusedRequests,
 ];
 
 const maxEvidence = 4;
@@ -124,7 +125,9 @@ function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly F
 }
 
 function withoutCredentials(line: Evidence): Evidence {
-  const found = credentialsIn(line.text).filter(credential => credential !== '');
+  const found = credentialsIn(line.text)
+    .filter(credential => credential !== '')
+    .sort((a, b) => b.length - a.length);
   const text = found.reduce((rest, credential) => rest.replaceAll(credential, '(hidden)'), line.text);
   // The reason is at the end of a long error.
   return {

@@ -25,6 +25,7 @@ export type CauseId =
   | 'process-paused'
   | 'slow-disk'
   | 'expensive-reads'
+  | 'request-refused'
   | 'quorum-lost'
   | 'stopped-by-signal'
   | 'killed';
@@ -45,6 +46,8 @@ export type RemarkId =
   | 'release-skipped'
   | 'default-peer-url'
   | 'removed-and-stopped'
+  | 'flags-ignored'
+  | 'gateway-off'
   | 'gateway-refused'
   | 'force-flag-set'
   | 'cert-expires-soon';
@@ -103,6 +106,7 @@ const harmless: readonly CauseId[] = [
   'alarm-not-disarmed',
   'learner-not-promoted',
   'clock-skew',
+  'request-refused',
 ];
 
 /** Returns true if one of the causes explains why a member is down or cut off. Without a member: why any is. */

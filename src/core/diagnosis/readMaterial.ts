@@ -12,8 +12,16 @@ import { LogReader } from './logs/logReader';
 import type { Run } from './logs/run';
 import type { PortAnswer } from './probePort';
 
-/** Why something was not read. `unknown`: it was read, but has nothing of etcd. */
-export type UnreadReason = 'unknown' | 'binary' | 'link' | 'privateKey' | 'unreadable' | 'tooMany' | 'snapshot';
+/** Why something was not read. `unknown`: it was read, but has nothing of etcd. `unknownError`: only an error that no rule knows. */
+export type UnreadReason =
+  | 'unknown'
+  | 'unknownError'
+  | 'binary'
+  | 'link'
+  | 'privateKey'
+  | 'unreadable'
+  | 'tooMany'
+  | 'snapshot';
 
 /** `name` is the path as the user knows it, with `/` between its segments. Its folders say whose file it is. */
 export type MaterialFile = { readonly name: string } & (
@@ -137,7 +145,11 @@ async function readText(
       ...ofOthers.map(each => ({ name, runs: [], certificates: [], settings: each })),
     ];
   }
-  return omit([...otherLines.values()].some(line => line.includes('PRIVATE KEY-----')) ? 'privateKey' : 'unknown');
+  const lines = [...otherLines.values()];
+  const hasError = lines.some(line => /error|failed|exception|time(?:d )?out/i.test(line));
+  return omit(
+    lines.some(line => line.includes('PRIVATE KEY-----')) ? 'privateKey' : hasError ? 'unknownError' : 'unknown',
+  );
 }
 
 function readMetrics(file: string, lines: ReadonlyMap<number, string>): ReadFile['metrics'] {

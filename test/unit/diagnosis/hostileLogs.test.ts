@@ -124,3 +124,18 @@ describe('the diagnosis of hostile logs', () => {
     assert.ok(runs.reduce((sum, run) => sum + run.signals.size + run.ranges.size, 0) < 3000);
   });
 });
+
+describe('the diagnosis of the log of a client', () => {
+  it('takes no cause from a server that only has etcd in its name', async () => {
+    const log =
+      'failed calling webhook "etcd.example.com": Post "https://etcd-hook.svc:443/": x509: certificate has expired';
+    assert.deepEqual((await diagnoseTexts({ log })).causes, []);
+  });
+
+  it('shows no password of a command', async () => {
+    for (const command of ["['etcdctl', '--user', 'root:madeup']", 'etcdctl --password "my madeup word" put']) {
+      const { causes } = await diagnoseTexts({ log: `Error: etcdserver: mvcc: database space exceeded in ${command}` });
+      assert.match(causes[0]?.evidence[0]?.text ?? '', /^(?!.*madeup).*hidden/);
+    }
+  });
+});

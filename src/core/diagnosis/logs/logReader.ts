@@ -3,6 +3,7 @@ import { hour } from '../evidence';
 import { type Meaning, meaningOf } from './knownMessages';
 import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
 import { addressIn, faultIn, reasonOf } from './reasons';
+import { refusalIn } from './refusals';
 import { newRun, type Run } from './run';
 import { type NumberedLine, RunRecorder } from './runRecorder';
 
@@ -10,7 +11,7 @@ import { type NumberedLine, RunRecorder } from './runRecorder';
 export interface ReadLog {
   /** Of each host or container in it, oldest first. */
   readonly runs: readonly Run[];
-  /** The errors of clients, as signals of the kind `clientFailed`. */
+  /** The errors of clients, as signals of the kinds `clientFailed` and `clientRefused`. */
   readonly clients: Run;
   /** The lines that no log has written, by their numbers: a file can also be a manifest, or all that somebody has pasted. */
   readonly otherLines: ReadonlyMap<number, string>;
@@ -36,7 +37,7 @@ const runsEtcd = /etcd|^(?:|container|k3s|rke2|k0s|docker.*|podman|bash|sh|[\da-
 const etcdUnit = /^[\w@.-]{0,60}(?:etcd|k3s|rke2-server)[\w@.-]{0,60}: /;
 /** Errors of etcd's client library and of etcdctl. */
 const clientError =
-  /addrConn\.createTransport failed|^retrying of unary invoker failed|etcdserver: |^Error: | is unhealthy: |^x509: |alarm:[A-Z]/;
+  /addrConn\.createTransport failed|^retrying of unary invoker failed|etcdserver: |^Error: | is unhealthy: |^x509: |alarm:[A-Z]|:2379\b.{0,300} (?:x509: |tls: |connection refused)/;
 
 /** etcd ends after these messages, whatever their level. */
 const lastWords = /^(?:panic: |fatal error: |failed to start etcd|creating \w+ listener failed)/;
@@ -126,6 +127,8 @@ export class LogReader {
       this.readClient(at);
     } else if (format === 'json' || runsEtcd.test(program)) {
       this.readServer(at, stream);
+    } else if (message.includes('etcd')) {
+      this.readClient(at);
     }
     if (format === 'raw' && program === '' && this.otherLength < maxOtherText && this.otherLines.size < maxOtherLines) {
       this.otherLength += text.length;
@@ -175,7 +178,7 @@ export class LogReader {
         /^(?:go\.etcd\.io|github\.com\/\w+)\/b?bolt\./.test(message)
       ) {
         known.recorder.signal('fault', known.panic.at, { reason: 'db-damaged', detail: 'stack' });
-      } else if (format === 'raw' || format === 'logrus') {
+      } else if (format === 'raw' || format === 'logrus' || (format === 'json' && !known)) {
         this.readClient(at);
       }
     } else if (known) {
@@ -214,7 +217,11 @@ export class LogReader {
     run.to = format === 'raw' ? run.to : at.time;
     run.lines += Number(format === 'klog');
     const text = `${message} ${fieldOf(fields, ',"error":')}`;
-    const reason = clientError.test(message) ? reasonOf(text) : undefined;
+    const refusal = refusalIn(text, format === 'klog' || this.streams.size + run.lines > 0);
+    if (refusal) {
+      this.clients.signal('clientRefused', at, { detail: refusal });
+    }
+    const reason = clientError.test(text) ? reasonOf(text) : undefined;
     // etcd connects to itself for its HTTP gateway, which fails in many healthy clusters.
     const isGateway = format === 'raw' && message.includes('addrConn');
     if (reason && (!isGateway || reason === 'expired')) {

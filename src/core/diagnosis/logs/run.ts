@@ -16,7 +16,9 @@ export type SignalKind =
   | 'stalled'
   | 'restored'
   /** An error of a client, such as an API server or etcdctl. */
-  | 'clientFailed';
+  | 'clientFailed'
+  | 'clientRefused'
+  | 'flagsIgnored';
 
 /** All lines of a run that say the same. */
 export interface Signal {

@@ -203,13 +203,17 @@ export class RunRecorder {
       case 'setting':
         this.flag(flagName(groups.name ?? ''), groups.value ?? '');
         return;
-      case 'arguments':
-        for (const [name, value] of flagsIn(
-          fieldOf(fields, ',"args":').replaceAll(/,(?=-)|(?<=,--[\w-]{1,60}),/g, ' '),
-        )) {
+      case 'arguments': {
+        const flags = [...flagsIn(fieldOf(fields, ',"args":').replaceAll(/,(?=-)|(?<=,--[\w-]{1,60}),/g, ' '))];
+        const file = flags.filter(([name]) => name === 'config-file');
+        if (file.length > 0 && flags.length > file.length) {
+          this.signal('flagsIgnored', at);
+        }
+        for (const [name, value] of file.length > 0 ? file : flags) {
           this.flag(name, value);
         }
         return;
+      }
       case 'starting':
         run.version = decoded(groups.version ?? fieldOf(fields, ',"etcd-version":'), 20);
         for (const name of startFields) {

@@ -161,14 +161,18 @@ export function costsOf(
   return [...sums].map(([name, cost]) => ({ name, ...cost })).sort((a, b) => b.total - a.total);
 }
 
-export const expensiveReads: Rule = cluster => {
+export const expensiveReads: Rule = (cluster, earlier) => {
   const isLarge = ({ maxBytes, maxKeys }: Cost) => maxBytes >= 5e6 || maxKeys >= 10_000;
   // An API server lists each resource once when it starts.
   const isRepeated = ({ count, total }: Cost) => count >= 3 && total >= 2 * second;
   const ranges = costsOf(cluster, run => run.ranges).filter(
     cost => isLarge(cost) && cluster.end - cost.last.time < hour,
   );
-  const range = ranges.find(isRepeated) ?? (isExcerpt(cluster.members) ? ranges[0] : undefined);
+  const hasTimeouts =
+    cluster.clientErrors.some(({ reason }) => reason === 'timeout') &&
+    earlier.length === 0 &&
+    cluster.quorum === 'kept';
+  const range = ranges.find(isRepeated) ?? (hasTimeouts || isExcerpt(cluster.members) ? ranges[0] : undefined);
   const [caller] = costsOf(cluster, run => run.callers).filter(isLarge);
   return range
     ? [
@@ -213,3 +217,20 @@ export function slowMembers(cluster: Cluster): readonly { readonly member: Membe
   });
   return totals.filter(({ total }) => total * 3 > Math.max(...totals.map(each => each.total)));
 }
+
+/** The most frequent refusal that clients report, unless it can follow from trouble of a member. */
+export const refusedRequests: Rule = (cluster, causes) => {
+  const [most] = cluster.files
+    .flatMap(({ clients }) =>
+      clients ? signalsOf(clients, 'clientRefused').filter(({ last }) => isRecent(clients, last)) : [],
+    )
+    .sort((a, b) => b.count - a.count);
+  const hasTrouble =
+    slowMembers(cluster).length > 0 ||
+    [...cluster.states.values()].some(state => state === 'down' || state === 'leaderless');
+  // These two are about a member that is down.
+  const isAboutMembers = most?.detail === 'tooManyLearners' || most?.detail === 'memberExists';
+  return most && causes.length === 0 && (isAboutMembers || !hasTrouble)
+    ? [likely('request-refused', [], [most.last], { subject: most.detail })]
+    : [];
+};

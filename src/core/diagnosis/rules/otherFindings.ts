@@ -4,7 +4,7 @@ import { defaultThresholds } from '../../health/thresholds';
 import { currentRun } from '../clusterPicture';
 import { hour } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
-import { ownPeerUrl } from '../findMembers';
+import { flagOf, ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, lastOf, signalsOf } from '../logs/run';
 import { allCertificates, handshakesOf } from './connectionRules';
 import { slowMembers } from './loadRules';
@@ -109,6 +109,8 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
     );
     return [
       ...(lastOf(run, 'forced') && isFine ? [certain('force-flag-set', [member], [lastOf(run, 'forced')])] : []),
+      ...signalsOf(run, 'flagsIgnored').map(({ last }) => certain('flags-ignored', [member], [last])),
+      ...(flagOf(member, 'enable-grpc-gateway') === 'false' ? [certain('gateway-off', [member], [])] : []),
       ...(gateway ? [likely('gateway-refused', [member], [gateway.last])] : []),
       ...(past && isFine && !endOf(run) ? [certain('earlier-fault', [member], [past], { time: past.time })] : []),
       ...(skip ? [certain('release-skipped', [member], [skip.last])] : []),

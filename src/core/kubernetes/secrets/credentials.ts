@@ -23,6 +23,9 @@ const formats: readonly RegExp[] = [
   /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p|sqlcmd (?:[^\n]{0,200}? )?-P) ?["']?([^\s"']{3,300})/g,
   /\b(?:mongo[a-z]{0,8}|login) (?:[^\n]{0,200}? )?-p ["']?([^\s"']{3,300})/g,
   /(?<!\S)(?:-[A-Za-z]{0,5}u|--(?:proxy-|discovery-)?user)[ =]["']?[A-Za-z][\w.@-]{0,80}:([^\s"']{4,300})/g,
+  // A command as a list, and a password with spaces.
+  /["']--user["'], ?["'][A-Za-z][\w.@-]{0,80}:([^"'\n]{1,300})/g,
+  /--password(?:["'], ?|[ =])["']([^"'\n$][^"'\n]{0,300})["']/g,
   /\bETCDCTL_USER=["']?[\w.@-]{1,80}:([^\s"']{1,300})/g,
   // The address of a proxy, without a scheme.
   /(?<![\w:/.-])[\w.-]{1,80}:([^\s"':/@]{4,300})@[\w.-]{1,253}:\d{2,5}\b/g,
