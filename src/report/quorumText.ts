@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { QuorumFacts } from '../core/health/healthFacts';
-import { numberTexts } from './messageText';
+import { numberText, numberTexts } from './messageText';
 
 /** Returns how many voting members are reachable and how many more can fail, as a sentence without a period. */
 export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): string {
@@ -17,6 +17,13 @@ export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): 
           counts,
         )
       : l10n.t('Linearizable reads fail, although {reachable} of {voters} voting members are reachable', counts);
+  }
+  if (notAsked > 0 && reachable + notAsked < voters) {
+    return l10n.t(
+      'The cluster has a quorum, but {0} of {1} voting members did not answer or lost contact with the others',
+      numberText(voters - reachable - notAsked),
+      counts.voters,
+    );
   }
   if (notAsked > 0) {
     return l10n.t(

@@ -1,6 +1,7 @@
 import { bytesFromText } from '../base/bytes';
 import { throwIfAborted } from '../base/errors';
 import type { EtcdStore } from '../etcd';
+import { withinDeadline } from '../etcd/abort';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
 import { mapFact } from './checks/checkTools';
 import {
@@ -44,6 +45,7 @@ const defaultDeadline = 6000;
 /** The share of the total time for asking the members. The rest is for requests that depend on the answers of all members. */
 const shareForMembers = 0.6;
 const maxForMembers = 3000;
+const maxForLeases = 1000;
 /** The bytes of values that a light check reads in search of large ones. */
 const maxLightBytes = 256 * 1024;
 
@@ -100,14 +102,26 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     standings.wait.then((members = []) => hashMembers(members, { ...comparing, isSkipped: isLight })),
     standings.wait.then((members = []) => findRevisionGap(members, comparing)),
   ]);
+  const counting =
+    isLight || cluster.quorum?.isProven === false
+      ? undefined
+      : factOf(
+          withinDeadline('', { timeoutMilliseconds: Math.min(maxForLeases, deadline.left), signal }, limited =>
+            store.leases.list({ signal: limited }),
+          ),
+        );
+  // Awaited below, unless the signal has cancelled everything before.
+  counting?.catch(() => undefined);
   const members = await Promise.all(
     cluster.members.map(async member => {
       const probed = await probing.whole(member);
       return isLight ? probed : withOtherPorts(probed, comparing);
     }),
   );
+  const leases = (await counting)?.value;
   const facts: HealthFacts = {
     ...cluster,
+    ...(leases && { leaseCount: leases.length }),
     ...(isLight && { isLight }),
     durationMilliseconds: performance.now() - started,
     members: members.map(member => withHash(member, cluster, hashes.get(member.id))),

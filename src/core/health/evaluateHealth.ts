@@ -34,6 +34,7 @@ import {
   webhooks,
 } from './checks/kubernetes';
 import { backendCommit, peerRoundTrip, readLatency, requestLatency, walFsync } from './checks/latency';
+import { openFiles, unusedLeases } from './checks/leaks';
 import { gateway, peerCertificates } from './checks/ports';
 import { authentication, certificateExpiry, clientCertificate, clockSkew, plainHttp } from './checks/security';
 import { compaction, databaseSize, largeObjects, quotaUse, reclaimableSpace } from './checks/space';
@@ -88,6 +89,8 @@ const checks: readonly Check[] = [
   databaseSize,
   reclaimableSpace,
   compaction,
+  unusedLeases,
+  openFiles,
   alarmCorrupt,
   hashKv,
   alarmOther,

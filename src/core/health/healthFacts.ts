@@ -105,7 +105,7 @@ export interface MemberFacts {
 }
 
 /** The JSON API below `/v3/`. `refusesCommonName`: with authentication, it accepts no client certificate that has one. */
-export type GatewayState = 'works' | 'off' | 'fails' | 'refusesCommonName';
+export type GatewayState = 'works' | 'off' | 'silent' | 'fails' | 'refusesCommonName';
 
 /** Objects with the same problem. All texts are from the cluster. */
 export interface BlockedObjects {
@@ -291,6 +291,8 @@ export interface HealthFacts extends ClusterFacts {
   readonly deadWebhooks?: readonly DeadWebhook[];
   /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */
   readonly objectProblems?: Fact<ObjectProblems>;
+  /** Absent in a light check, and if they cannot be listed. */
+  readonly leaseCount?: number;
   /** Set for kine, which has no members. Its size is in bytes. */
   readonly kine?: { readonly readMilliseconds: number; readonly databaseSize?: number };
   /** The other keys by top-level prefix, which is the name of the resource: `/app/`. Absent if no member was reached. */

@@ -221,6 +221,9 @@ export interface CheckMeasures {
   readonly peerCertificates: { readonly worst: number; readonly wrongHosts: number };
   /** The worst state, and the members that have it. */
   readonly gateway: { readonly state: GatewayState; readonly names: readonly string[] };
+  readonly unusedLeases: { readonly leases: number; readonly keys: number };
+  /** The share of the limit of file descriptors. */
+  readonly openFiles: { readonly worst: number };
   readonly kineReads: { readonly worst: number };
   readonly kineSize: { readonly worst: number };
   /** About the revision of the snapshot that the cluster was restored from. */

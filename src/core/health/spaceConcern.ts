@@ -1,15 +1,22 @@
-import { type Check, gravestStatus } from './checks/checkTools';
+import { alarmNoSpace } from './checks/alarms';
+import { type Check, gravestStatus, isProblem } from './checks/checkTools';
 import { kineSize } from './checks/kine';
-import { compaction, databaseSize, quotaUse, reclaimableSpace } from './checks/space';
-import type { HealthFacts } from './healthFacts';
+import { compaction, databaseSize, quotaUse, quotaUseOf, reclaimableSpace } from './checks/space';
+import type { ClusterFacts, HealthFacts } from './healthFacts';
 import type { HealthCheck } from './healthReport';
 import { defaultThresholds } from './thresholds';
 
 /** Returns the worst finding of the health check about space; undefined if it has none. No other view may then call the space fine. */
 export function spaceConcern(facts: HealthFacts, more: readonly Check[] = []): HealthCheck | undefined {
-  const found = [quotaUse, compaction, databaseSize, kineSize, reclaimableSpace, ...more]
+  const found = [alarmNoSpace, quotaUse, compaction, databaseSize, kineSize, reclaimableSpace, ...more]
     .flatMap(check => check(facts, defaultThresholds) ?? [])
     .filter(({ status }) => status === 'warning' || status === 'critical');
   const worst = gravestStatus(found.map(({ status }) => status));
   return found.find(({ status }) => status === worst) as HealthCheck | undefined;
+}
+
+/** As {@link spaceConcern}, for a view that has only asked the members. */
+export function quotaConcern(facts: ClusterFacts): HealthCheck | undefined {
+  const check = quotaUseOf(facts, defaultThresholds.quotaUse);
+  return isProblem(check?.status) ? check : undefined;
 }

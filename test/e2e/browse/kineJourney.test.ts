@@ -29,13 +29,14 @@ describe('browsing a k3s without an etcd', () => {
     const titles = await contextMenuTitles(row);
     assert.ok(titles.includes('Search Values…'), titles.join(', '));
     assert.deepEqual(
-      titles.filter(title => /New Key|Dashboard|Health|Snapshot|Free Space/.test(title)),
+      titles.filter(title => /New Key|Dashboard|Snapshot|Free Space/.test(title)),
       [],
     );
-    await runCommand(page, 'etcd: Run Health Check');
+    await runCommand(page, 'etcd: Show Member Dashboard');
     await page.getByText('is kine, which emulates only a part of etcd').first().waitFor();
-    await runCommand(page, 'etcdscope: Open Overview');
-    await panelPage(page).locator('.verdict', { hasText: 'is kine' }).waitFor();
+    await runCommand(page, 'etcd: Run Health Check');
+    await panelPage(page).getByText('kine answers a read').first().waitFor({ state: 'attached' });
+    await workbench().screenshot('kine overview');
     await closeAllEditors(page);
   });
 

@@ -19,7 +19,7 @@ describe('the findings about a database @anyEtcd @slow', function () {
         ['health', 'space', 'free-space'].map(async command => {
           const { stdout } = await runCommandLine([command, `--endpoints=${etcd.endpoints[0]}`]);
           assert.doesNotMatch(stdout, /^✓/m);
-          return /▲ .*never.*compacted.*/i.exec(stdout)?.[0] ?? assert.fail(stdout);
+          return /▲ The history has never been compacted.*/.exec(stdout)?.[0] ?? assert.fail(stdout);
         }),
       );
       assert.equal(new Set(lines).size, 1, lines.join('\n'));

@@ -206,7 +206,7 @@ describe('the texts of the health checks', () => {
     const members = [1n, 2n, 3n].map(id => memberFacts(id, { status: statusFacts(id, { version: '3.7.3' }) }));
     const facts = healthFacts({ members });
     const text = reportText({ ...sampleResult([]), facts, report: evaluateHealth(facts) });
-    assert.match(text, /^\*\*✓ Healthy\*\*$/m);
+    assert.match(text, /^\*\*✓ etcd works: All completed checks passed\*\*$/m);
     assert.match(text, /## 1 note\n\n.* 1 known issue in the versions in use, not urgent\n\n- .*force\S*new\S*cluster/);
   });
 

@@ -59,6 +59,15 @@ describe('the advice of a health check', () => {
     assert.doesNotMatch(advice('ok'), /has also found a slow disk/);
   });
 
+  it('finds leases without keys, and too few file descriptors', () => {
+    const members = [memberFacts(1n, { metrics: metricsFacts(1n, { keys: 200, openFiles: 900, maxOpenFiles: 1000 }) })];
+    assert.match(
+      textOf(healthFacts({ members, leaseCount: 15_000 })),
+      /90% of its file descriptors.*15,000 leases, but only 200 keys/s,
+    );
+    assert.equal(statusOf(healthFacts({ members, leaseCount: 200 }), 'unusedLeases'), undefined);
+  });
+
   it('names the old address of the only member', () => {
     const withPeer = (url: string) => healthFacts({ members: [memberFacts(1n, { peerUrls: [url] })] });
     assert.match(

@@ -60,7 +60,8 @@ describe('the Overview', () => {
     const { level, sentence, detail } = viewOf({ health, live, kept }).verdict;
     assert.equal(level, 'warning');
     assert.match(sentence, /^2 of 3 voting members reachable/);
-    assert.match(detail, /^Also: .*plaintext.* · The last backup .* is 9 days old$/);
+    assert.match(viewOf({ health, live, kept }).secondVerdict?.sentence ?? '', /plaintext/);
+    assert.match(detail, /^Also: The last backup .* is 9 days old$/);
   });
 
   it('offers to free space as soon as a member reports the alarm', () => {

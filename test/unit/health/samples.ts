@@ -76,6 +76,8 @@ export const sampleMeasures: CheckMeasures = {
   },
   peerCertificates: { worst: 5, wrongHosts: 0 },
   gateway: { state: 'fails', names: ['member1'] },
+  unusedLeases: { leases: 15_000, keys: 200 },
+  openFiles: { worst: 0.9 },
   kineReads: { worst: 800 },
   kineSize: { worst: 3_000_000_000 },
   restoredRevision: { revision: '1469' },

@@ -36,6 +36,12 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
   const names = views.filter(({ id }) => report.notChecked.includes(id)).map(({ name }) => name);
   const detail = [
     ...(names.length > 0 ? [l10n.t('Not checked: {names}.', { names: names.join(', ') })] : []),
+    // A gateway that is off can be intended, or be the reason for this check.
+    ...views
+      .filter(
+        ({ id, status, items }) => id === 'gateway' && !isProblem(status) && items.length > 0 && !facts.kubernetes,
+      )
+      .map(({ found }) => `${found}.`),
     ...others.map(sentence => `${sentence}.`),
     countsText({ counts: countStatuses(views) }),
   ].join(' ');

@@ -223,6 +223,8 @@ const byWeight = [
   'webhooks',
   'stuckDeletions',
   'gateway',
+  'openFiles',
+  'unusedLeases',
   'authentication',
   'plainHttp',
   'versionKnownBad',

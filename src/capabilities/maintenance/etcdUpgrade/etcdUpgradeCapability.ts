@@ -7,6 +7,7 @@ import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { conditionOf } from '../../../core/health/members/quorum';
+import { quotaConcern } from '../../../core/health/spaceConcern';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readTogether } from '../../../core/keyspace/limitedReader';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
@@ -66,6 +67,7 @@ export function checked({ to, ...known }: Known): Check {
     ...known,
     report: checkEtcdUpgrade(facts, { to, configurations, records }),
     time: dateTimeText(Date.now(), textLanguage),
+    concern: quotaConcern(facts),
     checkedOn: advisoriesCheckedOn,
   };
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { HealthCheck } from '../../../core/health/healthReport';
 import type { EtcdUpgradeReport } from '../../../core/operations';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -16,10 +17,13 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { goodIfSeen, type Level } from '../../../report/verdict';
+import { concernVerdict } from '../../health/checks/concernVerdict';
 import { obstacleFinding } from './obstacleTexts';
 
 /** What a check before a change of etcd's release found. */
 export interface EtcdUpgradeCheck {
+  /** What the health check says about a database that is almost full. */
+  readonly concern?: HealthCheck | undefined;
   readonly configuration: ConnectionConfiguration;
   readonly report: EtcdUpgradeReport;
   /** The time of the check, for people. */
@@ -50,7 +54,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
       time,
       l10n.t('releases known as of {date}', { date: checkedOn }),
     ],
-    verdict: verdictOf(check, findings),
+    verdict: withConcern(check, verdictOf(check, findings)),
     sections: [
       ...(findings.length > 0 ? [{ title: l10n.t('Findings'), findings }] : []),
       ...uncheckedSection(check),
@@ -89,6 +93,10 @@ function uncheckedOf({ report }: EtcdUpgradeCheck): readonly ('flags' | 'records
  * Returns the worst thing that is true.
  * @param findings The worst first.
  */
+function withConcern({ concern }: EtcdUpgradeCheck, own: ReportView['verdict']): ReportView['verdict'] {
+  return concernVerdict(concern, own, own.level === 'good' ? '' : `${own.sentence}.`);
+}
+
 function verdictOf(check: EtcdUpgradeCheck, findings: readonly ReportFinding[]): ReportView['verdict'] {
   const { to, isDowngrade } = check.report;
   const [worst, ...others] = findings.filter(({ level }) => level === 'bad');

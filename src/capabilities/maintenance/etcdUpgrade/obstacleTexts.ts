@@ -140,7 +140,9 @@ function alarmTexts({ alarm, members }: Extract<UpgradeObstacle, { id: 'alarm' }
   return alarm === 'NOSPACE'
     ? {
         ...facts,
-        text: l10n.t('The database is full, and etcd accepts no writes. Free space first.'),
+        text: l10n.t(
+          'etcd accepts no writes until the alarm is disarmed. Free Space shows whether more than that is needed.',
+        ),
         action: { id: 'freeSpace', label: l10n.t('Free Space…') },
       }
     : {

@@ -390,7 +390,7 @@ function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
 
 function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection[] {
   const text = l10n.t(
-    'This cluster had never been compacted when the plan was made. Without automatic compaction, it will fill up again. Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member.',
+    'This cluster had never been compacted when the plan was made. Automatic compaction is off, or keeps more than fits, so it will fill up again. Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member.',
   );
   return lacksCompaction && steps.length > 0 ? [{ title: l10n.t('Automatic Compaction'), text: prose(text) }] : [];
 }

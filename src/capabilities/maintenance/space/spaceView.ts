@@ -226,7 +226,7 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
       ? {
           text: [
             l10n.t(
-              'None of the usual causes is here: managed fields, Events, Helm releases, reports of policy engines, Leases.',
+              'The current values have none of the usual causes: managed fields, Events, Helm releases, reports of policy engines, Leases.',
             ),
           ],
         }

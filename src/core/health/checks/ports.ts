@@ -27,11 +27,12 @@ export const peerCertificates: Check<'peerCertificates'> = ({ members, takenAt }
 
 /** Kubernetes does not use the gateway, and one that is off can be intended. Those cases pass with a note. */
 export const gateway: Check<'gateway'> = ({ members, kubernetes }) => {
-  const state = (['fails', 'off', 'refusesCommonName', 'works'] as const).find(each =>
+  const state = (['fails', 'off', 'refusesCommonName', 'silent', 'works'] as const).find(each =>
     members.some(member => member.gateway === each),
   );
   const names = members.filter(member => member.gateway === state).map(({ name }) => name);
   const isUneven = state === 'off' && members.some(member => member.gateway === 'works');
-  const status = (state === 'fails' || isUneven) && !kubernetes?.value ? 'warning' : 'ok';
+  const status =
+    (state === 'fails' || isUneven) && !kubernetes?.value ? 'warning' : state === 'silent' ? 'unknown' : 'ok';
   return state && { id: 'gateway', theme: 'availability', status, measured: { state, names } };
 };

@@ -1,6 +1,6 @@
 /** Checks of authentication, encryption in transit, and certificate expiry. */
 import { isLoopbackUrl, isUnencrypted } from '../../base/loopback';
-import { type ClockOffset, known, type MemberFacts } from '../healthFacts';
+import { type ClockOffset, known, type MemberFacts, notAsked } from '../healthFacts';
 import { type Check, findingOf, grade, reported, worstOfMembers } from './checkTools';
 
 const day = 24 * 60 * 60 * 1000;
@@ -38,14 +38,10 @@ export const clockSkew: Check<'clockSkew'> = ({ members }, thresholds) => {
     return undefined;
   }
   if (clocks.length < 2) {
-    const problem = members.find(({ clock }) => clock.problem)?.clock.problem;
-    return {
-      id: 'clockSkew',
-      theme: 'consensus',
-      status: 'unknown',
-      threshold,
-      ...(problem && { problem: reported(problem) }),
-    };
+    const problem =
+      members.find(({ endpoint, clock }) => endpoint && clock.problem)?.clock.problem ??
+      notAsked('nothingToCompare').problem;
+    return { id: 'clockSkew', theme: 'consensus', status: 'unknown', threshold, problem: reported(problem) };
   }
   const { least, most } = skewOf(clocks);
   return {

@@ -1,8 +1,8 @@
 /** Checks how full the database is, and whether it is compacted and defragmented. */
 
 import { hexFromBytes, textFromBytes } from '../../base/bytes';
-import { type CompactionFacts, type HealthFacts, known } from '../healthFacts';
-import type { CheckStatus, Limit } from '../healthReport';
+import { type ClusterFacts, type CompactionFacts, type HealthFacts, known } from '../healthFacts';
+import type { CheckOf, CheckStatus, Limit } from '../healthReport';
 import { spaceOf } from '../members/memberSpace';
 import {
   allowanceOf,
@@ -15,17 +15,21 @@ import {
   withLargest,
   worstOfMembers,
 } from './checkTools';
-export const quotaUse: Check<'quotaUse'> = (facts, thresholds) => {
-  const check = worstOfMembers('quotaUse', 'space', thresholds.quotaUse, facts.members, member =>
+
+export const quotaUse: Check<'quotaUse'> = (facts, thresholds) =>
+  withLargest(quotaUseOf(facts, thresholds.quotaUse), facts);
+
+/** The same check without what fills the database, from the facts of the members alone. */
+export function quotaUseOf({ members }: ClusterFacts, limit: Limit): CheckOf<'quotaUse'> | undefined {
+  return worstOfMembers('quotaUse', 'space', limit, members, member =>
     mapFact(member.status, ({ databaseSize }) => {
       const { quota, quotaSource } = spaceOf(member);
       return quota === undefined || quotaSource === 'assumed'
-        ? missingMetric('etcd_server_quota_backend_bytes')
+        ? mapFact<unknown, MemberNumber>(member.metrics, () => missingMetric('etcd_server_quota_backend_bytes'))
         : known({ value: Number(databaseSize) / quota });
     }),
   );
-  return withLargest(check, facts);
-};
+}
 
 export const databaseSize: Check<'databaseSize'> = ({ members }, thresholds) =>
   worstOfMembers('databaseSize', 'space', thresholds.databaseSize, members, ({ status }) =>

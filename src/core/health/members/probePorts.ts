@@ -29,7 +29,7 @@ export async function withOtherPorts(
     hasHttp ? factOf(access.gatewayStatus(endpoint, options)) : undefined,
     isStarted && peerUrl !== undefined ? factOf(access.peerCertificate(peerUrl, options)) : undefined,
   ]);
-  const gateway = answer?.value && gatewayState(answer.value);
+  const gateway = answer?.problem?.code === 'call.timeout' ? 'silent' : answer?.value && gatewayState(answer.value);
   return { ...member, ...(gateway && { gateway }), ...(peer?.value && { peerCertificate: peer.value }) };
 }
 

@@ -5,6 +5,7 @@ import { consistencyTexts } from './consistencyTexts';
 import { kineTexts } from './kineTexts';
 import { kubernetesTexts } from './kubernetesTexts';
 import { latencyTexts } from './latencyTexts';
+import { leakTexts } from './leakTexts';
 import { portTexts } from './portTexts';
 import { securityTexts } from './securityTexts';
 import { spaceTexts } from './spaceTexts';
@@ -20,6 +21,7 @@ export function checkTexts(): CheckTexts {
     ...securityTexts(),
     ...kubernetesTexts(),
     ...portTexts(),
+    ...leakTexts(),
     ...kineTexts(),
   };
 }

@@ -7,7 +7,7 @@ import { bytesText } from './measureText';
 /** Texts about kine and its SQL database. */
 export const kineTexts: TextsOf<'kineReads' | 'kineSize'> = () => ({
   kineReads: {
-    name: l10n.t('Read latency'),
+    name: l10n.t('Read latency of kine'),
     found: ({ worst }) => l10n.t('kine answers a read in {0}', millisecondsText(worst)),
     why: l10n.t('This is how long clients such as the API server wait.'),
     advice: (_check, { statusOf }) =>
@@ -20,7 +20,7 @@ export const kineTexts: TextsOf<'kineReads' | 'kineSize'> = () => ({
           },
   },
   kineSize: {
-    name: l10n.t('Database size'),
+    name: l10n.t('Database of kine'),
     found: ({ worst }) => l10n.t('The database of kine has {0}', bytesText(worst)),
     why: l10n.t('kine has no quota, but its queries get slower with each row.'),
     advice: (_check, { statusOf }) =>

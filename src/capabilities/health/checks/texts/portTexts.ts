@@ -29,6 +29,9 @@ export const portTexts: TextsOf<'peerCertificates' | 'gateway'> = () => ({
       ({
         works: l10n.t('The HTTP gateway below /v3/ answers'),
         off: l10n.t('The HTTP gateway is off: requests below /v3/ get 404'),
+        silent: l10n.t(
+          'The HTTP gateway did not answer in time: if that stays so, its watches may have used up --max-concurrent-streams',
+        ),
         fails: l10n.t('The HTTP gateway cannot reach its own member: requests below /v3/ get 503'),
         refusesCommonName: l10n.t(
           'The HTTP gateway refuses the client certificate of this connection, because it has a common name',
@@ -40,7 +43,7 @@ export const portTexts: TextsOf<'peerCertificates' | 'gateway'> = () => ({
       text:
         measured?.state === 'off'
           ? l10n.t(
-              'If a client such as Patroni or APISIX requires it, set `enable-grpc-gateway: true`. With `--config-file`, it can be off unless the file has that line.',
+              'If a client such as Patroni or APISIX requires it, set `enable-grpc-gateway: true`. With `--config-file`, older releases turn it off unless the file has that line.',
             )
           : measured?.state === 'refusesCommonName'
             ? l10n.t(
@@ -48,7 +51,7 @@ export const portTexts: TextsOf<'peerCertificates' | 'gateway'> = () => ({
               )
             : hasTls
               ? l10n.t(
-                  'The gateway presents the server certificate as a client. Issue that with the usage `clientAuth` too, from an authority in `--trusted-ca-file`.',
+                  'The gateway connects to its member with the server certificate. That fails if the certificate lacks the usage `clientAuth` or an authority in `--trusted-ca-file`, and can fail with `--client-cert-allowed-hostname`. The body of the 503 has the reason.',
                 )
               : l10n.t(
                   'Check whether the member can connect to its own `--listen-client-urls`, and whether it has `HTTPS_PROXY` without `NO_PROXY`.',
