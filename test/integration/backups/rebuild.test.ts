@@ -33,7 +33,7 @@ import { postJson } from '../../support/etcd/randomRequests';
 import { RegistryRequests } from '../../support/etcd/registryRequests';
 import { seededRandom } from '../../support/seededRandom';
 
-describe('a rebuilt snapshot @anyEtcd @newEtcd', function () {
+describe('a rebuilt snapshot @newEtcd', function () {
   this.timeout(180_000);
   let folder: string;
   let member: DeadMember;
