@@ -122,6 +122,14 @@ function optionOf(name: string, { type, description, choices, isRequired = false
   const option = new Option(`${short}${optionName(name)}${value}`, description).makeOptionMandatory(isRequired);
   if (type === 'texts' || type === 'source') {
     option.argParser(collect);
+  } else if (type === 'text') {
+    // Otherwise, the first one would be dropped without a word.
+    option.argParser((given: string, earlier: string | undefined) => {
+      if (earlier !== undefined) {
+        throw new UsageError(`Give ${optionName(name)} only once.`);
+      }
+      return given;
+    });
   }
   return choices ? option.choices(choices) : option;
 }

@@ -88,6 +88,31 @@ describe('findings and restores, with a real API server', function () {
     assert.match(await restored('--prefix'), /^1 red 6\n/);
   });
 
+  it('find the item of a list by its name, as the history prints it', async () => {
+    const key = '/registry/example.com/widgets/default/listed';
+    const created: AnyObject = await plane.api.create(widgets, {
+      ...type,
+      metadata: { name: 'listed' },
+      spec: { parts: [{ name: 'web', size: 1 }] },
+    });
+    await plane.api.patch(`${widgets}/listed`, {
+      spec: {
+        parts: [
+          { name: 'proxy', size: 5 },
+          { name: 'web', size: 2 },
+        ],
+      },
+    });
+    const restore = (field: string) =>
+      run('restore', key, `--revision=${created.metadata.resourceVersion}`, `--field=${field}`, '--yes');
+    assert.match(await restore('spec.parts[0].size'), /Nothing was written/);
+    await restore('spec.parts[web].size');
+    assert.deepEqual((await plane.api.get(`${widgets}/listed`))?.spec?.parts, [
+      { name: 'proxy', size: 5 },
+      { name: 'web', size: 1 },
+    ]);
+  });
+
   it('say what a released volume needs before manifests are applied', async () => {
     const storage = { storage: '1Gi' };
     await plane.api.create('/api/v1/namespaces/default/persistentvolumeclaims', {

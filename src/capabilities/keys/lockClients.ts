@@ -11,6 +11,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { Lock } from '../../core/keyspace/locks';
 import { findLocks, isElection } from '../../core/keyspace/locks';
 import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
+import { holdsCredential, namesSecret } from '../../core/kubernetes/secrets/shownValue';
 import { numberText, shortened } from '../../report/messageText';
 import type { Source } from '../source';
 
@@ -120,7 +121,9 @@ async function readLease(store: EtcdStore, id: bigint, options: CallOptions): Pr
 
 function nameIn(value: Uint8Array): string | undefined {
   const text = value.length > maxNameLength ? undefined : textFromBytes(value)?.trim();
-  return text && !/[^\P{Cc}\t\n\r]/u.test(text) ? text.replaceAll(/\s+/g, ' ') : undefined;
+  return text && !namesSecret(text) && !holdsCredential(text) && !/[^\P{Cc}\t\n\r]/u.test(text)
+    ? text.replaceAll(/\s+/g, ' ')
+    : undefined;
 }
 
 /** The best that is known of a client: its name, another key of its lease, or the id of the lease. */

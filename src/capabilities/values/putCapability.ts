@@ -202,12 +202,12 @@ function withoutAddedLineEnd(
   etcdPrefixes: EtcdPrefixes,
 ): Uint8Array | undefined {
   const before = decodeContent(key, stored, etcdPrefixes);
-  const lacksEnd = editModeOf(key, before, etcdPrefixes) === 'text' && before.text && !before.text.endsWith('\n');
+  const lacksEnd = editModeOf(key, before, etcdPrefixes) === 'text' && before.text?.endsWith('\n') === false;
   const [end] =
     (lacksEnd &&
       textFromBytes(content)
         ?.slice(-2)
-        .match(/\r?\n$/)) ||
+        .match(before.text?.endsWith('\r') ? /\n$/ : /\r?\n$/)) ||
     [];
   return end === undefined ? undefined : content.subarray(0, -end.length);
 }

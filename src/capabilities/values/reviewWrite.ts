@@ -115,6 +115,9 @@ function formatSentence(change: FormatChange, exists: boolean): string {
       ? l10n.t('The type of the value changes from {from} to {to}.', facts)
       : l10n.t("'{field}' has the type {to}. So far, it has had the type {from}.", facts);
   }
+  if (change.code === 'byteOrderMark') {
+    return l10n.t('The value begins with a byte order mark, which many programs do not accept.');
+  }
   if (change.code === 'notJson') {
     return exists
       ? l10n.t('The value is not valid JSON, but the current one is.')

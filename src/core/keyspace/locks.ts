@@ -78,10 +78,22 @@ export async function findLocks(
       break;
     }
   }
-  const found = Array.from(locks, ([name, keys]) => ({
-    name: Buffer.from(name.replace(/\/$/, ''), 'latin1'),
-    keys: keys.sort((a, b) => Number(a.createRevision - b.createRevision)),
-  }));
+  const byAge = (a: KeyValue, b: KeyValue) => Number(a.createRevision - b.createRevision);
+  for (const keys of locks.values()) {
+    keys.sort(byAge);
+  }
+  // A client waits for every older key below the name of its lock, so the holder of `/a/b` also blocks `/a`.
+  for (const [name, [holder]] of locks) {
+    const outerNames = [...name.slice(0, maxNameLength).matchAll(/\/(?!$)/g)].map(({ index }) =>
+      name.slice(0, index + 1),
+    );
+    for (const outer of outerNames.map(each => locks.get(each))) {
+      if (holder && outer?.[0] && byAge(holder, outer[0]) < 0) {
+        outer.unshift(holder);
+      }
+    }
+  }
+  const found = Array.from(locks, ([name, keys]) => ({ name: Buffer.from(name.replace(/\/$/, ''), 'latin1'), keys }));
   return { locks: found, isPartial: bytes > maxBytes };
 }
 

@@ -21,11 +21,13 @@ function inert(json: string): string {
   );
 }
 
-function plainValue(_name: string, value: unknown): unknown {
+function plainValue(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
   if (typeof value === 'bigint') {
     return String(value);
   }
-  return value instanceof Uint8Array ? keyText(value.subarray(0, maxKeyLength)) : value;
+  // `value` is already the result of `toJSON`, which a Buffer has.
+  const given = this[name];
+  return given instanceof Uint8Array ? keyText(given.subarray(0, maxKeyLength)) : value;
 }
 
 /** Comma-separated values (RFC 4180). Spreadsheets treat every cell as text, whatever it contains. */

@@ -73,6 +73,20 @@ describe('the keys of other programs @anyEtcd @slow', () => {
     assert.match(await output('locks', '/service/'), /pg2 +is the leader +\w+ +\d+.* min/);
   });
 
+  it('show no credential in a lock, and that a lock waits for one below it', async () => {
+    for (const [name, value] of [
+      ['/jobs/a', 'postgres://app:madeup123@db'],
+      ['/jobs', 'second'],
+    ] as const) {
+      const lease = await store.leases.grant(600);
+      await store.put(bytesFromText(`${name}/${lease.toString(16)}`), bytesFromText(value), { lease });
+    }
+    const json = await output('locks', '/jobs', '-o', 'json');
+    assert.doesNotMatch(json, /madeup123/);
+    const { lock, position } = JSON.parse(json).clients.items.find(({ name }: { name: string }) => name === 'second');
+    assert.deepEqual([lock, position], ['/jobs', 1]);
+  });
+
   it('can be separated by a zero byte', async () => {
     assert.match(await output('list', 'seaweedfs./', '--delimiter=/ \\x00'), /^seaweedfs.\/docs\\x00$/m);
     for (const words of [['list'], ['delete', '--prefix', '--dry-run']]) {

@@ -22,6 +22,7 @@ describe('the format of a value outside Kubernetes', () => {
       ['20\n', '10', [], 'lineEnd'],
       ['20\n', '10\n', ['5'], ''],
       ['{"a":1}\n', '{"a":2}', [], ''],
+      ['\ufeff{}', '{}', [], 'byteOrderMark'],
       ['ten', '10', [], 'scalarType'],
     ];
 

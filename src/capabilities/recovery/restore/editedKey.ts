@@ -5,8 +5,17 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readKey } from '../../../core/keyspace/readKey';
+import { nameOfElement } from '../../../core/kubernetes/diff/fieldChanges';
 import { hasSameDesiredState } from '../../../core/kubernetes/editing/omissions';
-import { fieldAt, numberAt, objectAt, textAt, withValueAt } from '../../../core/kubernetes/json';
+import {
+  type FieldPath,
+  fieldAt,
+  type JsonObject,
+  listAt,
+  numberAt,
+  objectAt,
+  withValueAt,
+} from '../../../core/kubernetes/json';
 import { writeJson } from '../../../core/kubernetes/render/renderValue';
 import { factsIn } from '../../../core/writes/restoration/readObjects';
 import { quoted } from '../../../report/keyInput';
@@ -59,7 +68,7 @@ export async function revisionChoice(
 
 /**
  * Returns the write that gives one field of an object its former value, or removes it if it had none. It is checked like any other edit.
- * @param field As reports print it: `spec.containers[0].image`.
+ * @param field As reports print it: `spec.containers[web].image`.
  */
 export async function fieldRestoration(
   cluster: ChangedCluster,
@@ -81,23 +90,27 @@ export async function fieldRestoration(
       ),
     );
   }
-  const path = [...field.matchAll(/\["([^"]+)"\]|\[(\d+)\]|([^.[\]"]+)/g)].map(
-    ([, name, index, plain]) => name ?? plain ?? Number(index),
-  );
-  const value = fieldAt(before, path);
-  const isKnown = path.length > 0 && (value !== undefined || fieldAt(now, path) !== undefined);
+  const [formerPath, path] = [pathIn(before, field), pathIn(now, field)];
+  const value = formerPath && fieldAt(before, formerPath);
   // A position in a list can be a different container by now.
-  const isSameItem = path.every((part, at) => {
-    const [one, other] = [before, now].map(object => fieldAt(object, path.slice(0, at + 1)));
-    return (
-      typeof part === 'string' ||
-      (one !== undefined && other !== undefined && textAt(one, 'name') === textAt(other, 'name'))
+  const nameIn = (object: JsonObject, at: FieldPath) =>
+    JSON.stringify(
+      at.map((part, index) =>
+        typeof part === 'string' ? part : nameOfElement(fieldAt(object, at.slice(0, index + 1)) ?? null, part),
+      ),
     );
-  });
-  if (!isKnown || !isSameItem) {
+  if (field === 'metadata.generation') {
+    return refusedChange(l10n.t('Nothing was written: the generation of an object is never set back.'));
+  }
+  if (
+    !formerPath ||
+    !path ||
+    nameIn(before, formerPath) !== nameIn(now, path) ||
+    (value ?? fieldAt(now, path)) === undefined
+  ) {
     return refusedChange(
       l10n.t(
-        "Nothing was written: the two revisions have no common field '{0}'. Name a field as in spec.containers[0].image, or a whole list.",
+        "Nothing was written: the two revisions have no common field '{0}'. Name a field as in spec.containers[web].image, or a whole list.",
         shortened(field),
       ),
     );
@@ -107,4 +120,21 @@ export async function fieldRestoration(
   const generation = last && (hasSameDesiredState(edited, now) ? last : last + 1);
   const text = writeJson(withValueAt(edited, ['metadata', 'generation'], generation) ?? null);
   return keyWrite(cluster, key, bytesFromText(text), { before: current }, context);
+}
+
+/** Returns the place of a field in an object; undefined if it lacks an item of a list on the way. */
+function pathIn(object: JsonObject, field: string): FieldPath | undefined {
+  const path: (string | number)[] = [];
+  for (const [, inBrackets, plain = ''] of field.matchAll(/\["?([^"\]]+)"?\]|([^.[\]"]+)/g)) {
+    const name = inBrackets ?? plain;
+    const list = fieldAt(object, path);
+    const names = listAt(list).map(nameOfElement);
+    const named = names.findIndex(each => typeof each === 'object' && each.element.replaceAll('"', '') === name);
+    const index = named < 0 ? Number(name) : named;
+    if (Array.isArray(list) && names[index] === undefined) {
+      return undefined;
+    }
+    path.push(Array.isArray(list) ? index : name);
+  }
+  return path.length > 0 ? path : undefined;
 }

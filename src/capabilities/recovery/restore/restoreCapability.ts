@@ -67,8 +67,8 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     context,
   ) => {
     const cluster = await writableCluster(target, context);
-    if (isPrefix && path !== undefined) {
-      return refusedChange(l10n.t('Nothing was written: specify either a prefix or a field.'));
+    if ((isPrefix || onlyDeleted) && path !== undefined) {
+      return refusedChange(l10n.t('Nothing was written: a field can only be restored in one key that exists.'));
     }
     const source = await sourceOf(cluster, from, context);
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);

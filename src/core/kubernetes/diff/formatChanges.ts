@@ -8,8 +8,8 @@ import { pathText } from '../problem';
 export type JsonType = 'object' | 'array' | 'string' | 'number' | 'boolean';
 
 export type FormatChange =
-  /** `notJson`: it begins like JSON, and is not. `lineEnd`: a single line has gained one. */
-  | { readonly code: 'notJson' | 'lineEnd' }
+  /** `notJson`: it begins like JSON, and is not. `lineEnd`, `byteOrderMark`: it has gained one. */
+  | { readonly code: 'notJson' | 'lineEnd' | 'byteOrderMark' }
   /** `fieldType`: of a field in JSON. `scalarType`: of a bare number or boolean, which its program can also read as a string. */
   | {
       readonly code: 'fieldType' | 'scalarType';
@@ -41,11 +41,15 @@ export function formatChanges(
   stored: DecodedValue | undefined,
   neighbors: readonly DecodedValue[],
 ): readonly FormatChange[] {
+  const isUsual = (isSo: (value: DecodedValue) => boolean) =>
+    stored ? isSo(stored) : neighbors.length > 0 && neighbors.filter(isSo).length * 2 >= neighbors.length;
+  const isMarked = ({ text }: DecodedValue) => text?.startsWith('\ufeff') === true;
+  if (isMarked(edited) && isUsual(value => !isMarked(value))) {
+    return [{ code: 'byteOrderMark' }];
+  }
   if (edited.format === 'json') {
     return typeChanges(edited, stored, neighbors);
   }
-  const isUsual = (isSo: (value: DecodedValue) => boolean) =>
-    stored ? isSo(stored) : neighbors.length > 0 && neighbors.filter(isSo).length * 2 >= neighbors.length;
   if ((stored || beginsLikeJson(edited)) && isUsual(({ format }) => format === 'json')) {
     return [{ code: 'notJson' }];
   }

@@ -16,7 +16,7 @@ import { SecretCopies } from './secretCopies';
 import { isSecretField, secretElements, wordsBefore } from './secretFields';
 import { containsSecretObject, isSecretByName } from './secretKeys';
 import { mentionsSecret } from './secretNames';
-import { lastApplied } from './shownValue';
+import { isEncodedCredential, lastApplied } from './shownValue';
 
 export interface ConcealOptions {
   /** Returns the text that replaces a secret. Equal secrets should have equal texts. */
@@ -203,6 +203,7 @@ class Judge {
     }
     const isSecret =
       credentials.length > 0 ||
+      isEncodedCredential(text) ||
       (text.trimEnd().includes('\n') && mentionsSecret(text)) ||
       (text.includes('kind') && containsSecretObject(bytesFromText(text)));
     if (isSecret || this.hasPackedSecret(text, place)) {

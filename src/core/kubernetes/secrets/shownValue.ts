@@ -128,13 +128,18 @@ export function namesSecret(text: string): boolean {
 }
 
 /** Returns true if a short text is a credential or contains one, also as JSON or in base64. */
-function holdsCredential(text: string): boolean {
+export function holdsCredential(text: string): boolean {
   return (
     hasCredential(text) ||
     looksRandom(text) ||
     (text.includes('{') && (text.includes('"kty"') || containsSecretObject(Buffer.from(text)))) ||
-    (/^[\w+/-]{12,}={0,2}$/.test(text) && hasCredential(textFromBytes(Buffer.from(text, 'base64')) ?? ''))
+    isEncodedCredential(text)
   );
+}
+
+/** Returns true for base64 of a credential, also if it is too short to be recognized as base64 otherwise. */
+export function isEncodedCredential(text: string): boolean {
+  return /^[\w+/-]{8,300}={0,2}$/.test(text) && hasCredential(textFromBytes(Buffer.from(text, 'base64')) ?? '');
 }
 
 /**

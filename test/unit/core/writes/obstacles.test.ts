@@ -82,6 +82,7 @@ const nothing = {
   claims: [],
   bindings: new Map(),
   reclaimed: [],
+  required: [],
   conflicts: [],
   jobs: [],
   cronJobs: [],
