@@ -139,6 +139,20 @@ describe('the cause of a recorded incident', function () {
     assert.deepEqual([line.revision, line.readableAt], [undefined, String(story.until)]);
   });
 
+  it('does not date a harm by the warnings of Pods that have long been ready', async () => {
+    const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
+    assert.match(
+      textOf(story),
+      /wiki\/data was deleted.*\n.*Likely cause of: .*Deployment wiki\/app: 1 Pod not scheduled/,
+    );
+  });
+
+  it('does not give a scaling to the writer of an annotation in the same second', async () => {
+    const story = await storyOf('runtime-late.db.gz', { since: '2026-12-28T07:41:02Z' });
+    assert.match(textOf(story), /Trigger: .*sandbox\/app: spec.replicas 2 → 4/);
+    assert.doesNotMatch(textOf(story), /2 → 4.*kubectl-annotate/);
+  });
+
   it('is no all-clear for a namespace that does not exist', async () => {
     const { verdict } = whatChangedCapability.report(await storyOf('webhook-drain.db.gz', { namespace: 'paymnets' }));
     assert.deepEqual([verdict.level, verdict.sentence], ['warning', 'There is no namespace paymnets']);

@@ -1,6 +1,6 @@
 /** The graph behind a harm: what the unwell object depends on, by owners, references, selectors, its node and its rights. */
 
-import { bytesFromText } from '../../base/bytes';
+import { bytesFromText, equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import { fieldAt, type JsonObject, type JsonValue, listAt, objectAt, textAt } from '../../kubernetes/json';
 import { placesOf } from '../../kubernetes/references/objectKinds';
@@ -105,18 +105,22 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
       facts.harms.push(harm);
       byRoot.set(root, [...(byRoot.get(root) ?? []), harm]);
     }
-    if (harm) {
+    if (harm && (harm.symptom !== symptom || !isOfEarlierIncident(warning, key, harm))) {
       harm.symptom = harm.symptom === 'notReady' && symptom === 'configuration' ? symptom : harm.symptom;
       harm.reason ??= reason;
-      harm.start =
-        harm.start.revision === undefined && !canPrecede(harm.start, first) && harm.symptom === symptom
-          ? first
-          : harm.start;
+      if (harm.symptom === symptom && harm.start.revision === undefined && !canPrecede(harm.start, first)) {
+        harm.start = first;
+      }
       const preemptor = reason === 'Preempted' && related && keyOf(registry, related);
       harm.preemptor ??= preemptor ? { key: preemptor, revision } : undefined;
       addMessage(harm, message);
     }
   }
+}
+
+/** Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the harm began. Events stay for an hour. */
+function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start }: Harm): boolean {
+  return !equalBytes(key, sample.key) && (elapsed(last, start) ?? 0) > minWarning;
 }
 
 /** Returns true if a warning can describe a harm of its workload. */

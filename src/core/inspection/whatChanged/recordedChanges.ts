@@ -11,7 +11,7 @@ import { walkValues } from '../../keyspace/walkValues';
 import { type AuditEntry, keyPathOf } from '../../kubernetes/audit/auditLog';
 import { type FieldChange, isCompanion } from '../../kubernetes/diff';
 import { type FieldsEntry, fieldsEntries, timeOf } from '../../kubernetes/diff/writeOrigin';
-import { isJsonObject, type JsonObject, numberAt, objectAt, textAt, timeAt } from '../../kubernetes/json';
+import { fieldAt, isJsonObject, type JsonObject, numberAt, objectAt, textAt, timeAt } from '../../kubernetes/json';
 import { pathText } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary } from './change';
 import { systemWriter } from './concern';
@@ -290,8 +290,13 @@ async function openingsOf(
   }));
   const [only, ...others] = fieldsEntries(object).filter(({ manager }) => !manager.subresource);
   const systemCreator = entries.length === 0 && others.length === 0 ? only?.manager.name : undefined;
+  // Somebody else can have changed a different field in the same second.
+  const isAuthor = ({ entry, time }: (typeof entries)[number], opening: Opening) =>
+    isNear(time, opening.time) &&
+    (opening.action === 'created' ||
+      fieldAt(entry.fields, ['f:spec', opening.traits?.scaled ? 'f:replicas' : 'f:template']) !== undefined);
   const vague = entries
-    .filter(({ time }) => time !== undefined && !exact.some(each => isNear(each.time, time)))
+    .filter(author => author.time !== undefined && !exact.some(each => isAuthor(author, each)))
     .map(({ entry, ...author }): Opening => {
       // A changed template would have its ReplicaSet.
       const all = ownedFields(entry.fields).filter(
@@ -313,7 +318,7 @@ async function openingsOf(
     });
   return [
     ...exact.map(each => {
-      const writers = entries.filter(({ time }) => isNear(time, each.time));
+      const writers = entries.filter(author => isAuthor(author, each));
       const [own, other] = writers;
       // A controller acts a moment after the request, and only the time of the request finds its user.
       return own && !other
