@@ -52,6 +52,10 @@ export function refusedRequestText({ subject }: Words): CauseText {
         'With authentication, its clients need a certificate without a common name, and a user with a password.',
       ),
     },
+    listsWithoutUser: {
+      title: l10n.t('A client lists the members before it signs in, which newer patch releases of etcd refuse'),
+      remedy: l10n.t('Update the client. Patroni 4.1.0 has this problem, and 4.1.5 does not.'),
+    },
     noUser: {
       title: l10n.t('A client sends no user, but authentication is enabled'),
       remedy: l10n.t(

@@ -38,6 +38,20 @@ describe('the diagnosis of what a client has logged @slow', () => {
     );
   });
 
+  it('knows how Patroni and k3s word a refusal', async () => {
+    const patroni = 'ERROR: Failed to get list of machines from http://192.0.2.1:2379/v3:';
+    const logs = [
+      `${patroni} AttributeError("'int' object has no attribute 'get'")`,
+      `${patroni} <InvalidArgument error: 'None', code: 3>`,
+      'time="2026-12-26T12:00:00Z" level=fatal msg="ETCD join failed: etcdserver: unhealthy cluster"',
+    ];
+    assert.deepEqual(await Promise.all(logs.map(subjectsOf)), [
+      'gatewayPath',
+      'listsWithoutUser',
+      'unsafeMemberChange',
+    ]);
+  });
+
   it('ignores what is routine or about a different server, and admits an error that it does not know', async () => {
     assert.equal(
       await subjectsOf('W1226 12:00:00.000000 1 watcher.go:1] etcdserver: mvcc: required revision has been compacted'),

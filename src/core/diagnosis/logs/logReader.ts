@@ -166,7 +166,9 @@ export class LogReader {
     if (meaning) {
       this.streamOf(at, startOrder[meaning.kind] ?? pastStart)?.recorder.record(meaning, at);
     } else if (level !== 'info' || format === 'logrus' || message.startsWith('db file is flocked')) {
-      const isFatal = (level === 'fatal' || lastWords.test(message)) && (format !== 'logrus' || /etcd/.test(message));
+      const isFatal =
+        (level === 'fatal' || lastWords.test(message)) &&
+        (format !== 'logrus' || (/etcd/.test(message) && !refusalIn(message, true)));
       const text = `${message} ${fieldOf(fields, ',"error":')}`;
       // Below systemd, etcd 3.4 logs no levels.
       const reason = faultIn(text, isFatal || (level === 'unknown' && program === 'etcd'));

@@ -1,3 +1,5 @@
+const gatewayCall = String.raw`/v3(?:alpha|beta)?/(?:kv|watch|lease|auth|cluster|maintenance)\b`;
+
 /**
  * Errors that the clients of a working etcd get. Its own log has few of them. Sources: etcd-io/etcd, api/v3rpc/rpctypes/error.go, and
  * grpc/grpc-go. The first match counts.
@@ -10,6 +12,8 @@ const refusals = {
   messageTooLarge: /[Rr]eceived message larger than max|gRPC message exceeds maximum size/,
   tooManyRequests: /etcdserver: too many requests/,
   commonName: /CommonName of client sending a request against gateway/,
+  // Patroni 4.1.0 with etcd 3.6.17. It logs no text of the error.
+  listsWithoutUser: /Failed to get list of machines from \S{1,300} <InvalidArgument/,
   noUser: /etcdserver: user name is empty/,
   wrongPassword: /etcdserver: authentication failed/,
   noAuthentication: /etcdserver: authentication is not enabled/,
@@ -24,8 +28,10 @@ const refusals = {
   memberExists: /etcdserver: (?:Peer URLs already exists|member ID already exist)/,
   tooManyPings: /too_many_pings/,
   v2: /\/v2\b.{0,200}\b404\b|\b404\b.{0,200}\/v2\/(?:keys|machines|members)|client: response is invalid json/,
-  gatewayPath:
-    /\/v3(?:alpha|beta)?\/(?:kv|watch|lease|auth|cluster|maintenance)\b.{0,200}\b404\b|\b404\b.{0,200}\/v3(?:alpha|beta)?\/(?:kv|watch|lease|auth|cluster|maintenance)\b/,
+  gatewayPath: new RegExp(
+    // Patroni takes "404 page not found" for a number in JSON.
+    `${gatewayCall}.{0,200}\\b404\\b|\\b404\\b.{0,200}${gatewayCall}|list of machines from \\S{1,300} AttributeError\\("'int'`,
+  ),
   proxyTimeout: /upstream timed out.{0,400}(?:\/v3\/watch|etcdserverpb\.Watch)/,
   proxyBodySize: /too large (?:chunked )?body.{0,400}(?:\/v3\/(?:kv|watch|lease)|etcdserverpb\.)/,
   httpProxy: /proxyconnect tcp|failed to do connect handshake/,
