@@ -12,6 +12,7 @@ import { decodeValue, encodeEdit, isInNamespace, renderYaml } from '../../../src
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
@@ -169,6 +170,25 @@ describe('comparing a snapshot with its cluster', () => {
     const names = (keyValues: typeof former) => keyValues.map(({ key }) => keyText(key));
     assert.deepEqual(names(await stored()), names(lasting));
     await screenshot('restored namespace');
+  });
+
+  it('brings back a deleted definition with its objects', async () => {
+    const { page, screenshot } = workbench();
+    const definition = '/registry/apiextensions.k8s.io/customresourcedefinitions/clusterthings.lab.example.com';
+    const objects = () => store.range(prefixRange(bytesFromText('/registry/lab.example.com/clusterthings/')));
+    const { keyValues, count } = await objects();
+    await Promise.all([...keyValues, { key: bytesFromText(definition) }].map(({ key }) => store.delete(key)));
+    await clickRow(row('data-platform').first());
+    await page.keyboard.press('Home');
+    await chooseFromContextMenu(row('snapshot.db').first(), 'Go to Key…');
+    await enterText(page, definition);
+    await waitForActiveTab(page, /^clusterthings/);
+    await chooseFromContextMenu(row('clusterthings.lab.example.com'), 'Restore…');
+    assert.match(await dialogText(page), new RegExp(`^Restore ${count + 1} keys`));
+    await screenshot('restore definition');
+    await pressDialogButton(page, `Restore ${count + 1} Keys`);
+    await enterText(page, 'kubernetes-a');
+    await eventually('the objects', async () => (await objects()).count === count);
   });
 
   it('clears', async () => {

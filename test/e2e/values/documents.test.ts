@@ -34,6 +34,7 @@ describe('editing keys by hand', function () {
     for (const name of ['longer', 'same', 'again', 'reload', 'twice']) {
       await put(`/shop/${name}`, `mine ${name}`);
     }
+    await put('/shop/config', '{"mine": 30}');
     for (let index = 0; index < 12; index++) {
       await put(`/shop/carts/${index}`, 'cart');
     }
@@ -78,6 +79,19 @@ describe('editing keys by hand', function () {
       assert.equal(await value('/shop/longer'), 'edited by me'),
     );
     await waitForDirty(page, false);
+  });
+
+  it('asks before a field of JSON changes its type', async () => {
+    const { page, screenshot } = workbench();
+    await openKey('config');
+    await typeOver(page, '{"mine": "30"}');
+    await save(page);
+    assert.match(await dialogText(page), /^Programs that read '\/shop\/config' can fail.*mine/s);
+    await screenshot('changed type');
+    assert.equal(await value('/shop/config'), '{"mine": 30}');
+    await pressDialogButton(page, 'Save Anyway');
+    await waitForDirty(page, false);
+    assert.deepEqual(JSON.parse((await value('/shop/config')) ?? ''), { mine: '30' });
   });
 
   it('asks about a change of the same length, compares, and overwrites', async () => {

@@ -40,7 +40,7 @@ describe('agents and the command line', function () {
   it('gives the agents of VS Code a value without its secret, until the connection is excluded', async () => {
     const input = { connection: 'writable', what: 'get', key: '/app/config' };
     assert.match(await invoke('etcd_connections', {}), /^writable\tcluster/m);
-    assert.match(await invoke('etcd_read', input), /password: \(hidden \w{12}\)\n +port: 8080/);
+    assert.match(await invoke('etcd_read', input), /"password": ?"\(hidden \w{12}\)",\s*"port": ?8080/);
     await allow({ writable: false });
     assert.match(await invoke('etcd_read', input), /^There is no such connection/);
     await allow(undefined);

@@ -32,6 +32,7 @@ const calls: Partial<Record<CapabilityName, readonly string[]>> = {
   diff: [sample],
   space: [],
   leftovers: [],
+  locks: [],
   audit: [],
   'upgrade-check kubernetes': ['1.37'],
   export: ['/'],

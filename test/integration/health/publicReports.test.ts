@@ -413,7 +413,7 @@ describe('a situation from a public report @anyEtcd', function () {
     }));
 
   it('a cluster that nobody compacts fills up again after space was freed', async () => {
-    const advice = /Without automatic compaction, it will fill up again/;
+    const advice = /keeps more than fits, so it will fill up again/;
     await withEtcd({}, async ({ etcd, open }) => {
       const store = await open();
       await put(store, '/app/a', '1');

@@ -195,9 +195,13 @@ function problemVerdict([worst, ...others]: readonly Problem[]): Verdict | undef
 
 /** Returns whether etcd works, for a cluster that has problems only with its security or its versions. */
 function workingVerdict({ health, wording, outdated }: ClusterKnowledge): Verdict | undefined {
-  return health?.kind === 'examined' && !outdated
-    ? healthHeadlines(health, checkViews(health, wording)).get('operation')
-    : undefined;
+  if (health?.kind !== 'examined' || outdated) {
+    return undefined;
+  }
+  const own = healthHeadlines(health, checkViews(health, wording)).get('operation');
+  // As in `calmVerdict`, "works" does not claim that the members hold the same data.
+  const isSeen = health.report.notChecked.every(id => id === 'hashKv' || areaOfCheck(id) === 'security');
+  return own && goodIfSeen(isSeen, { sentence: l10n.t('The cluster works'), detail: own.detail }, own);
 }
 
 /** Returns the problems: what threatens the service first, then by severity. */
