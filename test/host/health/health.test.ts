@@ -276,7 +276,7 @@ describe('health checks', function () {
       health.repeatEvery(0.0001);
       await eventually('a warning in the report', () => assert.match(textOf(health), /^\*\*▲ /m));
       assert.equal(messages.length, 0, 'warnings of the first report interrupt nobody');
-      await store.put(secret, bytesFromText('plaintext'));
+      await store.put(secret, bytesFromText('{"apiVersion":"v1","kind":"Secret","metadata":{"name":"token"}}'));
       await eventually('a message', () => messages.length > 0);
       assert.deepEqual(messages[0]?.slice(0, 2), [
         'warning',
