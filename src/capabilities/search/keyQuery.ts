@@ -1,7 +1,7 @@
 /** What every search of keys understands: parts of a key (`keyPattern`), and the language of kubectl (`parseObjectQuery`). */
 import { bytesFromText, concatBytes } from '../../core/base/bytes';
 import { type Clues, clueOf } from '../../core/keyspace/cache/cachedPage';
-import { keyPattern, literalParts } from '../../core/keyspace/keyPattern';
+import { keyPattern, literalParts, spellingsOf } from '../../core/keyspace/keyPattern';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
 import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
@@ -49,7 +49,7 @@ export function keyQuery(text: string, etcdPrefixes: EtcdPrefixes): KeyQuery {
     if (object?.name !== undefined) {
       return matchOfObject(key, object, object.name);
     }
-    return hasText(keyText(key)) ? 'text' : undefined;
+    return spellingsOf(key).some(hasText) ? 'text' : undefined;
   };
   return {
     isForKubectl: hasKind || hasSyntax,

@@ -1,4 +1,5 @@
 /** Matches keys against the query that a user types. */
+import { keyText } from './keyText';
 
 /** A character's code point, or `anyCharacter`. */
 type Piece = number;
@@ -17,6 +18,12 @@ export function keyPattern(query: string): (text: string) => boolean {
     const searched = text.toLowerCase();
     return words.every(runs => contains(searched, runs));
   };
+}
+
+/** Returns the texts under which a search finds a key. Some programs separate a directory from a name by a zero byte, where users type a slash. */
+export function spellingsOf(key: Uint8Array): readonly string[] {
+  const text = keyText(key);
+  return key.includes(0) ? [text, text.replaceAll('\\x00', '/')] : [text];
 }
 
 /** Returns parts of a word that every text which matches it contains as they are, ignoring case. They have slashes only at their ends. */

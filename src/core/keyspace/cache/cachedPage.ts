@@ -1,6 +1,6 @@
 /** Stores the keys of a span compactly: their common directory once, and the rest of all keys in one array. */
 import { firstNotBefore } from '../../base/collections';
-import { keyText } from '../keyText';
+import { spellingsOf } from '../keyPattern';
 import type { Span } from '../partition';
 
 /** What an inspection has learned from a value. It is cached instead of the value, so it must contain nothing secret. */
@@ -103,7 +103,7 @@ export class CachedPage {
 
   /** Yields the keys whose displayed text matches all clues. The other keys are not unpacked. */
   *keysWith(clues: Clues): Generator<Uint8Array> {
-    const directory = keyText(this.directory).toLowerCase();
+    const directory = spellingsOf(this.directory).join(' ').toLowerCase();
     const missing = clues.filter(clue => directory.search(clue) < 0);
     const { content, ends } = this.displayed ?? this.rests;
     const text = typeof content === 'string' ? content : missing.length > 0 ? content.toString('latin1') : '';
@@ -171,7 +171,7 @@ function restsOf(keys: readonly CachedKey[], omitted: number): Lines<Buffer> & {
 }
 
 function displayedRests(keys: readonly CachedKey[], omitted: number): Lines<string> {
-  const lines = keys.map(({ key }) => `${keyText(key.subarray(omitted)).toLowerCase()}\n`);
+  const lines = keys.map(({ key }) => `${spellingsOf(key.subarray(omitted)).join(' ').toLowerCase()}\n`);
   let end = 0;
   const ends = Uint32Array.from(lines, line => {
     end += line.length;
