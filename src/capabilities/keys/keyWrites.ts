@@ -18,6 +18,7 @@ import { describeWrite } from '../keyContent';
 import { applyingPlan, type PlanTexts } from './applyPlan';
 import { type ChangedCluster, undoLine } from './changedCluster';
 import { bypassLine, connectionLine, maxListedKeys } from './changeLines';
+import { formatNotes } from './formatNotes';
 import { hostNotes } from './hostNotes';
 import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leaseNotes';
 import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
@@ -111,6 +112,7 @@ export async function keyWrites(
       ? l10n.t('Objects can get different uids than in the source. References between the written objects are updated.')
       : undefined,
     ...omitted,
+    ...(await formatNotes(written, store.etcdPrefixes)),
     ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
   const applying = applyingPlan(cluster, { ...returning, changes, unchanged }, texts);

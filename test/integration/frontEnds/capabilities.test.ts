@@ -73,6 +73,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   deleted: [{}, /Deleted since revision \d: 0 keys/],
   changes: [{ since: '2' }, /Secret shop\/db was created[\s\S]+1 ConfigMap created/],
   why: [{ object: 'secret/db', namespace: 'shop' }, /no trouble with Secret shop\/db/],
+  locks: [{}, /has no locks/],
   wal: [{}, /No keys are missing/],
   diff: [{ since: '2' }, /3 created, 0 changed, 0 deleted/],
   watch: [{ since: '1', seconds: 1 }, /Writes received in 1 s/],

@@ -87,7 +87,16 @@ describe('the keys of other programs @anyEtcd @slow', () => {
     assert.deepEqual([lock, position], ['/jobs', 1]);
   });
 
+  it('are named by an import that changes their format', async () => {
+    const file = join(folder, 'import.jsonl');
+    const records = ['2', '"2"'].map((ttl, index) => ({ key: `imported/${index}`, value: `{"ttl":${ttl}}` }));
+    await Promise.all(records.map(({ key }) => etcd.etcdctl(['put', key, '{"ttl":1}'])));
+    await writeFile(file, records.map(each => JSON.stringify(each)).join('\n'));
+    assert.match(await output('import', file, '--dry-run'), /these keys can fail: '?imported\/1'?\.$/m);
+  });
+
   it('can be separated by a zero byte', async () => {
+    assert.match(await output('search', 'docs/a.txt'), /docs\\x00a.txt/);
     assert.match(await output('list', 'seaweedfs./', '--delimiter=/ \\x00'), /^seaweedfs.\/docs\\x00$/m);
     for (const words of [['list'], ['delete', '--prefix', '--dry-run']]) {
       assert.match(
