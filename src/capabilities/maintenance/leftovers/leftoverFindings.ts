@@ -13,6 +13,7 @@ import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
 import { nameText, numberText, quotedText } from '../../../report/messageText';
+import { namesOf } from '../../../report/namesOf';
 import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
 import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
 import type { Level } from '../../../report/verdict';
@@ -37,9 +38,19 @@ export function leftoverFinding(leftover: Leftover): Finding {
     level: levelOf[leftover.reason],
     title,
     items: keyItems(leftover),
-    paragraphs: isStuck ? finalizerParagraphs([leftover.cause]) : [paragraph(text ?? '')],
-    commands: isStuck ? editCommands([leftover]) : command === undefined ? [] : [command],
+    paragraphs: isStuck
+      ? [...blockerParagraphs(leftover), ...finalizerParagraphs([leftover.cause])]
+      : [paragraph(text ?? '')],
+    // Removing the protection of a claim that is in use can lose its data.
+    commands: isStuck ? editCommands(leftover.usingPods ? [] : [leftover]) : command === undefined ? [] : [command],
   };
+}
+
+function blockerParagraphs({ usingPods, podsWithoutNode }: Leftover): Finding['paragraphs'] {
+  return [
+    usingPods && l10n.t('Still used by: {0}.', namesOf(usingPods)),
+    podsWithoutNode && l10n.t('No Node object was found for: {0}.', namesOf(podsWithoutNode)),
+  ].flatMap(text => (text ? { text: [text] } : []));
 }
 
 /** @param isWhole False if some objects could not be read, so that the namespace may have more of them. */

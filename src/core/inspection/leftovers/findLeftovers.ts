@@ -4,8 +4,9 @@ import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { isApiNamedIn, unavailableApis } from '../../kubernetes/apiServices';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
+import { deletionBlockers } from './deletionBlockers';
 import { LeftoverCollector } from './leftoverCollector';
-import type { LeftoverReason, LeftoverReport } from './leftoverReport';
+import type { Leftover, LeftoverReason, LeftoverReport } from './leftoverReport';
 import { summarizeObject } from './objectFacts';
 
 export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
@@ -39,11 +40,16 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
   const terminating = results.flatMap(result => result.terminating);
   const reading = unavailableApis(reader, terminating.length > 0 ? registries : [], { signal: options.signal });
   const unavailable = (await reading.catch(error => throwUnless(error, 'auth.permissionDenied'))) ?? [];
+  const leftovers: Leftover[] = [];
+  for (const leftover of results.flatMap(result => result.leftovers)) {
+    const blockers = await deletionBlockers(reader, leftover, { signal: options.signal }).catch(error =>
+      throwUnless(error, 'auth.permissionDenied', 'log.valueMissing'),
+    );
+    leftovers.push({ ...leftover, ...blockers });
+  }
   return {
     ...inspection,
-    leftovers: results
-      .flatMap(({ leftovers }) => leftovers)
-      .sort((a, b) => reasons.indexOf(a.reason) - reasons.indexOf(b.reason) || b.count - a.count),
+    leftovers: leftovers.sort((a, b) => reasons.indexOf(a.reason) - reasons.indexOf(b.reason) || b.count - a.count),
     terminating: terminating.map(namespace => {
       const apis = unavailable.filter(api => namespace.messages.some(message => isApiNamedIn(message, api)));
       // Waiting longer does not help then.

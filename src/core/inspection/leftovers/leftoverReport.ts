@@ -39,6 +39,10 @@ export interface Leftover extends FoundObjects {
   readonly reason: LeftoverReason;
   /** What is gone or waited for: the kind of the owners, the namespace, the finalizers; or the field that is too large. Empty for other reasons. */
   readonly cause: string;
+  /** Pods that still use these deleted claims. There can be more. */
+  readonly usingPods?: readonly Uint8Array[];
+  /** Those of these deleted Pods whose Node object was not found. */
+  readonly podsWithoutNode?: readonly Uint8Array[];
 }
 
 /** A namespace that was deleted and still exists, with the objects in it. */

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { leftoverFinding } from '../../../../src/capabilities/maintenance/leftovers/leftoverFindings';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
 import { keyText } from '../../../../src/core/keyspace/keyText';
@@ -57,6 +58,30 @@ async function leftoversOf(more: Readonly<Record<string, Uint8Array>>, time?: st
 describe('findLeftovers', () => {
   it('finds nothing where everything has its place', async () => {
     assert.deepEqual(await leftoversOf({}), { found: [], terminating: [] });
+  });
+
+  it('names what a deleted claim or Pod waits for', async () => {
+    const deleted = { deletionTimestamp: '2026-12-01T10:00:00Z' };
+    const user = (claimName: string) =>
+      objectOf('Pod', {}, { spec: { volumes: [{ persistentVolumeClaim: { claimName } }] } });
+    const objects = {
+      '/registry/persistentvolumeclaims/shop/data': objectOf('PersistentVolumeClaim', {
+        ...deleted,
+        finalizers: ['kubernetes.io/pvc-protection'],
+      }),
+      '/registry/pods/shop/db': user('data'),
+      '/registry/pods/shop/other': user('logs'),
+      '/registry/pods/shop/lost': objectOf('Pod', deleted, { spec: { nodeName: 'worker-2' } }),
+      '/registry/pods/shop/slow': objectOf('Pod', deleted, { spec: { nodeName: 'worker-1' } }),
+    };
+    const reader = new MemoryReader();
+    reader.put(...Object.entries({ ...healthy, ...objects }));
+    const [pods, claims] = (await findLeftovers(reader)).leftovers.map(leftoverFinding);
+    assert.deepEqual(pods?.paragraphs[0]?.text, ["No Node object was found for: '/registry/pods/shop/lost'."]);
+    assert.deepEqual(
+      [claims?.paragraphs[0]?.text, claims?.commands],
+      [["Still used by: '/registry/pods/shop/db'."], []],
+    );
   });
 
   it('finds objects whose owners are all gone', async () => {
