@@ -46,6 +46,7 @@ describe('editing keys by hand', function () {
   // Hooks run in this order: the window is told of the cluster above.
   const workbench = useWorkbench(() => ({
     settings: {
+      'editor.autoSurround': 'never',
       'etcdscope.connections': [
         { id: 'copy', name: 'The Copy', endpoints: etcd.endpoints },
         { id: 'shop', name: 'Shop', endpoints: etcd.endpoints, production: true },
