@@ -180,6 +180,7 @@ describe('comparing a snapshot with its cluster', () => {
     await Promise.all([...keyValues, { key: bytesFromText(definition) }].map(({ key }) => store.delete(key)));
     await clickRow(row('data-platform').first());
     await page.keyboard.press('Home');
+    await page.keyboard.press('ArrowLeft');
     await chooseFromContextMenu(row('snapshot.db').first(), 'Go to Key…');
     await enterText(page, definition);
     await waitForActiveTab(page, /^clusterthings/);
