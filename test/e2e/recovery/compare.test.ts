@@ -182,8 +182,7 @@ describe('comparing a snapshot with its cluster', () => {
     await page.keyboard.press('Home');
     await page.keyboard.press('ArrowLeft');
     await chooseFromContextMenu(row('snapshot.db').first(), 'Go to Key…');
-    await enterText(page, definition);
-    await waitForActiveTab(page, /^clusterthings/);
+    await enterText(page, '/registry/apiextensions.k8s.io/customresourcedefinitions/');
     await chooseFromContextMenu(row('clusterthings.lab.example.com'), 'Restore…');
     assert.match(await dialogText(page), new RegExp(`^Restore ${count + 1} keys`));
     await screenshot('restore definition');
