@@ -1,3 +1,4 @@
+import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
@@ -67,8 +68,10 @@ describe('the story of a rollout that failed', () => {
   });
 
   it('names the user of a different incident, after its audit log is opened', async () => {
-    const { page, screenshot } = workbench();
-    const [folder, name] = [join(repositoryRoot, 'test/fixtures/incidents'), 'network-policy.tar.gz'];
+    const { page, folder, screenshot } = workbench();
+    const name = 'network-policy.tar.gz';
+    // The dialog draws only the first files of a large folder.
+    copyFileSync(join(repositoryRoot, 'test/fixtures/incidents', name), join(folder, name));
     await runCommand(page, 'etcd: Open Snapshot File…');
     await enterPath(page, folder, name);
     await treeRow(page, name).filter({ hasText: 'revisions' }).waitFor();
