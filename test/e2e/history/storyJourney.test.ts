@@ -55,6 +55,8 @@ describe('the story of a rollout that failed', () => {
   it('opens the line into its writes, and the first one into its diff', async () => {
     const { page } = workbench();
     await panel().getByText('What Changed', { exact: true }).first().click();
+    // The former page has the same button.
+    await panel().getByRole('heading', { name: 'What Changed', exact: true }).waitFor();
     await panel()
       .getByRole('button', { name: /^Show \d+ Writes$/ })
       .first()
