@@ -3,7 +3,7 @@
  * ETCDSCOPE_DAMAGED_COPIES sets their number.
  */
 import assert from 'node:assert/strict';
-import { cp, mkdtemp, readdir, rm, stat, truncate } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, stat, truncate } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasCode } from '../../../src/core/base/errors';
@@ -21,6 +21,9 @@ import {
   nameOf,
   recordDeadMember,
 } from '../../support/etcd/deadMember';
+import { fillLogFile } from '../../support/etcd/fillLogFile';
+import { postJson } from '../../support/etcd/randomRequests';
+import { startEtcd } from '../../support/etcd/startEtcd';
 import { type SeededRandom, seededRandom } from '../../support/seededRandom';
 
 const copies = Number(process.env.ETCDSCOPE_DAMAGED_COPIES ?? 20);
@@ -88,6 +91,46 @@ describe('damaged copies of a member @anyEtcd @slow', function () {
     folder = await mkdtemp(join(tmpdir(), 'etcdscope-damaged-'));
   });
   after(() => rm(folder, { recursive: true, force: true }));
+
+  it('takes the right number of revisions for no proof if one wrong guess can have made up for another', async () => {
+    const directory = join(folder, 'guesses');
+    const etcd = await startEtcd({ dataDirectory: directory });
+    const [endpoint = ''] = etcd.endpoints;
+    const write = async (name: string, modRevision = '0') => {
+      const [key, value] = [name, `${name} ${modRevision}`.padEnd(1500)].map(btoa);
+      const { header } = await postJson(endpoint, 'kv/txn', {
+        compare: [{ key, target: 'MOD', mod_revision: modRevision }],
+        success: [{ request_put: { key, value } }],
+      });
+      return (header as { revision: string }).revision;
+    };
+    const fillPages = async (prefix: string) => {
+      for (let number = 0; number < 12; number++) {
+        await write(`${prefix}/${number}`);
+      }
+    };
+    try {
+      const stale = await write('/unreadable/old');
+      await write('/unreadable/old', stale);
+      await fillLogFile(endpoint);
+      await fillPages('/before');
+      // etcd refuses the first. A replay that applies it numbers the second wrongly, and so refuses the third.
+      await write('/unreadable/old', stale);
+      await write('/unreadable/new', await write('/unreadable/new'));
+      await fillPages('/after');
+      await postJson(endpoint, 'maintenance/defragment', {});
+    } finally {
+      await etcd.stop();
+    }
+    const { database, log } = filesOf(directory);
+    await rm(join(log, '0000000000000000-0000000000000000.wal'));
+    for (const { index } of (await readFile(database, 'latin1')).matchAll(/\/unreadable\//g)) {
+      await losePage(database, Math.floor(index / 4096));
+    }
+    const { keys } = await rebuildSnapshot([filesOf(directory)], {});
+    const named = keys.estimated.keys.map(nameOf).filter(name => name.startsWith('/unreadable/'));
+    assert.deepEqual(named.sort(), ['/unreadable/new', '/unreadable/old']);
+  });
 
   for (const [number, { requests, isPurged }] of (
     [

@@ -10,6 +10,8 @@ export interface Guess {
   readonly key: number;
   /** True if the write is taken to succeed, because what it names can be in a gap. Otherwise its compare decides. */
   readonly isAssumed: boolean;
+  /** True if etcd can have decided differently, because the last change of the key, or its revision, is not certain. */
+  readonly isUnknown: boolean;
   readonly isKeyKnown: boolean;
   readonly isDeletionOfLostKey: boolean;
 }
@@ -41,7 +43,7 @@ export function guessWrite(history: KnownHistory, request: LoggedRequest, source
   const isKeyKnown = keys.rowOf(key) !== undefined;
   const [write] = changesIn(request);
   const isDeletionOfLostKey = isAssumed && !isKeyKnown && named > 0 && write?.kind === 'delete';
-  return { guard, key, isAssumed, isKeyKnown, isDeletionOfLostKey };
+  return { guard, key, isAssumed, isUnknown, isKeyKnown, isDeletionOfLostKey };
 }
 
 /** Gives the row of a write the least version that its request implies. Marks it as `isLikely` if its numbers can be different. */

@@ -20,6 +20,8 @@ export class LogRun {
   private isOver = false;
   /** True after a request whose outcome depends on missing keys. Two wrong ones can add up to the right number of revisions. */
   private isUnsettled = false;
+  /** The outcomes since the last agreement that can be wrong. The count of revisions proves them only if all are of one kind. */
+  private readonly guessed = new Set<'written' | 'refused'>();
   /** The rows since the last agreement that `guessWrite` has decided. */
   private readonly guarded = new Set<number>();
 
@@ -122,6 +124,10 @@ export class LogRun {
     }
     if (guess?.isDeletionOfLostKey) {
       replay.keys.delete(guess.key);
+    }
+    if (guess?.isUnknown || (request.kind === 'revoke' && !this.history.isExact)) {
+      this.guessed.add(rows.count > firstRow ? 'written' : 'refused');
+      this.isUnsettled ||= this.guessed.size > 1;
     }
     const isEstimated = verdict === 'unknown' || !this.history.isExact;
     table.register(mark.verified | (isEstimated ? mark.estimated : 0));
@@ -241,6 +247,7 @@ export class LogRun {
       }
     }
     guarded.clear();
+    this.guessed.clear();
     doubts.length = isUnsettled ? doubts.length : agreed.doubts;
     this.isUnsettled = false;
     this.agreed = this.history.state();
