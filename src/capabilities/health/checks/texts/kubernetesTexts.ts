@@ -175,7 +175,7 @@ export const kubernetesTexts: TextsOf<
 
 function noProblemText(isWhole: boolean): string {
   return isWhole
-    ? l10n.t('No object has a problem')
+    ? l10n.t('This check found no problem')
     : l10n.t('No problem in the objects that could be read and decrypted');
 }
 
