@@ -82,7 +82,9 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
     const client = { kubeconfig: files.kubeconfig, 'secure-port': 0, 'leader-elect': false };
     const startControllers = () => start('kube-controller-manager', { ...client, 'root-ca-file': files.ca });
     let controllers = await startControllers();
-    let scheduler = await start('kube-scheduler', client);
+    // 1.34.3 has left a Pod unschedulable after its claim was bound. By default, it tries such a Pod again only after five minutes.
+    const startScheduler = () => start('kube-scheduler', { ...client, 'pod-max-in-unschedulable-pods-duration': '1s' });
+    let scheduler = await startScheduler();
     let stopNode = await startSimulatedNode(api);
     undo.push(() => stopNode());
     await eventually(
@@ -99,7 +101,7 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
       await work();
       apiServer = await startApiServer();
       await untilReady();
-      [controllers, scheduler] = [await startControllers(), await start('kube-scheduler', client)];
+      [controllers, scheduler] = [await startControllers(), await startScheduler()];
       stopNode = await startSimulatedNode(api);
     };
     return { etcd, api, auditLog, restartControllers, whileStopped, stop };
