@@ -21,7 +21,7 @@ const builtIn = new Set([
 
 /** One interpretation of the words: one of them names resources, and the others are parts of a namespace or a name. */
 export interface KindReading {
-  isKindOf(object: RegistryKey): boolean;
+  isKindOf(object: Pick<RegistryKey, 'resource' | 'group'>): boolean;
   /** True if Kubernetes itself has the resource. Any other word can be the kind of a custom resource. */
   readonly isBuiltIn: boolean;
   readonly otherWords: readonly string[];
@@ -32,6 +32,8 @@ export interface KindReading {
 export interface ObjectQuery {
   /** The words in lowercase, without the command and its options. */
   readonly words: readonly string[];
+  /** The same words as they were typed. The names of roles can have capital letters. */
+  readonly typedWords: readonly string[];
   readonly namespace: string | undefined;
   /** True if there was a command or an option, so that the text is certainly meant for kubectl. */
   readonly hasSyntax: boolean;
@@ -45,7 +47,7 @@ export function parseObjectQuery(text: string): ObjectQuery {
   const all = text.split(' ').filter(token => token !== '');
   const isCommand = /^(kubectl|k|oc)$/.test(all[0] ?? '') && /^(get|describe|edit|delete)$/.test(all[1] ?? '');
   const tokens = all.slice(isCommand ? 2 : 0);
-  const words: string[] = [];
+  const typedWords: string[] = [];
   let namespace: string | undefined;
   for (let at = 0; at < tokens.length; at++) {
     const token = tokens[at] as string;
@@ -54,11 +56,12 @@ export function parseObjectQuery(text: string): ObjectQuery {
     if (value) {
       namespace = option.includes('-n') ? value.toLowerCase() : namespace;
     } else if (token !== '-A' && token !== '--all-namespaces') {
-      words.push(token.toLowerCase());
+      typedWords.push(token);
     }
   }
+  const words = typedWords.map(word => word.toLowerCase());
   const readings = words.slice(0, maxKindWords).map((_, index) => readingOf(words, index));
-  return { words, namespace, hasSyntax: words.length < all.length, readings };
+  return { words, typedWords, namespace, hasSyntax: words.length < all.length, readings };
 }
 
 /** Reads one word as `kind`, `kind.group` or `kind,kind`, each optionally followed by `/name`. */

@@ -1,0 +1,213 @@
+import { EtcdscopeError, throwUnless } from '../../core/base/errors';
+import type { CallOptions } from '../../core/base/keyValue';
+import { countKeys } from '../../core/keyspace/countKeys';
+import { keyText } from '../../core/keyspace/keyText';
+import { walkValues } from '../../core/keyspace/walkValues';
+import { nearestName } from '../../core/kubernetes/encode/nearestName';
+import { describeRegistryKey, partsOf, registryOfKey } from '../../core/kubernetes/registryPath';
+import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
+import { keyFromInput, prefixFromInput } from '../../report/keyInput';
+import { nameText } from '../../report/messageText';
+import type { Source } from '../source';
+import { type ResourceDirectory, resourceDirectories, usedRegistries } from './resourceDirectories';
+
+export interface Named {
+  readonly key: Uint8Array;
+  /** `typed` if the text is itself the key or the prefix. A `directory` has all objects of a type, or those in one namespace. */
+  readonly kind: 'typed' | 'object' | 'directory';
+}
+
+export interface NameOptions extends CallOptions {
+  /**
+   * `read` is about what exists or has existed, and `watch` also about what may come. For `change` and `create`, no namespace is guessed.
+   * Default: `read`.
+   */
+  readonly use?: 'read' | 'watch' | 'change' | 'create';
+  /** A second source that can have the object, such as the backup to restore it from. */
+  readonly other?: Source | undefined;
+}
+
+const maxNamed = 5;
+
+/**
+ * Returns the key or the prefix that a text names. A key of the store always wins over an object of the same spelling.
+ * @throws EtcdscopeError `input.notOneObject`; `key.notFound`, with the fact `meant` if there is a likely key; `key.invalid`; what the
+ * sources throw.
+ */
+export async function resolveName(source: Source, text: string, options: NameOptions = {}): Promise<Named> {
+  const typed = { kind: 'typed', key: prefixFromInput(text) } as const;
+  const { use = 'read', other, signal } = options;
+  const lookup = new Lookup(other ? [source, other] : [source], { signal });
+  const query = parseObjectQuery(text);
+  const path = objectPathOf(query);
+  if (!path && !query.hasSyntax) {
+    const meant = use === 'create' ? undefined : await keyMeantBy(text, lookup);
+    if (meant !== undefined) {
+      throw new EtcdscopeError('key.notFound', { key: text, meant, reason: 'name' });
+    }
+    return typed;
+  }
+  const isBareType = !query.hasSyntax && path?.name === undefined;
+  // A script that deletes its own prefix `jobs` must not delete all Jobs once its keys are gone.
+  if ((isBareType && (use === 'change' || use === 'create')) || (await lookup.hasPrefix(text))) {
+    return typed;
+  }
+  const directories = path ? await lookup.directoriesOf(path.type) : [];
+  if (!path || directories.length === 0) {
+    if (query.hasSyntax && (await usedRegistries(source.reader, { signal })).length > 0) {
+      throw new EtcdscopeError('input.notOneObject', { name: text, reason: path ? 'type' : 'syntax' });
+    }
+    return typed;
+  }
+  const { namespace, name } = path;
+  const scopes = directories.map(each => each.path + (each.isNamespaced && namespace ? `${namespace}/` : ''));
+  if (name === undefined) {
+    const used = scopes.length > 1 ? await lookup.those(scopes, each => lookup.hasPrefix(each)) : scopes;
+    return { kind: 'directory', key: onlyOf(used.length > 0 ? used : scopes, text) };
+  }
+  const lacksNamespace = namespace === undefined && directories.some(({ isNamespaced }) => isNamespaced);
+  const keys = scopes.map(scope => scope + name);
+  const found = await lookup.named(lacksNamespace ? scopes : keys, name);
+  const isWrite = use === 'change' || use === 'create';
+  if (found.length > 0 && lacksNamespace && isWrite) {
+    throw new EtcdscopeError('input.notOneObject', { name: text, reason: 'namespace', found: namesText(found) });
+  }
+  if (found.length > 0) {
+    return { kind: 'object', key: onlyOf(found, text) };
+  }
+  if (!query.hasSyntax && query.words.length === 1 && (isWrite || (await lookup.wasDeleted(text)))) {
+    return typed;
+  }
+  const meant = use === 'read' || lacksNamespace ? await lookup.similar(directories, scopes, name) : undefined;
+  if (meant !== undefined || lacksNamespace) {
+    throw new EtcdscopeError('key.notFound', { key: text, meant, reason: 'name' });
+  }
+  return { kind: 'object', key: onlyOf(keys, text) };
+}
+
+/** Reads `TYPE`, `TYPE/NAME`, `TYPE NAME` and `TYPE NAMESPACE/NAME`. Returns undefined for anything else. */
+function objectPathOf({ typedWords, namespace }: ObjectQuery) {
+  const [, type, own = namespace, name] =
+    /^([a-z][a-z\d.-]*)(?:(?:\/| (?:([a-z\d-]+)\/)?)([^\s/\\]+))?$/i.exec(typedWords.join(' ')) ?? [];
+  const isValid = own === (namespace ?? own) && /^[a-z\d-]*$/.test(own ?? '') && !name?.startsWith('-');
+  return type !== undefined && isValid ? { type, namespace: own, name } : undefined;
+}
+
+/** Returns where Kubernetes really stores what a missing key names: `/registry/minions/a` for `/registry/nodes/a`. */
+async function keyMeantBy(text: string, lookup: Lookup): Promise<string | undefined> {
+  const { etcdPrefixes } = lookup.sources[0] as Source;
+  const registry = registryOfKey(text, etcdPrefixes);
+  const isUnknown = describeRegistryKey(prefixFromInput(text), etcdPrefixes)?.what === 'other';
+  if (registry === undefined || !isUnknown || (await lookup.hasPrefix(text))) {
+    return undefined;
+  }
+  const [type = '', rest = ''] = partsOf(text.slice(registry.length + 1), 2);
+  const keys = (await lookup.directoriesOf(type))
+    .map(({ path }) => path + rest)
+    .filter(key => key.startsWith(`${registry}/`));
+  const [meant] = await lookup.those(keys, key => lookup.hasPrefix(key));
+  return meant !== undefined && !(await lookup.wasDeleted(text)) ? meant : undefined;
+}
+
+function onlyOf(keys: readonly string[], name: string): Uint8Array {
+  if (keys.length > 1) {
+    throw new EtcdscopeError('input.notOneObject', { name, found: namesText(keys) });
+  }
+  return keyFromInput(keys[0] ?? '');
+}
+
+function namesText(keys: readonly string[]): string {
+  return [...keys.slice(0, maxNamed).map(nameText), ...(keys.length > maxNamed ? ['…'] : [])].join(', ');
+}
+
+/** Asks all sources at once. Keys are in the notation of `keyText`. What the user cannot read counts as missing. */
+class Lookup {
+  constructor(
+    readonly sources: readonly Source[],
+    private readonly options: CallOptions,
+  ) {}
+
+  async those(keys: readonly string[], test: (key: string) => Promise<boolean>): Promise<readonly string[]> {
+    const passed: string[] = [];
+    for (const key of keys) {
+      passed.push(...((await test(key)) ? [key] : []));
+    }
+    return passed;
+  }
+
+  async directoriesOf(type: string): Promise<readonly ResourceDirectory[]> {
+    const all = await this.ask(({ reader }) => resourceDirectories(reader, type, this.options));
+    return [...new Map(all.map(each => [each.path, each])).values()];
+  }
+
+  async hasPrefix(prefix: string): Promise<boolean> {
+    const counts = await this.ask(async ({ reader }) => [
+      await countKeys(reader, prefixFromInput(prefix), this.options),
+    ]);
+    return counts.some(count => count > 0);
+  }
+
+  async wasDeleted(prefix: string): Promise<boolean> {
+    return (await this.deleted(prefix)).length > 0;
+  }
+
+  /** Returns the first objects of this name below the prefixes: those that exist, or else those that were deleted. */
+  async named(prefixes: readonly string[], name: string): Promise<readonly string[]> {
+    const isNamed = (key: string) => key.endsWith(`/${name}`);
+    const found = [...(await this.existing(prefixes, isNamed))];
+    for (const prefix of found.length === 0 ? prefixes : []) {
+      found.push(...(await this.deleted(prefix)).filter(isNamed).slice(0, maxNamed + 1));
+    }
+    return [...new Set(found)];
+  }
+
+  /** Returns an object with a similar name, or one of the same name in a different namespace. */
+  async similar(
+    directories: readonly ResourceDirectory[],
+    scopes: readonly string[],
+    name: string,
+  ): Promise<string | undefined> {
+    const nameOf = (key: string) => key.slice(key.lastIndexOf('/') + 1);
+    const [same] = await this.existing(
+      directories.map(({ path }) => path),
+      key => nameOf(key) === name,
+    );
+    const close = same ? [] : await this.existing(scopes, key => nearestName(name, [nameOf(key)]) !== undefined);
+    return same ?? close.find(key => nameOf(key) === nearestName(name, close.map(nameOf)));
+  }
+
+  private existing(prefixes: readonly string[], test: (key: string) => boolean): Promise<readonly string[]> {
+    return this.ask(async ({ reader }) => {
+      const found: string[] = [];
+      for await (const { keyValues } of walkValues(reader, prefixes.map(keyFromInput), {
+        ...this.options,
+        keysOnly: true,
+      })) {
+        found.push(
+          ...keyValues
+            .map(({ key }) => keyText(key))
+            .filter(test)
+            .slice(0, maxNamed + 1),
+        );
+        if (found.length > maxNamed) {
+          break;
+        }
+      }
+      return found;
+    });
+  }
+
+  private deleted(prefix: string): Promise<readonly string[]> {
+    return this.ask(async source => {
+      const { deletions } = await (source.store ?? source.file).deletions(keyFromInput(prefix), this.options);
+      return deletions.map(({ key }) => keyText(key));
+    });
+  }
+
+  private async ask<T>(question: (source: Source) => Promise<readonly T[]>): Promise<readonly T[]> {
+    const answers = this.sources.map(source =>
+      question(source).catch(error => throwUnless(error, 'auth.permissionDenied')),
+    );
+    return (await Promise.all(answers)).flatMap(answer => answer ?? []);
+  }
+}

@@ -1,0 +1,131 @@
+import { bytesFromText } from '../../core/base/bytes';
+import { throwUnless } from '../../core/base/errors';
+import { type CallOptions, prefixRange } from '../../core/base/keyValue';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
+import { countKeys } from '../../core/keyspace/countKeys';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { keyText } from '../../core/keyspace/keyText';
+import { walkKeys } from '../../core/keyspace/walkKeys';
+import { walkValues } from '../../core/keyspace/walkValues';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
+import { listAt, objectAt, textAt } from '../../core/kubernetes/json';
+import { describeRegistryKey, knownResources } from '../../core/kubernetes/registryPath';
+import { type KindReading, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
+import { knownRegistries } from '../knownRegistries';
+
+/** Where an API server stores the objects of one resource. */
+export interface ResourceDirectory {
+  /** With a trailing slash: `/registry/services/specs/`. */
+  readonly path: string;
+  readonly isNamespaced: boolean;
+}
+
+const definitions = 'apiextensions.k8s.io/customresourcedefinitions/';
+/** A cluster can have a thousand definitions of up to a megabyte. Plurals and regular kinds are found without this search. */
+const maxDefinitionBytes = 64 * 1024 * 1024;
+const maxCandidates = 20;
+
+/**
+ * Returns the directories of a resource type as kubectl takes it: `svc`, `Service`, `certificates.cert-manager.io`. As there, a built-in
+ * type hides custom ones of the same name. There are several if several API servers or groups have the type.
+ * @throws what the reader throws.
+ */
+export async function resourceDirectories(
+  reader: KeyspaceReader,
+  type: string,
+  options: CallOptions,
+): Promise<readonly ResourceDirectory[]> {
+  const [reading] = parseObjectQuery(type).readings;
+  if (!reading) {
+    return [];
+  }
+  const registries = await usedRegistries(reader, options);
+  const builtIn = [...knownResources].filter(([path, { resource = path, group }]) =>
+    reading.isKindOf({ resource, group }),
+  );
+  const found: ResourceDirectory[] = [];
+  for (const registry of registries) {
+    found.push(
+      ...(builtIn.length > 0
+        ? builtIn
+            .filter(() => registry !== '/openshift.io')
+            .map(([path, { isNamespaced }]) => ({ path: `${registry}/${path}/`, isNamespaced }))
+        : ((await aggregatedDirectory(reader, registry, reading, options)) ??
+          (await customDirectories(reader, registry, type.toLowerCase(), reading, options)))),
+    );
+  }
+  return found;
+}
+
+/** Returns the prefixes of API servers that have keys. The usual prefixes are known also in an etcd without Kubernetes. */
+export async function usedRegistries(reader: KeyspaceReader, options: CallOptions): Promise<readonly string[]> {
+  const used: string[] = [];
+  for (const registry of await knownRegistries(reader)) {
+    const count = await countKeys(reader, bytesFromText(`${registry}/`), options).catch(error =>
+      throwUnless(error, 'auth.permissionDenied'),
+    );
+    used.push(...(count ? [registry] : []));
+  }
+  return used;
+}
+
+/** OpenShift stores its own resources without definitions, so only an object shows whether they have namespaces. */
+async function aggregatedDirectory(
+  reader: KeyspaceReader,
+  registry: string,
+  reading: KindReading,
+  options: CallOptions,
+) {
+  for (const path of reading.directories.map(directory => registry + directory)) {
+    const [first] = (await reader.range({ ...prefixRange(bytesFromText(path)), limit: 1, keysOnly: true }, options))
+      .keyValues;
+    const object = first && describeRegistryKey(first.key, [registry]);
+    if (object?.what === 'other' && reading.isKindOf(object)) {
+      return [{ path, isNamespaced: object.namespace !== undefined }];
+    }
+  }
+  return undefined;
+}
+
+async function customDirectories(
+  reader: KeyspaceReader,
+  registry: string,
+  type: string,
+  reading: KindReading,
+  options: CallOptions,
+): Promise<readonly ResourceDirectory[]> {
+  const prefix = bytesFromText(`${registry}/${definitions}`);
+  const split = (name: string) => {
+    const [resource = '', ...group] = name.split('.');
+    return { resource, group: group.join('.') };
+  };
+  const definedBy = (key: Uint8Array) => split(keyText(key.subarray(prefix.length)));
+  const candidates: Uint8Array[] = [];
+  for await (const { keys } of walkKeys(reader, prefix, options)) {
+    candidates.push(
+      ...keys.filter(key => reading.isKindOf(definedBy(key))).slice(0, maxCandidates - candidates.length),
+    );
+  }
+  const wanted = split(type);
+  const found: ResourceDirectory[] = [];
+  let bytes = 0;
+  for await (const { keyValues } of walkValues(reader, candidates.length > 0 ? candidates : [prefix], options)) {
+    for (const { key, value } of keyValues) {
+      await yieldIfDue();
+      bytes += value.length;
+      const { resource, group } = definedBy(key);
+      const spec = objectAt(decodeValue(key, value).object, 'spec');
+      const names = [textAt(spec, 'names', 'kind')?.toLowerCase(), ...listAt(spec, 'names', 'shortNames')];
+      if (
+        reading.isKindOf({ resource, group }) ||
+        (names.includes(wanted.resource) && group.startsWith(wanted.group))
+      ) {
+        found.push({ path: `${registry}/${group}/${resource}/`, isNamespaced: spec.scope !== 'Cluster' });
+      }
+    }
+    if (bytes > maxDefinitionBytes) {
+      break;
+    }
+  }
+  return found;
+}
