@@ -15,6 +15,7 @@ import { withGaps } from '../capabilities/completeness';
 import { Concealer } from '../capabilities/concealer';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
 import { decrypting } from '../capabilities/encryption/atRest/decrypting';
+import { withResolvedName } from '../capabilities/namedInput';
 import type { Source } from '../capabilities/source';
 import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
@@ -149,26 +150,34 @@ async function run(
     return [textOfReport(capability.report(result)), 'Show the commands to the user. Do not run them yourself.'];
   }
   const configuration = allowed(connection);
-  const input = checkedInput(capability, choice, given);
+  const checked = checkedInput(capability, choice, given);
   const source = await host.open(configuration);
   const { id } = source.configuration;
   const atRest = await host.atRestOf(source);
   const conceal = new Concealer(source.etcdPrefixes);
-  const completeness = completenessOf(capability, source, input);
+  const completeness = completenessOf(capability, source, checked);
   const openSource = async (other: string) => {
     const opened = await host.open(allowed(other));
     return completeness?.uses(opened) ?? opened;
   };
   const auditLog = capability.usesAuditLog ? await host.auditLogOf(source, signal) : undefined;
   const decrypt = decrypting({ atRest }, id, signal);
-  const context = { atRest, decrypt, signal, conceal, completeness, openSource, auditLog };
-  const result = await capability
-    .run(neededSource(capability.needs, source), input, context)
-    .catch((error: unknown) => {
-      throw completeness?.explain(error) ?? error;
-    });
+  const needed = neededSource(capability.needs, source);
+  const explain = (error: unknown) => Promise.reject(completeness?.explain(error) ?? error);
+  const [input, context] = await withResolvedName(capability, source, checked, {
+    atRest,
+    decrypt,
+    signal,
+    conceal,
+    completeness,
+    openSource,
+    auditLog,
+  }).catch(explain);
+  const result = await capability.run(needed, input, context).catch(explain);
   const gaps = completeness?.sentences ?? (isCorruptedSnapshot(source) ? [corruptionSentence()] : []);
-  const report = textOfReport(conceal.answer(withGaps(capability.report(result), gaps), input));
+  const report = textOfReport(conceal.answer(withGaps(capability.report(result), gaps), input), {
+    showsAll: input.all === true,
+  });
   if (capability.effect !== 'changes' || !(result as ClusterChange).apply) {
     return [report, ''];
   }

@@ -20,7 +20,7 @@ export const tools: Readonly<Record<string, Tool>> = {
   etcd_read: {
     title: 'Read etcd Keys',
     description:
-      'Reads one key, or lists a level of keys, also as they were earlier. Kubernetes objects are at /registry/RESOURCE/NAMESPACE/NAME. ' +
+      'Reads one key, or lists a level of keys, also as they were earlier. Name Kubernetes objects as for kubectl: deploy/web -n shop. ' +
       'Secrets appear as "(hidden FINGERPRINT)": within a session, equal fingerprints mean equal values.',
     choices: capabilitiesOfTool('etcd_read'),
   },

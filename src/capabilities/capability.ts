@@ -11,6 +11,7 @@ import type { ReportView } from '../report/reportView';
 import { Completeness, rangesOfInput } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
+import type { Named, NameOptions } from './search/resolveName';
 import type { ClusterSource, FileSource, SnapshotSource, Source } from './source';
 import type { SourceGap } from './sourceGaps';
 
@@ -47,6 +48,8 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly progress?: (share: number) => void;
   /** Receives what a stream cannot say in its output, as a sentence. */
   readonly warn?: (sentence: string) => void;
+  /** What the argument has named. The key of an object is no prefix of other keys. */
+  readonly named?: Named;
   /** Receives what the answer lacks. It already knows the gaps of the source. */
   readonly completeness?: Completeness;
   /** Present if the reader of the result must not see secrets. Capabilities apply it through `keyContent.ts`. */
@@ -93,6 +96,10 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
   fails?(result: Result): boolean;
   /** The gaps of a source that cannot affect its answer. With any other, the command line ends with 1. */
   readonly ignoredGaps?: readonly SourceGap[];
+  /** True if its key can also be a type of objects, such as `svc`. */
+  readonly takesDirectory?: boolean;
+  /** True if it can work on a whole namespace, without a name. */
+  readonly takesNamespace?: boolean;
   /** True if it names the users of writes from `RunContext.auditLog`. */
   readonly usesAuditLog?: boolean;
   readonly formats?: readonly DataFormat<Result>[] | undefined;
@@ -151,6 +158,8 @@ export interface InputField<T = unknown> {
   readonly isRequired?: boolean;
   /** True if a command line takes it without an option name, in the order of the fields. */
   readonly isArgument?: boolean;
+  /** Set if it also takes objects as kubectl does: the use of one name for `resolveName`, or `query` for the words of a search. */
+  readonly naming?: NameOptions['use'] | 'query';
 }
 
 type Fields = Readonly<Record<string, InputField>>;

@@ -23,7 +23,15 @@ export interface ChangeQuestion {
   readonly typingPrompt?: string | undefined;
 }
 
+/** One thing that a change does, for programs: `create`, `overwrite` or `delete` with a key or a prefix, or a step of an operation. */
+export interface ChangeEffect {
+  readonly action: string;
+  readonly [detail: string]: unknown;
+}
+
 export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> extends ChangeQuestion {
+  /** What `apply` does. Never contains values. */
+  readonly effects?: readonly ChangeEffect[];
   /** True if there is no `apply` because the change is not possible or not safe. That is a failure, unlike having nothing to do. */
   readonly isRefused?: boolean;
   /** The title of its progress: "Deleting keys". */

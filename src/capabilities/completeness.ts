@@ -24,10 +24,15 @@ export class Completeness {
    */
   constructor(
     source: Source,
-    private readonly ranges: readonly KeyRange[] = [prefixRange(new Uint8Array())],
+    private ranges: readonly KeyRange[] = [prefixRange(new Uint8Array())],
     private readonly ignored: readonly SourceGap[] = [],
   ) {
     this.sources.push(source);
+  }
+
+  /** Replaces the keys that the answer is about, once a name is resolved. */
+  isAbout(ranges: readonly KeyRange[]): void {
+    this.ranges = ranges;
   }
 
   /** Adds a second source of the answer, and returns it. */

@@ -7,6 +7,7 @@ import { text } from '../core/base/shape';
 import { factOf } from '../core/health/healthFacts';
 import { delimitersFrom, withoutDelimiter } from '../core/keyspace/delimiters';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
+import { limitedReader, unitedSpans } from '../core/keyspace/limitedReader';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
 import {
   type DescribedChange,
@@ -49,6 +50,16 @@ export async function readerAt(
   }
   completeness?.readsAt(revision);
   return readerAtRevision(reader, revision);
+}
+
+/** Like {@link readerAt}. If an object was named, the reader has no other keys that begin with its key. */
+export async function namedReader(
+  source: KeyspaceReader,
+  at: string | undefined,
+  context: RunContext,
+): Promise<KeyspaceReader> {
+  const reader = await readerAt(source, at, context);
+  return context.named?.kind === 'object' ? limitedReader(reader, unitedSpans([{ key: context.named.key }])) : reader;
 }
 
 /** Returns a value as the reader of a result may see it: decrypted if possible, and without secrets if the front end hides them. */

@@ -9,7 +9,7 @@ import { shortened, textLanguage } from '../report/messageText';
 import { dateTimeText } from '../report/timeText';
 import { jsonText } from '../report/writers/dataFormats';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
-import { terminalText, textOfReport } from '../report/writers/reportText';
+import { terminalText, textOfReport, textOfSection } from '../report/writers/reportText';
 import { exitCodes, type Session } from './session';
 
 const repeatAdvice = 'To finish the change, repeat its command. That is safe: it skips what is done.';
@@ -29,7 +29,7 @@ export async function applyChange(
   session: Session,
 ): Promise<number> {
   const { terminal, options, isJson } = session;
-  const { question, consequences, mustType, apply } = change;
+  const { question, consequences, effects = [], mustType, apply } = change;
   const report = capability.report(change);
   const isRefused = !apply && report.verdict.level === 'bad';
   if (!isJson) {
@@ -47,8 +47,16 @@ export async function applyChange(
   }
   const { level = 'information', sentence, note } = outcome ?? {};
   if (isJson) {
+    const notes = consequences.flatMap(textOfSection).flatMap(line => line.replace(/^\s*(- )?/, '') || []);
     await terminal.write(
-      jsonText({ question, consequences, mustType, isRefused, outcome: outcome ? { level, sentence, note } : null }),
+      jsonText({
+        question,
+        consequences: effects,
+        notes,
+        mustType,
+        isRefused,
+        outcome: outcome ? { level, sentence, note } : null,
+      }),
     );
   } else if (outcome) {
     await terminal.print(terminalText(`\n${levelSymbols[level]} ${[sentence, note].join(' ').trim()}\n`));

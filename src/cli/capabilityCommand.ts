@@ -15,6 +15,7 @@ import {
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { optionName } from '../capabilities/commandText';
 import { withGaps } from '../capabilities/completeness';
+import { withResolvedName } from '../capabilities/namedInput';
 import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
@@ -58,7 +59,9 @@ export function defineCommand(name: CapabilityName, command: Command, capability
   const { description, effect, input, needs } = capability;
   const fields = Object.entries(input.fields);
   const positional = fields.filter(([, { isArgument }]) => isArgument);
-  command.description(description);
+  // A name can have two words, as in `get deploy web`.
+  const naming = positional.length === 1 ? positional[0]?.[1].naming : undefined;
+  command.description(description).allowExcessArguments(naming !== undefined);
   for (const [name, field] of positional) {
     command.argument(field.isRequired ? `<${name}>` : `[${name}]`, field.description);
   }
@@ -108,18 +111,23 @@ export function defineCommand(name: CapabilityName, command: Command, capability
   command.action(async () => {
     const given = command.opts();
     const options: Options = { ...given, output: given.writeOut ?? given.output };
-    session.isJson = options.output === 'json' || options.output === 'jsonl';
-    const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, command.args[at]])) };
-    const files = command.args.slice(positional.length);
-    session.exitCode = await run(capability, values, { command: name, options, files, session });
+    session.isJson = ['json', 'jsonl', 'record'].includes(options.output ?? '');
+    const args = naming && command.args.length > 1 ? [command.args.join(' ')] : command.args;
+    const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])) };
+    const files = args.slice(positional.length);
+    const isJoined = args !== command.args && naming !== 'query';
+    session.exitCode = await run(capability, values, { command: name, options, files, isJoined, session });
   });
 }
 
 function optionOf(name: string, { type, description, choices, isRequired = false }: InputField): Option {
   const value = { flag: '', texts: ' <text>', count: ' <number>' }[type as string] ?? ` <${type}>`;
   // As in kubectl.
-  const short = name === 'namespace' ? '-n, ' : '';
-  const option = new Option(`${short}${optionName(name)}${value}`, description).makeOptionMandatory(isRequired);
+  const short = { namespace: '-n, ', allNamespaces: '-A, ' }[name] ?? '';
+  const option = new Option(
+    `${short}${optionName(name)}${value}`,
+    isRequired ? `Required. ${description}` : description,
+  );
   if (type === 'texts' || type === 'source') {
     option.argParser(collect);
   } else if (type === 'text') {
@@ -153,9 +161,13 @@ function inputFrom(
   values: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
   const entries = Object.entries(input.fields).flatMap(([name, field]) => {
+    const expected = field.choices ? `Choose one of: ${field.choices.join(', ')}.` : field.description;
     const value = values[name] === undefined ? undefined : parsed(field, values[name]);
+    if (values[name] === undefined && field.isRequired) {
+      throw new UsageError(`${optionName(name)} is required. ${expected}`);
+    }
     if (values[name] !== undefined && !field.shape(value)) {
-      throw new UsageError(`${field.isArgument ? `<${name}>` : optionName(name)} is not valid. ${field.description}`);
+      throw new UsageError(`${field.isArgument ? `<${name}>` : optionName(name)} is not valid. ${expected}`);
     }
     return value === undefined ? [] : [[name, value]];
   });
@@ -187,6 +199,8 @@ interface Invocation {
   readonly command: CapabilityName;
   readonly options: Options;
   readonly files: readonly string[];
+  /** True if the name was given as several arguments. */
+  readonly isJoined: boolean;
   readonly session: Session;
 }
 
@@ -239,9 +253,12 @@ async function run(
     },
     ...(await session.encryptionOf(opened, capability.effect)),
   };
-  const code = await answer(capability, source, input, context, invocation).catch((error: unknown) => {
-    throw completeness?.explain(error) ?? error;
-  });
+  const explain = (error: unknown) => Promise.reject(completeness?.explain(error) ?? error);
+  const resolved = await withResolvedName(capability, opened, input, context).catch(explain);
+  if (invocation.isJoined && (resolved[1].named?.kind ?? 'typed') === 'typed') {
+    throw new UsageError('Too many arguments. Name one key, or one object: deploy/web -n shop.');
+  }
+  const code = await answer(capability, source, ...resolved, invocation).catch(explain);
   const gaps = completeness?.sentences ?? [];
   // A table in the terminal has shown them already.
   if (options.output !== 'table' || options.out !== undefined) {
@@ -302,7 +319,8 @@ async function answer(
       : text;
   };
   const writers: Readonly<Record<string, () => string>> = {
-    table: () => textOfReport(report, options.out === undefined ? terminal.text : {}),
+    table: () =>
+      textOfReport(report, { ...(options.out === undefined && terminal.text), showsAll: options.all === true }),
     yaml: () => writeYaml(JSON.parse(data('json'))),
     markdown: () => markdownOfReport(report),
     html: () => htmlOfReport(report),

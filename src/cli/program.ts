@@ -8,6 +8,7 @@ import type { ConnectionConfiguration } from '../report/connectionConfiguration'
 import { textOfReport } from '../report/writers/reportText';
 import { auditLogOption, collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
+import { formatHelp, optionsHelp } from './help';
 import { exitCodes, type Session } from './session';
 import { settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
@@ -18,24 +19,6 @@ const groups: Readonly<Record<string, string>> = {
   member: 'Adds, changes or removes a member, or promotes a learner.',
   access: 'Lists and changes users, roles and permissions, or enables authentication.',
 };
-
-const epilogue = `
-Examples:
-  etcdscope diagnose --ssh cp-1 --ssh cp-2 --ssh cp-3
-  journalctl -u etcd | etcdscope diagnose -
-  etcdscope health --endpoints https://10.0.0.1:2379 --cacert ca.crt \\
-    --cert client.crt --key client.key
-  etcdscope get /registry/deployments/shop/web --connection production
-  etcdscope wal --wal member/wal --snapshot backup.db
-  etcdscope diff backup.db --namespace shop
-
-The options of etcdctl can also be variables, such as ETCDCTL_ENDPOINTS.
-
-Exit codes:
-  0  good
-  1  a check failed, a key does not exist, nothing was found, or diff differs
-  2  an error, also if the cluster cannot be reached
-  130  interrupted`;
 
 /** Commands of etcdctl that users type out of habit, each with the equivalent of etcdscope. */
 const habits: readonly (readonly [RegExp, string])[] = [
@@ -57,7 +40,7 @@ export function createProgram(session: Session): { readonly program: Command; re
     .version(version)
     .exitOverride()
     .helpCommand(false)
-    .configureHelp({ showGlobalOptions: true, subcommandTerm: command => command.name() })
+    .configureHelp({ formatHelp, subcommandTerm: command => command.name() })
     .configureOutput({ outputError: () => undefined, getOutHelpWidth: () => terminal.text.columns ?? 80 })
     .option('--endpoints <urls>', 'The members to connect to, with commas. Default: 127.0.0.1:2379')
     .option('--metrics-endpoints <urls>', 'Their --listen-metrics-urls, if the client port and 2381 serve no metrics.')
@@ -84,7 +67,6 @@ export function createProgram(session: Session): { readonly program: Command; re
     .option('--command-timeout <duration>', 'The time limit of each call. Default: 10s')
     .option('--settings <file>', 'The settings.json of VS Code, if it is not in its usual place.')
     .option('--dry-run', 'Changes nothing, and writes no file.')
-    .addHelpText('after', epilogue)
     .hook('preAction', () => {
       session.options = program.opts();
     });
@@ -125,6 +107,10 @@ export function createProgram(session: Session): { readonly program: Command; re
     .description('Prints the script that completes commands, options and keys.')
     .argument('<shell>', 'bash, zsh, fish or powershell')
     .action((shell: string) => terminal.print(completionScript(shell)));
+  program
+    .command('options')
+    .description('Lists the options of all commands, and the exit codes.')
+    .action(() => terminal.print(optionsHelp(program, terminal.text.columns ?? 80)));
   return { program, definitions };
 }
 
@@ -140,8 +126,9 @@ export async function runProgram(given: readonly string[], session: Session): Pr
       return;
     }
     const isComplete = capabilityNames.some(name => name.split(' ').every(word => words.includes(word)));
-    // Without a complete command, the output is a list of commands, which needs the descriptions of all capabilities.
-    await Promise.all(isComplete || words.includes('mcp') ? [] : Array.from(definitions.values(), define => define()));
+    // The help of a group lists its commands with their descriptions.
+    const listed = [...definitions].filter(([{ parent }]) => !isComplete && words.includes(parent?.name() ?? ''));
+    await Promise.all(listed.map(([, define]) => define()));
     await program.parseAsync(words, { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) {

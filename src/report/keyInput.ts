@@ -48,3 +48,7 @@ export function lastSegment(key: Uint8Array): string {
   const text = shortened(keyText(key));
   return text.split('/').at(-1) || text;
 }
+
+export function noKeysText(prefix: Uint8Array): string {
+  return l10n.t('No key matches {0}.', quoted(prefix));
+}

@@ -129,3 +129,8 @@ export function ageText(time: number, now = Date.now()): string {
     ? l10n.t('just now')
     : new Intl.RelativeTimeFormat(textLanguage, { style: 'short' }).format(-Math.floor((now - time) / length), unit);
 }
+
+/** Adds the key that the user has probably meant to a sentence, if there is one. */
+export function withSuggestion(sentence: string, meant: unknown): string {
+  return typeof meant === 'string' ? `${sentence} ${l10n.t('Did you mean {0}?', nameText(meant))}` : sentence;
+}

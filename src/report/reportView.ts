@@ -231,6 +231,8 @@ export interface ReportSection {
   readonly title: string;
   /** True if only its title is displayed at first. */
   readonly isFolded?: boolean;
+  /** True if a terminal prints only its title, unless all is asked for. */
+  readonly isOptional?: boolean;
   /** Gives it a box to tick in a tab. A section with a different id is not ticked. */
   readonly taskId?: string;
   /** True if only the titles of its findings are displayed at first. */

@@ -4,7 +4,6 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import type { ClusterChange } from '../../src/capabilities/clusterChange';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { keyText } from '../../src/core/keyspace/keyText';
 import { isEncryptedAtRest } from '../../src/core/kubernetes/atRest/atRestNames';
@@ -39,7 +38,7 @@ describe('a window and a terminal', function () {
   const jsonInTerminal = async (...args: readonly string[]) =>
     JSON.parse((await inTerminal(...args, '-o', 'json')).stdout);
   /** Returns the lines of the question that a command of the command line prints. */
-  const consequences = ({ consequences }: ClusterChange) => consequences.flatMap(({ items = [] }) => items.flat());
+  const consequences = ({ notes }: { readonly notes: readonly string[] }) => notes;
 
   async function saveSnapshot(name: string): Promise<string> {
     const path = join(folder, name);
@@ -175,11 +174,11 @@ describe('a window and a terminal', function () {
     const { revision } = await cluster.store.deletePrefix(bytesFromText(prefix));
     await cluster.etcd.etcdctl(['compact', '--physical', String(revision)]);
     const path = await saveSnapshot('unused.db');
-    const { keys } = await jsonInTerminal('deleted', '--prefix', prefix, '--snapshot', path);
-    assert.ok(keys.total > 0, 'etcd has not yet overwritten all pages');
+    const { keys, page } = await jsonInTerminal('deleted', '--prefix', prefix, '--snapshot', path);
+    assert.ok(page.total > 0, 'etcd has not yet overwritten all pages');
     await inWindow(commands.showDeletedKeys, { connectionId: await openFile(path), prefix: bytesFromText(prefix) });
-    await waitForViewText(views.differences, new RegExp(`Only in unused parts of the file: ${keys.total}\\.`));
-    const restored = await inTerminal('restore', keys.items[0].key, '--from', path, '--yes');
+    await waitForViewText(views.differences, new RegExp(`Only in unused parts of the file: ${page.total}\\.`));
+    const restored = await inTerminal('restore', keys[0].key, '--from', path, '--yes');
     assert.match(restored.stdout, /CAN BE OUTDATED.*Restored/s);
   });
 
@@ -206,7 +205,7 @@ describe('a window and a terminal', function () {
       await inWindow(commands.showHistory, { connectionId: 'restored', key });
       await waitForViewText(views.history, /was not used: it has different writes at the same revisions/);
       const history = await jsonInTerminal('history', '/flag', '--from', abandoned, `--endpoints=${etcd.endpoints}`);
-      assert.deepEqual([history.writes.total, history.disagreeing], [2, [abandoned]]);
+      assert.deepEqual([history.writes.length, history.disagreeing], [2, [abandoned]]);
       const earlier = await jsonInTerminal('history', '/flag', '--from', backup, `--endpoints=${etcd.endpoints}`);
       assert.deepEqual(earlier.disagreeing, []);
     } finally {

@@ -20,8 +20,12 @@ export function plainEnvironment(added: Environment = {}): Environment {
   return { PATH: process.env.PATH ?? '', TZ: 'UTC', HOME: nowhere, USERPROFILE: nowhere, ...added };
 }
 
-export function startCommandLine(args: readonly string[], environment?: Environment): ChildProcessWithoutNullStreams {
-  return spawn(process.execPath, [commandLinePath, ...args], { env: plainEnvironment(environment) });
+export function startCommandLine(
+  args: readonly string[],
+  environment?: Environment,
+  cwd?: string,
+): ChildProcessWithoutNullStreams {
+  return spawn(process.execPath, [commandLinePath, ...args], { env: plainEnvironment(environment), cwd });
 }
 
 export async function ended(child: ChildProcessWithoutNullStreams): Promise<Ended> {

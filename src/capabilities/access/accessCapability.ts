@@ -14,7 +14,8 @@ import {
 } from '../../report/reportView';
 import type { NotGoodVerdict } from '../../report/verdict';
 import { jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf } from '../capability';
+import { type Capability, inputOf } from '../capability';
+import { nameField, namespaceFields } from '../namedInput';
 import { isSurprising, namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
 
 export interface Grant extends KeyPermission {
@@ -40,7 +41,10 @@ export function grantsOf({ roles }: Access): readonly Grant[] {
   return [...roles].flatMap(([role, permissions]) => permissions.map(permission => ({ ...permission, role })));
 }
 
-const input = inputOf({ key: argument(field.key(l10n.t('Also lists who can read and write this key.'))) });
+const input = inputOf({
+  key: nameField('watch', l10n.t('Also lists who can read and write this key.')),
+  ...namespaceFields(),
+});
 
 export const accessCapability: Capability<'cluster', { readonly key?: string | undefined }, AccessReport> = {
   title: l10n.t('Show Access'),

@@ -59,6 +59,10 @@ function accessChange<Input>(
       }
       const { question, lines, passwordOf, isDrastic } = planned;
       return {
+        effects: planned
+          .steps('')
+          .filter(step => step !== false)
+          .map(({ kind, ...step }) => ({ action: kind, ...step, password: undefined })),
         ...questionOf(configuration, { question, lines, confirmLabel: texts.title, extent: {} }),
         ...(isDrastic && {
           mustType: configuration.name,

@@ -5,24 +5,30 @@ import type { ShapeType } from '../../core/base/shape';
 import { recordFields } from '../../core/keyspace/keyRecord';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
+import { walkValues } from '../../core/keyspace/walkValues';
 import { type AtRestNames, isEncryptedAtRest, readAtRestNames } from '../../core/kubernetes/atRest/atRestNames';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { isLineWithEnd } from '../../core/kubernetes/diff/formatChanges';
+import { isJsonObject, objectAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { numberReadings } from '../../core/kubernetes/render/numberReadings';
-import { renderYaml, writeJson } from '../../core/kubernetes/render/renderValue';
+import { renderJson, renderYaml } from '../../core/kubernetes/render/renderValue';
 import { keyFromInput } from '../../report/keyInput';
 import { nameText, numberText, textLanguage } from '../../report/messageText';
 import { quantityText } from '../../report/quantityText';
 import type { ReportView } from '../../report/reportView';
-import { argument, type Capability, field, inputOf, type RunContext, required } from '../capability';
+import { jsonText } from '../../report/writers/dataFormats';
+import { type Capability, field, inputOf, type RunContext } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
+import { namespaceFields, objectField } from '../namedInput';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { editModeOf } from '../values/documentFormat';
+import { listCapability } from './listCapability';
 
 const input = inputOf({
-  key: argument(required(field.key(l10n.t('The key, such as /registry/deployments/shop/web.')))),
+  key: objectField(),
+  ...namespaceFields(),
   at: atField(),
   showManagedFields: field.flag(l10n.t('Includes metadata.managedFields.')),
 });
@@ -43,6 +49,9 @@ export interface ReadValue {
 }
 
 async function run(source: Source, input: Input, context: RunContext): Promise<ReadValue> {
+  if (context.named?.kind === 'directory') {
+    throw new EtcdscopeError('input.notOneObject', { name: input.key, reason: 'directory' });
+  }
   const key = keyFromInput(input.key);
   const reader = await readerAt(source.reader, input.at, context);
   const { keyValues, revision } = await reader.range({ key }, context);
@@ -50,6 +59,17 @@ async function run(source: Source, input: Input, context: RunContext): Promise<R
   if (!stored) {
     throw new EtcdscopeError('key.notFound', { key: input.key, isUncertain: isIncompleteAt(reader, revision) });
   }
+  return readValue(source, stored, revision, input, context);
+}
+
+async function readValue(
+  source: Source,
+  stored: KeyValue,
+  revision: bigint,
+  input: Input,
+  context: RunContext,
+): Promise<ReadValue> {
+  const [{ key }, { reader }] = [stored, source];
   const value = await contentOf(stored, context);
   const content = decodeContent(key, value, reader.etcdPrefixes);
   const { provider, version = '', keyName = '' } = readAtRestNames(stored.value) ?? {};
@@ -93,42 +113,94 @@ export const getCapability: Capability<'keyspace', Input, ReadValue> = {
   input,
   run,
   report: valueView,
-  formats: [
-    { ending: 'json', description: l10n.t('the stored bytes, the revisions and the object'), write: valueJson },
-  ],
+  takesDirectory: true,
   preferredStream: 'value',
   streams: {
     async *value(source, input, context) {
+      if (context.named?.kind === 'directory') {
+        yield* names(source, input, context);
+        return;
+      }
       const read = await run(source, input, context);
       yield printed(read, read.text);
       if (isLineWithEnd(read.content)) {
         context.warn?.(lineEndText(read.content));
       }
     },
-    async *yaml(source, input, context) {
-      const read = await run(source, input, context);
-      yield printed(read, yamlOf(read.content, input));
+    yaml: asKubectl('yaml'),
+    json: asKubectl('json'),
+    async *record(...given) {
+      yield recordJson(await run(...given));
     },
     async *raw(...given) {
       yield (await run(...given)).keyValue.value;
     },
-    async *name(...given) {
-      yield `${keyText((await run(...given)).keyValue.key)}\n`;
-    },
+    name: names,
   },
 };
 
+/** Yields the key, or all keys of a type of objects. */
+async function* names(source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
+  if (context.named?.kind === 'directory') {
+    yield* listCapability.streams?.name?.(
+      source,
+      { prefix: input.key, at: input.at },
+      context,
+    ) as AsyncIterable<string>;
+  } else {
+    yield `${keyText((await run(source, input, context)).keyValue.key)}\n`;
+  }
+}
+
+/** Returns the stream that prints an object, or a `List` of all objects of a type. */
+function asKubectl(format: 'json' | 'yaml') {
+  const textOf = (read: ReadValue, input: Input) => {
+    const { content, keyValue, isObject } = read;
+    // The API server adds this field when it reads an object.
+    const metadata = { ...objectAt(content.object, 'metadata'), resourceVersion: String(keyValue.modRevision) };
+    const shown =
+      isObject && isJsonObject(content.object) ? { ...content, object: { ...content.object, metadata } } : content;
+    if (format === 'yaml') {
+      return printed(read, yamlOf(shown, input));
+    }
+    const hideManagedFields = !input.showManagedFields;
+    return printed(read, content.object === undefined ? recordJson(read) : renderJson(shown, { hideManagedFields }));
+  };
+  return async function* (source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
+    const checkedText = (read: ReadValue) => {
+      if (read.content.problem && format === 'json' && !isEncryptedAtRest(read.content.value)) {
+        context.completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
+      }
+      return textOf(read, input);
+    };
+    if (context.named?.kind !== 'directory') {
+      yield checkedText(await run(source, input, context));
+      return;
+    }
+    const reader = await readerAt(source.reader, input.at, context);
+    const isJson = format === 'json';
+    let count = 0;
+    yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
+    for await (const { keyValues, revision } of walkValues(reader, [context.named.key], { signal: context.signal })) {
+      for (const stored of keyValues) {
+        const read = await readValue(source, stored, revision, input, context);
+        if (read.content.object === undefined) {
+          context.completeness?.omit(l10n.t('Objects that are encrypted or cannot be decoded are not listed.'));
+          continue;
+        }
+        const item = checkedText(read).slice(0, -1).replaceAll('\n', '\n    ');
+        yield isJson ? `${count > 0 ? ',' : ''}\n    ${item}` : `\n  - ${item}`;
+        count++;
+      }
+    }
+    yield isJson ? '\n  ]\n}\n' : count > 0 ? '\n' : ' []\n';
+  };
+}
+
 /** Returns JSON with the fields of a line of Export Keys, so that Import Keys can read it. */
-function valueJson({ keyValue, content: { object }, encryption }: ReadValue): string {
-  const { createRevision, modRevision, version } = keyValue;
-  return writeJson({
-    ...recordFields(keyValue),
-    createRevision: String(createRevision),
-    modRevision: String(modRevision),
-    version: String(version),
-    ...(encryption && { encryption: { ...encryption } }),
-    ...(object !== undefined && { object }),
-  });
+function recordJson({ keyValue, encryption }: ReadValue): string {
+  const { createRevision, modRevision: revision, version } = keyValue;
+  return jsonText({ ...recordFields(keyValue), createRevision, revision, version, encryption });
 }
 
 function valueView({ source, keyValue, size, encryption, content, text, isObject }: ReadValue): ReportView {

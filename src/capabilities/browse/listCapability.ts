@@ -2,22 +2,25 @@ import * as l10n from '@vscode/l10n';
 import { compareBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
+import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
 import { walkKeys } from '../../core/keyspace/walkKeys';
-import { keyFromInput, prefixFromInput } from '../../report/keyInput';
+import { keyFromInput, noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf } from '../capability';
-import { atField, delimiterField, readerAt, zeroDelimitedText } from '../keyContent';
+import { type Capability, field, inputOf, type RunContext } from '../capability';
+import { atField, delimiterField, namedReader, zeroDelimitedText } from '../keyContent';
 import { defaultLimit, limitField } from '../listed';
+import { namespaceFields, prefixField } from '../namedInput';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 
 const input = inputOf({
-  prefix: argument(field.key(l10n.t('What the keys begin with, such as /registry/pods/. Default: all keys.'))),
+  prefix: prefixField(),
+  ...namespaceFields(),
   recursive: field.flag(l10n.t('Lists all keys with the prefix, instead of one level.')),
   delimiter: delimiterField(),
   at: atField(),
@@ -41,12 +44,13 @@ export interface Listing {
 /** The maximum number of entries that `listLevel` returns at once. */
 const maxChildren = 10_000;
 
-function levelOf({ configuration }: Source, input: Input) {
+function levelOf({ configuration }: Source, input: Input, { named }: RunContext) {
   const prefix = prefixFromInput(input.prefix ?? '');
   const start = input.start === undefined ? undefined : keyFromInput(input.start);
   return {
     prefix,
-    delimiter: input.recursive ? '' : (input.delimiter ?? configuration.delimiter ?? '/'),
+    delimiter:
+      input.recursive || named?.kind === 'directory' ? '' : (input.delimiter ?? configuration.delimiter ?? '/'),
     from: start && compareBytes(start, prefix) > 0 ? start : undefined,
   };
 }
@@ -58,9 +62,9 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
   effect: 'reads',
   input,
   run: async (source, input, context) => {
-    const { prefix, ...level } = levelOf(source, input);
+    const { prefix, ...level } = levelOf(source, input, context);
     const { signal } = context;
-    const reader = await readerAt(source.reader, input.at, context);
+    const reader = await namedReader(source.reader, input.at, context);
     const page = await listLevel(reader, prefix, { ...level, limit: input.limit ?? defaultLimit, signal });
     const { count } = await reader.range({ ...prefixRange(prefix), countOnly: true }, { signal });
     return {
@@ -77,12 +81,15 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
   preferredStream: 'name',
   streams: {
     async *name(source, input, context) {
-      const { prefix, ...level } = levelOf(source, input);
+      const { prefix, ...level } = levelOf(source, input, context);
       const { signal } = context;
-      const reader = await readerAt(source.reader, input.at, context);
+      const reader = await namedReader(source.reader, input.at, context);
       const note = await zeroDelimitedText(reader, prefix);
       if (note) {
         context.warn?.(note);
+      }
+      if (prefix.length > 0 && (await countKeys(reader, prefix, { signal })) === 0) {
+        context.warn?.(noKeysText(prefix));
       }
       if (input.recursive && input.limit === undefined && !level.from) {
         for await (const { keys } of walkKeys(reader, prefix, { signal })) {

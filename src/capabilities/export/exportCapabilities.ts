@@ -6,20 +6,21 @@ import type { InspectionProgress } from '../../core/inspection/inspect';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
+import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import { jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, type RunContext, readOptions } from '../capability';
-import { atField, readerAt } from '../keyContent';
+import { type Capability, field, inputOf, type RunContext, readOptions } from '../capability';
+import { atField, namedReader, readerAt } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
+import { namespaceFields, prefixField } from '../namedInput';
 import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { headerOf, lossLines, omissionLines, preparationLines } from './manifestHeader';
 import { collectManifests, type ReadObjects } from './manifestSource';
 
-const prefixField = () => argument(field.key(l10n.t('Only keys with this prefix.')));
-const keysInput = inputOf({ prefix: prefixField(), at: atField() });
+const keysInput = inputOf({ prefix: prefixField(), ...namespaceFields(), at: atField() });
 type KeysInput = ShapeType<typeof keysInput>;
 
 function streamOf(format: ExportFormat) {
@@ -27,7 +28,7 @@ function streamOf(format: ExportFormat) {
     const options = readOptions(context);
     let last: Unexported = { withoutValue: 0 };
     let omitted = 0;
-    yield* exportKeys(await readerAt(reader, input.at, context), format, {
+    yield* exportKeys(await namedReader(reader, input.at, context), format, {
       ...options,
       prefixes: [prefixFromInput(input.prefix ?? '')],
       onOmitted: () => omitted++,
@@ -76,7 +77,7 @@ export const exportCapability: Capability<
   effect: 'reads',
   input: keysInput,
   run: async (source, { prefix = '', at }, context) => {
-    const reader = await readerAt(source.reader, at, context);
+    const reader = await namedReader(source.reader, at, context);
     const count = await countKeys(reader, prefixFromInput(prefix), context);
     return { source: sourceFacts(source, await currentRevision(reader, context)), count };
   },
@@ -86,13 +87,14 @@ export const exportCapability: Capability<
     verdict: { level: 'information', sentence: l10n.t('{0} to export', keysText(count)), detail: '' },
     sections: [],
   }),
+  formats: [{ ending: 'json', description: l10n.t('all numbers'), write: jsonText }],
   preferredStream: 'jsonl',
   streams: { jsonl: streamOf('jsonLines'), yaml: streamOf('yaml'), script: streamOf('script') },
 };
 
 const manifestsInput = inputOf({
   prefix: prefixField(),
-  namespace: field.text(l10n.t('A Kubernetes namespace with all of its objects, instead of a prefix.')),
+  ...namespaceFields(),
   at: atField(),
   includeSecrets: field.flag(l10n.t('Includes Secrets. Everyone who can read the output can read them.')),
 });
@@ -122,11 +124,17 @@ async function readManifests(source: Source, input: ManifestsInput, context: Run
   await knownRegistries(reader);
   const target =
     namespace === undefined
-      ? { prefix: prefixFromInput(prefix) }
+      ? context.named?.kind === 'object'
+        ? { key: context.named.key }
+        : { prefix: prefixFromInput(prefix) }
       : { key: await namespaceKey(reader, namespace, prefix) };
   const stored =
     target.key && (await readPast(reader, target.key, { revision: await currentRevision(reader, context) }));
-  if (typeof stored === 'object' && deletionTime(stored.key, stored.value) !== undefined) {
+  if (
+    typeof stored === 'object' &&
+    namespaceOfKey(stored.key, reader.etcdPrefixes) &&
+    deletionTime(stored.key, stored.value) !== undefined
+  ) {
     context.completeness?.omit(
       l10n.t(
         'At this revision, the namespace is already being deleted, so objects can be missing. Choose an earlier one.',
@@ -144,6 +152,7 @@ export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifes
   needs: 'keyspace',
   effect: 'reads',
   input: manifestsInput,
+  takesNamespace: true,
   run: readManifests,
   report: ({ source, list }) => ({
     ...sourceHeader(source),

@@ -11,9 +11,10 @@ import { numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
 import { jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, required } from '../capability';
+import { type Capability, field, inputOf } from '../capability';
 import { describing } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { namespaceFields, objectField } from '../namedInput';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
@@ -23,7 +24,8 @@ import { foldStatus, type RevisionDetails, type RevisionRow, revisionRows, rowWo
 import { utcSpanText } from './timeSpanTexts';
 
 const input = inputOf({
-  key: argument(required(field.key(l10n.t('The key, which can be deleted.')))),
+  key: objectField(),
+  ...namespaceFields(),
   from: field.source(l10n.t('A snapshot or a write-ahead log of the same cluster, for older values.')),
   all: field.flag(l10n.t('Also lists the writes that have changed only the status of an object.')),
   ...pageFields(),

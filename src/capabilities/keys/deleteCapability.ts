@@ -2,13 +2,15 @@ import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../core/base/shape';
 import { readKey } from '../../core/keyspace/readKey';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
-import { argument, type Capability, field, inputOf, required } from '../capability';
+import { type Capability, field, inputOf } from '../capability';
 import { type ClusterChange, changeReport, noChange } from '../clusterChange';
+import { namespaceFields, objectField } from '../namedInput';
 import { writableCluster } from './changedCluster';
 import { keyDeletion, prefixDeletion } from './deletionChanges';
 
 const input = inputOf({
-  key: required(argument(field.key(l10n.t('The key to delete.')))),
+  key: objectField('change'),
+  ...namespaceFields(),
   prefix: field.flag(l10n.t('Deletes all keys that begin with the key. An empty key selects EVERY key.')),
 });
 

@@ -74,6 +74,7 @@ export async function keyDeletion(
 ): Promise<ClusterChange> {
   const { key, modRevision: expectedModRevision, value: expectedValue } = current;
   return {
+    effects: [{ action: 'delete', key: current.key }],
     ...(await keyDeletionQuestion(cluster, current, undoLine(cluster, 'memory'), isAskedAgain)),
     apply: async () => {
       const { revision } = await cluster.store.delete(key, { expectedModRevision, expectedValue });
@@ -105,6 +106,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
   const { keyValues: first } = await store.range({ ...prefixRange(prefix), keysOnly: true, limit: maxLockKeys });
   const task = l10n.t('Deleting {0}…', keysText(count));
   return {
+    effects: [{ action: 'delete', prefix, count }],
     ...questionOf(configuration, {
       question: l10n.t('Delete {0}?', selectionText(prefix, count, configuration)),
       confirmLabel: deleteLabel(count),

@@ -117,6 +117,7 @@ export async function keyWrites(
   ].filter(line => line !== undefined);
   const applying = applyingPlan(cluster, { ...returning, changes, unchanged }, texts);
   return {
+    effects: changes.map(({ key, before }) => ({ action: before ? 'overwrite' : 'create', key })),
     ...questionOf(configuration, {
       question: texts.question(keysText(changes.length)),
       confirmLabel: texts.confirmLabel,

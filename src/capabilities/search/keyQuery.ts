@@ -9,6 +9,11 @@ import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search
 /** How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts of its text. */
 export type KeyMatch = 'name' | 'kind' | 'text';
 
+interface QueryScope {
+  readonly namespace?: string | undefined;
+  readonly allNamespaces?: boolean | undefined;
+}
+
 export interface KeyQuery {
   /** True if the text names a kind that is built into Kubernetes, or has an option of kubectl. */
   readonly isForKubectl: boolean;
@@ -23,7 +28,9 @@ export interface KeyQuery {
   cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
 }
 
-export function keyQuery(text: string, etcdPrefixes: EtcdPrefixes): KeyQuery {
+/** @param scope The options of kubectl, if they are not in the text. */
+export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: QueryScope = {}): KeyQuery {
+  const text = scope.namespace ? `${typed} -n ${scope.namespace}` : scope.allNamespaces ? `${typed} -A` : typed;
   const parsed = parseObjectQuery(text);
   const { words, namespace, hasSyntax, readings } = parsed;
   const hasKind = readings.some(({ isBuiltIn }) => isBuiltIn);
@@ -38,7 +45,8 @@ export function keyQuery(text: string, etcdPrefixes: EtcdPrefixes): KeyQuery {
     }
     const kind = kinds.find(each => each.isKindOf(object) && each.hasOthers(`${object.namespace ?? ''}/${name}`));
     if (kind) {
-      return kind.otherWords.includes(name.toLowerCase()) ? 'name' : 'kind';
+      const names = [name, `${object.namespace}/${name}`].map(each => each.toLowerCase());
+      return kind.otherWords.some(word => names.includes(word)) ? 'name' : 'kind';
     }
     // A namespace includes its own Namespace object, which is deleted together with it.
     const isInside = namespace === undefined || (object.what === 'namespace' ? name : object.namespace) === namespace;

@@ -16,23 +16,24 @@ import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
+import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { nameField, namespaceFields } from '../namedInput';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
 import { allSearched, type Unsearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({
-  text: argument(
-    required(
-      field.text(
-        l10n.t(
-          'In keys: words with * and ?, or objects as for kubectl, such as deploy/web -n shop. In values: a text. In fields: a condition, such as spec.replicas > 3 or spec.containers.image ~ nginx.',
-        ),
+  text: required(
+    nameField(
+      'query',
+      l10n.t(
+        'In keys: words with * and ?, or objects as for kubectl, such as deploy/web -n shop. In values: a text. In fields: a condition, such as spec.replicas > 3 or spec.containers.image ~ nginx.',
       ),
     ),
   ),
+  ...namespaceFields(),
   in: field.choice(l10n.t('Where to search. Default: keys.'), 'keys', 'values', 'fields'),
   prefix: field.key(l10n.t('Only keys with this prefix.')),
   regex: field.flag(l10n.t('In values, the text is a regular expression.')),
@@ -69,7 +70,7 @@ async function* find(
   const prefix = prefixFromInput(input.prefix ?? '');
   const { signal, progress } = context;
   if ((input.in ?? 'keys') === 'keys') {
-    const query = keyQuery(input.text, reader.etcdPrefixes);
+    const query = keyQuery(input.text, reader.etcdPrefixes, input);
     const found = searchKeys(reader, query.matches, {
       prefix,
       signal,
@@ -88,8 +89,11 @@ async function* find(
       onProgress({ locked, skipped, skippedKeys, notText, notTextKeys, withoutValue });
     },
   });
+  const scope = keyQuery('', reader.etcdPrefixes, input);
   for await (const { key, lines } of found) {
-    yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })) };
+    if (input.namespace === undefined || scope.matches(key)) {
+      yield { key, lines: lines.map(({ line, text }) => ({ line: line + 1, text })) };
+    }
   }
 }
 

@@ -15,7 +15,7 @@ import { plainCodec } from '../../core/writes/restoration/valueCodec';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
-import { argument, type Capability, field, inputOf, type RunContext, required } from '../capability';
+import { argument, type Capability, field, inputOf, type RunContext } from '../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
 import { decrypted } from '../encryption/atRest/connectionCodec';
@@ -24,6 +24,7 @@ import { describeWrite } from '../keyContent';
 import { singleOutcome } from '../keys/applyPlan';
 import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
 import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
+import { namespaceFields, objectField } from '../namedInput';
 import { brokenSentence } from './brokenSentence';
 import { editModeOf, isObjectKey } from './documentFormat';
 import { editProblemSentence } from './editProblemSentence';
@@ -31,7 +32,8 @@ import { type DocumentText, encodeDocument } from './encodeDocument';
 import { objectionLines, remarkLines, reviewWrite } from './reviewWrite';
 
 const input = inputOf({
-  key: required(argument(field.key(l10n.t('The key to write.')))),
+  key: objectField('create'),
+  ...namespaceFields(),
   value: argument(field.text(l10n.t('The value. For a Kubernetes object, YAML or JSON.'), text(maxValueFileBytes))),
   file: field.file(l10n.t('The file that contains the value.')),
   exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
@@ -158,6 +160,7 @@ async function checkedWrite(
     );
   }
   return {
+    effects: [{ action: before ? 'overwrite' : 'create', key }],
     ...questionOf(configuration, {
       question: before ? l10n.t('Replace the value of {0}?', quoted(key)) : l10n.t('Create the key {0}?', quoted(key)),
       confirmLabel: before ? l10n.t('Replace') : l10n.t('Create'),

@@ -2,25 +2,28 @@ import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { count, type Shape, type ShapeType } from '../../core/base/shape';
+import { factOf } from '../../core/health/healthFacts';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes';
 import { changeWords, writerWords } from '../../report/changeWords';
 import { errorSentence } from '../../report/errors/errorSentences';
-import { prefixFromInput } from '../../report/keyInput';
+import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { numberText, numberTexts } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonLine, jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, type RunContext } from '../capability';
+import { type Capability, field, inputOf, type RunContext } from '../capability';
 import { resolveRevision } from '../history/resolveRevision';
 import { describeWrite } from '../keyContent';
 import { type Listed, limitField, pageOf, pageText } from '../listed';
+import { namespaceFields, prefixField } from '../namedInput';
 import type { ClusterSource } from '../source';
 
 const [defaultSeconds, maxSeconds] = [5, 60];
 const seconds: Shape<number> = (value): value is number => count(value) && value >= 1 && value <= maxSeconds;
 
 const input = inputOf({
-  prefix: argument(field.key(l10n.t('Only keys with this prefix.'))),
+  prefix: prefixField('watch'),
+  ...namespaceFields(),
   since: field.text(l10n.t('Begins after a revision, or at a time: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
   seconds: field.count(
     l10n.t(
@@ -45,6 +48,7 @@ export interface Watched {
   readonly writes: Listed<Write>;
   /** True if the watch was disconnected when it ended, so that writes can be missing. */
   readonly isInterrupted: boolean;
+  readonly notes: readonly string[];
 }
 
 /** Yields writes and states of the connection: an error sentence when the watch is interrupted, an empty string when it is established. */
@@ -54,7 +58,11 @@ async function* watch(
   context: RunContext,
 ): AsyncGenerator<Write | string> {
   throwIfAborted(context.signal);
-  const range = prefixRange(prefixFromInput(input.prefix ?? ''));
+  const key = prefixFromInput(input.prefix ?? '');
+  const range = context.named?.kind === 'object' ? { key } : prefixRange(key);
+  if (key.length > 0 && (await factOf(store.range({ ...range, countOnly: true }, context))).value?.count === 0) {
+    context.warn?.(`${noKeysText(key)} ${l10n.t('The watch shows one as soon as it is created.')}`);
+  }
   const since =
     input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
   const ended = new AbortController();
@@ -115,8 +123,9 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
   input,
   run: async (source, { seconds = defaultSeconds, ...input }, context) => {
     let isInterrupted = true;
+    const notes: string[] = [];
     async function* writes(): AsyncGenerator<Write> {
-      for await (const each of watch(source, { ...input, seconds }, context)) {
+      for await (const each of watch(source, { ...input, seconds }, { ...context, warn: note => notes.push(note) })) {
         if (typeof each === 'string') {
           isInterrupted = each !== '';
         } else {
@@ -126,7 +135,13 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
     }
     const listed = await pageOf(writes(), input);
     throwIfAborted(context.signal);
-    return { name: source.configuration.name, seconds, writes: listed, isInterrupted };
+    return {
+      name: source.configuration.name,
+      seconds,
+      writes: listed,
+      isInterrupted,
+      notes: listed.total === 0 ? notes : [],
+    };
   },
   report: watchedReport,
   formats: [{ ending: 'json', description: l10n.t('the writes, with their changed fields'), write: jsonText }],
@@ -139,7 +154,7 @@ function cellsOf({ type, key, revision, change, kind, origin }: Write): readonly
   return [String(revision), type, keyText(key), writerWords(origin), words];
 }
 
-function watchedReport({ name, seconds, writes, isInterrupted }: Watched): ReportView {
+function watchedReport({ name, seconds, writes, isInterrupted, notes }: Watched): ReportView {
   const isCut = pageText(writes).length > 0;
   return {
     title: l10n.t('Watch'),
@@ -147,7 +162,7 @@ function watchedReport({ name, seconds, writes, isInterrupted }: Watched): Repor
     verdict: {
       level: isInterrupted ? 'warning' : 'information',
       sentence: l10n.t('Writes received in {seconds} s: {count}', numberTexts({ seconds, count: writes.total })),
-      detail: isInterrupted ? l10n.t('The watch was interrupted, so writes can be missing.') : '',
+      detail: isInterrupted ? l10n.t('The watch was interrupted, so writes can be missing.') : notes.join(' '),
     },
     sections: [
       {

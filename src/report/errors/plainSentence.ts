@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import { shortened } from '../messageText';
+import { shortened, withSuggestion } from '../messageText';
 import { errorSentence } from './errorSentences';
 import type { KnownConnections } from './knownConnections';
 
@@ -17,7 +17,7 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
     return unreadableFileSentence(error);
   }
   if (error.code === 'key.notFound') {
-    return missingKeySentence(error);
+    return withSuggestion(missingKeySentence(error), error.facts.meant);
   }
   const [fact = '', ...advice] = errorSentence(error, connections).split(/(?<=\.) (?=[A-Z])/);
   return [fact, ...advice.filter(sentence => !windowAdvice.test(sentence))].join(' ');

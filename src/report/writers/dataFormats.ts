@@ -1,9 +1,10 @@
+import { isRecord } from '../../core/base/isRecord';
 import { keyText } from '../../core/keyspace/keyText';
 
 /** Bytes. A key can have more than a megabyte, and a file that lists thousands of them would not fit into a string. */
 const maxKeyLength = 16 * 1024;
 
-/** Returns data from a cluster as JSON. Keys are text, and 64-bit numbers are strings. */
+/** Returns data from a cluster as JSON, in the convention that docs/command-line.md describes. */
 export function jsonText(data: unknown): string {
   return `${inert(JSON.stringify(data, plainValue, 2))}\n`;
 }
@@ -27,7 +28,34 @@ function plainValue(this: Readonly<Record<string, unknown>>, name: string, value
   }
   // `value` is already the result of `toJSON`, which a Buffer has.
   const given = this[name];
-  return given instanceof Uint8Array ? keyText(given.subarray(0, maxKeyLength)) : value;
+  if (given instanceof Uint8Array) {
+    return keyText(given.subarray(0, maxKeyLength));
+  }
+  if (typeof value === 'number' && timeName.test(name)) {
+    // An object can claim any time, but RFC 3339 has years of four digits.
+    return value >= 0 && value < Date.UTC(10_000, 0) ? new Date(value).toISOString().replace('.000', '') : undefined;
+  }
+  return isRecord(value) && !Array.isArray(value)
+    ? Object.fromEntries(Object.entries(value).flatMap(plainFields))
+    : value;
+}
+
+/** The fields in which a number is milliseconds since 1970. */
+const timeName = /^(?:time|notAfter|notBefore|recordedSince|[a-z]\w*(?:At|Time))$/;
+
+/** Replaces the types that results share, a `TimeSpan`, a `Listed` page and a `WriteOrigin`, with plain fields. */
+function plainFields([name, value]: [string, unknown]): [string, unknown][] {
+  const { from, to, items, skip, total, kind, manager } = isRecord(value) ? value : {};
+  if (name === 'time' && typeof to === 'number') {
+    return Object.entries({ time: to, earliestTime: from === to ? undefined : from });
+  }
+  if (Array.isArray(items) && skip !== undefined) {
+    return Object.entries({ [name]: items, page: { skip, total } });
+  }
+  if (name === 'origin' && kind !== undefined) {
+    return isRecord(manager) ? [kind === 'writer' ? ['writer', manager.name] : ['managers', [manager.name]]] : [];
+  }
+  return [[name === 'modRevision' ? 'revision' : name, value]];
 }
 
 /** Comma-separated values (RFC 4180). Spreadsheets treat every cell as text, whatever it contains. */

@@ -1,13 +1,17 @@
+import * as l10n from '@vscode/l10n';
 import { levelSymbols } from '../levels';
 import type { Prose, ReportFinding, ReportSection, ReportStep, ReportTable, ReportView } from '../reportView';
 import { verdictsOf } from '../reportView';
 import type { Level } from '../verdict';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
+import { terminalCommand, terminalName } from './terminalCommands';
 
 export interface TextOptions {
   /** The width in characters; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can be copied. */
   readonly columns?: number;
   readonly hasColors?: boolean;
+  /** Also prints the content of optional sections. */
+  readonly showsAll?: boolean;
 }
 
 /** Select Graphic Rendition (ECMA-48, 8.3.117). */
@@ -32,7 +36,10 @@ export function textOfReport(report: ReportView, options: TextOptions = {}): str
     page.add(notice, { first: `${levelSymbols.warning} `, style: 'warning' });
   }
   for (const section of sections) {
-    page.section(section);
+    const isOmitted = section.isOptional && !options.showsAll;
+    page.section(
+      isOmitted ? { title: l10n.t('{0}. To list them, add --all.', section.title), text: section.text } : section,
+    );
   }
   return `${page.lines.join('\n')}\n`;
 }
@@ -119,13 +126,15 @@ class Page {
     });
   }
 
-  private finding({ level, title, items, paragraphs, commands }: ReportFinding): void {
+  private finding({ level, title, items, paragraphs, commands, action, nextActions = [] }: ReportFinding): void {
     this.add([title], { first: `  ${levelSymbols[level]} `, style: level });
     this.items(items, '    ');
     for (const { label, text } of paragraphs) {
       this.add([...(label === undefined ? [] : [`${label}: `]), ...text], { first: '    ' });
     }
     this.commands(commands, '      ');
+    const next = [action, ...nextActions].flatMap(each => (each && terminalCommand(each.label)) ?? []);
+    this.add(next.length > 0 ? [l10n.t('See also: {0}', next.join(', '))] : [], { first: '    ' });
   }
 
   private items(items: readonly Prose[], indent = '  '): void {
@@ -179,7 +188,7 @@ const minLastColumn = 40;
 
 function plain(prose: Prose): string {
   return prose
-    .map(part => oneLine(typeof part === 'string' ? part : 'code' in part ? part.code : part.strong))
+    .map(part => oneLine(typeof part === 'string' ? part : 'code' in part ? part.code : terminalName(part.strong)))
     .join('');
 }
 

@@ -5,6 +5,7 @@ import { chmod, cp, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promis
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { parseXml } from '@rgrove/parse-xml';
 import { parse, parseAllDocuments } from 'yaml';
 import { type CapabilityName, capabilities } from '../../../src/capabilities';
@@ -60,6 +61,17 @@ describe('the command line @anyEtcd', function () {
     const { managedFields: _, resourceVersion: _version, ...metadata } = expected.metadata;
     const { code, stdout } = await run(['get', web]);
     assert.deepEqual([code, parse(stdout)], [0, { ...expected, metadata }]);
+    const { revision: resourceVersion } = JSON.parse((await run(['get', web, '-o', 'record'])).stdout);
+    const object = { ...expected, metadata: { ...metadata, resourceVersion } };
+    for (const [format, read] of [
+      ['json', JSON.parse],
+      ['yaml', (text: string) => parse(text)],
+    ] as const) {
+      assert.deepEqual(read((await run(['get', 'deploy', 'web', '-n', 'shop', '-o', format])).stdout), object);
+      const list = read((await run(['get', 'deploy', '-A', '-o', format])).stdout);
+      assert.deepEqual([list.kind, list.items.length], ['List', items.length]);
+      assert.ok(list.items.some((each: unknown) => isDeepStrictEqual(each, object)));
+    }
   });
 
   it('ends with 1 for a missing key and a failed check, and with 2 for an error @slow', async () => {
@@ -87,6 +99,16 @@ describe('the command line @anyEtcd', function () {
         '--thresholds',
         '{"quotaUse":{"warning":0.00001,"critical":0.00002}}',
       ],
+      [1, /Did you mean \/registry\/minions\/cp-1\?/, 'get', '/registry/nodes/cp-1'],
+      [0, /^\/registry\/services\/specs\/shop\/web\n$/, 'list', 'svc/web', '-n', 'shop'],
+      [0, /No key matches '\/none'/, 'watch', '/none', '--seconds', '1'],
+      [0, /\d+ passed\. To list them, add --all\.\n$/, 'health', '--only', 'operation'],
+      [2, /Too many arguments/, 'delete', '/a', '/b', '--yes'],
+      [2, /is no prefix/, 'delete', 'svc/web', '-n', 'shop', '--prefix', '--yes'],
+      [2, /names all objects of a type/, 'delete', 'svc', '-n', 'shop', '--yes'],
+      [2, /names no Kubernetes objects/, 'delete', web, '-n', 'payments', '--yes'],
+      [2, /names no Kubernetes objects/, 'delete', 'svc', '-n', '', '--prefix', '--yes'],
+      [2, /--system is required. Choose one of: kubeadm/, 'snapshot', 'restore-plan', sample],
       [2, /--limit is not valid/, 'list', '--limit', '0'],
     ];
     for (const [expected, text, ...args] of cases) {
@@ -116,7 +138,6 @@ describe('the command line @anyEtcd', function () {
     execFileSync('tar', ['-xzf', incident('bad-rollout'), '-C', folder]);
     const opened = await openFileSource(path);
     const cases: readonly (readonly [CapabilityName, object, ...string[]])[] = [
-      ['get', { key: web, at: '504' }, web, '--at', '504'],
       ['list', { prefix: '/registry/' }, '/registry/'],
       ['search', { text: '1.9.0', in: 'values' }, '1.9.0', '--in', 'values'],
       ['history', { key: web }, web],

@@ -315,7 +315,7 @@ describe('a situation from a public report @anyEtcd', function () {
         ...{ kind: 'Widget', apiVersion: 'stable.example.com/v1', metadata: { name: 'w1', namespace: 'old' } },
       });
       const report = await findLeftovers(store, { time: Date.parse('2026-12-02T12:00:00Z') });
-      const state = { name: 'a', time: 'now', isPartial: false, hasOtherRegistries: false, isCurrent: true };
+      const state = { name: 'a', time: 0, isPartial: false, hasOtherRegistries: false, isCurrent: true };
       const [finding] = leftoverView({ ...state, report }).sections[0]?.findings ?? [];
       assert.match(JSON.stringify(finding?.paragraphs), /conversion webhook does not answer/);
       assert.deepEqual(finding?.commands, [

@@ -83,7 +83,7 @@ describe('the keys of other programs @anyEtcd @slow', () => {
     }
     const json = await output('locks', '/jobs', '-o', 'json');
     assert.doesNotMatch(json, /madeup123/);
-    const { lock, position } = JSON.parse(json).clients.items.find(({ name }: { name: string }) => name === 'second');
+    const { lock, position } = JSON.parse(json).clients.find(({ name }: { name: string }) => name === 'second');
     assert.deepEqual([lock, position], ['/jobs', 1]);
   });
 

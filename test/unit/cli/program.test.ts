@@ -16,7 +16,7 @@ const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
 describe('the front ends of the capabilities', () => {
   it('have no input field whose option the command line already has', async function () {
     this.timeout(60_000);
-    const { stdout } = await runCommandLine(['--help']);
+    const { stdout } = await runCommandLine(['options']);
     const taken = [...stdout.matchAll(/^ {2}(?:-\w, )?(--[\w-]+)/gm)].map(([, option]) => option);
     assert.ok(taken.includes('--endpoints'));
     for (const name of capabilityNames) {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { RunContext } from '../../../src/capabilities/capability';
 import { type Story, type StoryInput, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
+import { resolveName } from '../../../src/capabilities/search/resolveName';
 import type { Source } from '../../../src/capabilities/source';
 import { hasCode } from '../../../src/core/base/errors';
 import { keyText } from '../../../src/core/keyspace/keyText';
@@ -103,8 +104,9 @@ describe('the cause of a recorded incident', function () {
 
   it('is found for one object, through the harm of others', () =>
     withSource(pathOf('dns-busy.db.gz'), async source => {
-      const why = (object: string, namespace?: string) => whyCapability.run(source, { object, namespace }, {});
-      const story = await why('svc/login', 'accounts');
+      const why = async (name: string) =>
+        whyCapability.run(source, { object: keyText((await resolveName(source, name)).key) }, {});
+      const story = await why('svc/login -n accounts');
       assert.deepEqual(
         [keysOf(story, 'likely'), whyCapability.fails?.(story)],
         [['configmaps/kube-system/coredns'], true],
@@ -113,12 +115,13 @@ describe('the cause of a recorded incident', function () {
       assert.match(textOf(healthy), /no trouble with Deployment monitoring\/grafana/);
       assert.equal(whyCapability.fails?.(healthy), false);
       await assert.rejects(
-        why('svc/login', 'monitoring'),
-        error =>
-          hasCode(error, 'input.notOneObject') && error.facts.elsewhere === '/registry/services/specs/accounts/login',
+        why('svc/login -n monitoring'),
+        error => hasCode(error, 'key.notFound') && error.facts.meant === '/registry/services/specs/accounts/login',
       );
       for (const name of ['deploy/web', 'deploy/none', '/registry/deployments/']) {
-        await assert.rejects(why(name), error => hasCode(error, 'input.notOneObject'));
+        await assert.rejects(why(name), error =>
+          hasCode(error, name === 'deploy/none' ? 'key.notFound' : 'input.notOneObject'),
+        );
       }
     }));
 

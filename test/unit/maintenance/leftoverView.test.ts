@@ -12,7 +12,7 @@ const objectOf = (metadata: object) =>
   bytesFromText(JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata: { uid: 'a1', ...metadata } }));
 const deleted = { creationTimestamp: '2026-12-01T12:00:00Z', deletionTimestamp: '2026-12-01T12:00:00Z' };
 
-const ofLab = { name: 'lab', time: 'now', isPartial: false, hasOtherRegistries: false, isCurrent: true };
+const ofLab = { name: 'lab', time: 0, isPartial: false, hasOtherRegistries: false, isCurrent: true };
 
 async function viewOf(stored: Readonly<Record<string, Uint8Array>>, changes: Partial<LeftoverCheck> = {}) {
   const reader = new MemoryReader();

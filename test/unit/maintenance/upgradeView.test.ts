@@ -25,7 +25,7 @@ async function viewOf(stored: Stored, changes: Partial<UpgradeCheck> & { readonl
     name: 'lab',
     stored: found,
     checkedOn: '2026-07-21',
-    time: 'now',
+    time: 0,
     isPartial: false,
     hasOtherRegistries: false,
     isCurrent: true,

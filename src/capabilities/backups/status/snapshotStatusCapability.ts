@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
+import { jsonText } from '../../../report/writers/dataFormats';
 import { type Capability, inputOf } from '../../capability';
 import { type StatusSubject, statusReport } from './statusReport';
 
@@ -24,4 +25,12 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
     return { subject: { name, path: file?.path ?? databasePath, isChanged, ...(kine && { kine }) }, description };
   },
   report: ({ subject, description }) => statusReport(subject, description),
+  formats: [
+    {
+      ending: 'json',
+      description: l10n.t('all numbers'),
+      write: ({ subject, description }) =>
+        jsonText({ ...subject, verdict: statusReport(subject, description).verdict, status: description.status }),
+    },
+  ],
 };

@@ -26,6 +26,7 @@ const input = inputOf({
     'operation',
     'security',
   ),
+  all: field.flag(l10n.t('Also lists the checks that have passed.')),
 });
 
 export const healthCapability: Capability<

@@ -2,8 +2,8 @@ import type { EtcdscopeError } from '../../../core/base/errors';
 import type { HealthFacts } from '../../../core/health/healthFacts';
 import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
 import { wasNotAsked } from '../../../core/health/members/quorum';
-import { keyText } from '../../../core/keyspace/keyText';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import { jsonText } from '../../../report/writers/dataFormats';
 
 interface Checked {
   /** True if earlier checks found Kubernetes objects; undefined if none of them could read the keyspace. */
@@ -75,14 +75,7 @@ export function healthExport(outcome: HealthOutcome): string {
     outcome.kind === 'examined'
       ? { report: outcome.report, facts: outcome.facts }
       : { unreached: { code: outcome.error.code, facts: outcome.error.facts, takenAt: outcome.takenAt } };
-  return `${JSON.stringify({ connection: { name, endpoints }, ...found }, plain, 2)}\n`;
-}
-
-function plain(_name: string, value: unknown): unknown {
-  if (typeof value === 'bigint') {
-    return String(value);
-  }
-  return value instanceof Uint8Array ? keyText(value) : value;
+  return jsonText({ connection: { name, endpoints }, ...found });
 }
 
 /** The reason why a report may be outdated. */

@@ -224,6 +224,7 @@ function passedSection({ facts }: HealthResult, views: readonly CheckView[]): re
   return [
     {
       title: passed.length === 1 ? l10n.t('1 passed') : l10n.t('{count} passed', { count: numberText(passed.length) }),
+      isOptional: true,
       isFolded: true,
       ...(absent.size > 0 && {
         text: [l10n.t('Members that are not reachable are not included:'), ' ', ...codes([...absent]), '.'],

@@ -8,13 +8,15 @@ import { currentRevision } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
 import { fieldHistory, fieldName } from '../../../core/kubernetes/blame/fieldHistory';
 import { leafPaths } from '../../../core/kubernetes/blame/fieldPaths';
+import { isCompanion } from '../../../core/kubernetes/diff/fieldNames';
 import { writeJson } from '../../../core/kubernetes/render/renderValue';
 import { keyFromInput } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, required } from '../../capability';
+import { type Capability, field, inputOf } from '../../capability';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { namespaceFields, objectField } from '../../namedInput';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { unusedFileText } from '../joinFiles';
 import { utcSpanText } from '../timeSpanTexts';
@@ -22,15 +24,19 @@ import { type FieldWrite, fieldNotes, fieldWrites, historyNotes, valueText, when
 import { type KeyStates, readKeyStates } from './keyStates';
 
 const input = inputOf({
-  key: argument(required(field.key(l10n.t('The key of an object.')))),
+  key: objectField(),
+  ...namespaceFields(),
   field: field.text(l10n.t('Only fields whose path contains this text, with all of their values: spec.replicas.')),
   from: field.source(l10n.t('A snapshot or a write-ahead log of the same cluster, for older values.')),
+  all: field.flag(l10n.t('Also lists the status, and the fields that identify an object.')),
   ...pageFields(),
 });
 
 interface BlamedField {
   readonly name: string;
   readonly isSecret: boolean;
+  /** True for the status of an object, and for what identifies it. */
+  readonly isRoutine: boolean;
   /** The current managers of the field, according to managedFields. */
   readonly managers: readonly string[];
   /** The writes of the field, newest first. */
@@ -87,8 +93,17 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   },
   report: blameReport,
   fails: ({ fields }) => fields.total === 0,
-  formats: [{ ending: 'json', description: l10n.t('each field, with its managers and values'), write: jsonText }],
+  formats: [{ ending: 'json', description: l10n.t('each field, with its managers and values'), write: blameJson }],
 };
+
+/** Only a write that a source has itself names a writer. */
+function blameJson(blame: Blame): string {
+  const items = blame.fields.items.map(each => ({
+    ...each,
+    writes: each.writes.map(({ writers, ...write }) => ({ ...write, writer: write.isExact ? writers[0] : undefined })),
+  }));
+  return jsonText({ ...blame, fields: { ...blame.fields, items } });
+}
 
 async function* chosenPaths([newest]: KeyStates['states'], part: string, signal: AbortSignal | undefined) {
   for (const path of newest ? leafPaths(newest.fields ?? null) : []) {
@@ -100,16 +115,22 @@ async function* chosenPaths([newest]: KeyStates['states'], part: string, signal:
   }
 }
 
-/**
- * Returns one page of fields with their history. The other fields are only counted: an object can have 100,000 fields, each with 200
- * managers.
- */
+/** The number of fields that are ordered by their last write. An object can have 100,000 fields, each with 200 managers. */
+const maxOrdered = 1000;
+
+/** These never change, or change with every write. */
+const identityField = /^(apiVersion|kind|metadata\.(name|namespace|uid|creationTimestamp|generation))$/;
+
+/** Returns one page of fields with their history: the last changes first, and what controllers keep up to date last. */
 async function blamedFields(
   states: KeyStates['states'],
   asked: ShapeType<typeof input>,
   signal: AbortSignal | undefined,
 ): Promise<Listed<BlamedField>> {
-  const page = await pageOf(chosenPaths(states, asked.field ?? '', signal), asked);
+  const paths = (page: Parameters<typeof pageOf>[1]) => pageOf(chosenPaths(states, asked.field ?? '', signal), page);
+  const all = await paths({ limit: maxOrdered });
+  const isOrdered = all.total <= maxOrdered;
+  const page = isOrdered ? all : await paths(asked);
   const items: BlamedField[] = [];
   for (const path of page.items) {
     await yieldIfDue();
@@ -118,10 +139,20 @@ async function blamedFields(
     if (story) {
       const { name, isSecret, owners } = story;
       const managers = owners.filter(({ isLikely }) => !isLikely).map(({ manager }) => shortened(manager.name));
-      items.push({ name, isSecret, managers, writes: fieldWrites(story), notes: fieldNotes(story) });
+      const isRoutine = states[0]?.decoded?.kind !== undefined && (isCompanion(name) || identityField.test(name));
+      items.push({ name, isSecret, isRoutine, managers, writes: fieldWrites(story), notes: fieldNotes(story) });
     }
   }
-  return { ...page, items };
+  return isOrdered ? pageOf(items.sort(byImportance), asked) : { ...page, items };
+}
+
+function byImportance(a: BlamedField, b: BlamedField): number {
+  const [[first], [second]] = [a.writes, b.writes];
+  return (
+    Number(a.isRoutine) - Number(b.isRoutine) ||
+    Number((second?.revision ?? 0n) - (first?.revision ?? 0n)) ||
+    (second?.time?.to ?? 0) - (first?.time?.to ?? 0)
+  );
 }
 
 function blameReport({ source, key, content, fields, isChosen, notes }: Blame): ReportView {
@@ -142,8 +173,18 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
       rows: each.writes.map(write => [...cells(write, each), [write.source]]),
     },
   }));
-  const byWrite = groupBy(fields.items, ({ writes: [write] }) =>
-    write ? `${whoText(write)} · ${whenText(write, utcSpanText)}` : '',
+  const routine = fields.items.filter(({ isRoutine }) => isRoutine);
+  const others = {
+    title: l10n.t('Fields of status and identity: {0}', numberText(routine.length)),
+    isOptional: true,
+    items: routine.flatMap(each =>
+      each.writes.slice(0, 1).map(write => [{ code: each.name }, `: ${cells(write, each).join(' · ')}`]),
+    ),
+  };
+  const isInexact = fields.items.some(({ writes }) => writes[0]?.isExact === false);
+  const byWrite = groupBy(
+    fields.items.filter(({ isRoutine }) => !isRoutine),
+    ({ writes: [write] }) => (write ? `${whoText(write)} · ${whenText(write, utcSpanText)}` : ''),
   );
   const groups = [...byWrite].map(([title, own]) => ({
     title,
@@ -165,6 +206,9 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
     ...sourceHeader(source),
     title: l10n.t('Blame'),
     verdict: { level: 'information', sentence: sentences[content], detail: [...notes, ...pageText(fields)].join(' ') },
-    sections: isChosen || fields.total === 0 ? stories : [...groups, reading],
+    sections:
+      isChosen || fields.total === 0
+        ? stories
+        : [...groups, ...(routine.length > 0 ? [others] : []), ...(isInexact ? [reading] : [])],
   };
 }

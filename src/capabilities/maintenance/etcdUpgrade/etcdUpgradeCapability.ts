@@ -16,6 +16,7 @@ import type { MemberConfiguration, MemberRecords } from '../../../core/operation
 import { checkEtcdUpgrade } from '../../../core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
+import { jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, required } from '../../capability';
 import { type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
 
@@ -43,6 +44,13 @@ export const etcdUpgradeCapability: Capability<'cluster', { readonly release: st
     const facts = await collectMembers(store, { isBrief: true, signal });
     return checkMembers(store, { configuration, facts, to: release });
   },
+  formats: [
+    {
+      ending: 'json',
+      description: l10n.t('all facts and the result of each check'),
+      write: check => jsonText({ verdict: etcdUpgradeCapability.report(check).verdict, report: check.report }),
+    },
+  ],
   report: etcdUpgradeView,
 };
 

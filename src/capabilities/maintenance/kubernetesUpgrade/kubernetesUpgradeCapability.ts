@@ -4,8 +4,7 @@ import type { Shape } from '../../../core/base/shape';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { checkedOn } from '../../../core/inspection/versions/removedVersions.generated';
 import { storedVersions } from '../../../core/inspection/versions/storedVersions';
-import { numberText, textLanguage } from '../../../report/messageText';
-import { dateTimeText } from '../../../report/timeText';
+import { numberText } from '../../../report/messageText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, readOptions, required } from '../../capability';
 import { currentStore } from '../../source';
@@ -43,7 +42,7 @@ export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly rele
       name,
       stored,
       checkedOn,
-      time: dateTimeText(Date.now(), textLanguage),
+      time: Date.now(),
       isPartial: isPartlyReadable(source),
       hasOtherRegistries: !isComplete,
       isCurrent: store !== undefined,

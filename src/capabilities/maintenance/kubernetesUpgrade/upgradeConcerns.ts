@@ -14,8 +14,8 @@ export interface UpgradeCheck {
   readonly current?: string;
   /** The date until which removals are known, as `2026-07-21`. */
   readonly checkedOn: string;
-  /** The time of the check, for people. */
-  readonly time: string;
+  /** The time of the check, in milliseconds since 1970. */
+  readonly time: number;
   /** True if the user of the connection cannot read all keys. */
   readonly isPartial: boolean;
   /** True if there can be objects of further API servers. */

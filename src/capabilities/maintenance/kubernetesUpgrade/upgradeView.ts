@@ -1,8 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
 import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
-import { numberText, numberTexts } from '../../../report/messageText';
+import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { againAction, exportAction, prose, type ReportView } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
 import { groupsOf, type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
 import {
@@ -38,7 +39,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
     facts: [
       name,
       l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
-      time,
+      dateTimeText(time, textLanguage),
     ],
     ...notice(check),
     verdict: verdictOf(check, parts),

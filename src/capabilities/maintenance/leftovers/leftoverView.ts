@@ -7,8 +7,9 @@ import type {
 } from '../../../core/inspection/leftovers/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { counted, gapText, notCurrentText, otherRegistriesText, undecodableText } from '../../../report/foundObjects';
-import { numberText, numberTexts } from '../../../report/messageText';
+import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { againAction, exportAction, type ReportView } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
 
@@ -16,8 +17,8 @@ import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings
 export interface LeftoverCheck {
   readonly name: string;
   readonly report: LeftoverReport;
-  /** The time of the search, for people. */
-  readonly time: string;
+  /** The time of the search, in milliseconds since 1970. */
+  readonly time: number;
   /** True if the user of the connection cannot read all keys. */
   readonly isPartial: boolean;
   /** The prefixes of the API servers that were found. Defaults to the usual ones. */
@@ -86,7 +87,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
     facts: [
       name,
       l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
-      time,
+      dateTimeText(time, textLanguage),
     ],
     ...(notes.length > 0 && { notice: [notes.join(' ')] }),
     verdict: verdictOf(check),

@@ -2,8 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { findLeftovers } from '../../../core/inspection/leftovers/findLeftovers';
 import { keyText } from '../../../core/keyspace/keyText';
-import { textLanguage } from '../../../report/messageText';
-import { dateTimeText } from '../../../report/timeText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { type Capability, inputOf, readOptions } from '../../capability';
 import { currentStore } from '../../source';
@@ -29,7 +27,7 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
     return {
       name,
       report,
-      time: dateTimeText(Date.now(), textLanguage),
+      time: Date.now(),
       isPartial: isPartlyReadable(source),
       registries,
       hasOtherRegistries: !isComplete,

@@ -61,6 +61,7 @@ export async function changeOfPlan<P extends Plan>(
   return {
     view,
     question: message,
+    effects: plan.steps.map(({ kind, ...step }) => ({ action: kind, ...step })),
     confirmLabel,
     consequences: [{ title: l10n.t('Summary'), findings: [summary] }, ...view.sections],
     mustType: textToType(configuration),

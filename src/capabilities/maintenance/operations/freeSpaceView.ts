@@ -411,7 +411,7 @@ function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
           title: l10n.t('Largest Prefixes'),
           text: prose(
             l10n.t(
-              'These are current keys. Free space first: old revisions often take more. To delete keys that are not needed, choose **Delete Prefix…** in the etcd view, which lists them first. Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.',
+              'These are current keys. Free space first: old revisions often take more. To delete keys that are not needed, use **Delete Prefix…**, which lists them first. Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.',
             ),
           ),
           table: {

@@ -56,7 +56,11 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
       description: l10n.t('a line for each prefix and key'),
       write: ({ report }) => csvFromRows(areaRows(report.root)),
     },
-    { ending: 'json', description: l10n.t('all numbers'), write: jsonText },
+    {
+      ending: 'json',
+      description: l10n.t('all numbers'),
+      write: ({ takenAt, ...analysis }) => jsonText({ ...analysis, time: takenAt }),
+    },
   ],
 };
 

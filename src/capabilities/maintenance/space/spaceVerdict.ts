@@ -60,7 +60,9 @@ function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   const other = { other: bytes(size - root.bytes), size: bytes(size) };
   const isMostlyOther = size > minNotable && size > 2 * root.bytes;
   const rest = l10n.t('{other} of the {size} in the database file are not current keys', other);
-  const advice = l10n.t('They are older revisions, indexes and free pages. Free Space… shows what can be freed.');
+  const advice = l10n.t(
+    'They are older revisions, indexes and free pages. Compaction and defragmentation free most of that.',
+  );
   const left = timeLeft(analysis);
   const forecast =
     left === undefined

@@ -10,21 +10,21 @@ import type { ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { beforeThisSections, filesOf } from '../../backups/rebuild/earlierMoment';
-import { argument, type Capability, field, inputOf } from '../../capability';
+import { type Capability, field, inputOf } from '../../capability';
 import { usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
 import { prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { nameField, namespaceFields } from '../../namedInput';
 import { keyQuery } from '../../search/keyQuery';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { findDeleted } from './findDeleted';
 import { revisionBeforeDeletions } from './revisionBeforeDeletions';
 
 const input = inputOf({
-  text: argument(
-    field.text(l10n.t('Words that the keys contain, with * and ?, or objects as for kubectl: cm -n shop.')),
-  ),
+  text: nameField('query', l10n.t('Words that the keys contain, with * and ?, or objects as for kubectl: cm -n shop.')),
+  ...namespaceFields(),
   prefix: field.key(l10n.t('Only keys with this prefix.')),
   ...pageFields(),
 });
@@ -32,7 +32,7 @@ const input = inputOf({
 interface Deleted {
   readonly key: Uint8Array;
   /** The last revision at which the key existed. */
-  readonly lastRevision: bigint;
+  readonly revision: bigint;
   readonly isEstimate: boolean;
   readonly hasValue: boolean;
   /** True if only unused parts of a snapshot have the key. Later values of it can be missing. */
@@ -71,7 +71,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
     const { signal } = context;
     const { searched, keys: found } = await findDeleted(source, {
       prefix: prefixFromInput(input.prefix ?? ''),
-      includes: keyQuery(input.text ?? '', await prefixesOfSources(source)).matches,
+      includes: keyQuery(input.text ?? '', await prefixesOfSources(source), input).matches,
       signal,
     });
     const all: Deleted[] = [];
@@ -81,17 +81,17 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
       if (deleted.isExpired) {
         expired++;
       } else {
-        all.push({ key, lastRevision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });
+        all.push({ key, revision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });
       }
     }
     const keys = await pageOf(
-      all.sort((a, b) => Number(a.lastRevision - b.lastRevision)),
+      all.sort((a, b) => Number(a.revision - b.revision)),
       input,
     );
     const inHistory = keys.items.filter(({ isRemnant }) => !isRemnant);
     const [first, last] = await Promise.all(
       [inHistory[0], inHistory.at(-1)].map(
-        each => each && timeOfRevision(source.reader, each.lastRevision + 1n, { signal, isExact: true }),
+        each => each && timeOfRevision(source.reader, each.revision + 1n, { signal, isExact: true }),
       ),
     );
     const { since, revision, isComplete } = searched;
@@ -103,7 +103,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
     );
     const before = await revisionBeforeDeletions(
       source,
-      inHistory.map(({ key, lastRevision }) => ({ key, leftRevision: lastRevision })),
+      inHistory.map(({ key, revision }) => ({ key, leftRevision: revision })),
       { signal },
     );
     return {
@@ -151,8 +151,8 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
         text: pageText(keys),
         table: {
           head: [[l10n.t('Last value at')], [l10n.t('Key')]],
-          rows: keys.items.map(({ key, lastRevision, isEstimate, hasValue, isRemnant, user }) => [
-            [hasValue ? revisionText(lastRevision, isEstimate) : l10n.t('no value')],
+          rows: keys.items.map(({ key, revision, isEstimate, hasValue, isRemnant, user }) => [
+            [hasValue ? revisionText(revision, isEstimate) : l10n.t('no value')],
             [
               { code: keyText(key) },
               ...(isRemnant ? [` (${l10n.t('in an unused part of the file')})`] : []),

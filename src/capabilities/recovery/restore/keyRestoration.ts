@@ -115,6 +115,7 @@ export async function keyRestoration(
     isKubernetes: registryOfKey(key, store.etcdPrefixes) !== undefined,
   });
   return {
+    effects: [{ action: current ? 'overwrite' : 'create', key }],
     ...questionOf(configuration, {
       question: l10n.t('Restore the key {0}?', quoted(key)),
       confirmLabel: l10n.t('Restore Key'),

@@ -162,6 +162,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
     ...(await planLines(planned, wanted)),
   ];
   const restoring = (confirmLabel: string, chosen: readonly ListedDifference[]): KeysRestoration => ({
+    effects: chosen.map(({ key, kind }) => ({ action: kind === 'changed' ? 'overwrite' : 'create', key })),
     ...questionOf(cluster.configuration, {
       question: l10n.t('Restore {0}?', keysText(chosen.length)),
       confirmLabel,

@@ -6,13 +6,14 @@ import type { ShapeType } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
-import { argument, type Capability, field, inputOf, type RunContext, required } from '../../capability';
+import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
 import { gapSentence } from '../../completeness';
 import { describeWrite } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
+import { nameField, namespaceFields } from '../../namedInput';
 import { type Source, sourceAt } from '../../source';
 import { hasGap } from '../../sourceGaps';
 import { compareSources } from '../compare/compareSources';
@@ -28,14 +29,14 @@ import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({
   key: required(
-    argument(
-      field.key(
-        l10n.t(
-          'The key to restore. That of a Kubernetes namespace, or of a deleted CustomResourceDefinition, also selects its objects.',
-        ),
+    nameField(
+      'change',
+      l10n.t(
+        'A key, or an object as for kubectl. A namespace or a deleted CustomResourceDefinition includes its objects.',
       ),
     ),
   ),
+  ...namespaceFields(),
   prefix: field.flag(l10n.t('Restores all keys that begin with the key. An empty key selects EVERY key.')),
   from: field.source(
     l10n.t('The snapshot, write-ahead log or connection that has the keys. Without it, the history of the cluster.'),

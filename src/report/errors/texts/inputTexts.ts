@@ -53,22 +53,35 @@ export function inputTexts(): ErrorTexts<'input'> {
     },
     'input.notOneObject': {
       summary: l10n.t('not one object'),
-      sentence: ({ fact }) =>
-        fact('found')
-          ? l10n.t(
-              'Several objects have this name. Add a namespace, or use one of these keys: {0}',
-              fact('found') ?? '',
-            )
-          : fact('elsewhere')
-            ? l10n.t(
-                "No Kubernetes object is named '{0}'. A different namespace has one: {1}",
-                fact('name') ?? '',
-                fact('elsewhere') ?? '',
-              )
-            : l10n.t(
-                "No Kubernetes object is named '{0}'. Check its spelling and its type, as in deploy/web. If it was deleted, see What Changed.",
-                fact('name') ?? '',
-              ),
+      sentence: ({ fact }) => {
+        const [name = '', found] = [fact('name'), fact('found')];
+        switch (fact('reason')) {
+          case 'type':
+            return l10n.t("Kubernetes has no type of objects for '{0}'. Check its spelling, or use the key.", name);
+          case 'syntax':
+            return l10n.t(
+              "'{0}' names no Kubernetes objects. Write a key alone, or a type with one namespace: deploy/web -n shop, svc -A.",
+              name,
+            );
+          case 'namespace':
+            return l10n.t(
+              "Nothing was changed: '{0}' requires a namespace. Add one, or use the key: {1}",
+              name,
+              found ?? '',
+            );
+          case 'directory':
+            return l10n.t("'{0}' names all objects of a type. Add the name of one, as in deploy/web.", name);
+          case 'prefix':
+            return l10n.t("Nothing was changed: '{0}' names one object, which is no prefix.", name);
+          default:
+            return found
+              ? l10n.t('Several objects have this name. Add a namespace, or use one of these keys: {0}', found)
+              : l10n.t(
+                  "No Kubernetes object is named '{0}'. Check its spelling and its type, as in deploy/web. If it was deleted, see What Changed.",
+                  name,
+                );
+        }
+      },
     },
     'input.noMaterial': {
       summary: l10n.t('nothing to diagnose'),

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { kineSentence } from '../../kineSentence';
-import { numberText } from '../../messageText';
+import { numberText, withSuggestion } from '../../messageText';
 import { type ErrorTexts, ending, revisionsOf, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
@@ -34,8 +34,10 @@ export function storeTexts(): ErrorTexts<
     },
     'key.notFound': {
       summary: l10n.t('key not found'),
-      sentence: ({ cluster, key }) =>
-        l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster }),
+      sentence: ({ cluster, key, fact }) =>
+        fact('reason') === 'name'
+          ? withSuggestion(l10n.t("'{0}' does not exist.", fact('key') ?? ''), fact('meant'))
+          : l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster }),
     },
     'key.conflict': {
       summary: l10n.t('changed by someone else'),

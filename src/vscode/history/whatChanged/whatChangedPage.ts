@@ -13,6 +13,7 @@ import {
 } from '../../../capabilities/history';
 import { parseTime } from '../../../capabilities/history/resolveRevision';
 import { type JournalEntry, journalSection } from '../../../capabilities/history/whatChanged/journal';
+import { resolveName } from '../../../capabilities/search/resolveName';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
@@ -247,7 +248,11 @@ async function read(
     };
     return object === undefined
       ? whatChangedCapability.run(source, input, context)
-      : whyCapability.run(source, { object, limit: input.limit }, context);
+      : whyCapability.run(
+          source,
+          { object: keyText((await resolveName(source, object, { signal })).key), limit: input.limit },
+          context,
+        );
   });
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
   const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];

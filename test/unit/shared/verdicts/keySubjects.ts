@@ -50,7 +50,7 @@ const keyspaceGaps = [
 ];
 const checkOf = (missing: ReadonlySet<string>) => ({
   name: 'lab',
-  time: 'now',
+  time: 0,
   checkedOn: '2026-07-21',
   isPartial: missing.has('keys that the user may not read'),
   hasOtherRegistries: missing.has('the objects of other API servers'),
@@ -112,7 +112,7 @@ export const space: Subject = {
     const quota = 100 * 1024 ** 2;
     const database = { size: situation === 'nearly full' ? 0.97 * quota : 0.05 * quota, quota, isCertain: true };
     const known = missing.has('the size of the database') ? {} : { database };
-    return spaceView({ ...checkOf(missing), takenAt: 0, report, ...known }).verdict;
+    return spaceView({ ...checkOf(missing), takenAt: 0, report, ...known, time: 'now' }).verdict;
   },
 };
 

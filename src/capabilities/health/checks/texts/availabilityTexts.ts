@@ -269,7 +269,7 @@ export const availabilityTexts: TextsOf<
         : `${l10n.t(
             'Remove the endpoint from this connection, and add that of the new member if there is one. Do the same for other clients, such as `--etcd-servers` of the API servers.',
           )} ${l10n.t(
-            'If its member was removed and is meant to return, keep the endpoint: empty its data directory, add it again with **Add Member…** or `etcdscope member add`, and start it with `--initial-cluster-state=existing`.',
+            'If its member was removed and is meant to return, keep the endpoint: empty its data directory, add it again with **Add Member…**, and start it with `--initial-cluster-state=existing`.',
           )}`,
       remedies: ['editConnection'],
     }),

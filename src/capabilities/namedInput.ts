@@ -1,0 +1,75 @@
+/** Lets every command and every tool of agents take names as kubectl does. Capabilities themselves get only keys. */
+import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../core/base/errors';
+import { prefixRange } from '../core/base/keyValue';
+import { keyText } from '../core/keyspace/keyText';
+import { describeRegistryKey } from '../core/kubernetes/registryPath';
+import { prefixFromInput } from '../report/keyInput';
+import { argument, type Capability, field, type InputField, type RunContext, required } from './capability';
+import { rangesOfInput } from './completeness';
+import { resolveName } from './search/resolveName';
+import type { Source } from './source';
+
+type Input = Readonly<Record<string, unknown>>;
+
+/** Returns the argument of a capability that takes a key, a prefix or the name of an object. */
+export function nameField(naming: NonNullable<InputField['naming']>, description: string): InputField<string> {
+  return { ...argument((naming === 'query' ? field.text : field.key)(description)), naming };
+}
+
+export const objectField = (naming: InputField['naming'] = 'read') =>
+  required(nameField(naming, l10n.t('A key, or an object as for kubectl: deploy/web.')));
+
+export const prefixField = (naming: InputField['naming'] = 'read') =>
+  nameField(naming, l10n.t('A prefix, or objects as for kubectl: pods, deploy/web. Default: all keys.'));
+
+/** The options that belong to a {@link nameField}. */
+export const namespaceFields = () => ({
+  namespace: field.text(l10n.t('The Kubernetes namespace.')),
+  allNamespaces: field.flag(l10n.t('All Kubernetes namespaces.')),
+});
+
+/**
+ * Returns the input with a key in place of a name, and the context to run it in.
+ * @throws what `resolveName` throws; `input.notOneObject` if the capability cannot take what was named.
+ */
+export async function withResolvedName(
+  { input: { fields }, effect, takesDirectory, takesNamespace }: Capability,
+  source: Source,
+  input: Input,
+  given: RunContext,
+): Promise<readonly [Input, RunContext]> {
+  const [id = '', named] = Object.entries(fields).find(([, { naming }]) => naming) ?? [];
+  const { naming: use, isRequired } = named ?? {};
+  const { namespace, allNamespaces, ...rest } = input;
+  const typed = String(input[id] ?? '');
+  const scope = namespace === undefined ? (allNamespaces ? '-A' : '') : `-n ${namespace}`;
+  const text = [typed, scope].filter(Boolean).join(' ');
+  const refusal = (reason: string) => new EtcdscopeError('input.notOneObject', { name: text, reason });
+  if (!use || (takesNamespace && /^(\/|$)/.test(typed))) {
+    return [input, given];
+  }
+  if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
+    throw refusal('syntax');
+  }
+  if (use === 'query' || (typed === '' && namespace === undefined)) {
+    return [input, given];
+  }
+  const other = typeof input.from === 'string' ? await given.openSource?.(input.from) : undefined;
+  const isKeyInScope =
+    (describeRegistryKey(prefixFromInput(typed), source.etcdPrefixes) ?? { namespace: '' }).namespace === namespace;
+  const { key, kind } = await resolveName(source, isKeyInScope ? typed : text, { use, other, signal: given.signal });
+  if (kind === 'typed' && scope !== '' && !isKeyInScope) {
+    throw refusal('syntax');
+  }
+  if (kind === 'directory' && isRequired && !takesDirectory && input.prefix !== true) {
+    throw refusal('directory');
+  }
+  // The prefix of `web` would also select `web-2`.
+  if (kind === 'object' && effect === 'changes' && input.prefix === true) {
+    throw refusal('prefix');
+  }
+  const resolved = { ...rest, [id]: keyText(key) };
+  given.completeness?.isAbout(kind === 'directory' ? [prefixRange(key)] : rangesOfInput(resolved));
+  return [resolved, { ...given, named: { key, kind }, ...(other && { openSource: async () => other }) }];
+}

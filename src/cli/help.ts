@@ -1,0 +1,136 @@
+/** The help of the program. A test runs all examples, in this order. */
+import { type Command, Help } from 'commander';
+
+/** The groups of the commands, with the arguments of two examples for each. */
+const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, string]>>>> = {
+  Troubleshoot: {
+    diagnose: ['etcd-logs.tar.gz', 'etcd-logs.tar.gz -o json'],
+    health: ['', '--only security --all'],
+    members: ['', '-o json'],
+    load: ['', '--seconds 1'],
+    why: ['deploy/web -n shop', 'svc/web -n shop --snapshot backup.db'],
+  },
+  Read: {
+    get: ['deploy/web -n shop', 'svc -A -o json'],
+    list: ['/registry/', 'pods -n shop'],
+    search: ['web -n shop', "'spec.replicas > 1' --in fields"],
+    watch: ['deploy/web -n shop', '/app/ -o jsonl'],
+    locks: ['', '/app/'],
+  },
+  'See the past': {
+    history: ['deploy/web -n shop', '/app/config --from backup.db'],
+    blame: ['deploy/web -n shop', 'deploy/web -n shop --field spec.replicas'],
+    changes: ['--since 30m', 'backup.db -n shop'],
+    diff: ['backup.db', '--since 500 -n shop'],
+    deleted: ['', 'cm -n shop'],
+    wal: ['member.tgz', 'member.tgz -o json'],
+  },
+  'Change keys': {
+    put: ['/app/config on --yes', 'deploy/web -n shop --file web.yaml --yes'],
+    delete: ['cm/app-config -n shop --yes', '/app/ --prefix --dry-run'],
+    restore: ['cm/app-config -n shop --yes', 'ns/shop --from backup.db --dry-run'],
+    import: ['keys.jsonl --dry-run', 'keys.jsonl --yes'],
+  },
+  'Back up': {
+    'snapshot save': ['today.db', 'today.db --member member1 --overwrite'],
+    'snapshot status': ['backup.db', 'backup.db -o junit'],
+    'snapshot rebuild': ['new.db --from member.tgz', 'earlier.db --from member.tgz --at 500'],
+    'snapshot restore-plan': ['backup.db --system kubeadm', 'backup.db --system k3s -o markdown'],
+    'snapshot schedule': ['systemd', 'kubernetes --schedule every-6-hours'],
+    export: ['/app/ --out keys.jsonl', 'cm -n shop -o yaml'],
+    manifests: ['-n shop --out shop.yaml', 'deploy/web -n shop --snapshot backup.db'],
+  },
+  Check: {
+    audit: ['', '--snapshot backup.db -o junit'],
+    space: ['', '--snapshot backup.db'],
+    leftovers: ['', '--fail-on warning'],
+    'upgrade-check kubernetes': ['1.37', '1.37 --snapshot backup.db'],
+    'upgrade-check etcd': ['3.6', '3.6 -o markdown'],
+  },
+  Maintain: {
+    'free-space': ['--dry-run', '--revision 600 --yes'],
+    compact: ['700 --dry-run', '700 --yes'],
+    defragment: ['--dry-run', 'member2 --yes'],
+    disarm: ['--dry-run', '--yes'],
+    'move-leader': ['--dry-run', '--yes'],
+    'member add': [
+      'member4 --peer-urls http://10.0.0.4:2380 --dry-run',
+      'member4 --peer-urls http://10.0.0.4:2380 --yes',
+    ],
+    'member update': [
+      'member3 --peer-urls http://10.0.0.3:2380 --dry-run',
+      'member3 --peer-urls http://10.0.0.3:2380 --yes',
+    ],
+    'member remove': ['member3 --dry-run', 'member3 --yes'],
+    'member promote': ['member4 --dry-run', 'member4 --yes'],
+  },
+  Manage: {
+    'access show': ['', '/app/config'],
+    'access add-user': ['alice --yes', 'root --certificate-only --yes'],
+    'access password': ['alice --dry-run', 'alice --yes'],
+    'access grant': [
+      'reader /app/ --prefix --permission read --yes',
+      'writer /app/config --permission readwrite --yes',
+    ],
+    'access grant-role': ['alice reader --yes', 'alice root --yes'],
+    'access revoke-role': ['alice reader --dry-run', 'alice reader --yes'],
+    'access revoke': ['reader /app/ --prefix --yes', 'writer /app/config --dry-run'],
+    'access enable': ['--dry-run', '--dry-run -o json'],
+    connections: ['', '--settings settings.json'],
+    mcp: ['', '--snapshot backup.db'],
+    completion: ['bash', 'zsh'],
+  },
+};
+
+/** Whole command lines, by the name of their command. */
+export const examples: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.values(groups)
+    .flatMap(group => Object.entries(group))
+    .map(([name, list]) => [name, list.map(words => `etcdscope ${name} ${words}`.trim())]),
+);
+
+const sources = `Sources: --endpoints URLS (with --cacert, --cert, --key), --ssh HOST,
+  --kube-context NAME, --connection NAME, --snapshot FILE or --wal FOLDER.
+For these and the other options of all commands, run: etcdscope options`;
+
+/** Returns the help of a command. That of the program fits 24 lines of 80 columns, and loads no capability. */
+export function formatHelp(command: Command, help: Help): string {
+  const { parent } = command;
+  if (parent) {
+    const own = examples.get(parent.parent ? `${parent.name()} ${command.name()}` : command.name());
+    const ending = own ? `\nExamples:\n  ${own.join('\n  ')}\n\n${sources}\n` : '';
+    return Help.prototype.formatHelp.call(help, command, help) + ending;
+  }
+  const rows = Object.entries(groups).map(([title, group]) => {
+    const names = new Set(Object.keys(group).map(name => name.split(' ')[0]));
+    return `  ${title.padEnd(15)}${[...names].join(', ')}`;
+  });
+  return `${command.description()}
+
+Usage: etcdscope COMMAND [options]. For a command's options, add --help.
+
+${rows.join('\n')}
+
+Examples:
+${['diagnose', 'get', 'changes'].map(name => `  ${examples.get(name)?.[0]}`).join('\n')}
+
+${sources}
+`;
+}
+
+/** Returns the options that all commands take, and the exit codes. */
+export function optionsHelp(program: Command, columns: number): string {
+  const help = Object.assign(new Help(), { helpWidth: columns });
+  const width = help.longestOptionTermLength(program, help);
+  return `Options of all commands:
+${program.options.map(({ flags, description }) => help.formatItem(flags, width, description, help)).join('\n')}
+
+The options of etcdctl can also be variables, such as ETCDCTL_ENDPOINTS.
+
+Exit codes:
+  0  good
+  1  a check failed, a key does not exist, nothing was found, or diff differs
+  2  an error, also if the cluster cannot be reached
+  130  interrupted
+`;
+}

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { capabilities, capabilityNames } from '../../../src/capabilities';
+import { examples } from '../../../src/cli/help';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
+import { startEtcd } from '../../support/etcd/startEtcd';
+import { storedKeys } from '../../support/kubernetesA';
+import { repositoryRoot } from '../../support/repositoryRoot';
+import { troubleSample } from '../../support/troubleCases';
+
+describe('the help of the command line', () => {
+  it('fits one screen, and has two examples for each command', async () => {
+    const lines = (await runCommandLine(['--help'])).stdout.trimEnd().split('\n');
+    assert.ok(lines.length <= 24 && lines.every(line => line.length <= 80), lines.join('\n'));
+    assert.deepEqual(
+      capabilityNames.filter(name => examples.get(name)?.length !== 2),
+      [],
+    );
+    const { stdout } = await runCommandLine(['snapshot', 'save', '--help']);
+    assert.match(stdout, /--overwrite.+Examples:\n {2}etcdscope snapshot save .+--endpoints/s);
+  });
+
+  it('has examples that work, and whose JSON has no times as numbers @slow', async function () {
+    this.timeout(600_000);
+    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-examples-'));
+    const etcd = await startEtcd({ members: 3 });
+    const variables = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), ETCDSCOPE_NEW_PASSWORD: 'a-password' };
+    const run = (...words: readonly string[]) => {
+      const child = startCommandLine(words, variables, folder);
+      child.stdin.end();
+      return ended(child);
+    };
+    try {
+      const store = await openEtcd({ endpoints: etcd.endpoints });
+      await Promise.all(storedKeys().map(({ key, value }) => store.put(key, value))).finally(() => store.close());
+      await cp(troubleSample, join(folder, 'etcd-logs.tar.gz'));
+      await cp(join(repositoryRoot, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(folder, 'member.tgz'));
+      await writeFile(join(folder, 'settings.json'), '{}');
+      await run('put', '/app/config', 'off', '--yes');
+      await run('snapshot', 'save', 'backup.db');
+      await run('export', '/app/', '--out', 'keys.jsonl');
+      await run('get', 'deploy/web', '--out', 'web.yaml');
+      const failures: string[] = [];
+      for (const [name, lines] of examples) {
+        await (name === 'member promote' && etcd.addLearner());
+        const capability = capabilityNames.find(each => each === name);
+        const hasJson = capability && (await capabilities[capability]()).effect === 'reads';
+        // The addresses of new members lead nowhere, and a watch has no end.
+        const added = /^member (add|update|remove)/.test(name)
+          ? ['--dry-run']
+          : name === 'watch'
+            ? ['--seconds=1']
+            : [];
+        for (const line of [...lines, ...(hasJson ? [`${lines[0]} -o json`] : [])]) {
+          const words = Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word).slice(1);
+          const { code, stdout, stderr } = await run(...words, ...added);
+          const [time] = /"(?:time|from|to|since|\w+(?:At|Time|Since|After|Before))": 1\d{12}\b/.exec(stdout) ?? [];
+          // A check that finds something ends with 1, after its report.
+          if (time || (code !== 0 && !(code === 1 && (stdout !== '' || line.includes('--out'))))) {
+            failures.push(`${line}: ${time ?? `${code} ${stderr} ${stdout.slice(0, 400)}`}`);
+          }
+        }
+      }
+      assert.deepEqual(failures, []);
+    } finally {
+      await etcd.stop();
+      await rm(folder, { recursive: true });
+    }
+  });
+});

@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { type NameOptions, resolveName } from '../../../src/capabilities/search/resolveName';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import type { EtcdscopeError } from '../../../src/core/base/errors';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
+import { objectOfKey } from '../../../src/core/kubernetes/registryObjects';
+import { objectText } from '../../../src/report/whatChangedTexts';
+import { openClusterSource } from '../../../src/sources/openCluster';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
+import { storedKeys } from '../../support/kubernetesA';
+
+describe('the name of a key or an object @anyEtcd', () => {
+  let etcd: RunningEtcd;
+  let source: Awaited<ReturnType<typeof openClusterSource>>;
+  let withoutKubernetes: readonly string[];
+  const resolved = (text: string, use?: NameOptions['use']) =>
+    resolveName(source, text, { use }).then(
+      ({ kind, key }) => `${kind} ${keyText(key)}`,
+      ({ code, facts }: EtcdscopeError) => `${code} ${facts.meant ?? facts.reason ?? 'several'}`,
+    );
+
+  before(async () => {
+    etcd = await startEtcd();
+    source = await openClusterSource({ id: 'lab', name: 'lab', endpoints: etcd.endpoints });
+    withoutKubernetes = [await resolved('jobs'), await resolved('nodes/a')];
+    await Promise.all(storedKeys().map(({ key, value }) => source.store.put(key, value)));
+    await source.store.put(bytesFromText('nodes/cp-1'), bytesFromText('of a different program'));
+    await source.store.delete(bytesFromText('/registry/configmaps/shop/ssa'));
+    source.close();
+    source = await openClusterSource(source.configuration);
+  });
+  after(async () => {
+    source?.close();
+    await etcd?.stop();
+  });
+
+  it('is read as kubectl reads it, and has a suggestion if it is wrong', async () => {
+    for (const [text, expected] of Object.entries({
+      'kubectl get deployments.apps web --namespace=shop': 'object /registry/deployments/shop/web',
+      'deploy/web': 'object /registry/deployments/shop/web',
+      'cm ssa': 'object /registry/configmaps/shop/ssa',
+      'no/cp-1 -n shop': 'object /registry/minions/cp-1',
+      'svc -A': 'directory /registry/services/specs/',
+      'widgets -n shop': 'directory /registry/lab.example.com/widgets/shop/',
+      'nodes/cp-1': 'typed nodes/cp-1',
+      'a key/with a space': 'typed a key/with a space',
+      'sa/default': 'input.notOneObject several',
+      'nonsense/web -n shop': 'input.notOneObject type',
+      'Service shop/web -n payments': 'input.notOneObject syntax',
+      'cm/app-confg -n shop': 'key.notFound /registry/configmaps/shop/app-config',
+      'deploy/web -n payments': 'key.notFound /registry/deployments/shop/web',
+      '/registry/services/shop/web': 'key.notFound /registry/services/specs/shop/web',
+      '/registry/widgets/shop/': 'key.notFound /registry/lab.example.com/widgets/shop/',
+    })) {
+      assert.equal(await resolved(text), expected, text);
+    }
+  });
+
+  it('can be what a report prints, for every object of a real cluster', async () => {
+    let count = 0;
+    for (const { key, value } of storedKeys()) {
+      const [object, { kind }] = [objectOfKey(key, undefined), decodeValue(key, value)];
+      // The leases of API servers are stored as Endpoints, which no API returns.
+      if (object && kind && !/^(master|peerserver)leases$/.test(object.resource)) {
+        const text = objectText({ ...object, kind });
+        assert.equal(await resolved(text), `object ${keyText(key)}`, text);
+        count++;
+      }
+    }
+    assert.ok(count > 500);
+  });
+
+  it('is only a key in an etcd without Kubernetes', () => {
+    assert.deepEqual(withoutKubernetes, ['typed jobs', 'typed nodes/a']);
+  });
+
+  it('is never guessed for a write', async () => {
+    assert.equal(await resolved('deploy/web', 'change'), 'input.notOneObject namespace');
+    assert.equal(await resolved('deploy/web -A', 'change'), 'input.notOneObject namespace');
+    assert.equal(await resolved('jobs', 'change'), 'typed jobs');
+    assert.equal(await resolved('nodes/new', 'create'), 'typed nodes/new');
+    assert.equal(await resolved('cm/new -n shop', 'create'), 'object /registry/configmaps/shop/new');
+  });
+});

@@ -1,0 +1,51 @@
+import { join } from 'node:path';
+import { capabilities } from '../../../src/capabilities';
+import { isRecord } from '../../../src/core/base/isRecord';
+import { openFileSource } from '../../../src/sources/openFileSource';
+import { assertGolden } from '../../support/goldenFile';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+const key = '/registry/deployments/shop/web';
+const inputs = {
+  changes: {},
+  history: { key },
+  blame: { key },
+  deleted: {},
+  wal: {},
+  diff: { since: '500' },
+  list: {},
+  search: { text: '1.9.0', in: 'values' },
+  space: {},
+  leftovers: {},
+  audit: {},
+  'upgrade-check kubernetes': { release: '1.37' },
+};
+
+/** Returns the path and the type of each field. The parts of a part have no further fields. */
+function fieldsOf(value: unknown, path: string): readonly string[] {
+  if (Array.isArray(value)) {
+    return value.length === 0 ? [`${path}[]`] : value.flatMap(each => fieldsOf(each, `${path}[]`));
+  }
+  if (isRecord(value)) {
+    return Object.entries(value).flatMap(([name, each]) => fieldsOf(each, `${path.replace('.parts[]', '')}.${name}`));
+  }
+  return [`${path}: ${/^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(String(value)) ? 'time' : typeof value}`];
+}
+
+describe('the JSON of the commands', () => {
+  it('keeps the fields that scripts rely on', async function () {
+    this.timeout(60_000);
+    const source = await openFileSource(join(repositoryRoot, 'test/fixtures/incidents/bad-rollout.tar.gz'));
+    const parts: string[] = [];
+    try {
+      for (const [name, input] of Object.entries(inputs)) {
+        const { run, formats = [] } = await capabilities[name as keyof typeof inputs]();
+        const text = formats.find(({ ending }) => ending === 'json')?.write(await run(source, input, {}));
+        parts.push(`# ${name}\n${[...new Set(fieldsOf(JSON.parse(text ?? ''), ''))].sort().join('\n')}\n`);
+      }
+    } finally {
+      await source.close();
+    }
+    assertGolden('test/unit/cli/jsonFields.txt', parts.join('\n'));
+  });
+});
