@@ -286,18 +286,24 @@ function drawBriefFinding(finding: ReportFinding): HTMLElement {
   return remembered(element('details', { class: `brief ${finding.level}` }, summary, words ?? ''), name);
 }
 
+function drawLink({ id, label }: ReportAction): HTMLElement {
+  return element('button', { class: 'item-link', text: label, on: { click: () => act(id) } });
+}
+
 function drawItems(items: readonly Prose[], actions: ReportFinding['itemActions'] = []): HTMLElement {
   const drawItem = (item: Prose, index: number) => {
     const action = actions[index];
-    const link = action && element('button', { class: 'item-link', text: action.label });
-    link?.addEventListener('click', () => act(action?.id ?? ''));
+    const link = action && drawLink(action);
     return element('li', {}, ...(link ? [link, ...proseNodes(item.slice(1))] : proseNodes(item)));
   };
   return element('ul', { class: 'items' }, ...items.map(drawItem));
 }
 
 /** Returns a table that scrolls if it is too wide. The keyboard has to reach it for that. */
-function drawTable({ head, rows, numbers = [], rowActions = [] }: ReportTable, title: string): HTMLElement {
+function drawTable(
+  { head, rows, numbers = [], rowActions = [], rowLinks = [], actionText }: ReportTable,
+  title: string,
+): HTMLElement {
   const cell = (name: 'th' | 'td', scope: 'row' | 'col' | undefined) => (prose: Prose, column: number) =>
     element(
       name,
@@ -308,10 +314,16 @@ function drawTable({ head, rows, numbers = [], rowActions = [] }: ReportTable, t
     element(
       'tr',
       {},
-      cell('th', 'row')(name, 0),
+      rowLinks[row]
+        ? element('th', { attributes: { scope: 'row' } }, drawLink(rowLinks[row]))
+        : cell('th', 'row')(name, 0),
       ...values.map((value, index) => cell('td', undefined)(value, index + 1)),
       ...rowActions.slice(row, row + 1).map(({ id, label }) => {
-        const open = iconButton({ label, icon: icon(icons.more), onClick: () => host.post('act', { id }) });
+        const onClick = () => act(id);
+        const open = actionText
+          ? button({ label: actionText, onClick })
+          : iconButton({ label, icon: icon(icons.more), onClick });
+        open.setAttribute('aria-label', label);
         return element('td', {}, open);
       }),
     ),

@@ -7,7 +7,6 @@ import { describeRegistryKey } from '../core/kubernetes/registryPath';
 import { prefixFromInput } from '../report/keyInput';
 import { argument, type Capability, field, type InputField, type RunContext, required } from './capability';
 import { rangesOfInput } from './completeness';
-import { resolveName } from './search/resolveName';
 import type { Source } from './source';
 
 type Input = Readonly<Record<string, unknown>>;
@@ -58,6 +57,8 @@ export async function withResolvedName(
   const other = typeof input.from === 'string' ? await given.openSource?.(input.from) : undefined;
   const isKeyInScope =
     (describeRegistryKey(prefixFromInput(typed), source.etcdPrefixes) ?? { namespace: '' }).namespace === namespace;
+  // This loads the schema, which the help and most checks do not need.
+  const { resolveName } = await import('./search');
   const { key, kind } = await resolveName(source, isKeyInScope ? typed : text, { use, other, signal: given.signal });
   if (kind === 'typed' && scope !== '' && !isKeyInScope) {
     throw refusal('syntax');

@@ -1,6 +1,7 @@
 /** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
 import type { EtcdStore } from '../core/etcd';
 import type { KeyCache } from '../core/keyspace/cache/keyCache';
+import type { HeldStates } from '../core/keyspace/history/heldStates';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
 import type { SnapshotStore, WriteAheadLog } from '../core/snapshot';
@@ -109,4 +110,9 @@ export function sourceAt<Kind extends Source>(source: Kind, revision: bigint | u
 /** Returns the cluster whose current keys a source reads; undefined for a file and for an earlier revision. */
 export function currentStore({ store, revision }: Source): EtcdStore | undefined {
   return revision === undefined ? store : undefined;
+}
+
+/** Returns the source with the earlier states that are held of it, or the source itself for undefined. */
+export function withHeldStates(source: Source, held: HeldStates | undefined): Source {
+  return held ? { ...source, wholeReader: held.over(source.wholeReader) } : source;
 }

@@ -516,10 +516,6 @@ export const commandList = {
     palette: [hasSnapshots],
     menus: [keyspace.row('2_open@6', is('connection snapshot'))],
   },
-  recoverDeletedKeys: {
-    title: 'Recover Deleted Keys…',
-    menus: [keyspace.row('2_open@6', is('connection live'), notKine)],
-  },
   compareWith: {
     title: 'Compare With…',
     icon: 'compare-changes',
@@ -657,13 +653,7 @@ export const commandList = {
   },
   showDeletedKeys: {
     title: 'Show Deleted Keys',
-    palette: [hasConnections],
-    menus: [inSearch('2_deleted@1', is('connected')), inSearch('2_deleted@1', is('prefix'), one)],
-  },
-  rebuildBeforeDeletion: {
-    title: 'Rebuild as It Was Before This…',
-    palette: false,
-    menus: [differences.row('3_edit@4', is('rebuildable'))],
+    menus: [keyspace.row('2_open@6', is('connection')), inSearch('2_deleted@1', is('prefix'), one)],
   },
   exportDifferenceManifests: {
     title: 'Export as YAML for kubectl apply…',

@@ -54,7 +54,6 @@ type RowToken =
   | 'put'
   | 'removable'
   | 'restorable'
-  | 'rebuildable'
   | 'revision'
   | 'snapshot'
   | 'tunneled'

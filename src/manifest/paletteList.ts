@@ -46,7 +46,7 @@ export const userWords: Readonly<Partial<Record<CommandName, string>>> = {
   allTasks: 'etcdscope, help',
   searchKeys: 'find a pod, secret or any object',
   showHistory: 'who changed an object',
-  recoverDeletedKeys: 'undelete, restore objects',
+  showDeletedKeys: 'undelete, restore objects',
   saveSnapshot: 'backup, back up the cluster',
   planRestore: 'restore the cluster from a backup',
   openSnapshot: 'browse a backup',

@@ -41,6 +41,10 @@ export interface ReportTable {
   readonly numbers?: readonly number[];
   /** A button for each row. */
   readonly rowActions?: readonly ReportAction[];
+  /** The text on all these buttons, instead of an icon. */
+  readonly actionText?: string;
+  /** For each row, a link that replaces its first cell in a tab. */
+  readonly rowLinks?: readonly ReportAction[];
 }
 
 /** A part of a whole, with parts of its own. */

@@ -7,7 +7,7 @@ import { type RunningEtcd, startEtcd } from '../support/etcd';
 import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton, waitForNotification } from './support/messages';
 import { panelPage } from './support/panel';
-import { enterText, quickInput, runCommand } from './support/quickInput';
+import { enterText, runCommand } from './support/quickInput';
 import {
   chooseFromContextMenu,
   contextMenuTitles,
@@ -80,13 +80,11 @@ describe('a directory that is opened as a folder', function () {
     await etcd.etcdctl(['put', '/shop/gone', '1']);
     await etcd.etcdctl(['del', '/shop/gone']);
     await openViewContainer(page, 'etcd');
-    await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Recover Deleted Keys…');
-    await quickInput(page).getByText('Parts of what was deleted').waitFor();
-    await enterText(page, '');
-    await panelPage(page).getByRole('button', { name: 'Show Deleted Keys' }).waitFor();
+    await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Show Deleted Keys');
+    await panelPage(page).getByRole('button', { name: 'Restore /shop/gone' }).waitFor();
     await expandRow(treeRow(page, 'Laboratory'));
     await treeRow(page, 'No keys').waitFor();
-    assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('Recover Deleted Keys…'));
+    assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('Show Deleted Keys'));
   });
 
   it('has its keys after the window has reloaded', async () => {

@@ -16,7 +16,7 @@ import { assertIncludes, eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { ownedObjects } from '../support/ownedObjects';
 import { repositoryRoot } from '../support/repositoryRoot';
-import { waitForViewText } from './shownParts';
+import { shownReport, waitForViewText } from './shownParts';
 import { answering, closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -177,7 +177,10 @@ describe('a window and a terminal', function () {
     const { keys, page } = await jsonInTerminal('deleted', '--prefix', prefix, '--snapshot', path);
     assert.ok(page.total > 0, 'etcd has not yet overwritten all pages');
     await inWindow(commands.showDeletedKeys, { connectionId: await openFile(path), prefix: bytesFromText(prefix) });
-    await waitForViewText(views.differences, new RegExp(`Only in unused parts of the file: ${page.total}\\.`));
+    await eventually('the same number', () =>
+      assert.equal(shownReport()?.verdict.sentence, `${page.total} deleted keys were found`),
+    );
+    assert.match(String(shownReport()?.sections[0]?.table?.rows), /in an unused part of the file/);
     const restored = await inTerminal('restore', keys[0].key, '--from', path, '--yes');
     assert.match(restored.stdout, /CAN BE OUTDATED.*Restored/s);
   });

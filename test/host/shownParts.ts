@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import type { ReportView } from '../../src/report/reportView';
 import { assertSome, eventually } from '../support/eventually';
 
 const shownItems = new Set<vscode.StatusBarItem>();
@@ -11,8 +12,9 @@ const views = new Map<string, { view: vscode.TreeView<unknown>; provider: vscode
 
 /** Call this before the extension is activated. */
 export function noteShownParts(): void {
-  const { createStatusBarItem, createTreeView } = vscode.window;
+  const { createStatusBarItem, createTreeView, createWebviewPanel } = vscode.window;
   Object.assign(vscode.window, {
+    createWebviewPanel: (...args: Parameters<typeof createWebviewPanel>) => notePage(createWebviewPanel(...args)),
     createStatusBarItem: (...args: Parameters<typeof createStatusBarItem>) => {
       const item = createStatusBarItem(...args);
       for (const method of ['show', 'hide', 'dispose'] as const) {
@@ -30,6 +32,59 @@ export function noteShownParts(): void {
       return view;
     },
   });
+}
+
+const pages = new Map<vscode.WebviewPanel, { view?: ReportView; send?: (message: unknown) => void }>();
+
+function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
+  const { webview } = panel;
+  const page: NonNullable<ReturnType<typeof pages.get>> = {};
+  const [post, listen] = [webview.postMessage.bind(webview), webview.onDidReceiveMessage];
+  pages.set(panel, page);
+  panel.onDidDispose(() => pages.delete(panel));
+  Object.assign(webview, {
+    postMessage: (message: { readonly name?: string; readonly data: ReportView }) => {
+      page.view = message.name === 'view' ? message.data : page.view;
+      return post(message);
+    },
+    onDidReceiveMessage: (listener: (message: unknown) => void) => {
+      page.send = listener;
+      return listen(listener);
+    },
+  });
+  return panel;
+}
+
+/** Returns the report that was last sent to a visible tab. */
+export function shownReport(): ReportView | undefined {
+  return [...pages].findLast(([panel]) => panel.visible)?.[1].view;
+}
+
+/** Presses a button of the visible report, as its page does. Returns the report that it was in. */
+export function pressButton(label: string | RegExp): Promise<ReportView> {
+  return eventually(`the button ${label}`, () => {
+    const [, { view = assert.fail('No report is shown.'), send }] =
+      [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
+    const inSections = view.sections.flatMap(({ tasks = [], table }) => [
+      ...tasks,
+      ...(table?.rowActions ?? []),
+      ...(table?.rowLinks ?? []),
+    ]);
+    const all = [...view.actions, ...(view.verdictActions ?? []), ...inSections];
+    const { id } =
+      all.find(each => (typeof label === 'string' ? each.label === label : label.test(each.label))) ??
+      assert.fail(all.map(each => each.label).join('\n'));
+    send?.({ type: 'event', name: 'act', data: { id } });
+    return view;
+  });
+}
+
+/** Like {@link pressButton}, and returns the report that replaces this one. */
+export async function reportAfter(label: string | RegExp): Promise<ReportView> {
+  const before = await pressButton(label);
+  const [, page] = [...pages].find(([, { view }]) => view === before) ?? assert.fail();
+  await eventually(`a new report after ${label}`, () => page.view !== before);
+  return page.view as ReportView;
 }
 
 export function statusBarTexts(): readonly string[] {

@@ -1,6 +1,5 @@
 /** The capabilities of this subject, and what `src/vscode/recovery` uses of their parts. */
 
-export { usersOf } from '../history/auditUsers';
 export { type ComparedSource, type CompareSourcesOptions, compareKey, compareSources } from './compare/compareSources';
 export {
   type ComparedConnection,
@@ -21,8 +20,16 @@ export {
   noFilter,
 } from './compare/differenceList';
 export { deletedCapability } from './deleted/deletedCapability';
-export { findDeleted, type SearchedHistory } from './deleted/findDeleted';
-export { type ExistingKeys, findExisting, locateDeleted, type SearchedSource } from './deleted/locateDeleted';
+export { groupOf, groupText, maxReadBytes } from './deleted/deletionGroups';
+export {
+  type DeletedRow,
+  deletedRows,
+  type ExistingKeys,
+  findExisting,
+  isOfCluster,
+  locateDeleted,
+  type SearchedSource,
+} from './deleted/locateDeleted';
 export { revisionBeforeDeletions } from './deleted/revisionBeforeDeletions';
 export { lostIn } from './logActivity/logActivity';
 export { logActivityCapability } from './logActivity/logActivityCapability';

@@ -1,4 +1,5 @@
 /** The capabilities of this subject, and what `src/vscode/search` uses of their parts. */
 export { maxRankedKeys, RankedKeys } from './rankedKeys';
+export { resolveName } from './resolveName';
 export { searchCapability } from './searchCapability';
 export { allSearched, unsearchedSentences } from './unsearchedTexts';

@@ -6,12 +6,13 @@ import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { collectManifests, headerOf, lossLines, omissionLines, type ReadObjects } from '../../capabilities/export';
 import { knownRegistries } from '../../capabilities/knownRegistries';
+import { withHeldStates } from '../../capabilities/source';
 import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import type { ManifestList } from '../../core/kubernetes';
 import { lastSegment } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
-import { shownSource } from '../shared/connections/connectedSource';
+import { connectedSource, shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import { askForFile, writeChosenFile } from '../shared/dialogs/saveText';
@@ -66,7 +67,10 @@ async function collect(
   const [{ connectionId }] = targets as [ConnectionTarget];
   // Listed keys have revisions of their own; everything else is exported as the tree shows it.
   const { reader: shown } = await shownSource(connections, connectionId);
-  const reader = targets.some(isKeysTarget) ? await connections.reader(connectionId) : shown;
+  const listed = targets.find(isKeysTarget);
+  const reader = listed
+    ? withHeldStates(await connectedSource(connections, connectionId), listed.held).wholeReader
+    : shown;
   await knownRegistries(shown);
   const wanted = targets.map(target =>
     isKeysTarget(target) || isKeyTarget(target) || isPrefixTarget(target) ? target : { prefix: emptyBytes },

@@ -17,8 +17,6 @@ const comparisonCommands = [
   'copyToLeft',
   'copyToRight',
   'restoreFrom',
-  'showDeletedKeys',
-  'rebuildBeforeDeletion',
   'exportDifferenceManifests',
   'restoreRevision',
   'refreshComparison',
@@ -40,6 +38,6 @@ export function register(services: Services): Disposable {
     ),
     registerCommand(services, commands.openLog, async file => (await load()).openLog(services, file)),
     registerReport(services, 'showTimeline', 'timeline', async () => (await load()).logActivityPage(services)),
-    registerReport(services, 'recoverDeletedKeys', 'recovery', async () => (await load()).recoveryKind(services)),
+    registerReport(services, 'showDeletedKeys', 'deleted', async () => (await load()).deletedPage(services)),
   );
 }

@@ -11,7 +11,7 @@ import { zipOf } from '../../support/zipOf';
 import { useWorkbench } from '../support/journey';
 import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from '../support/messages';
 import { panelPage } from '../support/panel';
-import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { pick } from '../support/quickInput';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 const objects = 150;
@@ -62,24 +62,23 @@ describe('a compressed backup from after a deletion and a compaction', () => {
 
   it('still has the deleted objects, which can be restored', async () => {
     const { page, screenshot } = workbench();
-    await chooseFromContextMenu(row('shop'), 'Recover Deleted Keys…');
-    await quickInput(page).getByText('Parts of what was deleted').waitFor();
-    await enterText(page, '');
+    await chooseFromContextMenu(row('shop'), 'Show Deleted Keys');
     // The server may have needed some of the pages since.
     const sentence = panel()
       .getByRole('paragraph')
-      .getByText(/\d+ deleted keys are still in unused parts/);
-    const found = Number.parseInt((await sentence.textContent()) ?? '', 10);
+      .getByText(/has \d+ keys that|\d+ deleted keys were found/);
+    const found = Number(/(\d+) (deleted )?keys/.exec((await sentence.textContent()) ?? '')?.[1]);
     assert.ok(found > objects / 2 && found <= objects, `${found}`);
     await screenshot('recover from free pages');
-    await panel().getByRole('button', { name: 'Show Deleted Keys' }).click();
-    await page.locator('.part.sidebar').getByText(`${found} deleted`).first().waitFor();
-    await screenshot('deleted keys in free pages');
-    await runCommand(page, 'etcd: Restore All…');
+    await panel().getByText('in an unused part of the file').first().waitFor();
+    await panel()
+      .getByRole('button', { name: /^Restore/ })
+      .first()
+      .click();
     await dialogText(page);
     await screenshot('restore from free pages');
     await pressDialogButton(page, `Restore ${found} Keys`);
-    await page.locator('.part.sidebar').getByText('No deleted keys').first().waitFor();
+    await panel().getByText('Nothing that was deleted').first().waitFor();
   });
 
   it('has a restore plan for a new machine', async () => {

@@ -14,9 +14,9 @@ import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
-import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { pick, runCommand } from '../support/quickInput';
 import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
-import { chooseFromContextMenu, openViewContainer, treeRow, treeRows } from '../support/tree';
+import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 const namespace = 'data-platform';
 
@@ -70,21 +70,19 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     },
   }));
   const panel = () => panelPage(workbench().page);
+  const restoreButton = () => panel().getByRole('button', { name: `Restore Namespace ${namespace}, ` });
   const row = (label: string) => treeRow(workbench().page, label);
 
   it('is no longer in the cluster, which leads to the log of a member', async () => {
-    const { page, pictures } = workbench();
+    const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await row('leases').waitFor();
-    await chooseFromContextMenu(row('kubernetes-a'), 'Recover Deleted Keys…');
-    await quickInput(page).getByText('Parts of what was deleted').waitFor();
-    await enterText(page, namespace);
+    await chooseFromContextMenu(row('kubernetes-a'), 'Show Deleted Keys');
     await panel().getByRole('paragraph').getByText('can be in the write-ahead log of a member').waitFor();
     await panel().locator('summary', { hasText: 'Copy the Write-Ahead Log' }).click();
     await panel()
       .getByText(/tar -C .* member\/snap member\/wal/)
       .waitFor();
-    await pictures('recover deleted keys', () => assertAccessible(page));
   });
 
   it('is on the timeline of the log', async () => {
@@ -99,12 +97,11 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await pick(page, 'Choose an Archive…');
     await pick(page, 'member.tgz');
     await row('member.tgz').and(page.locator('.selected')).filter({ hasText: 'revisions 1 to' }).waitFor();
+    await restoreButton().waitFor();
+    await pictures('recover deleted keys', () => assertAccessible(page));
+    await chooseFromContextMenu(row('member.tgz'), 'Show Timeline');
     await panel().getByRole('paragraph').getByText(`'${namespace}'`).waitFor();
     await pictures('timeline', () => assertAccessible(page));
-    // The guide has searched again, without covering the timeline.
-    await page.getByRole('tab', { name: 'Recover: kubernetes-a' }).click();
-    await panel().getByText('Write-ahead log member.tgz').waitFor();
-    await page.getByRole('tab', { name: /^Timeline/ }).click();
   });
 
   it('offers the whole cluster as it was before, on the timeline and in the list of deletions', async () => {
@@ -117,7 +114,6 @@ describe('a namespace that was deleted, after its history was compacted', () => 
         .first()
         .textContent();
       await runCommand(page, 'View: Close Editor');
-      await page.getByRole('tab', { name: /^Timeline/ }).click();
       return headline;
     };
     await panel().getByRole('button', { name: title }).click();
@@ -125,33 +121,20 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await panel()
       .getByRole('button', { name: `Show the deleted keys of ${namespace}` })
       .click();
-    await chooseFromContextMenu(
-      treeRows(page)
-        .filter({ hasText: `${objects.length} deleted` })
-        .first(),
-      title,
-    );
+    await restoreButton().waitFor();
+    await panel().getByRole('button', { name: title }).click();
     assert.equal(await offered(), onTimeline);
   });
 
   it('comes back with everything in it', async () => {
     const { page, screenshot } = workbench();
-    await panel()
-      .getByRole('button', { name: `Show the deleted keys of ${namespace}` })
-      .click();
-    await page.locator('.part.sidebar').getByText(`${objects.length} deleted`).first().waitFor();
-    await screenshot('deleted keys of a log');
-    await runCommand(page, 'etcd: Restore All…');
+    await page.getByRole('tab', { name: 'Deleted: kubernetes-a' }).click();
+    await restoreButton().click();
     const returning = objects.filter(each => !isLeftToControllers(each));
     assert.match(await dialogText(page), new RegExp(`^Restore ${returning.length} keys\\?`));
     await screenshot('restore from a log');
     await pressDialogButton(page, `Restore ${returning.length} Keys`);
-    // No controller runs here.
-    await page
-      .locator('.part.sidebar')
-      .getByText(`${objects.length - returning.length} deleted`)
-      .first()
-      .waitFor();
+    await restoreButton().waitFor({ state: 'detached' });
     const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/')));
     const restored = keyValues.filter(({ key }) => isInNamespace(key, { namespace }, registryPrefixes));
     assert.deepEqual(linesWithoutUids(restored), linesWithoutUids(returning));

@@ -4,10 +4,11 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { applyChanges } from '../../../src/core/writes/applyChanges';
 import { commands } from '../../../src/manifest/commands';
 import { views } from '../../../src/manifest/ids';
+import type { ReportView } from '../../../src/report/reportView';
 import { eventually } from '../../support/eventually';
 import { quickPickOf } from '../connections/quickInput';
 import { searchValues } from '../search/replaceInValues';
-import { waitForViewText } from '../shownParts';
+import { reportAfter, waitForViewText } from '../shownParts';
 import { answering, startTestCluster, type TestCluster } from '../testCluster';
 
 describe('more keys than a list shows', function () {
@@ -37,11 +38,11 @@ describe('more keys than a list shows', function () {
 
   it('are listed as deleted up to a limit, which is named as the reason', async function () {
     await cluster.store.deletePrefix(target.prefix);
-    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
-    await waitForViewText(views.differences, /Only the last 50,000 deleted keys are listed\./);
-    const { dialogs } = await answering(this, [undefined], async () =>
-      vscode.commands.executeCommand(commands.restoreKeys),
-    );
+    const { notice } = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, {
+      connectionId: 'writable',
+    });
+    assert.match(String(notice), /Only 50,000 deleted keys are listed\./);
+    const { dialogs } = await answering(this, [undefined], () => reportAfter(/^Restore .+, 50,000 keys/));
     assert.match(dialogs[0]?.detail ?? '', /and 49,990 more/);
     assert.equal(dialogs[0]?.choices[0], 'Restore 50,000 Keys');
   });

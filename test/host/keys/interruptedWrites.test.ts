@@ -10,6 +10,7 @@ import { eventually } from '../../support/eventually';
 import { ownedObjects } from '../../support/ownedObjects';
 import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { pressButton } from '../shownParts';
 import { startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -110,7 +111,7 @@ describe('a change of many keys that loses its cluster', function () {
     await applyChanges(store, await planChanges(store, ownedObjects('many', 135)));
     await store.deletePrefix(prefix);
     await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId, prefix });
-    void vscode.commands.executeCommand(commands.restoreKeys);
+    await pressButton(/^Restore .+, 135 objects/);
     const question = await next(/^Restore 135 keys/);
     loseAt('"name":"000","namespace"');
     question.answer('Restore 135 Keys');

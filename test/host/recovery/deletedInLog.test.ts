@@ -7,7 +7,9 @@ import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import type { ReportView } from '../../../src/report/reportView';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
+import { eventually } from '../../support/eventually';
 import { LogWriter, message, put } from '../../unit/core/snapshot/logWriter';
+import { pressButton, reportAfter } from '../shownParts';
 import {
   answering,
   closeEditors,
@@ -17,6 +19,7 @@ import {
   uriOf,
   valueText,
 } from '../testCluster';
+import { untilConnected } from '../testConnections';
 
 describe('the write-ahead log of a member', function () {
   this.timeout(60_000);
@@ -44,7 +47,6 @@ describe('the write-ahead log of a member', function () {
   after(async () => {
     Object.assign(vscode.window, { showQuickPick });
     await closeEditors();
-    await vscode.commands.executeCommand(commands.clearComparison);
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: connectionId() });
     await cluster?.stop();
     await rm(folder, { recursive: true, force: true });
@@ -66,10 +68,9 @@ describe('the write-ahead log of a member', function () {
 
   it('restores deleted keys to the cluster, and no others', async function () {
     const target = { connectionId: connectionId(), prefix: emptyBytes };
+    await untilConnected('writable');
     await vscode.commands.executeCommand(commands.showDeletedKeys, target);
-    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () =>
-      vscode.commands.executeCommand(commands.restoreKeys),
-    );
+    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () => reportAfter('Restore /lost/*, 2 keys'));
     assert.match(dialogs[0]?.detail ?? '', /'\/lost\/a'\n'\/lost\/b'$/);
     const values = await Promise.all(['a', 'b', 'c'].map(name => cluster.get(`/lost/${name}`)));
     assert.deepEqual(values.map(valueText), ['value of a', 'value of b', 'another']);
@@ -78,25 +79,21 @@ describe('the write-ahead log of a member', function () {
   it('also has what was deleted after it was copied, and says that it may be outdated', async function () {
     await cluster.put('/lost/c', 'later');
     const { revision } = await cluster.store.delete(bytesFromText('/lost/c'));
-    const { showInputBox } = vscode.window;
-    Object.assign(vscode.window, { showInputBox: async () => '/lost/' });
-    try {
-      const find = () => vscode.commands.executeCommand<ReportView>(commands.recoverDeletedKeys);
-      const levels = async () => (await find()).sections[0]?.findings?.map(({ level }) => level);
-      assert.deepEqual(await levels(), ['good', 'warning']);
-      await cluster.etcd.etcdctl(['compact', String(revision)]);
-      assert.deepEqual(await levels(), ['information', 'warning']);
-    } finally {
-      Object.assign(vscode.window, { showInputBox });
-    }
-    await vscode.commands.executeCommand(commands.showDeletedKeys, {
-      connectionId: connectionId(),
-      prefix: emptyBytes,
+    const rows = async () => {
+      await closeEditors();
+      const { sections } = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, {
+        connectionId: 'writable',
+      });
+      return sections[0]?.table?.rows.join('\n') ?? '';
+    };
+    assert.match(await rows(), /^\/lost\/c,[^,\n]+$/);
+    await cluster.etcd.etcdctl(['compact', String(revision)]);
+    assert.match(await rows(), /^\/lost\/c,after the file was saved,From: .+ the last changes can be missing$/);
+    const { dialogs } = await answering(this, ['Restore Key'], async () => {
+      await pressButton('Restore /lost/c');
+      await eventually('the key', async () => (await cluster.get('/lost/c')) !== undefined);
     });
-    const { dialogs } = await answering(this, ['Restore 1 Key'], async () =>
-      vscode.commands.executeCommand(commands.restoreKeys),
-    );
-    assert.match(dialogs[0]?.detail ?? '', /Deleted after the end of the log, so that later changes are lost: 1 key/);
+    assert.match(dialogs[0]?.detail ?? '', /after the end of the log/);
     assert.equal(valueText(await cluster.get('/lost/c')), 'another');
   });
 

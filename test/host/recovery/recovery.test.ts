@@ -12,6 +12,7 @@ import { temporaryParent } from '../../../src/sources/files/temporaryFolder';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { pressButton, reportAfter, shownReport } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 const bytes = bytesFromText;
@@ -42,11 +43,18 @@ describe('bringing back what was deleted', function () {
   /** Exports a target, or the listed differences, to a file, and returns its text. */
   const exported = async (context: Mocha.Context, answer?: string, target?: object) => {
     const file = join(directory, `${answer}.yaml`);
-    const command = target ? commands.exportManifests : commands.exportDifferenceManifests;
     const { showSaveDialog } = vscode.window;
     Object.assign(vscode.window, { showSaveDialog: async () => vscode.Uri.file(file) });
     try {
-      await answering(context, answer ? [answer] : [], async () => vscode.commands.executeCommand(command, target));
+      await answering(context, answer ? [answer] : [], async () =>
+        target
+          ? vscode.commands.executeCommand(commands.exportManifests, target)
+          : pressButton('Export as YAML for kubectl apply…'),
+      );
+      await eventually(
+        'the file to open',
+        () => vscode.window.activeTextEditor?.document.uri.path === vscode.Uri.file(file).path,
+      );
     } finally {
       Object.assign(vscode.window, { showSaveDialog });
     }
@@ -80,9 +88,8 @@ describe('bringing back what was deleted', function () {
     await store.leases.revoke(revoked);
     const target = { connectionId: 'writable', prefix: bytes('/gone/') };
     await vscode.commands.executeCommand(commands.showDeletedKeys, target);
-    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () =>
-      vscode.commands.executeCommand(commands.restoreKeys),
-    );
+    await reportAfter(/^Show Replaced Pods and Expired Keys \(2\)/);
+    const { dialogs } = await answering(this, ['Restore 2 Keys'], async () => reportAfter('Restore All…'));
     const detail = dialogs[0]?.detail ?? '';
     assert.match(detail, /^Created again with their leases, and DELETED when these expire: 1 key\.$/m);
     assert.match(detail, /^Not restored, because they had a lease [^\n]*: 1 key\.$/m);
@@ -132,27 +139,35 @@ describe('bringing back what was deleted', function () {
     await store.leases.revoke(lease);
   });
 
-  it('restores what it can after a compaction, and names the rest', async function () {
+  it('shows and restores what it has found, also after a compaction and a new search', async function () {
     const { store, etcd } = cluster;
-    await store.put(bytes('/late/a'), bytes('1'));
-    await store.put(bytes('/late/b'), bytes('2'));
-    const { revision } = await store.delete(bytes('/late/a'));
-    await store.delete(bytes('/late/b'));
-    await vscode.commands.executeCommand(commands.showDeletedKeys, {
-      connectionId: 'writable',
-      prefix: bytes('/late/'),
-    });
-    await etcd.etcdctl(['compact', String(revision)]);
-    const { showInformationMessage } = vscode.window;
-    const said: string[] = [];
-    Object.assign(vscode.window, { showInformationMessage: async (message: string) => void said.push(message) });
-    try {
-      await answering(this, ['Restore 2 Keys'], async () => vscode.commands.executeCommand(commands.restoreKeys));
-    } finally {
-      Object.assign(vscode.window, { showInformationMessage });
+    for (const name of ['a', 'b']) {
+      await store.put(bytes(`/late/${name}`), bytes(`value of ${name}`));
+      await store.delete(bytes(`/late/${name}`));
     }
-    assert.match(said.join(), /Restored 1 of 2 keys\. Not restored, because .* no longer available: '\/late\/a'\./);
-    assert.equal(valueText(await store.get(bytes('/late/b'))), '2');
+    const show = () =>
+      vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, {
+        connectionId: 'writable',
+        prefix: bytes('/late/'),
+      });
+    await show();
+    await etcd.etcdctl(['compact', String((await store.put(bytes('/other'), bytes(''))).revision)]);
+    assert.equal((await reportAfter('Search Again')).verdict.sentence, '2 deleted keys were found');
+    await answering(this, ['Restore Key'], async () => {
+      await pressButton('Restore /late/a');
+      await eventually('the key to open', () =>
+        vscode.window.visibleTextEditors.some(({ document }) => document.getText() === 'value of a'),
+      );
+    });
+    assert.equal(valueText(await store.get(bytes('/late/a'))), 'value of a');
+    assert.equal((await show()).verdict.sentence, '1 deleted key was found');
+    await eventually('the new rows', () => shownReport()?.verdict.sentence === '1 deleted key was found');
+    await pressButton('/late/b');
+    await eventually('the deleted value', () =>
+      vscode.window.visibleTextEditors.some(({ document }) => document.getText() === 'value of b'),
+    );
+    await closeEditors();
+    assert.match((await show()).verdict.sentence, /^Nothing that matches/);
   });
 
   it('writes volume claims no later than the StatefulSet, which would create new ones', async function () {
@@ -164,7 +179,7 @@ describe('bringing back what was deleted', function () {
     await store.deletePrefix(bytes('/registry/'));
     const target = { connectionId: 'writable', prefix: bytes('/registry/') };
     await vscode.commands.executeCommand(commands.showDeletedKeys, target);
-    await answering(this, ['Restore 2 Keys'], async () => vscode.commands.executeCommand(commands.restoreKeys));
+    await answering(this, ['Restore 2 Keys'], async () => reportAfter('Restore /registry/*, 2 keys'));
     const [workload = 0n, claim = 0n] = await Promise.all(
       names.map(async name => (await store.get(bytes(`/registry/${name}`)))?.modRevision),
     );
@@ -177,13 +192,11 @@ describe('bringing back what was deleted', function () {
     const [namespace, inside] = ['/registry/namespaces/whole', '/registry/configmaps/whole/a'].map(bytes);
     assert.ok(namespace && inside);
     await store.put(inside, bytes('{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a"}}'));
-    const { revision } = await store.put(namespace, bytes('{"apiVersion":"v1","kind":"Namespace","metadata":{}}'));
+    await store.put(namespace, bytes('{"apiVersion":"v1","kind":"Namespace","metadata":{}}'));
     await store.deletePrefix(bytes('/registry/'));
     const target = { connectionId: 'writable', prefix: bytes('/registry/') };
     await vscode.commands.executeCommand(commands.showDeletedKeys, target);
-    const difference = { kind: 'deleted', key: namespace, leftRevision: revision, rightRevision: revision + 1n };
-    const node = { kind: 'difference', connectionId: 'writable', key: namespace, name: 'whole', difference };
-    await answering(this, ['Restore 2 Keys'], async () => vscode.commands.executeCommand(commands.restoreKey, node));
+    await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore Namespace whole, 2 objects'));
     assert.ok(await store.get(inside));
     const { revision: end } = await store.deletePrefix(bytes('/registry/'));
     // Other tests count what was deleted.
@@ -202,10 +215,15 @@ describe('bringing back what was deleted', function () {
       await store.put(key, bytes(JSON.stringify(state)));
     }
     await store.delete(key);
-    const target = { connectionId: 'writable', prefix: bytes('/registry/namespaces/') };
+    const target = { connectionId: 'writable', prefix: key };
     await vscode.commands.executeCommand(commands.showDeletedKeys, target);
+    await cluster.etcd.etcdctl(['compact', String((await store.put(bytes('/other'), bytes(''))).revision)]);
     assert.match(await exported(this), /\n---\napiVersion: v1\nkind: Namespace\nmetadata:\n {2}name: gone\n$/);
-    await answering(this, ['Restore 1 Key'], async () => vscode.commands.executeCommand(commands.restoreKeys));
+    await vscode.commands.executeCommand('workbench.action.closeActiveEditor');
+    await answering(this, ['Restore Key'], async () => {
+      await pressButton('Restore Namespace gone');
+      await eventually('the namespace', async () => (await store.get(key)) !== undefined);
+    });
     assert.equal(valueText(await store.get(key)), JSON.stringify(namespace));
     await store.delete(key);
   });
@@ -215,18 +233,13 @@ describe('bringing back what was deleted', function () {
     const key = bytes('/registry/namespaces/kube-system');
     const metadata = { name: 'kube-system', uid: 'new' };
     await store.put(key, bytes(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata })));
-    const { showInputBox } = vscode.window;
-    Object.assign(vscode.window, { showInputBox: async () => '/registry/configmaps/' });
     try {
-      const target = { connectionId: 'writable' };
-      const view = await vscode.commands.executeCommand<ReportView>(commands.recoverDeletedKeys, target);
+      const target = { connectionId: 'writable', prefix: bytes('/registry/configmaps/') };
+      const view = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, target);
       assert.match(view.verdict.sentence, /^'kubernetes\.db' has \d+ keys that this cluster does not have$/);
       assert.match(view.verdict.detail, /before this cluster was set up anew, or it is from a different cluster/);
-      const found = view.sections[0]?.findings?.map(({ level, action }) => [level, action?.label]);
-      // The count includes four keys that only the history of the snapshot has, which a comparison would not list.
-      assert.deepEqual(found?.[1], ['warning', 'Show Deleted Keys']);
+      assert.match(String(view.sections[0]?.table?.rows[0]), /may never have been in this cluster/);
     } finally {
-      Object.assign(vscode.window, { showInputBox });
       await store.delete(key);
     }
   });

@@ -46,7 +46,7 @@ describe('the command palette', () => {
     const meant = {
       backup: 'Save Snapshot…',
       restore: 'Restore Plan…',
-      undelete: 'Recover Deleted Keys…',
+      undelete: 'Show Deleted Keys',
       'who changed': 'Show History…',
       members: 'Show Member Dashboard',
       quota: 'Free Space…',

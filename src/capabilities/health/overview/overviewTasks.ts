@@ -16,7 +16,7 @@ export function taskSection(subject: OverviewSubject): ReportSection {
     title: l10n.t('I Want To…'),
     tasks: [
       { id: 'showHistory', label: l10n.t('See who changed something') },
-      ...only(['etcd'], 'recoverDeletedKeys', l10n.t('Bring back what was deleted')),
+      ...only(['etcd'], 'showDeletedKeys', l10n.t('Bring back what was deleted')),
       ...only(['file'], 'showDeletedKeys', l10n.t('See what was deleted')),
       { id: 'browseAtRevision', label: l10n.t('View an earlier state') },
       ...only(['etcd', 'kine'], 'watch', l10n.t('Watch changes live')),

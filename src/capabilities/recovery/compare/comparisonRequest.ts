@@ -1,6 +1,6 @@
 import { equalBytes, startsWithBytes } from '../../../core/base/bytes';
 import { mappedKey, type PrefixMapping, reversedMapping } from '../../../core/keyspace/compare/prefixMapping';
-import { keyText } from '../../../core/keyspace/keyText';
+import type { HeldStates } from '../../../core/keyspace/history/heldStates';
 import { isInNamespace, type StoredNamespace } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 
@@ -32,15 +32,8 @@ export interface ComparisonRequest {
   readonly leftPrefix?: Uint8Array;
   /** Compares only these parts of the prefix. */
   readonly parts?: readonly ComparedPart[];
-  /**
-   * Finds the keys that were deleted in the readable history of the left side, also those that were created in it, and do not exist on
-   * the right side. That is the same one, or the cluster to which a file belongs.
-   */
-  readonly findsDeletedKeys?: boolean;
-  /** Omits keys that expire by design: Events, Leases, and keys that had a lease of etcd. */
-  readonly omitsExpired?: boolean;
-  /** Only these deleted keys, as `keyText` writes them. */
-  readonly deleted?: ReadonlySet<string>;
+  /** States of the left side that a compaction may have removed from it. */
+  readonly held?: HeldStates | undefined;
 }
 
 export type Side = 'left' | 'right';
@@ -74,11 +67,10 @@ function isOfOtherSide(key: Uint8Array, request: Sides): boolean {
 
 /** Returns true if a key, by its name on the right side, is among those that a request selects. */
 export function isSelected(key: Uint8Array, request: ComparisonRequest, etcdPrefixes: EtcdPrefixes): boolean {
-  const { prefix, parts, deleted } = request;
+  const { prefix, parts } = request;
   return (
     startsWithBytes(key, prefix) &&
     !isOfOtherSide(key, request) &&
-    (parts === undefined || parts.some(part => isInPart(key, part, etcdPrefixes))) &&
-    (deleted === undefined || deleted.has(keyText(key)))
+    (parts === undefined || parts.some(part => isInPart(key, part, etcdPrefixes)))
   );
 }

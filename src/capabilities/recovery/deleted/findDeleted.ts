@@ -1,4 +1,4 @@
-/** The search for deleted keys. Show Deleted Keys, Recover Deleted Keys, `deleted` and `restore` all list what it finds. */
+/** The search for deleted keys. The page Deleted, `deleted` and `restore` all list what it finds. */
 
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
@@ -25,8 +25,6 @@ export interface FindDeletedOptions extends CallOptions {
   /** Empty for the whole keyspace. */
   readonly prefix: Uint8Array;
   readonly includes?: (key: Uint8Array) => boolean;
-  /** Omits keys that expire by design, see {@link FoundDeletion}. */
-  readonly omitsExpired?: boolean | undefined;
   /** Called while the end of a file is compared with its cluster. */
   readonly onProgress?: (progress: CompareProgress) => void;
 }
@@ -62,7 +60,7 @@ export interface DeletedInSource {
  * @throws EtcdscopeError what the sources throw; `cancelled`.
  */
 export async function findDeleted(source: Source, options: FindDeletedOptions): Promise<DeletedInSource> {
-  const { missingIn = source, prefix, includes = () => true, omitsExpired, onProgress, signal } = options;
+  const { missingIn = source, prefix, includes = () => true, onProgress, signal } = options;
   const reader = source.kind === 'cluster' ? source.store : source.file;
   const current = missingIn.wholeReader;
   const etcdPrefixes = await prefixesOfSources(source, missingIn);
@@ -71,9 +69,7 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
   // A file does not know the permissions of the cluster's user.
   const isWanted = (key: Uint8Array) => includes(key) && (!parts || isReadable({ key }, parts));
   const stillMissing = (all: readonly Deletion[]) => {
-    const wanted = all.filter(
-      ({ key, hadLease }) => isWanted(key) && !(omitsExpired && (hadLease || isShortLived(key, etcdPrefixes))),
-    );
+    const wanted = all.filter(({ key }) => isWanted(key));
     return deletedKeys(reader, wanted, { signal, current });
   };
 
@@ -93,7 +89,7 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
   async function* keys(): AsyncGenerator<FoundDeletion> {
     for await (const deleted of candidates()) {
       const isExpired = isShortLived(deleted.key, etcdPrefixes) || deleted.left?.lease !== 0n;
-      if (isWanted(deleted.key) && !(omitsExpired && isExpired)) {
+      if (isWanted(deleted.key)) {
         yield { ...deleted, rightRevision: revision, isExpired };
       }
     }

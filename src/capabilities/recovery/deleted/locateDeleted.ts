@@ -1,38 +1,35 @@
-/** Finds out which of the open sources still has deleted keys, for Recover Deleted Keys. */
+/** Finds out which of the open sources still has deleted keys, for the page Deleted. */
 
-import { emptyBytes } from '../../../core/base/bytes';
-import { throwIfAborted } from '../../../core/base/errors';
+import * as l10n from '@vscode/l10n';
+import { batchesOf } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
+import type { HeldStates } from '../../../core/keyspace/history/heldStates';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { keysTogether } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { searchKeys } from '../../../core/keyspace/searchKeys';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import { prefixesOfSources } from '../../knownRegistries';
-import { areSameClusters, type ClusterRelation, relationOf } from '../../sameCluster';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { numberText } from '../../../report/messageText';
+import { gapSentence } from '../../completeness';
+import { type AuditContext, usersOf } from '../../history/auditUsers';
+import { pageOf } from '../../listed';
+import { type ClusterRelation, relationOf } from '../../sameCluster';
 import { keyQuery } from '../../search/keyQuery';
-import type { ClusterSource, FileSource, Source } from '../../source';
+import type { Source } from '../../source';
+import { sourceGaps } from '../../sourceGaps';
+import { maxListed } from '../compare/differenceList';
 import { readKnownTimes } from '../logActivity/knownTimes';
+import { type DeletionGroup, deletionGroups, type LinkedDeletion, readLinks } from './deletionGroups';
 import { type FoundDeletion, findDeleted } from './findDeleted';
 
-/** Where deleted keys were searched for, and how many can come back from there. */
+/** The deleted keys that one source has. */
 export interface SearchedSource {
   readonly connectionId: string;
   readonly name: string;
-  readonly kind: 'history' | 'log' | 'snapshot';
-  readonly found: number;
-  /** The first of them, by `keyText`. */
-  readonly firstKeys: readonly string[];
-  /** The number of those of which another source has a later value. */
-  readonly outdated: number;
-  /** The number of those that were deleted after a file was made, so that it can lack later changes. */
-  readonly deletedLater: number;
-  /** The number of keys that only unused parts of a file have. */
-  readonly remnants: number;
-  /** The number of deleted keys that are known by name only. */
-  readonly withoutValue: number;
-  /** The number of deleted keys that expire by design, such as Events. They are not searched for. */
-  readonly expired: number;
+  readonly kind: Source['kind'];
+  readonly keys: readonly LinkedDeletion[];
   /** True if the cluster was restored since, so that the source can have keys that never were in it. */
   readonly hasDiverged: boolean;
   /**
@@ -40,112 +37,126 @@ export interface SearchedSource {
    * from.
    */
   readonly relation: ClusterRelation;
-  /** True if the server did not confirm that it has sent all deletions. */
-  readonly isPartial: boolean;
+  /** Why deleted keys can be missing, as sentences. */
+  readonly gaps: readonly string[];
   /** How far back the source reaches, in milliseconds since 1970; absent if unknown. */
   readonly since?: number;
 }
 
-const maxNamed = 5;
-
-export interface LocateOptions extends CallOptions {
-  /** A text for `keyQuery`. */
-  readonly text: string;
-  /** Called for a file that cannot be read. The search continues without it. */
-  readonly onUnreadable: (file: Source, error: unknown) => void;
+export interface LocateOptions extends AuditContext {
+  readonly prefix: Uint8Array;
+  /** Holds the values of a cluster. */
+  readonly held: HeldStates;
+  /** What an earlier search of this source has found. A compaction has removed it from the history, but not from `held`. */
+  readonly earlier?: readonly FoundDeletion[] | undefined;
 }
 
 /**
- * Counts the keys that a cluster no longer has: in its history, then in each file.
- * @throws EtcdscopeError what the cluster throws; `cancelled`.
+ * Finds the keys that a source has, and that its cluster no longer has.
+ * @param missingIn The source itself, or the cluster of a file.
+ * @throws EtcdscopeError what the sources throw; `cancelled`.
  */
 export async function locateDeleted(
-  cluster: ClusterSource,
-  files: readonly FileSource[],
+  source: Source,
+  missingIn: Source,
   options: LocateOptions,
-): Promise<readonly SearchedSource[]> {
-  const results = [await search(cluster, cluster, options)];
-  for (const file of files) {
-    try {
-      results.push(await search(file, cluster, options));
-    } catch (error) {
-      throwIfAborted(options.signal);
-      options.onUnreadable(file, error);
-    }
-  }
-  return Promise.all(
-    results.map(async result => ({ ...result.summary, outdated: await countOutdated(result, results) })),
-  );
-}
-
-interface SearchResult {
-  readonly source: Source;
-  readonly summary: Omit<SearchedSource, 'outdated'>;
-  /** The revisions of the last values, by `keyText`. */
-  readonly revisions: ReadonlyMap<string, bigint>;
-}
-
-async function search(source: Source, cluster: ClusterSource, { text, signal }: LocateOptions): Promise<SearchResult> {
+): Promise<SearchedSource> {
+  const { prefix, held, earlier = [], signal } = options;
   let compared: CompareProgress | undefined;
-  const { searched, keys } = await findDeleted(source, {
-    missingIn: cluster,
-    prefix: emptyBytes,
-    includes: keyQuery(text, await prefixesOfSources(source, cluster)).matches,
-    signal,
+  const { searched, keys, isLimited } = await findDeleted(source, {
+    ...{ missingIn, prefix, signal },
     onProgress: progress => {
       compared = progress;
     },
   });
-  const { revisions, ...counts } = await countDeleted(keys);
+  const { items: found, total } = await pageOf(keys, { limit: maxListed });
+  const names = new Set(found.map(({ key }) => keyText(key)));
+  const kept = earlier.filter(({ key, leftRevision }) => !names.has(keyText(key)) && held.find(key, leftRevision));
+  for (const part of batchesOf(kept, keysTogether)) {
+    const counts = await source.reader.ranges(
+      part.map(({ key }) => ({ key, countOnly: true })),
+      { signal },
+    );
+    found.push(...part.filter((_, index) => counts[index]?.count === 0));
+  }
+  const linked = await readLinks(source.store ? held.over(source.store) : source.wholeReader, found, { signal });
+  const users = options.auditLog
+    ? await usersOf(
+        linked.map(({ key }) => ({ key, action: 'deleted' })),
+        source.etcdPrefixes,
+        options,
+      )
+    : [];
   const hasDiverged = compared?.basis === 'values';
-  const known = source === cluster ? 'same' : await relationOf(source, cluster);
+  const known = source === missingIn ? 'same' : await relationOf(source, missingIn);
   const [oldest] = source.kind === 'wal' ? await readKnownTimes(source.file, { signal }) : [];
-  const summary = {
+  const limit = total > maxListed ? maxListed : searched.limit;
+  const gaps = [
+    limit !== undefined &&
+      l10n.t('Only {0} deleted keys are listed. Restore them, then search again for the others.', numberText(limit)),
+    limit === undefined &&
+      source.store &&
+      !searched.isComplete &&
+      l10n.t('The cluster did not confirm that it has sent all deletions. Search again.'),
+    isLimited && gapSentence('permissions'),
+    ...(source.file ? sourceGaps(source, 0n).map(gapSentence) : []),
+  ];
+  return {
     connectionId: source.configuration.id,
     name: source.configuration.name,
-    kind: ({ cluster: 'history', wal: 'log', snapshot: 'snapshot' } as const)[source.kind],
-    found: revisions.size,
-    firstKeys: [...revisions.keys()].slice(0, maxNamed),
-    ...counts,
+    kind: source.kind,
+    keys: linked.map((each, index) => ({ ...each, user: users[index] })),
     hasDiverged,
     // Keys that both wrote at the same revisions show one history, also without Kubernetes.
     relation: known === 'unknown' && !hasDiverged && compared?.shared ? 'same' : known,
-    isPartial: source.kind !== 'snapshot' && !searched.isComplete,
-    since: source === cluster ? searched.time?.to : oldest?.time,
+    gaps: [...new Set(gaps.flatMap(gap => gap || []))],
+    since: oldest?.time ?? searched.time?.to,
   };
-  return { source, summary, revisions };
 }
 
-async function countDeleted(keys: AsyncIterable<FoundDeletion>) {
-  const revisions = new Map<string, bigint>();
-  const counts = { expired: 0, remnants: 0, withoutValue: 0, deletedLater: 0 };
-  for await (const deleted of keys) {
-    if (deleted.isExpired) {
-      counts.expired++;
-    } else if (deleted.isRemnant) {
-      counts.remnants++;
-    } else if (deleted.isValueMissing) {
-      counts.withoutValue++;
-    } else {
-      revisions.set(keyText(deleted.key), BigInt(deleted.left?.modRevision ?? 0));
-      counts.deletedLater += deleted.isAfterEnd ? 1 : 0;
-    }
-  }
-  return { revisions, ...counts };
+/** A group of deletions, and the source to restore it from. */
+export interface DeletedRow extends DeletionGroup {
+  readonly source: SearchedSource;
+  /** True if a different source has a later value of one of its keys. */
+  readonly isOutdated: boolean;
 }
 
-/** Counts the keys that have a later value in a different source of the same cluster. Other clusters count their own revisions. */
-async function countOutdated(result: SearchResult, all: readonly SearchResult[]): Promise<number> {
-  const { relation } = result.summary;
-  const others: SearchResult[] = [];
-  for (const other of all.filter(each => each !== result && each.summary.relation === relation)) {
-    if (relation === 'same' || (await areSameClusters(result.source, other.source))) {
-      others.push(other);
+/** Returns true if the revisions of a source are those of the cluster. */
+export function isOfCluster({ relation, hasDiverged }: SearchedSource): boolean {
+  return relation === 'same' && !hasDiverged;
+}
+
+/** Returns the groups of all sources, the newest first, without those that add nothing to the others. Doubtful sources come last. */
+export function deletedRows(
+  sources: readonly SearchedSource[],
+  includes: (key: Uint8Array) => boolean,
+  etcdPrefixes: EtcdPrefixes,
+): readonly DeletedRow[] {
+  const all = sources.flatMap(source =>
+    deletionGroups(
+      source.keys.filter(({ key }) => includes(key)),
+      etcdPrefixes,
+    ).map(group => ({ ...group, source, isOutdated: false })),
+  );
+  const latest = new Map<string, bigint>();
+  const writtenAt = ({ left, isValueMissing }: LinkedDeletion) =>
+    isValueMissing ? 0n : BigInt(left?.modRevision ?? 0);
+  const latestOf = ({ key }: LinkedDeletion) => latest.get(keyText(key)) ?? -1n;
+  const rows: DeletedRow[] = [];
+  // A compaction in the middle of a deletion leaves the cluster a part of what the log has as a whole.
+  for (const row of all
+    .filter(({ source }) => isOfCluster(source))
+    .sort((a, b) => b.keys.length - a.keys.length || Number(b.revision - a.revision))) {
+    const later = row.keys.filter(each => writtenAt(each) > latestOf(each));
+    for (const each of later) {
+      latest.set(keyText(each.key), writtenAt(each));
     }
+    rows.push(...(later.length > 0 ? [row] : []));
   }
-  const isOutdated = ([key, revision]: [string, bigint]) =>
-    others.some(({ revisions }) => (revisions.get(key) ?? 0n) > revision);
-  return [...result.revisions].filter(isOutdated).length;
+  return rows
+    .map(row => ({ ...row, isOutdated: row.keys.some(each => writtenAt(each) < latestOf(each)) }))
+    .sort((a, b) => Number(b.revision - a.revision))
+    .concat(all.filter(({ source }) => !isOfCluster(source)));
 }
 
 /** Keys that exist and match what somebody believes to be deleted. */

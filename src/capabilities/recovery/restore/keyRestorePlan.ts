@@ -97,7 +97,8 @@ export function isHeld({ left, right }: ListedDifference): boolean {
   return isHeldByOther(right, left?.lease);
 }
 
-function isInternal(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+/** Returns true for a key that Kubernetes keeps up to date itself. */
+export function isInternal(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
   const { resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
   return isShortLived(key, etcdPrefixes) || internal.has(resource);
 }

@@ -53,7 +53,9 @@ import {
   withWarnings,
 } from './restoreSource';
 
-export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix' | 'findsDeletedKeys'> {
+export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix'> {
+  /** True if each key is read at the revision before its own deletion. */
+  readonly findsDeletedKeys?: boolean;
   readonly differences: readonly ListedDifference[];
   /** What the comparison could not include. */
   readonly notes: Lines;

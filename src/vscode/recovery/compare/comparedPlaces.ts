@@ -3,16 +3,16 @@ import { quoted } from '../../../report/keyInput';
 import type { Connections } from '../../shared/connections/connection';
 import { nameOf } from './openDifference';
 
-type Sides = Pick<ComparisonRequest, 'left' | 'right' | 'prefix' | 'leftPrefix' | 'findsDeletedKeys'>;
+type Sides = Pick<ComparisonRequest, 'left' | 'right' | 'prefix' | 'leftPrefix'>;
 
 /**
  * Returns true if the sides exist beside each other, such as staging and production, and are not two states of the same keys. A key that
  * only one of them has was then not deleted, and is copied instead of restored.
  */
 export function areTwoPlaces(connections: Pick<Connections, 'find'>, request: Sides): boolean {
-  const { left, right, findsDeletedKeys } = request;
-  if (findsDeletedKeys || hasTwoPrefixes(request)) {
-    return !findsDeletedKeys;
+  const { left, right } = request;
+  if (hasTwoPrefixes(request)) {
+    return true;
   }
   const [one, other] = [left, right].map(({ connectionId }) => connections.find(connectionId)?.configuration);
   return (

@@ -6,17 +6,11 @@ import {
   compareKey,
   compareSources,
   DifferenceList,
-  findDeleted,
   isSelected,
-  type ListedDifference,
   mappingFrom,
-  maxListed,
-  type SearchedHistory,
   type Side,
-  usersOf,
 } from '../../../capabilities/recovery';
 import { type Source, sourceAt } from '../../../capabilities/source';
-import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
@@ -26,7 +20,6 @@ import type { CompareProgress } from '../../../core/keyspace/compare/compareKeys
 import { mappedKey } from '../../../core/keyspace/compare/prefixMapping';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
-import { auditLogOf } from '../../shared/connections/auditLogs';
 
 export type ComparisonState =
   | { readonly kind: 'running' | 'done' | 'cancelled' }
@@ -37,14 +30,12 @@ type KeyChange = KeyRange & { readonly connectionId: string };
 /** The minimum time between two progress updates, in milliseconds. */
 const updateInterval = 400;
 
-/** What the Differences view shows: the result of `compareSources` or `findDeleted`, updated when this window writes to one of its keys. */
+/** What the Differences view shows: the result of `compareSources`, updated when this window writes to one of its keys. */
 export class Comparison implements Disposable {
   private readonly changes = new Emitter<void>();
   private readonly controller = new AbortController();
   /** Orders the reads, so that an older result of a key never replaces a newer one. */
   private readonly inOrder = new Limiter(1);
-  /** Deleted keys that exist again. Undo can delete them again. */
-  private readonly recreated = new RecentMap<string, ListedDifference>(maxListed);
   private lastReportAt = 0;
 
   readonly list = new DifferenceList();
@@ -53,8 +44,6 @@ export class Comparison implements Disposable {
   state: ComparisonState = { kind: 'running' };
   /** Absent until both sides have responded. */
   progress: CompareProgress | undefined;
-  /** How far the search for deleted keys went back, once that is known. */
-  searchedHistory: SearchedHistory | undefined;
   /** True if not all keys could be compared, because the user cannot read them on both sides. */
   isLimited = false;
 
@@ -74,7 +63,7 @@ export class Comparison implements Disposable {
     return this.inOrder.run(async () => {
       try {
         await this.findPrefixes();
-        await (this.request.findsDeletedKeys ? this.listDeleted() : this.listDifferences());
+        await this.listDifferences();
         this.state = { kind: 'done' };
       } catch (cause) {
         const error = isEtcdscopeError(cause)
@@ -124,7 +113,7 @@ export class Comparison implements Disposable {
    */
   compareAgain(key: Uint8Array): Promise<void> {
     return this.inOrder.run(async () => {
-      await (this.request.findsDeletedKeys ? this.updateDeleted(key) : this.updateDifference(key));
+      await this.updateDifference(key);
       this.changes.fire();
     }, this.controller.signal);
   }
@@ -146,42 +135,10 @@ export class Comparison implements Disposable {
     await this.list.addAll(differences);
   }
 
-  private async listDeleted(): Promise<void> {
-    const [left, right] = [await this.side('left'), await this.side('right')];
-    const { omitsExpired } = this.request;
-    const found = await findDeleted(left.source, { ...this.selection(), missingIn: right.source, omitsExpired });
-    this.isLimited = found.isLimited;
-    this.searchedHistory = found.searched;
-    await this.list.addAll(found.keys);
-    const { signal } = this.controller;
-    const { listed, etcdPrefixes } = this.list;
-    const auditLog = await auditLogOf(this.request.left.connectionId, signal);
-    const users = auditLog
-      ? await usersOf(
-          listed.map(({ key }) => ({ key, action: 'deleted' })),
-          etcdPrefixes,
-          { auditLog, signal },
-        )
-      : [];
-    for (const [index, user] of users.entries()) {
-      (listed[index] as ListedDifference).user = user;
-    }
-  }
-
   private async updateDifference(key: Uint8Array): Promise<void> {
     const difference = await compareKey(await this.side('left'), await this.side('right'), key, this.selection());
     this.list.restored[difference?.isRestored ? 'add' : 'delete'](keyText(key));
     this.list.replace(key, difference?.isRestored ? undefined : difference);
-  }
-
-  private async updateDeleted(key: Uint8Array): Promise<void> {
-    const listed = this.list.find(key) ?? this.recreated.get(keyText(key));
-    if (listed) {
-      const { wholeReader } = await this.open(this.request.right.connectionId);
-      const { count } = await wholeReader.range({ key, countOnly: true }, { signal: this.controller.signal });
-      this.recreated.set(keyText(key), listed);
-      this.list.replace(key, count > 0 ? undefined : listed);
-    }
   }
 
   /** Opens the source each time, because a connection can have been opened again since the last read. */

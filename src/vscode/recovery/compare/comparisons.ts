@@ -10,7 +10,6 @@ import {
   limitedText,
   mappingFrom,
   noFilter,
-  revisionBeforeDeletions,
   type Side,
   unlistedText,
 } from '../../../capabilities/recovery';
@@ -31,10 +30,10 @@ import { saveText } from '../../shared/dialogs/saveText';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { CopyTarget } from '../../shared/targets/copyTarget';
-import { isDeletionTarget, isKeyTarget, type KeysTarget, type KeyTarget, rowsOf } from '../../shared/targets/keyTarget';
+import { isKeyTarget, type KeysTarget, type KeyTarget, rowsOf } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import type { KeyChange } from '../../shared/writes/keyChanges';
-import { askDeletedKeys, askRestoration } from '../restore/formerKeys';
+import { askRestoration } from '../restore/formerKeys';
 import { restoreKey } from '../restore/restoreKey';
 import { restoreKeys } from '../restore/restoreKeys';
 import { askComparison, askKinds, askText } from './askComparison';
@@ -232,32 +231,6 @@ export class Comparisons implements Disposable {
   ): Promise<void> {
     const compared = { ...request, differences, notes: [unlistedText(list.unlisted), isLimited && limitedText()] };
     return restoreKeys(this.services, request, compared, this.generation);
-  }
-
-  /** Lists the keys that were deleted below a row. */
-  async showDeletedKeys(given: unknown): Promise<void> {
-    const request = await askDeletedKeys(this.services, given);
-    if (request) {
-      await this.start(request, { ...noFilter, text: (isDeletionTarget(given) && given.text) || '' });
-    }
-  }
-
-  /** Offers a snapshot of the whole cluster as it was before the first of the selected keys was deleted. */
-  async rebuildBeforeDeletion(node: unknown, selected: unknown): Promise<void> {
-    await this.untilCurrent();
-    if (!this.current) {
-      return;
-    }
-    const { connectionId } = this.current.request.left;
-    const source = await connectedSource(this.services.connections, connectionId);
-    const revision = await revisionBeforeDeletions(source, this.differencesOf(rowsOf(node, selected)));
-    if (revision === undefined) {
-      void showInformationMessage(
-        l10n.t('The deletion was requested before the history begins. Open a write-ahead log or an earlier snapshot.'),
-      );
-      return;
-    }
-    await vscode.commands.executeCommand(commands.rebuildSnapshot, { connectionId, revision: String(revision) });
   }
 
   /** Exports the selected rows, or all that match the filter, as they are on the left side. */

@@ -6,7 +6,6 @@ import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeysp
 import { pathFromKey } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { commands } from '../../../manifest/commands';
-import { userWords } from '../../../report/changeWords';
 import { numberText, shortened } from '../../../report/messageText';
 import type { DifferenceNode, DifferenceTreeNode, DirectoryNode, KindCounts, MoreNode } from './differenceTree';
 
@@ -121,8 +120,6 @@ interface ItemContext {
   readonly isWritable: Readonly<Record<Side, boolean>>;
   /** True if directories are expanded initially. VS Code then requests all rows at once. */
   readonly opensDirectories: boolean;
-  /** True for a list of deleted keys, whose rows show when that happened. */
-  readonly showsDeletion: boolean;
   /** The names of the two sides. */
   readonly left: string;
   readonly right: string;
@@ -143,7 +140,7 @@ export function differenceItem(node: DifferenceTreeNode, context: ItemContext): 
 
 function directoryItem(
   { prefix, name, counts }: DirectoryNode,
-  { opensDirectories, isWritable, places, showsDeletion }: ItemContext,
+  { opensDirectories, isWritable, places }: ItemContext,
 ): vscode.TreeItem {
   const text = countsText(counts, places);
   const { Expanded, Collapsed } = vscode.TreeItemCollapsibleState;
@@ -153,7 +150,7 @@ function directoryItem(
   item.description = text;
   item.tooltip = `${shortened(keyText(prefix))}\n${text}`;
   const has = { left: counts.deleted + counts.changed > 0, right: counts.created + counts.changed > 0 };
-  item.contextValue = ['directory', ...writingTokens(has, { isWritable, places, showsDeletion })].join(' ');
+  item.contextValue = ['directory', ...writingTokens(has, { isWritable, places })].join(' ');
   item.accessibilityInformation = { label: [name, l10n.t('directory'), text].join(', ') };
   return item;
 }
@@ -161,29 +158,23 @@ function directoryItem(
 /** Returns what can be written, for the `when` clauses in package.json. */
 function writingTokens(
   has: Readonly<Record<Side, boolean>>,
-  { isWritable, places, showsDeletion }: Pick<ItemContext, 'isWritable' | 'places' | 'showsDeletion'>,
+  { isWritable, places }: Pick<ItemContext, 'isWritable' | 'places'>,
 ): readonly string[] {
   return places
     ? [...(has.left && isWritable.right ? ['toRight'] : []), ...(has.right && isWritable.left ? ['toLeft'] : [])]
-    : [...(has.left && isWritable.right ? ['restorable'] : []), ...(showsDeletion ? ['rebuildable'] : [])];
+    : has.left && isWritable.right
+      ? ['restorable']
+      : [];
 }
 
 function keyItem(node: DifferenceNode, context: ItemContext): vscode.TreeItem {
-  const { isWritable, places, showsDeletion, revisionOn } = context;
+  const { isWritable, places } = context;
   const { kind } = node.difference;
   const { icon, color } = (places ? placeLooks : differenceAppearances)[kind];
   const item = new vscode.TreeItem(shortened(node.name), vscode.TreeItemCollapsibleState.None);
   item.id = `key ${hexFromBytes(node.difference.key)}`;
   item.iconPath = new vscode.ThemeIcon(icon, new vscode.ThemeColor(color));
-  const { isAfterEnd, isValueMissing, leftRevision, user } = node.difference;
-  const deletion = isAfterEnd
-    ? l10n.t('after revision {0}', revisionOn('left', leftRevision))
-    : l10n.t('at revision {0}', revisionOn('left', leftRevision + 1n));
-  item.description = [
-    ...(isValueMissing ? [l10n.t('value not available')] : []),
-    ...(user ? [userWords(user)] : []),
-    ...(showsDeletion ? [deletion] : []),
-  ].join(' · ');
+  item.description = node.difference.isValueMissing ? l10n.t('value not available') : '';
   item.resourceUri = decoratedUri(node.difference, node.connectionId, places !== undefined);
   item.tooltip = [shortened(keyText(node.key)), ...revisionLines(node, context)].join('\n');
   // package.json matches these tokens with `viewItem`.

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { revisionAndTime } from '../../../capabilities/history/timeSpanTexts';
-import { hasTwoPrefixes, type ListedDifference, maxListed, type Side } from '../../../capabilities/recovery';
+import { hasTwoPrefixes, maxListed, type Side } from '../../../capabilities/recovery';
 import { hasGap } from '../../../capabilities/sourceGaps';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -24,17 +23,6 @@ import { nameOf, sideText } from './openDifference';
 const maxNamedParts = 3;
 /** Maximum number of differences for which all directories are expanded initially. */
 const maxOpened = 200;
-
-/** Describes the deleted keys: those in the history since a revision, and older ones in free pages. */
-function deletedText(found: string, since: string, listed: readonly ListedDifference[]): string {
-  const remnants = listed.filter(({ isRemnant }) => isRemnant).length;
-  const history = [found || l10n.t('No deleted keys'), ...(remnants < listed.length || !found ? [since] : [])];
-  const older = l10n.t(
-    'Only in unused parts of the file: {0}. Later values of them can be missing.',
-    numberText(remnants),
-  );
-  return [history.join(' '), ...(remnants > 0 ? [older] : [])].join(' · ');
-}
 
 /** The view that lists the differences. It is visible while there is a comparison. */
 export class DifferencesView extends DisposableOwner implements vscode.TreeDataProvider<DifferenceTreeNode> {
@@ -95,7 +83,6 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
     return differenceItem(node, {
       places,
       isWritable: { left: isWritable('left'), right: isWritable('right') },
-      showsDeletion: request?.findsDeletedKeys === true,
       opensDirectories: (this.comparison?.list.visible.length ?? 0) <= maxOpened,
       left: textOf('left'),
       right: textOf('right'),
@@ -125,7 +112,7 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
   }
 
   private titleOf(comparison: Comparison): string {
-    const { left, right, prefix, leftPrefix = prefix, parts = [], findsDeletedKeys } = comparison.request;
+    const { left, right, prefix, leftPrefix = prefix, parts = [] } = comparison.request;
     const hasTwo = hasTwoPrefixes(comparison.request);
     const scope = [
       ...(prefix.length === 0 || hasTwo ? [] : [shortened(keyText(prefix))]),
@@ -133,16 +120,6 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
         'namespace' in part ? l10n.t('namespace {0}', shortened(part.namespace)) : nameOfPart(part),
       ),
     ];
-    if (findsDeletedKeys) {
-      const [source, target] = [left, right].map(({ connectionId }) => nameOf(this.connections, connectionId));
-      const isSame = left.connectionId === right.connectionId;
-      return [
-        isSame
-          ? l10n.t('deleted on {0}', target as string)
-          : l10n.t('deleted in {0}, missing on {1}', source as string, target as string),
-        ...scope,
-      ].join(' · ');
-    }
     const sides = [
       ...(hasTwo ? [quoted(leftPrefix)] : []),
       sideText(this.connections, left.connectionId, comparison.revisionOf('left')),
@@ -153,18 +130,7 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
     return [sides, ...scope].join(' · ');
   }
 
-  private messageOf({
-    request,
-    searchedHistory: searched,
-    state,
-    progress,
-    list,
-    isLimited,
-  }: Comparison): string | undefined {
-    const since =
-      searched && searched.since > 0n && !request.deleted
-        ? l10n.t('since revision {0}', revisionAndTime(searched.since, searched.time))
-        : '';
+  private messageOf({ request, state, progress, list, isLimited }: Comparison): string | undefined {
     const counts = { created: list.count('created'), changed: list.count('changed'), deleted: list.count('deleted') };
     const found = countsText(counts, this.placesOf(request));
     const filtered = list.isFiltered
@@ -176,22 +142,10 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
         : undefined;
     const sentence = {
       running: () =>
-        request.findsDeletedKeys
-          ? l10n.t('Finding deleted keys…')
-          : progress
-            ? l10n.t(
-                'Comparing: {0} of {1} keys. {2}',
-                numberText(progress.compared),
-                numberText(progress.total),
-                found,
-              )
-            : l10n.t('Comparing…'),
-      done: () =>
-        request.findsDeletedKeys
-          ? deletedText(found, since, list.listed)
-          : found === ''
-            ? l10n.t('No differences in {0} keys.', numberText(keysOf(progress)))
-            : found,
+        progress
+          ? l10n.t('Comparing: {0} of {1} keys. {2}', numberText(progress.compared), numberText(progress.total), found)
+          : l10n.t('Comparing…'),
+      done: () => (found === '' ? l10n.t('No differences in {0} keys.', numberText(keysOf(progress))) : found),
       cancelled: () => [l10n.t('Canceled. These are partial results.'), found].filter(part => part !== '').join(' '),
       failed: () => (state.kind === 'failed' ? errorSentence(state.error, this.connections) : ''),
     }[state.kind]();
@@ -200,25 +154,12 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
         ? l10n.t('{0} restored: the same except for new uids', numberText(list.restored.size))
         : undefined;
     const whole = [sentence, restored, unlisted, filtered].filter(part => part !== undefined).join(' · ');
-    const missing =
-      searched?.isComplete === false
-        ? [
-            hasGap(this.connections.find(request.left.connectionId)?.source, 'startsLate', 0n)
-              ? l10n.t('⚠ More keys may have been deleted: the log lacks keys from before it begins.')
-              : searched.limit === undefined
-                ? l10n.t('⚠ More keys may have been deleted: the server did not confirm that these are all.')
-                : l10n.t(
-                    '⚠ Only the last {0} deleted keys are listed. Restore them, then compare again for the others.',
-                    numberText(searched.limit),
-                  ),
-          ]
-        : [];
     const limited = isLimited ? [l10n.t('Only the keys that you can read.')] : [];
-    return [whole, ...limited, ...missing, ...this.incompleteNotes(request)].join(' · ');
+    return [whole, ...limited, ...this.incompleteNotes(request)].join(' · ');
   }
 
   /** Returns a warning for each corrupted file, and each log without its beginning: keys that it lacks look the same as deleted keys. */
-  private incompleteNotes({ left, right, findsDeletedKeys }: Comparison['request']): string[] {
+  private incompleteNotes({ left, right }: Comparison['request']): string[] {
     return [left, right].flatMap(({ connectionId, revision }) => {
       const source = this.connections.find(connectionId)?.source;
       const name = nameOf(this.connections, connectionId);
@@ -228,7 +169,7 @@ export class DifferencesView extends DisposableOwner implements vscode.TreeDataP
           name,
         );
       }
-      return hasGap(source, 'startsLate', revision) && !findsDeletedKeys
+      return hasGap(source, 'startsLate', revision)
         ? l10n.t('⚠ {0} lacks keys that were last written before it begins.', name)
         : [];
     });

@@ -85,7 +85,7 @@ async function documentOf(
       exists: true,
     };
   } catch (error) {
-    if (!hasCode(error, 'revision.compacted') || request[side].revision !== undefined || request.findsDeletedKeys) {
+    if (!hasCode(error, 'revision.compacted') || request[side].revision !== undefined) {
       throw error;
     }
     return {

@@ -1,21 +1,19 @@
-/** Comparisons that find what can be restored: former keys of a row in the tree, and keys that were deleted. */
+/** Comparisons that find what can be restored: the former keys of rows in the tree. */
 
 import * as l10n from '@vscode/l10n';
 import { knownRegistries } from '../../../capabilities/knownRegistries';
 import type { ComparedPart, ComparisonRequest } from '../../../capabilities/recovery';
 import { emptyBytes } from '../../../core/base/bytes';
-import { keyText } from '../../../core/keyspace/keyText';
 import { unitedSpans } from '../../../core/keyspace/limitedReader';
 import { sharedPrefixLength } from '../../../core/keyspace/partition';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { isCluster } from '../../../report/connectionConfiguration';
 import { shownSource } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
-import { chooseConnection, pickConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
+import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
-import { isConnectionTarget, isDeletionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
+import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
 
 export interface Restoration {
@@ -88,35 +86,4 @@ function partOf(row: KeysRow, etcdPrefixes: EtcdPrefixes): ComparedPart {
 
 function showsFormerKeys({ configuration, browsedRevision }: Connection): boolean {
   return configuration.file !== undefined || browsedRevision !== undefined;
-}
-
-/**
- * Returns the search for keys that were deleted below a row, or in a connection. For a snapshot or a write-ahead log, these are the ones that are missing
- * in its cluster, to which they can be restored.
- */
-export async function askDeletedKeys(services: Services, given: unknown): Promise<ComparisonRequest | undefined> {
-  const title = l10n.t('Show Deleted Keys');
-  const connection = await chooseConnection(services, given, { title });
-  const target = connection?.configuration.file ? await clusterOfFile(services, connection, title) : connection;
-  if (!connection || !target) {
-    return undefined;
-  }
-  const { keys, omitsExpired } = isDeletionTarget(given) ? given : {};
-  return {
-    left: { connectionId: connection.configuration.id },
-    right: { connectionId: target.configuration.id },
-    prefix: isPrefixTarget(given) ? given.prefix : emptyBytes,
-    findsDeletedKeys: true,
-    ...(omitsExpired && { omitsExpired }),
-    ...(keys && { deleted: new Set(keys.map(keyText)) }),
-  };
-}
-
-/** Returns the file itself if there is no cluster. Its keys can still be read and exported. */
-async function clusterOfFile(
-  { connections }: Services,
-  file: Connection,
-  title: string,
-): Promise<Connection | undefined> {
-  return connections.all.some(isCluster) ? pickConnection(connections, { title, applies: isCluster }) : file;
 }

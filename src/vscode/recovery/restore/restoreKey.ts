@@ -9,6 +9,7 @@ import {
   type ListedDifference,
   readFormerState,
 } from '../../../capabilities/recovery';
+import { withHeldStates } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
 import { differenceOf } from '../../../core/keyspace/compare/compareKeyspaces';
 import { commands } from '../../../manifest/commands';
@@ -48,12 +49,14 @@ async function showAndRestore(
 ): Promise<boolean> {
   const { key } = target;
   const cluster = await clusterToChange(services, target.connectionId, [{ key }]);
-  const source = await connectedSource(services.connections, request.left.connectionId).catch(error => {
+  const connected = await connectedSource(services.connections, request.left.connectionId).catch(error => {
     throw errorAbout(error, { connectionId: request.left.connectionId, key });
   });
+  const source = withHeldStates(connected, request.held);
   await adoptPrefixes(cluster, source);
   const former = await readFormerState(source, listed);
-  const content = await definitionContent(cluster, source, former);
+  // Only the key itself is held: its revision can be compacted for a comparison, and for a diff.
+  const content = !request.held && (await definitionContent(cluster, source, former));
   if (content) {
     await restoreKeys(services, { ...request, prefix: content.prefix }, content, cluster.generation);
     return true;
@@ -78,7 +81,8 @@ async function showAndRestore(
       rightRevision: former.difference.leftRevision,
     };
     const restoration = { ...request, left: request.right, right: request.left };
-    const opened = change.apply && (await openDifference(services, restoration, shown, { preserveFocus: true }));
+    const opened =
+      change.apply && !request.held && (await openDifference(services, restoration, shown, { preserveFocus: true }));
     const afterWrite = async () => {
       await (opened && closeDifference(opened));
       // The diff has replaced the editor from which the key was restored, if that was a preview.

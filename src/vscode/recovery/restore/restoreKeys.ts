@@ -6,6 +6,7 @@ import {
   type ComparisonRequest,
   keysRestoration,
 } from '../../../capabilities/recovery';
+import { withHeldStates } from '../../../capabilities/source';
 import { isOutage } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import { keysText } from '../../../report/messageText';
@@ -33,7 +34,7 @@ export async function restoreKeys(
     compared.differences.map(({ key }) => ({ key })),
   );
   requireGeneration(services.connections, connectionId, generation);
-  const source = await connectedSource(services.connections, request.left.connectionId);
+  const source = withHeldStates(await connectedSource(services.connections, request.left.connectionId), request.held);
   await adoptPrefixes(cluster, source);
   const preparing = l10n.t(
     'Preparing to restore {0}',

@@ -88,7 +88,7 @@ async function act(
     ? groupsOf(found)[Number(action.slice(logActivityActions.group.length))]
     : undefined;
   const keys = (group?.keys ?? found).map(({ key }) => key);
-  const target: DeletionTarget = { connectionId, prefix: emptyBytes, keys, omitsExpired: true };
+  const target: DeletionTarget = { connectionId, prefix: emptyBytes, keys };
   await vscode.commands.executeCommand(commands.showDeletedKeys, target);
 }
 

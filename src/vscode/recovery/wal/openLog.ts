@@ -9,13 +9,19 @@ import type { Services } from '../../shared/services';
  * @param given A file or folder of the Explorer. By default, the user chooses one.
  */
 export async function openLog({ connections }: Pick<Services, 'connections'>, given: unknown): Promise<boolean> {
-  const file = given instanceof vscode.Uri ? given : await chooseLog();
-  if (!file || !(await vscode.commands.executeCommand(commands.openSnapshot, file))) {
+  const file = await openLogFile(given);
+  if (!file) {
     return false;
   }
   const log = connections.all.find(({ configuration }) => configuration.file?.path === file.fsPath);
   await vscode.commands.executeCommand(commands.showTimeline, log && { connectionId: log.configuration.id });
   return true;
+}
+
+/** Like {@link openLog}, without a page. Returns the file if it is open. */
+export async function openLogFile(given: unknown): Promise<vscode.Uri | undefined> {
+  const file = given instanceof vscode.Uri ? given : await chooseLog();
+  return file && (await vscode.commands.executeCommand(commands.openSnapshot, file)) ? file : undefined;
 }
 
 async function chooseLog(): Promise<vscode.Uri | undefined> {

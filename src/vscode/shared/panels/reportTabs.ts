@@ -359,6 +359,7 @@ function offers({ actions, finder, verdictActions = [], sections }: ReportView, 
       ...lines.map(line => line.action),
       ...findings.flatMap(({ action, nextActions = [], itemActions = [] }) => [action, ...nextActions, ...itemActions]),
       ...(table?.rowActions ?? []),
+      ...(table?.rowLinks ?? []),
       ...(list ? [{ id: list.openAction }, ...list.rowActions] : []),
     ]),
   ];

@@ -1,4 +1,5 @@
 import { isRecord } from '../../../core/base/isRecord';
+import type { HeldStates } from '../../../core/keyspace/history/heldStates';
 
 /**
  * The target of a command. Tree items, items of a quick pick and links all pass one of these, so that features can
@@ -24,15 +25,13 @@ export interface PrefixTarget extends ConnectionTarget {
 export interface DeletionTarget extends PrefixTarget {
   /** Only these keys. */
   readonly keys?: readonly Uint8Array[];
-  /** Leaves out Events, Leases, and keys that had a lease of etcd. */
-  readonly omitsExpired?: boolean;
-  /** A text for `keyQuery`, which the user can change. */
-  readonly text?: string;
 }
 
 /** Several keys, each as it was at a revision of its own. */
 export interface KeysTarget extends ConnectionTarget {
   readonly keys: readonly { readonly key: Uint8Array; readonly revision: bigint }[];
+  /** Their values, if a compaction may have removed them. */
+  readonly held?: HeldStates | undefined;
 }
 
 /** A member of the cluster. Its id is in hexadecimal, as in etcdctl. */
@@ -71,13 +70,8 @@ export function isPrefixTarget(value: unknown): value is PrefixTarget {
 }
 
 export function isDeletionTarget(value: unknown): value is DeletionTarget {
-  const { keys = [], text = '' } = isRecord(value) ? value : {};
-  return (
-    isPrefixTarget(value) &&
-    Array.isArray(keys) &&
-    keys.every(key => key instanceof Uint8Array) &&
-    typeof text === 'string'
-  );
+  const { keys = [] } = isRecord(value) ? value : {};
+  return isPrefixTarget(value) && Array.isArray(keys) && keys.every(key => key instanceof Uint8Array);
 }
 
 /** VS Code passes the row that was clicked and, if that is one of several selected rows, all of them. */

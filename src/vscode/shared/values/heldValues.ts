@@ -6,7 +6,7 @@ import type { KeyTarget } from '../targets/keyTarget';
 const maxHeld = 40;
 
 /**
- * Earlier values that are already in memory, for documents that show a key at a revision. They come from a watch, and
+ * Earlier values that are already in memory, for documents that show a key at a revision. They come from a watch or from the page Deleted, and
  * etcd itself may have compacted them since.
  */
 export class HeldValues {
@@ -21,6 +21,15 @@ export class HeldValues {
   forget(connectionId: string): void {
     for (const name of this.held.keys()) {
       if (name.startsWith(`${connectionId} `)) {
+        this.held.delete(name);
+      }
+    }
+  }
+
+  /** Drops the values that a closed page has provided. */
+  release(isOfPage: (keyValue: KeyValue) => boolean): void {
+    for (const name of [...this.held.keys()]) {
+      if (isOfPage(this.held.get(name) as KeyValue)) {
         this.held.delete(name);
       }
     }

@@ -19,7 +19,8 @@ import { measureSpace } from '../../../../src/core/inspection/space/measureSpace
 import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
 import type { SnapshotDescription } from '../../../../src/core/snapshot';
 import type { RestorationCheck } from '../../../../src/core/writes/restoration/checkRestored';
-import { type RecoveryContent, recoveryView } from '../../../../src/vscode/recovery/wal/recoveryView';
+import type { DeletedContent } from '../../../../src/vscode/recovery/deleted/deletedView';
+import { deletedKey, searchedSource, viewOfDeleted } from '../../../support/deletedKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 import { changed, type Subject } from './subject';
 
@@ -153,42 +154,28 @@ export const audit: Subject = {
   },
 };
 
-const source: SearchedSource = {
-  ...{ connectionId: 'a', name: 'production', kind: 'history', relation: 'same' },
-  ...{
-    found: 0,
-    firstKeys: [],
-    outdated: 0,
-    deletedLater: 0,
-    remnants: 0,
-    withoutValue: 0,
-    expired: 0,
-    hasDiverged: false,
-    isPartial: false,
-  },
-};
-const recoverySituations: Readonly<Record<string, Partial<RecoveryContent>>> = {
-  'deleted keys in the history': { sources: [{ ...source, found: 3 }] },
-  'nothing deleted': { text: '' },
+const source = searchedSource('cluster');
+const recoverySituations: Readonly<Record<string, Partial<DeletedContent>>> = {
+  'deleted keys in the history': { sources: [searchedSource('cluster', deletedKey('/web', 5))] },
+  'nothing deleted': { filter: '' },
   'nothing matches': {},
   'the key exists': { existing: { count: 1, isMore: false, first: bytesFromText('/registry/pods/shop/web') } },
   'many such keys exist': { existing: { count: 100, isMore: true, first: bytesFromText('/registry/pods/shop/web') } },
-  'only the names are known': { sources: [{ ...source, withoutValue: 2 }] },
+  'only the names are known': { sources: [searchedSource('cluster', deletedKey('/web', 5, { isValueMissing: true }))] },
 };
 const recoveryGaps: Readonly<Record<string, (source: SearchedSource) => SearchedSource>> = {
-  'some deletions': each => ({ ...each, isPartial: true }),
+  'some deletions': each => ({ ...each, gaps: ['Some are missing.'] }),
   'whether the file is from this cluster': each => ({ ...each, kind: 'snapshot', relation: 'unknown' }),
 };
 
 export const recovery: Subject = {
-  title: 'Recover deleted keys',
+  title: 'Deleted',
   situations: Object.keys(recoverySituations),
   gaps: Object.keys(recoveryGaps),
   verdictOf: async (situation, missing) => {
-    const copy = { home: 'other', command: 'tar' } as const;
-    const content = { name: 'production', text: 'web', sources: [source], copy, ...recoverySituations[situation] };
+    const content = { filter: 'web', sources: [source], ...recoverySituations[situation] };
     const sources = content.sources.map(each => changed(each, recoveryGaps, missing));
-    return recoveryView({ ...content, sources }).verdict;
+    return viewOfDeleted(sources, content).verdict;
   },
 };
 

@@ -1,0 +1,136 @@
+/** Groups deleted keys by their cause, so that a namespace is one row and not two hundred. */
+
+import * as l10n from '@vscode/l10n';
+import { compareBytes, emptyBytes } from '../../../core/base/bytes';
+import { groupBy } from '../../../core/base/collections';
+import type { CallOptions } from '../../../core/base/keyValue';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
+import { kindOfResource } from '../../../core/kubernetes/references/objectKinds';
+import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
+import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
+import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
+import { usableStates } from '../../../core/writes/restoration/usableStates';
+import { keysText, numberText } from '../../../report/messageText';
+import { shownKey } from '../../../report/shownKey';
+import { objectText } from '../../../report/whatChangedTexts';
+import { isInternal } from '../restore/keyRestorePlan';
+import type { FoundDeletion } from './findDeleted';
+
+export interface LinkedDeletion extends FoundDeletion {
+  /** Absent if its value was not read. */
+  readonly links?: ObjectLinks | undefined;
+}
+
+export interface DeletionGroup {
+  /** The object whose deletion has taken the others along; absent for keys that one request has deleted. */
+  readonly cause: LinkedDeletion | undefined;
+  /** In key order, with the cause. */
+  readonly keys: readonly LinkedDeletion[];
+  /** The revision of the last deletion. */
+  readonly revision: bigint;
+  /** True if nobody will miss it: it has expired, or a controller has replaced it. */
+  readonly isRoutine: boolean;
+}
+
+/** The maximum size of the values that are read of one source, in bytes. */
+export const maxReadBytes = 64 * 1024 * 1024;
+
+/**
+ * Reads every state that restoring the keys can need, alone or with their namespace, and returns the keys with their links. With the reader
+ * of `HeldStates`, these states outlast a compaction. The newest deletions are read first, and those that expire by design last.
+ * @throws what the reader throws; `cancelled`.
+ */
+export async function readLinks(
+  reader: KeyspaceReader,
+  keys: readonly FoundDeletion[],
+  options: CallOptions,
+): Promise<readonly LinkedDeletion[]> {
+  const wanted = keys
+    .filter(({ isValueMissing }) => !isValueMissing)
+    .sort((a, b) => Number(a.isExpired) - Number(b.isExpired) || Number(b.leftRevision - a.leftRevision))
+    .map(deleted => ({ deleted, key: deleted.key, revision: deleted.leftRevision }));
+  const links = new Map<FoundDeletion, ObjectLinks>();
+  const others = wanted.filter(({ key }) => !namespaceOfKey(key, reader.etcdPrefixes));
+  for (const objects of others.length < wanted.length ? [wanted, others] : [wanted]) {
+    let bytes = 0;
+    for await (const { former, state } of usableStates(reader, objects, options)) {
+      if (state) {
+        links.set(former.deleted, linksOf(state.keyValue.value));
+        bytes += state.keyValue.value.length;
+      }
+      if (bytes > maxReadBytes) {
+        break;
+      }
+    }
+  }
+  return keys.map(each => ({ ...each, links: links.get(each) }));
+}
+
+/** Controllers delete these in every rollout and after every run of a CronJob. */
+const replaced: ReadonlySet<string> = new Set(['pods', 'replicasets', 'controllerrevisions', 'endpointslices', 'jobs']);
+/** Owners can name each other in a circle. */
+const maxLevels = 16;
+
+/** Returns the groups, the newest first. */
+export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: EtcdPrefixes): readonly DeletionGroup[] {
+  const byKey = new Map(keys.map(each => [keyText(each.key), each]));
+  const byUid = new Map(keys.map(each => [each.links?.uid, each]));
+  const parentOf = ({ key, links }: LinkedDeletion) => {
+    const place = placeOfStoredKey(key, etcdPrefixes);
+    const above = Object.values(place ? whatItDependsOn(place) : {}).map(each => byKey.get(keyText(each)));
+    return [...above, ...(links?.owners ?? []).map(({ uid }) => byUid.get(uid))].find(Boolean);
+  };
+  const parents = new Map(keys.map(each => [each, each.isExpired ? undefined : parentOf(each)]));
+  const causeOf = (deleted: LinkedDeletion) => {
+    let cause = deleted;
+    for (let level = 0; level < maxLevels; level++) {
+      cause = parents.get(cause) ?? cause;
+    }
+    return cause;
+  };
+  const isRoutine = ({ key, links, isExpired }: LinkedDeletion) => {
+    const { resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
+    const isReplaced = replaced.has(resource) && links?.owners.some(({ isController }) => isController);
+    return Boolean(isExpired || isReplaced || links?.isManaged || isInternal(key, etcdPrefixes));
+  };
+  const caused = [...groupBy(keys, causeOf)].map(([cause, own]) => groupOf(own, cause, isRoutine(cause)));
+  // The keys that are missing since the end of a file have one revision, but no common cause.
+  const together = groupBy(caused, group =>
+    group.keys.length > 1 || group.cause?.isAfterEnd ? group : `${group.revision} ${group.isRoutine}`,
+  );
+  return [...together.values()]
+    .flatMap(groups =>
+      groups.length === 1
+        ? groups
+        : groupOf(
+            groups.flatMap(each => each.keys),
+            undefined,
+            groups[0]?.isRoutine,
+          ),
+    )
+    .sort((a, b) => Number(b.revision - a.revision));
+}
+
+export function groupOf(
+  keys: readonly LinkedDeletion[],
+  cause: LinkedDeletion | undefined,
+  isRoutine = false,
+): DeletionGroup {
+  const revision = keys.reduce((last, { leftRevision }) => (leftRevision > last ? leftRevision : last), 0n) + 1n;
+  return { cause, keys: keys.toSorted((a, b) => compareBytes(a.key, b.key)), revision, isRoutine };
+}
+
+/** Returns a text such as "Namespace billing, 12 objects". */
+export function groupText({ cause, keys }: DeletionGroup, etcdPrefixes: EtcdPrefixes): string {
+  if (!cause) {
+    const [first = emptyBytes, last = emptyBytes] = [keys[0]?.key, keys.at(-1)?.key];
+    const shared = first.findIndex((byte, index) => byte !== last[index]);
+    return `${shownKey(shared < 0 ? first : first.subarray(0, shared))}*, ${keysText(keys.length)}`;
+  }
+  const object = objectOfKey(cause.key, etcdPrefixes);
+  const name = object
+    ? objectText({ ...object, kind: kindOfResource(object.resource) ?? resourceNameOf(object) })
+    : shownKey(cause.key);
+  return keys.length === 1 ? name : l10n.t('{0}, {1} objects', name, numberText(keys.length));
+}

@@ -1,0 +1,297 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { timeOfRevision } from '../../../capabilities/history/revisionTimes';
+import { prefixesOfSources } from '../../../capabilities/knownRegistries';
+import {
+  type DeletedRow,
+  deletedRows,
+  describeLogCopy,
+  findExisting,
+  groupOf,
+  groupText,
+  locateDeleted,
+  maxReadBytes,
+  revisionBeforeDeletions,
+  type SearchedSource,
+} from '../../../capabilities/recovery';
+import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
+import { areSameClusters } from '../../../capabilities/sameCluster';
+import { keyQuery } from '../../../capabilities/search/keyQuery';
+import { type Source, withHeldStates } from '../../../capabilities/source';
+import { emptyBytes, startsWithBytes } from '../../../core/base/bytes';
+import { throwIfAborted } from '../../../core/base/errors';
+import { HeldStates } from '../../../core/keyspace/history/heldStates';
+import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
+import { keyText } from '../../../core/keyspace/keyText';
+import { commands } from '../../../manifest/commands';
+import { errorSentence } from '../../../report/errors/errorSentences';
+import { auditLogOf } from '../../shared/connections/auditLogs';
+import { connectedSource, otherFiles } from '../../shared/connections/connectedSource';
+import { type Connections, isReadOnly } from '../../shared/connections/connection';
+import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
+import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import type { ReportKind } from '../../shared/panels/reportTabs';
+import type { Services } from '../../shared/services';
+import { isDeletionTarget, type KeysTarget } from '../../shared/targets/keyTarget';
+import { requireGeneration } from '../../shared/writes/clusterChanges';
+import { restoreKey } from '../restore/restoreKey';
+import { restoreKeys } from '../restore/restoreKeys';
+import { openLogFile } from '../wal/openLog';
+import { type DeletedContent, deletedView, maxRows } from './deletedView';
+
+/** Which deletions the page lists. */
+interface Selection {
+  readonly prefix: Uint8Array;
+  /** Only these keys, by `keyText`, and what to call them. */
+  readonly only?: { readonly keys: ReadonlySet<string>; readonly name: string };
+  /** Set for an opened row: each key of this source has a row of its own. */
+  readonly openedIn?: string;
+  /** A text for `keyQuery`. */
+  readonly text?: string;
+  readonly hasRoutine?: boolean;
+}
+
+interface Found extends Pick<DeletedContent, 'name' | 'sources' | 'etcdPrefixes' | 'copy'> {
+  readonly connectionId: string;
+  /** The cluster in which the keys are missing; absent for a file without one. */
+  readonly clusterId: string | undefined;
+  /** That of the cluster. A restored one uses the same revisions for other values. */
+  readonly generation: number | undefined;
+  readonly held: HeldStates;
+}
+
+type Page = Found & DeletedContent & { readonly selection: Selection };
+
+/** The page Deleted: what a cluster has lost, from its history and from the open files, with the values held until the page closes. */
+export function deletedPage(services: Services): ReportKind<Page> {
+  const title = l10n.t('Deleted');
+  const open = new Map<string, Page>();
+  return {
+    icon: 'history',
+    title,
+    tabTitle: name => l10n.t('Deleted: {0}', name),
+    closesWithConnection: true,
+    view: ({ content }) => deletedView(content),
+    run: async target => {
+      const { configuration } = (await chooseConnection(services, target, { title })) ?? {};
+      if (!configuration) {
+        return undefined;
+      }
+      const { prefix = emptyBytes, keys } = isDeletionTarget(target) ? target : {};
+      const only = keys && { keys: new Set(keys.map(keyText)), name: l10n.t('Selection') };
+      const content = await search(services, configuration.id, { prefix, only }, open.get(configuration.id));
+      open.set(configuration.id, content);
+      return { configuration, content };
+    },
+    act: async (action, { connectionId, content }, change) => {
+      const next = await act(services, action, content);
+      if (next && open.has(connectionId)) {
+        open.set(connectionId, next);
+        change(next);
+      }
+    },
+    closed: ({ connectionId, content }) => {
+      open.delete(connectionId);
+      services.heldValues.release(keyValue => content.held.find(keyValue.key, keyValue.modRevision) === keyValue);
+    },
+  };
+}
+
+async function search(
+  services: Services,
+  connectionId: string,
+  selection: Selection,
+  before: Found | undefined,
+): Promise<Page> {
+  const { connections, log } = services;
+  const source = await connectedSource(connections, connectionId);
+  const cluster = source.store ? source : await clusterOfFile(connections, source);
+  const { generation, configuration } = cluster ?? {};
+  const earlier = source.store && before?.generation === generation ? before : undefined;
+  const held = earlier?.held ?? new HeldStates(maxReadBytes);
+  return withCancellableProgress(l10n.t('Searching for deleted keys'), undefined, async (_report, signal) => {
+    const options = { prefix: selection.prefix, held, signal, auditLog: await auditLogOf(connectionId, signal) };
+    const sources = [
+      await locateDeleted(source, cluster ?? source, { ...options, earlier: earlier?.sources[0]?.keys }),
+    ];
+    const files = source.store ? otherFiles(connections, connectionId) : [];
+    for (const file of files) {
+      const { id, name } = file.configuration;
+      const unreadable = (error: unknown): SearchedSource => {
+        throwIfAborted(signal);
+        log.error(`Searching ${id}`, error);
+        const gaps = [errorSentence(error, connections)];
+        return { connectionId: id, name, kind: file.kind, keys: [], hasDiverged: false, relation: 'unknown', gaps };
+      };
+      sources.push(await locateDeleted(file, source, options).catch(unreadable));
+    }
+    const { name, ssh } = source.configuration;
+    const copy =
+      source.store && !source.store.isKine ? await describeLogCopy(source.store, { signal }, ssh) : undefined;
+    const etcdPrefixes = await prefixesOfSources(source, ...files);
+    const found = { connectionId, clusterId: configuration?.id, generation, name, sources, etcdPrefixes, copy, held };
+    return select(services, found, selection, signal);
+  });
+}
+
+/** Returns the connected cluster that a file is from, if possible by a connection that allows writes. */
+async function clusterOfFile({ all }: Connections, file: Source): Promise<Source | undefined> {
+  for (const { source } of all.toSorted((a, b) => Number(isReadOnly(a)) - Number(isReadOnly(b)))) {
+    if (source?.store && (await areSameClusters(file, source))) {
+      return source;
+    }
+  }
+  return undefined;
+}
+
+/** The time of a deletion is read once, because a compaction also removes the Leases that show it. */
+const knownTimes = new WeakMap<HeldStates, Map<string, TimeSpan | undefined>>();
+let editions = 0;
+
+async function select(
+  { connections }: Services,
+  found: Found,
+  selection: Selection,
+  signal?: AbortSignal,
+): Promise<Page> {
+  const { etcdPrefixes, held } = found;
+  const { prefix, only, openedIn, text = '', hasRoutine } = selection;
+  const { matches } = keyQuery(text, etcdPrefixes);
+  const matching = deletedRows(
+    found.sources.filter(({ connectionId }) => connectionId === (openedIn ?? connectionId)),
+    key => startsWithBytes(key, prefix) && (only?.keys.has(keyText(key)) ?? true),
+    etcdPrefixes,
+  ).flatMap(row =>
+    !openedIn && (text === '' || (row.cause && matches(row.cause.key)))
+      ? row
+      : row.keys.filter(({ key }) => matches(key)).map(each => ({ ...row, ...groupOf([each], each, row.isRoutine) })),
+  );
+  const isListed = ({ isRoutine }: DeletedRow) => hasRoutine || !isRoutine;
+  const times = knownTimes.get(held) ?? new Map<string, TimeSpan | undefined>();
+  knownTimes.set(held, times);
+  const rows: DeletedContent['rows'][number][] = [];
+  for (const row of matching.filter(isListed)) {
+    const id = `${row.source.connectionId} ${row.revision}`;
+    const reader = connections.find(row.source.connectionId)?.source?.reader;
+    if (reader && rows.length < maxRows && !times.has(id)) {
+      times.set(id, await timeOfRevision(reader, row.revision, { signal }));
+    }
+    rows.push({ ...row, time: times.get(id) });
+  }
+  const reader =
+    text !== '' && matching.length === 0 ? connections.find(found.connectionId)?.source?.reader : undefined;
+  return {
+    ...{ ...found, selection, rows, edition: ++editions, isPartlyHeld: held.isFull },
+    filter: [keyText(prefix), only?.name, text].filter(Boolean).join(' · '),
+    routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
+    existing: reader && (await findExisting(reader, text, { signal })),
+  };
+}
+
+/** Returns what the page shows next, if that is different. An action without the number of a row is about all rows. */
+async function act(services: Services, action: string, page: Page): Promise<Page | undefined> {
+  const { connectionId, selection } = page;
+  const [name, index] = action.split(' ');
+  const again = (next = selection) => search(services, connectionId, next, page);
+  const rows = index === undefined ? page.rows : page.rows.slice(Number(index), Number(index) + 1);
+  const [row] = rows;
+  switch (name) {
+    case 'search':
+      return again();
+    case 'all':
+      return again({ prefix: emptyBytes });
+    case 'routine':
+      return select(services, page, { ...selection, hasRoutine: true });
+    case 'filter': {
+      const prompt = l10n.t('What was deleted? For example: app-config, cm -n shop, /app/');
+      const text = await showInputBox({ title: l10n.t('Deleted'), prompt, value: selection.text });
+      return text === undefined ? undefined : select(services, page, { ...selection, text: text.trim() });
+    }
+    case 'openLog':
+    case 'openSnapshot':
+      return (await (name === 'openLog' ? openLogFile(undefined) : run(commands.openSnapshot))) ? again() : undefined;
+    case 'saveSnapshot':
+      return void (await run(commands.saveSnapshot, { connectionId }));
+    case 'existing':
+      return void (await run(commands.openKey, { connectionId, key: page.existing?.first }));
+    default:
+      if (name === 'open' && row && row.keys.length > 1) {
+        const only = {
+          keys: new Set(row.keys.map(({ key }) => keyText(key))),
+          name: groupText(row, page.etcdPrefixes),
+        };
+        return select(services, page, {
+          prefix: selection.prefix,
+          only,
+          openedIn: row.source.connectionId,
+          hasRoutine: true,
+        });
+      }
+      await (row &&
+        actOnKeys(services, name, page, {
+          ...row,
+          ...groupOf(
+            rows.flatMap(({ keys }) => keys),
+            undefined,
+          ),
+        }));
+      return name === 'restore'
+        ? again().catch(error => void services.log.error('Searching for deleted keys', error))
+        : undefined;
+  }
+}
+
+function run(command: string, target?: object): Thenable<unknown> {
+  return vscode.commands.executeCommand(command, target);
+}
+
+async function actOnKeys(
+  services: Services,
+  action: string | undefined,
+  page: Page,
+  { source: searched, keys }: DeletedRow,
+): Promise<void> {
+  const { connections, heldValues } = services;
+  const { connectionId } = searched;
+  const connected = await connectedSource(connections, connectionId);
+  if (page.clusterId) {
+    requireGeneration(connections, page.clusterId, page.generation);
+  }
+  const held = connected.store && page.held;
+  const first = keys[0] as ListedDifference;
+  if (action === 'open') {
+    const target = { connectionId, key: first.key, revision: first.leftRevision };
+    const keyValue = held?.find(target.key, target.revision);
+    if (keyValue) {
+      heldValues.hold(target, target.revision, keyValue);
+    }
+    await run(commands.openKey, target);
+  } else if (action === 'manifests') {
+    const past = keys.map(({ key, leftRevision: revision }) => ({ key, revision }));
+    await run(commands.exportManifests, { connectionId, keys: past, held } satisfies KeysTarget);
+  } else if (action === 'rebuild') {
+    const revision = await revisionBeforeDeletions(withHeldStates(connected, held), keys);
+    await (revision === undefined
+      ? showInformationMessage(
+          l10n.t(
+            'The deletion was requested before the history begins. Open a write-ahead log or an earlier snapshot.',
+          ),
+        )
+      : run(commands.rebuildSnapshot, { connectionId, revision: String(revision) }));
+  } else {
+    const to = page.clusterId ?? (await pickWritableConnection(connections, l10n.t('Restore To')))?.configuration.id;
+    if (to !== undefined) {
+      const { prefix } = page.selection;
+      const request = { left: { connectionId }, right: { connectionId: to }, prefix, held };
+      const { generation } = await connectedSource(connections, to);
+      await (keys.length === 1
+        ? restoreKey(services, request, first)
+        : restoreKeys(
+            services,
+            request,
+            { prefix, findsDeletedKeys: true, differences: keys, notes: searched.gaps },
+            generation,
+          ));
+    }
+  }
+}

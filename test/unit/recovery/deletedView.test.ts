@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { groupText, readLinks } from '../../../src/capabilities/recovery/deleted/deletionGroups';
+import {
+  deletedRows,
+  locateDeleted,
+  type SearchedSource,
+} from '../../../src/capabilities/recovery/deleted/locateDeleted';
+import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
+import { HeldStates } from '../../../src/core/keyspace/history/heldStates';
+import { openFileSource } from '../../../src/sources/openFileSource';
+import { deletedKey, searchedSource, viewOfDeleted } from '../../support/deletedKeys';
+import { WrittenHistory } from '../../support/recordedIncidents';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+describe('the page Deleted', () => {
+  const rowsOf = (...sources: readonly SearchedSource[]) =>
+    viewOfDeleted(sources).sections[0]?.table?.rows.map(row => row.join(' | '));
+  const inIncident = async (name: string) => {
+    const log = await openFileSource(join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`));
+    const source = await locateDeleted(log, log, { prefix: emptyBytes, held: new HeldStates(0) }).finally(() =>
+      log.close(),
+    );
+    assert.ok(source.keys.length > 0);
+    return deletedRows([source], () => true, undefined)
+      .flatMap(row => (row.isRoutine ? [] : groupText(row, undefined)))
+      .join('\n');
+  };
+
+  it('has one row for each cause in real incidents, and none for the Pods of a rollout', async function () {
+    this.timeout(60_000);
+    assert.equal(await inIncident('bad-rollout'), '');
+    assert.match(await inIncident('namespace-deleted'), /^Namespace payments, \d+ objects$/);
+    assert.match(await inIncident('definition-removed'), /^CustomResourceDefinition \S+, \d+ objects$/);
+  });
+
+  it('lists a key once, with its latest value, and marks a larger group that has an older one', () => {
+    const [namespace, inside] = ['/registry/namespaces/a', '/registry/configmaps/a/b'];
+    assert.deepEqual(
+      rowsOf(
+        searchedSource('cluster'),
+        searchedSource('snapshot', deletedKey('/a', 3)),
+        searchedSource('wal', deletedKey('/a', 9)),
+      ),
+      ['/a | revision 9 | From: wal'],
+    );
+    assert.deepEqual(
+      rowsOf(
+        searchedSource('cluster', deletedKey(inside, 9)),
+        searchedSource('snapshot', deletedKey(namespace, 4), deletedKey(inside, 3)),
+      ),
+      [
+        'ConfigMap a/b | revision 9 | ',
+        'Namespace a, 2 objects | revision 4 | From: snapshot · a different row has later values',
+      ],
+    );
+  });
+
+  it('neither counts nor prefers a file that may be from a different cluster', () => {
+    const sources = [
+      searchedSource('cluster', deletedKey('/a', 3)),
+      { ...searchedSource('snapshot', deletedKey('/a', 9), deletedKey('/b', 9)), relation: 'unknown' as const },
+    ];
+    assert.deepEqual(rowsOf(...sources), [
+      '/a | revision 3 | ',
+      '/*, 2 keys | revision 9 | From: snapshot · may never have been in this cluster',
+    ]);
+    const { verdict, verdictActions } = viewOfDeleted(sources);
+    assert.deepEqual([verdict.sentence, verdictActions], ['1 deleted key was found', []]);
+  });
+
+  it('does not promise values that have not fitted into memory', async () => {
+    const held = new HeldStates(1500);
+    const history = new WrittenHistory(['/a', '/b'].map(key => [key, new Uint8Array(1000)]));
+    await readLinks(held.over(history), [deletedKey('/a', 3), deletedKey('/b', 4)], {});
+    assert.deepEqual([!!held.find(bytesFromText('/a'), 2n), !!held.find(bytesFromText('/b'), 3n)], [false, true]);
+    const { verdict, notice } = viewOfDeleted([searchedSource('cluster', deletedKey('/a', 3))], {
+      isPartlyHeld: held.isFull,
+    });
+    assert.doesNotMatch(verdict.detail, /stay available/);
+    assert.match(String(notice), /Save a snapshot now/);
+  });
+});
