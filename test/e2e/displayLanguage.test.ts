@@ -44,6 +44,6 @@ describe('a window in a different language', () => {
     const { page } = workbench();
     await panelPage(page).getByRole('navigation', { name: 'Pages' }).waitFor();
     await runCommand(page, 'etcd: Go to Key…');
-    await quickInput(page).getByText(`Go to Key: ${texts['Sample cluster']}`).waitFor();
+    await quickInput(page).getByText(`Go to Key · ${texts['Sample cluster']}`).waitFor();
   });
 });

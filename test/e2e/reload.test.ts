@@ -125,7 +125,7 @@ describe('a reload of the window', function () {
     const { page, screenshot } = workbench();
     const event = (hasText: string | RegExp) => panel().locator('.table-body [role="row"]:not([hidden])', { hasText });
     await runCommand(page, 'etcd: Watch…');
-    await quickInput(page).getByText('The prefix of the keys to watch').waitFor();
+    await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/watched/');
     await pick(page, 'From Now On');
     await panel().locator('.state-live').waitFor();

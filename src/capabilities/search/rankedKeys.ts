@@ -18,7 +18,7 @@ export class RankedKeys {
   compared = 0;
 
   constructor(
-    text: string,
+    private readonly text: string,
     private readonly etcdPrefixes: EtcdPrefixes,
   ) {
     this.query = keyQuery(text, this.etcdPrefixes);
@@ -45,7 +45,9 @@ export class RankedKeys {
     for (const key of page.keysWith(this.query.cluesIn(page.directory, onlyKinds))) {
       this.compared++;
       const match = this.query.matchOf(key);
-      const group = match === 'text' && describeRegistryKey(key, this.etcdPrefixes)?.what === 'event' ? 'event' : match;
+      const object = match === 'text' ? describeRegistryKey(key, this.etcdPrefixes) : undefined;
+      const group =
+        object?.what === 'event' ? 'event' : object?.name === this.text && !this.query.isForKubectl ? 'name' : match;
       if (group && !this.isFilled(group)) {
         this.groups[group].push(key);
       }

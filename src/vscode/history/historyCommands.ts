@@ -5,18 +5,18 @@ import { readPast } from '../../core/keyspace/readKey';
 import { lineOfChange } from '../../core/kubernetes/blame/fieldLines';
 import { readNodesInThread } from '../../core/kubernetes/thread';
 import { commands } from '../../manifest/commands';
-import { keyFromInput, lastSegment, prefixProblem } from '../../report/keyInput';
-import { numberText, shortened } from '../../report/messageText';
-import { shownSource } from '../shared/connections/connectedSource';
+import { lastSegment } from '../../report/keyInput';
+import { numberText } from '../../report/messageText';
 import { askRevision } from '../shared/dialogs/askRevision';
 import { chooseConnection, pickConnection } from '../shared/dialogs/chooseConnection';
-import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
+import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { pickKey } from '../shared/keyPicker/keyPicker';
 import type { Services } from '../shared/services';
 import { givenTarget } from '../shared/targets/commandTarget';
 import { titleOfDocument } from '../shared/targets/documentTitle';
 import type { KeyTarget } from '../shared/targets/keyTarget';
+import { isKeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
-import { isObjectSearch, type SearchTarget } from '../shared/targets/objectSearch';
 import type { HistoryView } from './historyView';
 
 /** In bytes. Parsing a larger value would delay its diff. */
@@ -63,23 +63,8 @@ export async function showHistory(services: Services, view: HistoryView, given: 
 async function askForKey(services: Services): Promise<KeyTarget | undefined> {
   const title = l10n.t('Show History');
   const connection = await chooseConnection(services, undefined, { title });
-  const typed =
-    connection &&
-    (await showInputBox({
-      title: `${title}: ${shortened(connection.configuration.name)}`,
-      prompt: l10n.t('The full key, even if it was deleted, or an existing object as for kubectl: deploy/web -n shop.'),
-      validateInput: text => prefixProblem(text),
-    }));
-  if (!connection || !typed) {
-    return undefined;
-  }
-  const connectionId = connection.configuration.id;
-  if (await isObjectSearch((await shownSource(services.connections, connectionId)).reader, typed)) {
-    const search: SearchTarget = { connectionId, query: typed, showsHistory: true };
-    await vscode.commands.executeCommand(commands.searchKeys, search);
-    return undefined;
-  }
-  return { connectionId, key: keyFromInput(typed) };
+  const target = connection && (await pickKey(services, connection.configuration, { title, use: 'past' }));
+  return isKeyTarget(target) ? target : undefined;
 }
 
 /**

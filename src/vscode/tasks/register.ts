@@ -15,7 +15,9 @@ const load = () => import('.');
  */
 export function register(services: Services, declared: readonly DeclaredCommand[]): Disposable {
   return vscode.Disposable.from(
-    registerCommand(services, commands.allTasks, async target => (await load()).showAllTasks(declared, target)),
+    registerCommand(services, commands.allTasks, async target =>
+      (await load()).showAllTasks(services, declared, target),
+    ),
     ...declared.flatMap(({ command, capability }) =>
       capability
         ? registerReport(services, command.replace('etcdscope.', '') as CommandName, capability, async () =>

@@ -7,11 +7,10 @@ import type { KeyRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable, readablePrefixes } from '../../core/keyspace/readableKeyspace';
 import { keyScheme } from '../../manifest/ids';
-import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
-import { prefixFromInput, prefixProblem } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { isCluster } from '../../report/connectionConfiguration';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
+import { showQuickPick } from '../shared/dialogs/dialogs';
+import { pickKey } from '../shared/keyPicker/keyPicker';
 import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
@@ -38,18 +37,8 @@ export async function askScope(services: Services, target: unknown): Promise<Wat
     applies: isCluster,
     none: l10n.t('There is no connection to a cluster. Add one first.'),
   });
-  return connection && askPrefix(services, connection.configuration);
-}
-
-async function askPrefix(services: Services, { id, name }: ConnectionConfiguration): Promise<WatchScope | undefined> {
-  const typed = await showInputBox({
-    title: l10n.t('Watch: {0}', shortened(name)),
-    prompt: l10n.t('The prefix of the keys to watch. Leave empty for all keys.'),
-    // The whole value is selected, so that typing replaces it.
-    value: keyText(suggestedPrefix(services, id)),
-    validateInput: text => prefixProblem(text),
-  });
-  return typed === undefined ? undefined : { connectionId: id, prefix: prefixFromInput(typed) };
+  const text = connection && keyText(suggestedPrefix(services, connection.configuration.id));
+  return connection && pickKey(services, connection.configuration, { title: l10n.t('Watch'), text, use: 'watch' });
 }
 
 /** Returns the prefix or key of the selected row in the etcd view; otherwise, the key of the active editor. */

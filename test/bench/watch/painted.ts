@@ -48,7 +48,7 @@ export async function painted({ rate, seconds }: PaintedOptions): Promise<void> 
       await openViewContainer(page, 'etcd');
       await treeRow(page, 'bench').waitFor();
       await runCommand(page, 'etcd: Watch…');
-      await quickInput(page).getByText('Prefix of the keys to watch').waitFor();
+      await quickInput(page).getByText('Use What Was Typed').waitFor();
       await enterText(page, prefix);
       await pick(page, 'From Now On');
       const panel = panelPage(page);

@@ -48,7 +48,7 @@ describe('a user of kubectl', () => {
   it('finds a Service by its short name, and reveals it in its namespace', async () => {
     const { page, screenshot } = workbench();
     await runCommand(page, 'etcd: Go to Key…');
-    await quickInput(page).getByText('Go to Key: production').waitFor();
+    await quickInput(page).getByText('Go to Key · production').waitFor();
     await enterText(page, 'svc');
     await quickInput(page).getByText('svc-settings').waitFor();
     assert.deepEqual(await pickLabels(page), ['ledger', 'svc-settings']);

@@ -220,7 +220,7 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       const { page } = workbench();
       await clickRow(treeRow(page, 'config'));
       await runCommand(page, 'etcd: Watch…');
-      await quickInput(page).getByText('Prefix of the keys to watch').waitFor();
+      await quickInput(page).getByText('Use What Was Typed').waitFor();
       assert.equal(await quickInput(page).locator('input').first().inputValue(), '/config/');
       await acceptInput(page);
       await pick(page, 'From Now On');

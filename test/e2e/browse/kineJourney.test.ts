@@ -53,7 +53,7 @@ describe('browsing a k3s without an etcd', () => {
   it('watches', async () => {
     const { page } = workbench();
     await runCommand(page, 'etcd: Watch…');
-    await quickInput(page).getByText('Prefix of the keys to watch').waitFor();
+    await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/registry/');
     await pick(page, 'From Now On');
     await panelPage(page).locator('.state-live').waitFor();

@@ -71,7 +71,6 @@ describe('the Overview of one of several clusters', () => {
     const { page } = workbench();
     await overview().getByRole('button', { name: 'Find an object' }).click();
     await quickInput(page).getByPlaceholder('What do you want to do').fill('plain-opaque');
-    await pick(page, 'Find an Object with This Name');
     await quickInput(page).locator('.label-name', { hasText: 'plain-opaque' }).first().waitFor();
     await page.keyboard.press('Escape');
   });

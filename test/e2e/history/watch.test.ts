@@ -66,7 +66,7 @@ describe('watching keys', () => {
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'kubernetes-a').waitFor();
     await runCommand(page, 'etcd: Watch…');
-    await quickInput(page).getByText('Prefix of the keys to watch').waitFor();
+    await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/registry/');
     await quickInput(page).getByText('From Now On').waitFor();
     await screenshot('watch start');
@@ -155,7 +155,7 @@ describe('watching keys', () => {
     const { page, screenshot } = workbench();
     await compact();
     await runCommand(page, 'etcd: Watch…');
-    await quickInput(page).getByText('Prefix of the keys to watch').waitFor();
+    await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/registry/');
     // With "or Time", if times are known.
     const start = /From a Revision.*…/;

@@ -28,7 +28,7 @@ describe('more keys than a list shows', function () {
   after(() => cluster?.stop());
 
   it('are searched with an example that is not from Kubernetes, and counted as "at least"', async function () {
-    const pick = await quickPickOf(this, commands.searchValues, target, true);
+    const pick = await quickPickOf(this, commands.searchValues, target);
     await eventually('the number of keys', () => assert.match(pick.title ?? '', /50,001 keys/));
     assert.match(pick.placeholder ?? '', /rollout > 50/);
     pick.hide();

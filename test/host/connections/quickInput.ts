@@ -40,11 +40,8 @@ export function closeUntilEnd(command: Thenable<unknown>): Promise<void> {
   });
 }
 
-/**
- * Runs a command, and returns the quick pick that it leaves open.
- * @param waitsForChoice True for a command that only ends when its quick pick is closed.
- */
-export async function quickPickOf(context: Mocha.Context, command: string, target?: object, waitsForChoice = false) {
+/** Runs a command, and returns the quick pick that it opens. */
+export async function quickPickOf(context: Mocha.Context, command: string, target?: object) {
   if (process.env.ETCDSCOPE_HOST_EXTENSION === 'packaged') {
     skip(context, 'quick picks can only be read from an extension under development');
   }
@@ -57,8 +54,8 @@ export async function quickPickOf(context: Mocha.Context, command: string, targe
   };
   Object.assign(vscode.window, { createQuickPick: create });
   try {
-    const ended = vscode.commands.executeCommand(command, target);
-    await (waitsForChoice ? eventually('the quick pick', () => created.length > 0) : ended);
+    void vscode.commands.executeCommand(command, target);
+    await eventually('the quick pick', () => created.length > 0);
   } finally {
     Object.assign(vscode.window, { createQuickPick: original });
   }

@@ -125,7 +125,6 @@ describe('the keys that a search has kept', function () {
         this,
         commands.goToKey,
         { connectionId: 'writable', prefix: bytesFromText('/many/') },
-        true,
       );
       await eventually('the age in the title', () => assert.match(pick.title ?? '', / · as read \d+ seconds ago$/));
       assert.deepEqual([rows(), pick.busy], [['a/ 1,000 keys', 'b/ 51,000 keys'], true]);

@@ -13,9 +13,9 @@ import {
 } from '../../../capabilities/history';
 import { parseTime } from '../../../capabilities/history/resolveRevision';
 import { type JournalEntry, journalSection } from '../../../capabilities/history/whatChanged/journal';
-import { resolveName } from '../../../capabilities/search/resolveName';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
+import { isRecord } from '../../../core/base/isRecord';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -33,11 +33,13 @@ import { auditLogOf } from '../../shared/connections/auditLogs';
 import { connectedSource, readableParts } from '../../shared/connections/connectedSource';
 import { programTools } from '../../shared/connections/remotePrompts';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { askForFile } from '../../shared/dialogs/saveText';
+import { pickKey } from '../../shared/keyPicker/keyPicker';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
+import { isKeyTarget } from '../../shared/targets/keyTarget';
 import { missingUri, uriFromKey } from '../../shared/targets/keyUri';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
 import { openAuditLog } from '../openAuditLog';
@@ -92,7 +94,7 @@ export function whatChangedPage(services: Services): ReportKind<ShownStory | Sho
         }
         return { configuration, content: { sentence: errorSentence(error, services.connections), journal } };
       }
-      const span = await askSpan(services, connection);
+      const span = isRecord(target) && target.hasAllHistory === true ? {} : await askSpan(services, connection);
       return span && { configuration, content: await read(services, configuration.id, { input: { ...span, prefix } }) };
     },
   };
@@ -107,9 +109,11 @@ export function whyPage(services: Services): ReportKind<ShownStory | ShownOutage
     run: async given => {
       const target = givenTarget(given);
       const connection = await chooseConnection(services, target ?? given, { title: whyCapability.title });
-      const prompt = l10n.t('The object as for kubectl, such as deploy/web -n shop');
-      const object =
-        connection && (target ? keyText(target.key) : await showInputBox({ title: whyCapability.title, prompt }));
+      const picked =
+        target ??
+        (connection &&
+          (await pickKey(services, connection.configuration, { title: whyCapability.title, use: 'past' })));
+      const object = isKeyTarget(picked) && keyText(picked.key);
       if (!connection || !object) {
         return undefined;
       }
@@ -248,11 +252,7 @@ async function read(
     };
     return object === undefined
       ? whatChangedCapability.run(source, input, context)
-      : whyCapability.run(
-          source,
-          { object: keyText((await resolveName(source, object, { signal })).key), limit: input.limit },
-          context,
-        );
+      : whyCapability.run(source, { object, limit: input.limit }, context);
   });
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
   const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];

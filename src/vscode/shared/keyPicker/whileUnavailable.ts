@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isOutage } from '../../../core/base/errors';
-import type { Connections } from '../../shared/connections/connection';
+import type { Connections } from '../connections/connection';
 
 /** Milliseconds between attempts, and their number: a list can be left open for days. */
 const pause = 3000;
