@@ -59,7 +59,8 @@ export async function withResolvedName(
     (describeRegistryKey(prefixFromInput(typed), source.etcdPrefixes) ?? { namespace: '' }).namespace === namespace;
   // This loads the schema, which the help and most checks do not need.
   const { resolveName } = await import('./search');
-  const { key, kind } = await resolveName(source, isKeyInScope ? typed : text, { use, other, signal: given.signal });
+  const result = await resolveName(source, isKeyInScope ? typed : text, { use, other, signal: given.signal });
+  const { key, kind } = result;
   if (kind === 'typed' && scope !== '' && !isKeyInScope) {
     throw refusal('syntax');
   }
@@ -72,5 +73,5 @@ export async function withResolvedName(
   }
   const resolved = { ...rest, [id]: keyText(key) };
   given.completeness?.isAbout(kind === 'directory' ? [prefixRange(key)] : rangesOfInput(resolved));
-  return [resolved, { ...given, named: { key, kind }, ...(other && { openSource: async () => other }) }];
+  return [resolved, { ...given, named: result, ...(other && { openSource: async () => other }) }];
 }

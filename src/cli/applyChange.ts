@@ -47,7 +47,9 @@ export async function applyChange(
   }
   const { level = 'information', sentence, note } = outcome ?? {};
   if (isJson) {
-    const notes = consequences.flatMap(textOfSection).flatMap(line => line.replace(/^\s*(- )?/, '') || []);
+    const notes = consequences
+      .flatMap(section => textOfSection({ ...section, title: '' }))
+      .flatMap(line => line.replace(/^\s*(- )?/, '') || []);
     await terminal.write(
       jsonText({
         question,

@@ -97,7 +97,7 @@ export function defineCommand(name: CapabilityName, command: Command, capability
   command.addOption(new Option('-w, --write-out <format>').choices(outputs).hideHelp());
   if (effect === 'changes') {
     command.option('--yes', 'Makes the change. Without it, only the consequences are printed.');
-    command.option('--confirm <text>', 'What VS Code asks you to type, for production and for many keys.');
+    command.option('--confirm <text>', 'For production and for many keys: the text that a run without it asks for.');
   } else {
     command.option('--out <file>', 'Writes the output to a file that only you can read, completely or not at all.');
     if (!capability.fails) {
@@ -112,6 +112,13 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     const given = command.opts();
     const options: Options = { ...given, output: given.writeOut ?? given.output };
     session.isJson = ['json', 'jsonl', 'record'].includes(options.output ?? '');
+    if (
+      naming &&
+      command.args.some(word => word !== word.trim() || word === '') &&
+      (command.args.length > 1 || given.namespace || given.allNamespaces)
+    ) {
+      throw new UsageError('A part of the name is empty. Check the variables in the command.');
+    }
     const args = naming && command.args.length > 1 ? [command.args.join(' ')] : command.args;
     const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])) };
     const files = args.slice(positional.length);
@@ -123,7 +130,7 @@ export function defineCommand(name: CapabilityName, command: Command, capability
 function optionOf(name: string, { type, description, choices, isRequired = false }: InputField): Option {
   const value = { flag: '', texts: ' <text>', count: ' <number>' }[type as string] ?? ` <${type}>`;
   // As in kubectl.
-  const short = { namespace: '-n, ', allNamespaces: '-A, ' }[name] ?? '';
+  const short = { namespace: '-n, ', allNamespaces: '-A, ', file: '-f, ' }[name] ?? '';
   const option = new Option(
     `${short}${optionName(name)}${value}`,
     isRequired ? `Required. ${description}` : description,

@@ -20,10 +20,13 @@ const groups: Readonly<Record<string, string>> = {
   access: 'Lists and changes users, roles and permissions, or enables authentication.',
 };
 
-/** Commands of etcdctl that users type out of habit, each with the equivalent of etcdscope. */
+/** Commands of etcdctl and kubectl that users type out of habit, each with the equivalent of etcdscope. */
 const habits: readonly (readonly [RegExp, string])[] = [
   [/^get .*--prefix/, 'list PREFIX --recursive, or etcdscope export PREFIX for the values'],
   [/--rev\b/, 'COMMAND --at REVISION'],
+  [/^describe\b/, 'get TYPE/NAME, or etcdscope why TYPE/NAME'],
+  [/ (-l|--selector)\b/, "search 'metadata.labels.app = web' --in fields"],
+  [/^(-n|--namespace|-A)\b/, 'COMMAND -n NAMESPACE'],
   [/^defrag\b/, 'defragment'],
   [/^del\b/, 'delete'],
   [/^endpoint health\b/, 'health'],

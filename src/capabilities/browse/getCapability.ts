@@ -14,17 +14,17 @@ import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { numberReadings } from '../../core/kubernetes/render/numberReadings';
 import { renderJson, renderYaml } from '../../core/kubernetes/render/renderValue';
 import { keyFromInput } from '../../report/keyInput';
-import { nameText, numberText, textLanguage } from '../../report/messageText';
+import { keysText, nameText, numberText, textLanguage } from '../../report/messageText';
 import { quantityText } from '../../report/quantityText';
 import type { ReportView } from '../../report/reportView';
-import { jsonText } from '../../report/writers/dataFormats';
+import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
 import { namespaceFields, objectField } from '../namedInput';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { editModeOf } from '../values/documentFormat';
-import { listCapability } from './listCapability';
+import { type Listing, listCapability } from './listCapability';
 
 const input = inputOf({
   key: objectField(),
@@ -57,7 +57,11 @@ async function run(source: Source, input: Input, context: RunContext): Promise<R
   const { keyValues, revision } = await reader.range({ key }, context);
   const [stored] = keyValues;
   if (!stored) {
-    throw new EtcdscopeError('key.notFound', { key: input.key, isUncertain: isIncompleteAt(reader, revision) });
+    throw new EtcdscopeError('key.notFound', {
+      key: input.key,
+      lastRevision: context.named?.lastRevision,
+      isUncertain: isIncompleteAt(reader, revision),
+    });
   }
   return readValue(source, stored, revision, input, context);
 }
@@ -103,7 +107,7 @@ function lineEndText(content: DecodedValue): string {
   return isLineWithEnd(content) ? l10n.t('The stored value ends with a line break.') : '';
 }
 
-export const getCapability: Capability<'keyspace', Input, ReadValue> = {
+export const getCapability: Capability<'keyspace', Input, ReadValue | Listing> = {
   title: l10n.t('Open Key'),
   description: l10n.t('Prints the value of a key. Kubernetes objects are decoded, as kubectl shows them.'),
   needs: 'keyspace',
@@ -111,8 +115,11 @@ export const getCapability: Capability<'keyspace', Input, ReadValue> = {
   // A key that the log has is current, and a missing one is an error.
   ignoredGaps: ['startsLate'],
   input,
-  run,
-  report: valueView,
+  run: (source, input, context) =>
+    context.named?.kind === 'directory'
+      ? listCapability.run(source, { prefix: input.key, at: input.at }, context)
+      : run(source, input, context),
+  report: result => ('entries' in result ? listCapability.report(result) : valueView(result)),
   takesDirectory: true,
   preferredStream: 'value',
   streams: {
@@ -179,13 +186,13 @@ function asKubectl(format: 'json' | 'yaml') {
     }
     const reader = await readerAt(source.reader, input.at, context);
     const isJson = format === 'json';
-    let count = 0;
+    let [count, omitted] = [0, 0];
     yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
     for await (const { keyValues, revision } of walkValues(reader, [context.named.key], { signal: context.signal })) {
       for (const stored of keyValues) {
         const read = await readValue(source, stored, revision, input, context);
         if (read.content.object === undefined) {
-          context.completeness?.omit(l10n.t('Objects that are encrypted or cannot be decoded are not listed.'));
+          omitted++;
           continue;
         }
         const item = checkedText(read).slice(0, -1).replaceAll('\n', '\n    ');
@@ -193,7 +200,19 @@ function asKubectl(format: 'json' | 'yaml') {
         count++;
       }
     }
-    yield isJson ? '\n  ]\n}\n' : count > 0 ? '\n' : ' []\n';
+    context.completeness?.omit(
+      ...(omitted > 0
+        ? [
+            l10n.t(
+              'Not listed, because they are corrupted, or require --encryption-configuration: {0}.',
+              keysText(omitted),
+            ),
+          ]
+        : []),
+    );
+    const gaps = context.completeness?.sentences ?? [];
+    const incomplete = gaps.length > 0 ? `,\n  "incomplete": ${jsonLine(gaps).trim()}` : '';
+    yield isJson ? `\n  ]${incomplete}\n}\n` : count > 0 ? '\n' : ' []\n';
   };
 }
 

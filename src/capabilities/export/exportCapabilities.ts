@@ -7,7 +7,7 @@ import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
-import { prefixFromInput } from '../../report/keyInput';
+import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions } from '../capability';
@@ -28,7 +28,11 @@ function streamOf(format: ExportFormat) {
     const options = readOptions(context);
     let last: Unexported = { withoutValue: 0 };
     let omitted = 0;
-    yield* exportKeys(await namedReader(reader, input.at, context), format, {
+    const named = await namedReader(reader, input.at, context);
+    if (context.named && (await countKeys(named, context.named.key, context)) === 0) {
+      context.completeness?.omit(noKeysText(context.named.key));
+    }
+    yield* exportKeys(named, format, {
       ...options,
       prefixes: [prefixFromInput(input.prefix ?? '')],
       onOmitted: () => omitted++,
@@ -87,9 +91,13 @@ export const exportCapability: Capability<
     verdict: { level: 'information', sentence: l10n.t('{0} to export', keysText(count)), detail: '' },
     sections: [],
   }),
-  formats: [{ ending: 'json', description: l10n.t('all numbers'), write: jsonText }],
   preferredStream: 'jsonl',
-  streams: { jsonl: streamOf('jsonLines'), yaml: streamOf('yaml'), script: streamOf('script') },
+  streams: {
+    json: streamOf('jsonLines'),
+    jsonl: streamOf('jsonLines'),
+    yaml: streamOf('yaml'),
+    script: streamOf('script'),
+  },
 };
 
 const manifestsInput = inputOf({

@@ -1,6 +1,7 @@
 import { EtcdscopeError, throwUnless } from '../../core/base/errors';
 import type { CallOptions } from '../../core/base/keyValue';
 import { countKeys } from '../../core/keyspace/countKeys';
+import type { Deletion } from '../../core/keyspace/history/deletedKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { nearestName } from '../../core/kubernetes/encode/nearestName';
@@ -15,14 +16,16 @@ export interface Named {
   readonly key: Uint8Array;
   /** `typed` if the text is itself the key or the prefix. A `directory` has all objects of a type, or those in one namespace. */
   readonly kind: 'typed' | 'object' | 'directory';
+  /** For a deleted object, the revision that has its last value. */
+  readonly lastRevision?: bigint | undefined;
 }
 
 export interface NameOptions extends CallOptions {
   /**
-   * `read` is about what exists or has existed, and `watch` also about what may come. For `change` and `create`, no namespace is guessed.
+   * `read` is about what exists or has existed, and `watch` also about what may come. The others are writes, for which nothing is guessed.
    * Default: `read`.
    */
-  readonly use?: 'read' | 'watch' | 'change' | 'create';
+  readonly use?: 'read' | 'watch' | 'change' | 'create' | 'restore';
   /** A second source that can have the object, such as the backup to restore it from. */
   readonly other?: Source | undefined;
 }
@@ -47,9 +50,7 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     }
     return typed;
   }
-  const isBareType = !query.hasSyntax && path?.name === undefined;
-  // A script that deletes its own prefix `jobs` must not delete all Jobs once its keys are gone.
-  if ((isBareType && (use === 'change' || use === 'create')) || (await lookup.hasPrefix(text))) {
+  if (await lookup.hasPrefix(text)) {
     return typed;
   }
   const directories = path ? await lookup.directoriesOf(path.type) : [];
@@ -61,21 +62,35 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   }
   const { namespace, name } = path;
   const scopes = directories.map(each => each.path + (each.isNamespaced && namespace ? `${namespace}/` : ''));
+  const lacksNamespace = namespace === undefined && directories.some(({ isNamespaced }) => isNamespaced);
+  const keys = scopes.map(scope => scope + (name ?? ''));
+  const canBeKey = !query.hasSyntax && query.words.length === 1;
+  // What a write hits must not depend on which objects exist: a script that deletes its own key `nodes/a` can run twice.
+  if (use !== 'read' && use !== 'watch') {
+    if (canBeKey && (await lookup.wasDeleted(text))) {
+      return typed;
+    }
+    const reason = writeRefusal(use, {
+      canBeKey,
+      lacksNamespace,
+      name,
+      hasOtherScope: namespace !== undefined && directories.some(({ isNamespaced }) => !isNamespaced),
+    });
+    if (reason) {
+      const escaped = `\\x${text.charCodeAt(0).toString(16)}${text.slice(1)}`;
+      throw new EtcdscopeError('input.notOneObject', { name: text, reason, found: namesText(keys), escaped });
+    }
+    return { kind: name === undefined ? 'directory' : 'object', key: onlyOf(keys, text) };
+  }
   if (name === undefined) {
     const used = scopes.length > 1 ? await lookup.those(scopes, each => lookup.hasPrefix(each)) : scopes;
     return { kind: 'directory', key: onlyOf(used.length > 0 ? used : scopes, text) };
   }
-  const lacksNamespace = namespace === undefined && directories.some(({ isNamespaced }) => isNamespaced);
-  const keys = scopes.map(scope => scope + name);
   const found = await lookup.named(lacksNamespace ? scopes : keys, name);
-  const isWrite = use === 'change' || use === 'create';
-  if (found.length > 0 && lacksNamespace && isWrite) {
-    throw new EtcdscopeError('input.notOneObject', { name: text, reason: 'namespace', found: namesText(found) });
-  }
   if (found.length > 0) {
-    return { kind: 'object', key: onlyOf(found, text) };
+    return { kind: 'object', key: onlyOf(found, text), lastRevision: lookup.lastRevisions.get(found[0] ?? '') };
   }
-  if (!query.hasSyntax && query.words.length === 1 && (isWrite || (await lookup.wasDeleted(text)))) {
+  if (canBeKey && (await lookup.wasDeleted(text))) {
     return typed;
   }
   const meant = use === 'read' || lacksNamespace ? await lookup.similar(directories, scopes, name) : undefined;
@@ -83,6 +98,25 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     throw new EtcdscopeError('key.notFound', { key: text, meant, reason: 'name' });
   }
   return { kind: 'object', key: onlyOf(keys, text) };
+}
+
+/** Returns why a name does not say for certain what to write. */
+function writeRefusal(
+  use: NameOptions['use'],
+  {
+    canBeKey,
+    lacksNamespace,
+    hasOtherScope,
+    name,
+  }: Record<'canBeKey' | 'lacksNamespace' | 'hasOtherScope', boolean> & { name: string | undefined },
+): string | undefined {
+  if (hasOtherScope) {
+    return 'clusterScope';
+  }
+  if (lacksNamespace && name !== undefined) {
+    return 'namespace';
+  }
+  return canBeKey && (use !== 'restore' || name === undefined) ? 'keyOrObject' : undefined;
 }
 
 /** Reads `TYPE`, `TYPE/NAME`, `TYPE NAME` and `TYPE NAMESPACE/NAME`. Returns undefined for anything else. */
@@ -122,6 +156,9 @@ function namesText(keys: readonly string[]): string {
 
 /** Asks all sources at once. Keys are in the notation of `keyText`. What the user cannot read counts as missing. */
 class Lookup {
+  /** Of the deleted objects that {@link named} has returned. */
+  readonly lastRevisions = new Map<string, bigint>();
+
   constructor(
     readonly sources: readonly Source[],
     private readonly options: CallOptions,
@@ -151,12 +188,17 @@ class Lookup {
     return (await this.deleted(prefix)).length > 0;
   }
 
-  /** Returns the first objects of this name below the prefixes: those that exist, or else those that were deleted. */
+  /** Returns the first objects of this name below the prefixes: those that exist, or else those that were deleted. Each prefix counts on its own. */
   async named(prefixes: readonly string[], name: string): Promise<readonly string[]> {
     const isNamed = (key: string) => key.endsWith(`/${name}`);
     const found = [...(await this.existing(prefixes, isNamed))];
-    for (const prefix of found.length === 0 ? prefixes : []) {
-      found.push(...(await this.deleted(prefix)).filter(isNamed).slice(0, maxNamed + 1));
+    for (const prefix of prefixes.filter(each => !found.some(key => key.startsWith(each)))) {
+      for (const { key, revision } of (await this.deleted(prefix))
+        .filter(each => isNamed(keyText(each.key)))
+        .slice(0, maxNamed + 1)) {
+        found.push(keyText(key));
+        this.lastRevisions.set(keyText(key), revision - 1n);
+      }
     }
     return [...new Set(found)];
   }
@@ -197,10 +239,10 @@ class Lookup {
     });
   }
 
-  private deleted(prefix: string): Promise<readonly string[]> {
+  private deleted(prefix: string): Promise<readonly Deletion[]> {
     return this.ask(async source => {
       const { deletions } = await (source.store ?? source.file).deletions(keyFromInput(prefix), this.options);
-      return deletions.map(({ key }) => keyText(key));
+      return deletions;
     });
   }
 

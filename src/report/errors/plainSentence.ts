@@ -28,6 +28,9 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
     return `${l10n.t('There are no Kubernetes objects to export here.')} ${facts.omitted}`.trim();
   }
   const key = shortened(String(facts.key ?? ''));
+  if (facts.lastRevision !== undefined) {
+    return l10n.t("'{0}' was deleted. For its last value, add --at {1}.", key, String(facts.lastRevision));
+  }
   if (facts.gaps !== undefined) {
     return `${l10n.t("'{0}' was not found.", key)} ${facts.gaps}`;
   }

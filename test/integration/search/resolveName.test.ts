@@ -78,8 +78,20 @@ describe('the name of a key or an object @anyEtcd', () => {
   it('is never guessed for a write', async () => {
     assert.equal(await resolved('deploy/web', 'change'), 'input.notOneObject namespace');
     assert.equal(await resolved('deploy/web -A', 'change'), 'input.notOneObject namespace');
-    assert.equal(await resolved('jobs', 'change'), 'typed jobs');
-    assert.equal(await resolved('nodes/new', 'create'), 'typed nodes/new');
+    assert.equal(await resolved('jobs', 'change'), 'input.notOneObject keyOrObject');
+    assert.equal(await resolved('nodes/worker-1', 'change'), 'input.notOneObject keyOrObject');
+    assert.equal(await resolved('cm/new', 'create'), 'input.notOneObject namespace');
+    assert.equal(await resolved('\\x63m/new', 'create'), 'typed cm/new');
+    assert.equal(await resolved('pv -n shop', 'change'), 'input.notOneObject clusterScope');
+    assert.equal(await resolved('node worker-1', 'change'), 'object /registry/minions/worker-1');
+    assert.equal(await resolved('ns/gone', 'restore'), 'object /registry/namespaces/gone');
     assert.equal(await resolved('cm/new -n shop', 'create'), 'object /registry/configmaps/shop/new');
+  });
+
+  it('does not move to a second API server when the object of the first is deleted', async () => {
+    await source.store.put(bytesFromText('/kubernetes.io/configmaps/shop/ssa'), bytesFromText('{}'));
+    for (const use of ['read', 'change', 'restore'] as const) {
+      assert.equal(await resolved('cm/ssa -n shop', use), 'input.notOneObject several', use);
+    }
   });
 });

@@ -48,7 +48,7 @@ function fileTiles({ description, modifiedAt, now }: FileKnowledge): readonly Re
   return [
     {
       ...fact,
-      title: l10n.t('Age'),
+      title: l10n.t('History'),
       figure: l10n.t('Revision {0}', numberText(status.revision)),
       detail:
         modifiedAt === undefined

@@ -39,7 +39,9 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     const { resource = '', name = '', namespace: own } = objectOfKey(focus, source.etcdPrefixes) ?? {};
     const stored = await readKey(source.reader, focus, { signal: context.signal });
     if (!stored || name === '') {
-      throw new EtcdscopeError('input.notOneObject', { name: object });
+      throw name === ''
+        ? new EtcdscopeError('input.notOneObject', { name: object })
+        : new EtcdscopeError('key.notFound', { key: object, reason: 'name' });
     }
     return {
       isFocusUnread: !wholeObject(decodeValue(focus, stored.value)),

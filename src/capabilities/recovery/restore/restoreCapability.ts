@@ -30,7 +30,7 @@ import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 const input = inputOf({
   key: required(
     nameField(
-      'change',
+      'restore',
       l10n.t(
         'A key, or an object as for kubectl. A namespace or a deleted CustomResourceDefinition includes its objects.',
       ),

@@ -65,9 +65,21 @@ export function inputTexts(): ErrorTexts<'input'> {
             );
           case 'namespace':
             return l10n.t(
-              "Nothing was changed: '{0}' requires a namespace. Add one, or use the key: {1}",
+              "Nothing was changed: '{0}' requires a namespace. Add one with -n. For a key of this spelling, write '{1}'.",
+              name,
+              fact('escaped') ?? '',
+            );
+          case 'keyOrObject':
+            return l10n.t(
+              "Nothing was changed: '{0}' can mean two things. For Kubernetes, write {1}. For a key of this spelling, write '{2}'.",
               name,
               found ?? '',
+              fact('escaped') ?? '',
+            );
+          case 'clusterScope':
+            return l10n.t(
+              "Nothing was changed: '{0}' has a namespace, but objects of this type belong to the whole cluster.",
+              name,
             );
           case 'directory':
             return l10n.t("'{0}' names all objects of a type. Add the name of one, as in deploy/web.", name);
@@ -75,11 +87,8 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t("Nothing was changed: '{0}' names one object, which is no prefix.", name);
           default:
             return found
-              ? l10n.t('Several objects have this name. Add a namespace, or use one of these keys: {0}', found)
-              : l10n.t(
-                  "No Kubernetes object is named '{0}'. Check its spelling and its type, as in deploy/web. If it was deleted, see What Changed.",
-                  name,
-                );
+              ? l10n.t('This name is ambiguous. Use one of these keys: {0}', found)
+              : l10n.t("No Kubernetes object is named '{0}'. Check its spelling and its type, as in deploy/web.", name);
         }
       },
     },

@@ -187,8 +187,5 @@ function blockedItems({ objects }: CheckMeasures['stuckDeletions']): readonly Ch
 }
 
 function leftoversAdvice(): Advice {
-  return {
-    text: l10n.t('**Find Leftovers**, or `etcdscope leftovers`, has the steps for each of them.'),
-    remedies: ['findLeftovers'],
-  };
+  return { text: l10n.t('**Find Leftovers** has the steps for each of them.'), remedies: ['findLeftovers'] };
 }
