@@ -27,7 +27,7 @@ export class AllClustersRow implements Disposable {
       urgency === 'outage'
         ? new vscode.ThemeIcon('error', new vscode.ThemeColor('list.errorForeground'))
         : urgency === 'threat'
-          ? new vscode.ThemeIcon('warning', new vscode.ThemeColor('list.warningForeground'))
+          ? new vscode.ThemeIcon('warning', new vscode.ThemeColor('editorWarning.foreground'))
           : new vscode.ThemeIcon('pulse');
     return {
       id: ' all clusters',

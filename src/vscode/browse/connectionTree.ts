@@ -150,6 +150,15 @@ export class ConnectionTree implements Disposable {
     return page === 'next' ? fresh[0] : fresh.at(-1);
   }
 
+  /** Lists the keys of a level again, and reads the details only of new rows. If that fails, the level stays as it is. */
+  async reread(level: LoadedLevel): Promise<void> {
+    if (!level.isStale && level.loading === undefined) {
+      const attempt = this.whileLoading(level, () => this.reload(level, true));
+      level.loading = attempt.catch(() => undefined);
+      await attempt;
+    }
+  }
+
   /** Returns the level below a row, with the page around a key instead of the rows that are loaded. */
   async levelAround(parent: ParentNode, key: Uint8Array): Promise<LoadedLevel> {
     const level = this.touch(parent);
@@ -241,7 +250,8 @@ export class ConnectionTree implements Disposable {
     }
   }
 
-  private async reload(level: LoadedLevel): Promise<void> {
+  private async reload(level: LoadedLevel, isKeysOnly = false): Promise<void> {
+    const known = new Set(level.rows);
     const wanted = level.rows.length;
     // Before the first call, so that a refresh in the meantime marks the level as stale again.
     level.isStale = false;
@@ -260,13 +270,21 @@ export class ConnectionTree implements Disposable {
       throwIfAborted(this.signal);
       level.rows = this.adopt(level, rowsOfChildren(level.parent, children, level.rows, this.delimiter, revision));
       level.revision = revision;
+      level.readAt = Date.now();
       level.next = next;
     } catch (error) {
-      level.isStale = true;
+      level.isStale ||= !isKeysOnly;
       throw error;
     }
     this.trim(level);
-    this.options.listed?.(level.parent, level.rows);
+    if (isKeysOnly) {
+      this.options.listedMore?.(
+        level.parent,
+        level.rows.filter(row => !known.has(row)),
+      );
+    } else {
+      this.options.listed?.(level.parent, level.rows);
+    }
   }
 
   private pageSource(): PageSource {

@@ -296,10 +296,10 @@ export class KeyspaceModel implements Disposable {
     return rows;
   }
 
-  /** Corrects the count of a directory if its level is loaded completely, because the count was read earlier. */
-  private correctCount({ parent, rows }: LoadedLevel): void {
+  /** Corrects the count of a directory if its level is loaded completely, and the count was read earlier. */
+  private correctCount({ parent, rows, revision }: LoadedLevel): void {
     const count = rows.reduce((sum, row) => sum + (row.kind === 'prefix' ? row.count : 1), 0);
-    if (parent.kind === 'prefix' && setCount(parent, count)) {
+    if (parent.kind === 'prefix' && revision >= (parent.countedAt ?? 0n) && setCount(parent, count)) {
       this.changes.fire(parent);
     }
   }

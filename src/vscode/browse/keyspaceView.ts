@@ -63,6 +63,8 @@ export class KeyspaceView implements Disposable {
   private readonly followed = new Map<string, Disposable>();
   private readonly connecting = new Set<string>();
   private readonly provider: KeyspaceTreeProvider;
+  /** The rows that were expanded once, and no longer are. */
+  readonly collapsed = new WeakSet<TreeNode>();
   private lastReveal: Promise<void> = Promise.resolve();
   private lastSelected: readonly TreeNode[] = [];
 
@@ -95,6 +97,8 @@ export class KeyspaceView implements Disposable {
     this.disposables.add(connections.onDidChangeState(connection => this.openConnection(connection)));
     this.disposables.add(connections.onDidChangeList(() => this.followShown()));
     this.disposables.add(this.view.onDidChangeVisibility(() => this.followShown()));
+    this.disposables.add(this.view.onDidCollapseElement(({ element }) => this.collapsed.add(element)));
+    this.disposables.add(this.view.onDidExpandElement(({ element }) => this.collapsed.delete(element)));
     this.followShown();
     const whenShown = this.disposables.add(this.view.onDidChangeVisibility(() => this.connectOnceVisible(whenShown)));
     this.connectOnceVisible(whenShown);
@@ -135,12 +139,7 @@ export class KeyspaceView implements Disposable {
   /** The parts of the tree view that auto-refresh and the commands use. */
   get tree(): Pick<
     vscode.TreeView<TreeNode>,
-    | 'selection'
-    | 'onDidChangeSelection'
-    | 'visible'
-    | 'onDidChangeVisibility'
-    | 'onDidExpandElement'
-    | 'onDidCollapseElement'
+    'selection' | 'onDidChangeSelection' | 'visible' | 'onDidChangeVisibility' | 'description'
   > {
     return this.view;
   }

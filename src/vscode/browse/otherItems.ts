@@ -56,7 +56,7 @@ export function conditionItem(node: ConnectionNode, connection: Connection): vsc
       : l10n.t('{0} members not reachable', numberText(unreachable.length));
   const item = connectionItem(node, connection, text);
   // Nothing is blocked.
-  item.iconPath = new vscode.ThemeIcon('warning', new vscode.ThemeColor('list.warningForeground'));
+  item.iconPath = new vscode.ThemeIcon('warning', new vscode.ThemeColor('editorWarning.foreground'));
   return item;
 }
 

@@ -57,6 +57,15 @@ export function register(services: Services): Disposable {
     }),
   );
 
+  const whenConnecting = disposables.add(
+    connections.onDidChangeState(() => {
+      disposables.delete(whenConnecting);
+      import('./rows').then(
+        ({ rereadTree }) => disposables.add(rereadTree(view, services)),
+        error => log.error('Listing keys again', error),
+      );
+    }),
+  );
   const followWhenWanted = () => {
     if (refreshesItself()) {
       disposables.delete(whenWanted);

@@ -12,9 +12,9 @@ export function registerRowDecorations(): vscode.Disposable {
   const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
     new: () => decoration('+', l10n.t('New just now'), 'gitDecoration.addedResourceForeground'),
     changed: () => decoration('●', l10n.t('Changed just now'), 'gitDecoration.modifiedResourceForeground'),
-    terminating: () => decoration('T', l10n.t('Terminating'), 'list.warningForeground'),
+    terminating: () => decoration('T', l10n.t('Terminating'), 'editorWarning.foreground'),
     corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
-    plaintext: () => decoration('!', l10n.t('Secrets in plaintext'), 'list.warningForeground'),
+    plaintext: () => decoration('!', l10n.t('Secrets in plaintext'), 'editorWarning.foreground'),
   };
   return vscode.window.registerFileDecorationProvider({
     provideFileDecoration: uri => (uri.scheme === scheme ? decorations[uri.path.slice(1) as Decorated]?.() : undefined),

@@ -7,4 +7,5 @@ export { keyItem, keyTooltip, prefixItem } from './levelItem';
 export { locateRow, notFoundText } from './locateRow';
 export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
 export { rowsOfScope } from './otherRows';
+export { rereadTree } from './rereadTree';
 export { snapshotItem } from './snapshotItem';

@@ -116,7 +116,7 @@ function iconOf(
     default:
       return new vscode.ThemeIcon(
         isPast ? 'history' : 'archive',
-        isImpaired ? new vscode.ThemeColor('list.warningForeground') : undefined,
+        isImpaired ? new vscode.ThemeColor('editorWarning.foreground') : undefined,
       );
   }
 }

@@ -22,6 +22,8 @@ export interface LoadedLevel {
   isStale: boolean;
   /** The revision at which the rows were listed. Further pages are listed at the revision of the first one. */
   revision: bigint;
+  /** When that was, in milliseconds since 1970. */
+  readAt?: number;
   /** True if keys beyond the loaded rows have changed since. The next page, at the same revision, is then outdated. */
   hasChangedBeyond: boolean;
   loading: Promise<void> | undefined;

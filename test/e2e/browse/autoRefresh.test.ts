@@ -33,7 +33,7 @@ describe('a tree that follows what others write', () => {
     await etcd?.stop();
   });
 
-  it('is switched on above the tree', async () => {
+  it('lists its expanded rows again without a watch, which is switched on above the tree', async () => {
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
@@ -45,6 +45,10 @@ describe('a tree that follows what others write', () => {
     await expandRow(treeRow(page, 'pods'));
     await expandRow(treeRow(page, 'shop', { level: 4 }));
     await treeRow(page, 'web-0').waitFor();
+    await put('/registry/pods/shop/late');
+    await treeRow(page, 'late').waitFor();
+    await somebodyElse.delete(bytesFromText('/registry/pods/shop/late'));
+    await page.locator('.part.sidebar').getByText('keys read just now').locator('visible=true').first().waitFor();
     await runCommand(page, 'etcd: Start Auto-Refresh');
   });
 

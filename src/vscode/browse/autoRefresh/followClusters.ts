@@ -4,7 +4,7 @@ import type { EtcdStore } from '../../../core/etcd';
 import type { Services } from '../../shared/services';
 import { refreshesItself } from '../../shared/settings';
 import type { KeyspaceView } from '../keyspaceView';
-import { isParentNode, type ParentNode, type TreeNode } from '../treeNode';
+import type { ParentNode } from '../treeNode';
 import { TreeFollower } from './treeFollower';
 
 interface Following {
@@ -15,10 +15,9 @@ interface Following {
 /** Starts auto-refresh: one watch per connected cluster while the setting is enabled and the view is visible. */
 export function followClusters(view: KeyspaceView, services: Services): Disposable {
   const { connections, log } = services;
-  const { model, tree } = view;
+  const { model, tree, collapsed } = view;
   const disposables = new DisposableStore();
   const following = new Map<string, Following>();
-  const collapsed = new WeakSet<TreeNode>();
 
   const stop = (id: string) => {
     following.get(id)?.follower.dispose();
@@ -61,8 +60,6 @@ export function followClusters(view: KeyspaceView, services: Services): Disposab
   disposables.add(connections.onDidChangeState(update));
   disposables.add(connections.onDidChangeList(update));
   disposables.add(vscode.workspace.onDidChangeConfiguration(update));
-  disposables.add(tree.onDidCollapseElement(({ element }) => isParentNode(element) && collapsed.add(element)));
-  disposables.add(tree.onDidExpandElement(({ element }) => collapsed.delete(element)));
   disposables.add({
     dispose: () => {
       for (const id of [...following.keys()]) {
