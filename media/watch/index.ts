@@ -140,6 +140,8 @@ function take(rows: RowsView): void {
 function showEmptyText(): void {
   if (stateKind === 'starting') {
     events.setEmptyText(l10n.t('The watch is starting…'), '');
+  } else if (stateKind === 'empty') {
+    events.setEmptyText(l10n.t('No key matches'), l10n.t('The watch shows one as soon as it is created.'));
   } else if (stateKind === 'ended') {
     events.setEmptyText(l10n.t('The watch ended'), l10n.t('New events do not appear here.'));
   } else if (stateKind === 'reconnecting') {

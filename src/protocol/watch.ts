@@ -71,7 +71,7 @@ export interface PinView {
 }
 
 export interface StateView {
-  readonly kind: 'starting' | 'live' | 'reconnecting' | 'ended';
+  readonly kind: 'starting' | 'live' | 'empty' | 'reconnecting' | 'ended';
   /** A short label, for example `live` or `reconnecting (12 s)`. */
   readonly label: string;
   /** The revision that the watch has reached, or the reason why it ended. */

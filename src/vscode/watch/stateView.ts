@@ -10,17 +10,19 @@ interface StateWords {
   readonly summary: (error: unknown) => string;
   /** Milliseconds since 1970. */
   readonly now: number;
+  /** True if no key is in the scope, and none has been. */
+  readonly isEmpty?: boolean;
 }
 
 /** Returns the text for the state of a watch. */
-export function stateView(state: RunState, { sentence, summary, now }: StateWords): StateView {
+export function stateView(state: RunState, { sentence, summary, now, isEmpty }: StateWords): StateView {
   switch (state.kind) {
     case 'starting':
       return { kind: 'starting', label: l10n.t('starting…'), detail: '' };
     case 'live':
       return {
-        kind: 'live',
-        label: l10n.t('live'),
+        kind: isEmpty ? 'empty' : 'live',
+        label: isEmpty ? l10n.t('live, but no key matches') : l10n.t('live'),
         detail: l10n.t('complete up to revision {revision}', { revision: numberText(Number(state.revision)) }),
       };
     case 'reconnecting': {

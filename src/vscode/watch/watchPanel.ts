@@ -61,6 +61,8 @@ export class WatchPanel implements Disposable {
   private viewport: Viewport = { from: 0, limit: 0, isFollowing: true };
   private shownKind: RunState['kind'] = 'starting';
   private shownView = '';
+  /** True if the scope had no key when the watch began, and no event since. */
+  private isEmpty = false;
   /** False until the user asks a restored watch to continue. */
   private mayConnect: boolean;
 
@@ -261,6 +263,8 @@ export class WatchPanel implements Disposable {
     }
     if (isOther && state.kind === 'live') {
       this.entryRows?.forget();
+      // The watch itself reports a cluster that cannot be read.
+      this.countKeys().catch(() => undefined);
     }
     if (this.ticks !== undefined) {
       this.batches.ask();
@@ -268,6 +272,10 @@ export class WatchPanel implements Disposable {
         this.showView();
       }
     }
+  }
+
+  private async countKeys(): Promise<void> {
+    this.isEmpty = (await this.connectedStore().range({ ...rangeOfScope(this.scope), countOnly: true })).count === 0;
   }
 
   private change(change: () => void): void {
@@ -308,7 +316,8 @@ export class WatchPanel implements Disposable {
   /** Sends the view. With `isNeeded: false`, only if it has changed. */
   private showView({ isNeeded = true } = {}): void {
     const { model, run, scope, services } = this;
-    const view = watchView({ model, state: run.state, scope, services, rows: this.entryRows });
+    this.isEmpty &&= Object.values(model.totals).every(count => count === 0);
+    const view = watchView({ isEmpty: this.isEmpty, model, state: run.state, scope, services, rows: this.entryRows });
     const text = JSON.stringify(view);
     if (isNeeded || text !== this.shownView) {
       this.shownView = text;

@@ -18,12 +18,13 @@ export interface ViewParts {
   readonly state: RunState;
   readonly scope: WatchScope;
   readonly services: Services;
+  readonly isEmpty: boolean;
   /** Undefined until the code that describes changes is loaded. */
   readonly rows: EntryRows | undefined;
 }
 
 /** Returns everything that the page shows except the list and the figures. */
-export function watchView({ model, state, scope, services, rows }: ViewParts): WatchView {
+export function watchView({ model, state, scope, services, rows, isEmpty }: ViewParts): WatchView {
   const { connections } = services;
   const configuration = connections.find(scope.connectionId)?.configuration;
   return {
@@ -31,6 +32,7 @@ export function watchView({ model, state, scope, services, rows }: ViewParts): W
     scope: !isKeyTarget(scope) && scope.prefix.length === 0 ? l10n.t('All keys') : scopeText(scope),
     state: stateView(state, {
       now: Date.now(),
+      isEmpty,
       sentence: error => errorSentence(errorAbout(error, scope), connections),
       summary: errorSummary,
     }),

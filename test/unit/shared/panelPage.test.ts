@@ -16,7 +16,7 @@ describe("a panel's page", () => {
     const policy = /content="(default-src[^"]*)"/.exec(page)?.[1];
     assert.equal(
       policy,
-      "default-src 'none'; script-src 'nonce-abc'; style-src https://*.host; font-src https://*.host;",
+      "default-src 'none'; script-src 'nonce-abc'; style-src https://*.host 'sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU='; font-src https://*.host;",
     );
     assert.doesNotMatch(page, /unsafe|<style|style=| on\w+="/);
   });

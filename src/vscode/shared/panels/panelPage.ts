@@ -14,9 +14,17 @@ export interface PanelPage {
   readonly startData: unknown;
 }
 
+/** The hash of an empty text. The toolkit adds an empty style element, to test whether the browser knows `:focus-visible`. */
+const emptyStyle = "'sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU='";
+
 /** Allows only the script with the nonce, and styles and fonts from the panel's own folder. */
 function contentPolicy({ nonce, source }: Pick<PanelPage, 'nonce' | 'source'>): string {
-  const rules = ["default-src 'none'", `script-src 'nonce-${nonce}'`, `style-src ${source}`, `font-src ${source}`];
+  const rules = [
+    "default-src 'none'",
+    `script-src 'nonce-${nonce}'`,
+    `style-src ${source} ${emptyStyle}`,
+    `font-src ${source}`,
+  ];
   return `${rules.join('; ')};`;
 }
 

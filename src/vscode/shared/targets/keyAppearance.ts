@@ -83,7 +83,7 @@ export function appearanceOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes, det
     return { icon: 'lock', note, color: 'descriptionForeground' };
   }
   return isPlaintextSecret(what, details)
-    ? { icon: 'unlock', note, color: 'list.warningForeground' }
+    ? { icon: 'unlock', note, color: 'editorWarning.foreground' }
     : { icon: iconsOfKeys[what], note };
 }
 
