@@ -35,7 +35,7 @@ async function main() {
   } else {
     console.log('VS Code with etcdscope opens in a window of its own.');
   }
-  console.log('Choose etcd in the activity bar on the left. Ctrl+C stops everything.');
+  console.log('Ctrl+C stops everything.');
 }
 
 /** Ends on Ctrl+C, on SIGTERM and SIGHUP, and when the process that started this one is gone. */

@@ -10,7 +10,6 @@ export const inPalette: readonly CommandName[] = [
   'disconnect',
   'showLog',
   'goToKey',
-  'newKey',
   'addToAgents',
   'importKeys',
   'exportKeys',
@@ -45,6 +44,7 @@ export const inPalette: readonly CommandName[] = [
 export const userWords: Readonly<Partial<Record<CommandName, string>>> = {
   allTasks: 'etcdscope, help',
   searchKeys: 'find a pod, secret or any object',
+  newKey: 'put',
   showHistory: 'who changed an object',
   showDeletedKeys: 'undelete, restore objects',
   saveSnapshot: 'backup, back up the cluster',

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Locator } from 'playwright-core';
 import { eventually } from '../support/eventually';
 import { waitForActiveTab, waitForEditorText } from './support/editor';
@@ -5,7 +6,7 @@ import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
 import { renewTour } from './support/pictures';
-import { pick, quickInput, runCommand } from './support/quickInput';
+import { enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { historyRow, openViewContainer, treeRow } from './support/tree';
 
 describe('the first hour, without a cluster', () => {
@@ -23,9 +24,18 @@ describe('the first hour, without a cluster', () => {
     await screenshot('tour connect');
     await pick(page, 'EKS, GKE or AKS');
     await dialog(page).getByText('nobody else can connect to it').waitFor();
+    const refused: string[] = [];
+    page.on('console', message => refused.push(...(/style-src/.test(message.text()) ? [message.text()] : [])));
     await pressDialogButton(page, 'Explore a Sample Cluster');
+    await panelPage(page).getByRole('button', { name: 'See a Recorded Incident' }).waitFor();
+    await screenshot('overview of the sample');
+    assert.deepEqual(refused, []);
+    await panelPage(page).getByRole('button', { name: 'Find an object' }).click();
+    await quickInput(page).getByPlaceholder('What do you want to do').waitFor();
+    await enterText(page, 'deploy/web -n shop');
     await waitForActiveTab(page, 'web');
     await waitForEditorText(page, 'kind: Deployment');
+    await runCommand(page, 'etcd: Reveal in etcd View');
     await treeRow(page, 'web').waitFor();
   });
 
@@ -63,10 +73,6 @@ describe('the first hour, without a cluster', () => {
     await page.getByText('Find what was deleted').first().click();
     await page.getByText('recorded incident').click();
     await waitForActiveTab(page, /Sample incident/);
-    // A page takes the focus when it has loaded, which would close the palette.
-    await panelPage(page).getByRole('heading', { name: 'Timeline' }).first().waitFor();
-    await runCommand(page, 'etcd: What Changed…');
-    await pick(page, 'All History');
     await panelPage(page)
       .getByText(/Deployment shop\/web: .*web:1\.9\.0-rc1/)
       .first()

@@ -57,7 +57,7 @@ describe('npm start on a machine without etcd', function () {
     await treeRow(page, 'configmaps').waitFor();
     const [first] = await treeTexts(page);
     assert.deepEqual(first, { label: 'kubernetes-a.db', description: 'revision 1,460 · snapshot' });
-    await page.locator('.tab', { hasText: 'README.md' }).waitFor();
+    await page.locator('.tab', { hasText: 'Overview: kubernetes-a.db' }).waitFor();
     await page.screenshot({ path: join(testResultsDirectory, 'screenshots/start-without-etcd.png') });
   });
 });

@@ -5,7 +5,6 @@ import { promisify } from 'node:util';
 import { brotliDecompress, gzip } from 'node:zlib';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../core/base/bytes';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
 import { commands } from '../../manifest/commands';
@@ -14,8 +13,11 @@ import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
 const maxBytes = 2 ** 20;
 
-/** An object of the sample that has a history. */
-const firstKey = '/registry/deployments/shop/web';
+const snapshotName = 'sample-cluster.db.gz';
+
+export function isSample({ storageUri }: SnapshotServices, path: string): boolean {
+  return path === join(storageUri.fsPath, snapshotName);
+}
 
 /**
  * Opens a sample as a connection.
@@ -24,7 +26,7 @@ const firstKey = '/registry/deployments/shop/web';
 export async function openSample(services: SnapshotServices, kind: unknown): Promise<void> {
   const { connections, openSnapshots, extensionUri, storageUri } = services;
   const isIncident = kind === 'incident';
-  const name = isIncident ? 'sample-incident.tar.gz' : 'sample-cluster.db.gz';
+  const name = isIncident ? 'sample-incident.tar.gz' : snapshotName;
   // The file is copied, because the connection outlives an update of the extension, which removes its folder.
   const copy = join(storageUri.fsPath, name);
   const entry = {
@@ -42,11 +44,7 @@ export async function openSample(services: SnapshotServices, kind: unknown): Pro
   await vscode.commands.executeCommand(`${views.keyspace}.focus`);
   await openSnapshots.add(entry);
   await connections.connect(connectionId);
-  if (isIncident) {
-    await vscode.commands.executeCommand(commands.showTimeline, { connectionId });
-    return;
-  }
-  const target = { connectionId, key: bytesFromText(firstKey) };
-  await vscode.commands.executeCommand(commands.openKey, target);
-  await vscode.commands.executeCommand(commands.revealInTree, target, { preserveFocus: true });
+  await (isIncident
+    ? vscode.commands.executeCommand(commands.whatChanged, { connectionId, hasAllHistory: true })
+    : vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId }));
 }

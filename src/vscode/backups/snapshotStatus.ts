@@ -4,11 +4,13 @@ import * as vscode from 'vscode';
 import { type Status, snapshotStatusCapability, statusActions } from '../../capabilities/backups';
 import { fileOverview } from '../../capabilities/health/overview/fileOverview';
 import { hasCode } from '../../core/base/errors';
+import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import type { Connection } from '../shared/connections/connection';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { runTask } from '../shared/panels/runTask';
+import { isSample } from './sampleCluster';
 import { chooseSnapshot, open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
@@ -28,7 +30,19 @@ export async function statusReportKind(services: SnapshotServices): Promise<Repo
       const configuration = services.connections.find(connectionId)?.configuration;
       const kept = configuration ? results.kept(configuration) : {};
       const status = snapshotStatusCapability.report(content);
-      return content.subject.kine ? status : fileOverview(status, { ...content, kept, now: Date.now() });
+      const known = { ...content, kept, now: Date.now() };
+      if (isSample(services, content.subject.path)) {
+        // The time of its file is that of a copy.
+        const verdictActions = [{ id: 'incident', label: l10n.t('See a Recorded Incident'), isPrimary: true }];
+        return {
+          ...fileOverview(
+            { ...status, facts: [content.subject.name], sections: [] },
+            { ...known, modifiedAt: undefined },
+          ),
+          verdictActions,
+        };
+      }
+      return content.subject.kine ? status : fileOverview(status, known);
     },
     run: async target => {
       const snapshot = await chosen(services, target);
@@ -40,7 +54,9 @@ export async function statusReportKind(services: SnapshotServices): Promise<Repo
       return { configuration: snapshot.configuration, content: { ...status, modifiedAt } };
     },
     act: (action, tab) =>
-      runTask(action === statusActions.audit ? 'auditEncryption' : action, tab.connectionId, 'file'),
+      action === 'incident'
+        ? vscode.commands.executeCommand(commands.openSample, action)
+        : runTask(action === statusActions.audit ? 'auditEncryption' : action, tab.connectionId, 'file'),
   };
 }
 

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { hasCode } from '../../core/base/errors';
 import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';
 import { isReadable } from './foundClusters';
 import { askChoice, askText, type Choice, separator } from './quickInputs';
@@ -18,13 +19,17 @@ type Action = 'done' | 'source' | Field | `clear ${Field}`;
 export async function askCertificates(place: StepPlace, draft: ConnectionDraft): Promise<FormAnswer<TlsDraft>> {
   let tls = draft.tls ?? {};
   const otherSource = tls.source ?? (draft.ssh === undefined ? draft.kubectl && 'kubectl' : 'ssh');
-  let active: Action = 'done';
+  const isPrivate =
+    place.step !== undefined && !otherSource && !tls.caFile && (await hasPrivateAuthority(draft.endpoints));
+  let active: Action = isPrivate ? 'caFile' : 'done';
   for (;;) {
     const answer: Answer<Action> = await askChoice<Action>({
       ...place,
       placeholder: isHalfPair(tls)
         ? l10n.t('A client certificate requires its key, and the reverse')
-        : l10n.t('Choose the files that the cluster requires, or continue'),
+        : isPrivate && !tls.caFile
+          ? l10n.t('This server requires its CA certificate, and usually a client certificate')
+          : l10n.t('Choose the files that the cluster requires, or continue'),
       choices: choicesOf(tls, otherSource !== undefined),
       active,
     });
@@ -49,7 +54,23 @@ export async function askCertificates(place: StepPlace, draft: ConnectionDraft):
     tls = await change(tls, active, place.title);
     if (active !== 'serverName' && isComplete(tls)) {
       active = 'done';
+    } else if (isPrivate && active === 'caFile' && tls.caFile) {
+      active = 'certificateFile';
     }
+  }
+}
+
+/** Milliseconds. The server has just answered whether it uses TLS. */
+const maxProbeTime = 1500;
+
+/** Returns true if this machine does not trust the CA of the servers. The probe sends no credentials. */
+async function hasPrivateAuthority(endpoints: readonly string[]): Promise<boolean> {
+  const { openEtcd } = await import('../../core/etcd');
+  try {
+    (await openEtcd({ endpoints, signal: AbortSignal.timeout(maxProbeTime) })).close();
+    return false;
+  } catch (error) {
+    return hasCode(error, 'tls.unknownAuthority');
   }
 }
 

@@ -32,7 +32,7 @@ it('the row of a production cluster shows a problem first, and is red only with 
     };
     assert.deepEqual(await rowNow(), ['production · etcd 3.5.30', 'database', undefined]);
     await etcd.members[2]?.kill();
-    assert.deepEqual(await rowNow(), ['member3 not reachable · production', 'warning', 'list.warningForeground']);
+    assert.deepEqual(await rowNow(), ['member3 not reachable · production', 'warning', 'editorWarning.foreground']);
     await etcd.members[1]?.kill();
     assert.deepEqual(await rowNow(), ['no quorum · production', 'warning', 'list.errorForeground']);
     const disconnected: Connection = {

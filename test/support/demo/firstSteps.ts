@@ -1,4 +1,4 @@
-/** The README of the demo's folder, which its window shows first: with a running etcd, and with a snapshot only. */
+/** The README of the demo's folder: with a running etcd, and with a snapshot only. */
 
 export const firstSteps = `# A Kubernetes cluster without Kubernetes
 

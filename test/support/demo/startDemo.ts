@@ -6,7 +6,7 @@ import type { RunningEtcd } from '../etcd';
 import { startDemoEtcd, unpackDemoSnapshot } from './demoEtcd';
 import { type DemoPlace, type DemoWindow, hasDesktop, openDesktop, openServer } from './demoWindow';
 import { firstSteps, firstStepsWithSnapshot } from './firstSteps';
-import { openSnapshotAtStart } from './snapshotOpener';
+import { showOverviewAtStart } from './startExtension';
 
 /** Announces a step where it takes a while. */
 export type Step = <T>(title: string, work: Promise<T>) => Promise<T>;
@@ -60,15 +60,16 @@ export async function startDemo(step: Step): Promise<Demo> {
 async function preparePlace(directory: string, etcd: RunningEtcd | { problem: string }): Promise<DemoPlace> {
   const folder = join(directory, 'etcdscope-demo');
   const extensionsDirectory = join(directory, 'extensions');
-  const settings: Record<string, unknown> = { 'workbench.startupEditor': 'readme' };
+  const settings: Record<string, unknown> = { 'workbench.startupEditor': 'none' };
   await mkdir(folder, { recursive: true });
   if ('stop' in etcd) {
     const connection = { id: 'demo', name: 'kubernetes-a (demo)', endpoints: etcd.endpoints, connectOnStart: true };
     settings['etcdscope.connections'] = [connection];
+    await showOverviewAtStart(extensionsDirectory);
     await writeFile(join(folder, 'README.md'), firstSteps);
   } else {
     const snapshot = await unpackDemoSnapshot(join(folder, 'kubernetes-a.db'));
-    await openSnapshotAtStart(extensionsDirectory, snapshot);
+    await showOverviewAtStart(extensionsDirectory, snapshot);
     await writeFile(join(folder, 'README.md'), firstStepsWithSnapshot);
   }
   return { directory, folder, extensionsDirectory, settings };

@@ -1,0 +1,35 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { commands } from '../../../src/manifest/commands';
+import { views } from '../../../src/manifest/ids';
+
+/**
+ * Installs an extension that shows the Overview of the cluster or of a snapshot once the window is ready. VS Code
+ * has no argument that would run a command.
+ */
+export async function showOverviewAtStart(extensionsDirectory: string, snapshot?: string): Promise<void> {
+  const folder = join(extensionsDirectory, 'etcdscope.demo-0.0.0');
+  const manifest = {
+    publisher: 'etcdscope',
+    name: 'demo',
+    version: '0.0.0',
+    engines: { vscode: '^1.0.0' },
+    main: './main.js',
+    activationEvents: ['onStartupFinished'],
+  };
+  const main = `const vscode = require('vscode');
+const run = vscode.commands.executeCommand;
+exports.activate = async () => {
+  const snapshot = ${JSON.stringify(snapshot)};
+  await run('${views.keyspace}.focus');
+  await (snapshot ? run('${commands.showSnapshotStatus}', vscode.Uri.file(snapshot)) : run('${commands.showOverview}'));
+  const text = 'This is a copy of a real cluster, and nothing can break. README.md has things to try.';
+  vscode.window
+    .showInformationMessage(text, 'See a Recorded Incident')
+    .then(chosen => chosen && run('${commands.openSample}', 'incident'));
+};
+`;
+  await mkdir(folder, { recursive: true });
+  await writeFile(join(folder, 'package.json'), JSON.stringify(manifest));
+  await writeFile(join(folder, 'main.js'), main);
+}
