@@ -1,32 +1,13 @@
-/** Lets every command and every tool of agents take names as kubectl does. Capabilities themselves get only keys. */
-import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../core/base/errors';
 import { prefixRange } from '../core/base/keyValue';
 import { keyText } from '../core/keyspace/keyText';
 import { describeRegistryKey } from '../core/kubernetes/registryPath';
 import { prefixFromInput } from '../report/keyInput';
-import { argument, type Capability, field, type InputField, type RunContext, required } from './capability';
+import type { Capability, RunContext } from './capability';
 import { rangesOfInput } from './completeness';
 import type { Source } from './source';
 
 type Input = Readonly<Record<string, unknown>>;
-
-/** Returns the argument of a capability that takes a key, a prefix or the name of an object. */
-export function nameField(naming: NonNullable<InputField['naming']>, description: string): InputField<string> {
-  return { ...argument((naming === 'query' ? field.text : field.key)(description)), naming };
-}
-
-export const objectField = (naming: InputField['naming'] = 'read') =>
-  required(nameField(naming, l10n.t('A key, or an object as for kubectl: deploy/web.')));
-
-export const prefixField = (naming: InputField['naming'] = 'read') =>
-  nameField(naming, l10n.t('A prefix, or objects as for kubectl: pods, deploy/web. Default: all keys.'));
-
-/** The options that belong to a {@link nameField}. */
-export const namespaceFields = () => ({
-  namespace: field.text(l10n.t('The Kubernetes namespace.')),
-  allNamespaces: field.flag(l10n.t('All Kubernetes namespaces.')),
-});
 
 /**
  * Returns the input with a key in place of a name, and the context to run it in.

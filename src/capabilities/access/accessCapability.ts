@@ -15,7 +15,7 @@ import {
 import type { NotGoodVerdict } from '../../report/verdict';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, inputOf } from '../capability';
-import { nameField, namespaceFields } from '../namedInput';
+import { nameField, namespaceFields } from '../nameFields';
 import { isSurprising, namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
 
 export interface Grant extends KeyPermission {

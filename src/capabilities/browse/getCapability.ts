@@ -20,7 +20,7 @@ import type { ReportView } from '../../report/reportView';
 import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
-import { namespaceFields, objectField } from '../namedInput';
+import { namespaceFields, objectField } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { editModeOf } from '../values/documentFormat';

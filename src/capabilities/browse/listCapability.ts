@@ -14,7 +14,7 @@ import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
 import { atField, delimiterField, namedReader, zeroDelimitedText } from '../keyContent';
 import { defaultLimit, limitField } from '../listed';
-import { namespaceFields, prefixField } from '../namedInput';
+import { namespaceFields, prefixField } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 

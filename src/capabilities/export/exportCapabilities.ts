@@ -13,7 +13,7 @@ import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions } from '../capability';
 import { atField, namedReader, readerAt } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
-import { namespaceFields, prefixField } from '../namedInput';
+import { namespaceFields, prefixField } from '../nameFields';
 import { deletionTime } from '../recovery/logActivity/deletionRequest';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';

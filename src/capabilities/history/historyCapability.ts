@@ -14,7 +14,7 @@ import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf } from '../capability';
 import { describing } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
-import { namespaceFields, objectField } from '../namedInput';
+import { namespaceFields, objectField } from '../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';

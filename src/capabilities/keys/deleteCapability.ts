@@ -4,7 +4,7 @@ import { readKey } from '../../core/keyspace/readKey';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
 import { type Capability, field, inputOf } from '../capability';
 import { type ClusterChange, changeReport, noChange } from '../clusterChange';
-import { namespaceFields, objectField } from '../namedInput';
+import { namespaceFields, objectField } from '../nameFields';
 import { writableCluster } from './changedCluster';
 import { keyDeletion, prefixDeletion } from './deletionChanges';
 

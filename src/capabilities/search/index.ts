@@ -1,5 +1,4 @@
 /** The capabilities of this subject, and what `src/vscode/search` uses of their parts. */
-export { maxRankedKeys, RankedKeys } from './rankedKeys';
 export { resolveName } from './resolveName';
 export { searchCapability } from './searchCapability';
 export { allSearched, unsearchedSentences } from './unsearchedTexts';

@@ -19,7 +19,7 @@ import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
-import { nameField, namespaceFields } from '../namedInput';
+import { nameField, namespaceFields } from '../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
 import { allSearched, type Unsearched, unsearchedSentences } from './unsearchedTexts';

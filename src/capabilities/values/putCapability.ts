@@ -24,7 +24,7 @@ import { describeWrite } from '../keyContent';
 import { singleOutcome } from '../keys/applyPlan';
 import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
 import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
-import { namespaceFields, objectField } from '../namedInput';
+import { namespaceFields, objectField } from '../nameFields';
 import { brokenSentence } from './brokenSentence';
 import { editModeOf, isObjectKey } from './documentFormat';
 import { editProblemSentence } from './editProblemSentence';

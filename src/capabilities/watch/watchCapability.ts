@@ -15,7 +15,7 @@ import { type Capability, field, inputOf, type RunContext } from '../capability'
 import { resolveRevision } from '../history/resolveRevision';
 import { describeWrite } from '../keyContent';
 import { type Listed, limitField, pageOf, pageText } from '../listed';
-import { namespaceFields, prefixField } from '../namedInput';
+import { namespaceFields, prefixField } from '../nameFields';
 import type { ClusterSource } from '../source';
 
 const [defaultSeconds, maxSeconds] = [5, 60];

@@ -1,6 +1,7 @@
 /** Keeps the expanded rows current without a watch, which would receive every value that is written. */
 
 import * as l10n from '@vscode/l10n';
+import type * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import { hasCode, isOutage } from '../../core/base/errors';
 import { ageText } from '../../report/messageText';
@@ -8,7 +9,6 @@ import type { Services } from '../shared/services';
 import { refreshesItself } from '../shared/settings';
 import type { ConnectionTree } from './connectionTree';
 import type { KeyspaceModel } from './keyspaceModel';
-import type { KeyspaceView } from './keyspaceView';
 import type { LevelNode, LoadedLevel, ParentNode, TreeNode } from './treeNode';
 
 /** Milliseconds between two rounds, and the number of levels in one. */
@@ -17,8 +17,14 @@ const maxLevels = 20;
 /** After a round, it pauses this many times as long as the round took, because etcd counts large directories slowly. */
 const pauseFactor = 30;
 
+interface ShownTree {
+  readonly model: KeyspaceModel;
+  readonly tree: Pick<vscode.TreeView<TreeNode>, 'visible' | 'onDidChangeVisibility' | 'description'>;
+  readonly collapsed: WeakSet<TreeNode>;
+}
+
 /** Lists the expanded levels again while the view is visible, and shows the age of the oldest in its title. */
-export function rereadTree({ model, tree: view, collapsed }: KeyspaceView, { connections, log }: Services): Disposable {
+export function rereadTree({ model, tree: view, collapsed }: ShownTree, { connections, log }: Services): Disposable {
   const shownLevels = () =>
     connections.all
       .flatMap(({ configuration, source, condition }) => {

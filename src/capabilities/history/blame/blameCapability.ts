@@ -16,7 +16,7 @@ import type { ReportView } from '../../../report/reportView';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { type Capability, field, inputOf } from '../../capability';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
-import { namespaceFields, objectField } from '../../namedInput';
+import { namespaceFields, objectField } from '../../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { unusedFileText } from '../joinFiles';
 import { utcSpanText } from '../timeSpanTexts';

@@ -10,7 +10,7 @@ import { keyFromInput } from '../../../report/keyInput';
 import { objectText } from '../../../report/whatChangedTexts';
 import { type Capability, field, inputOf } from '../../capability';
 import { knownRegistries } from '../../knownRegistries';
-import { namespaceFields, objectField } from '../../namedInput';
+import { namespaceFields, objectField } from '../../nameFields';
 import { readStory, whatChangedCapability } from './whatChangedCapability';
 import { type Story, wholeStory } from './whatChangedView';
 

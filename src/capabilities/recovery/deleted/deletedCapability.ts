@@ -16,7 +16,7 @@ import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
-import { nameField, namespaceFields } from '../../namedInput';
+import { nameField, namespaceFields } from '../../nameFields';
 import { keyQuery } from '../../search/keyQuery';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { findDeleted } from './findDeleted';

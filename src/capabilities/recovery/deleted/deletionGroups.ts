@@ -89,10 +89,15 @@ export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: Et
     }
     return cause;
   };
+  // The API server registers the group of each definition itself.
+  const groups = new Set(
+    keys.flatMap(({ key }) => /\/customresourcedefinitions\/[^./]+\.(.+)$/.exec(shownKey(key))?.[1] ?? []),
+  );
   const isRoutine = ({ key, links, isExpired }: LinkedDeletion) => {
-    const { resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
+    const { resource = '', name = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
     const isReplaced = replaced.has(resource) && links?.owners.some(({ isController }) => isController);
-    return Boolean(isExpired || isReplaced || links?.isManaged || isInternal(key, etcdPrefixes));
+    const isRegistered = resource === 'apiservices' && groups.has(name.slice(name.indexOf('.') + 1));
+    return Boolean(isExpired || isRegistered || isReplaced || links?.isManaged || isInternal(key, etcdPrefixes));
   };
   const caused = [...groupBy(keys, causeOf)].map(([cause, own]) => groupOf(own, cause, isRoutine(cause)));
   // The keys that are missing since the end of a file have one revision, but no common cause.

@@ -13,7 +13,7 @@ import { describeWrite } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
-import { nameField, namespaceFields } from '../../namedInput';
+import { nameField, namespaceFields } from '../../nameFields';
 import { type Source, sourceAt } from '../../source';
 import { hasGap } from '../../sourceGaps';
 import { compareSources } from '../compare/compareSources';

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { timeOfRevision } from '../../../capabilities/history/revisionTimes';
 import { prefixesOfSources } from '../../../capabilities/knownRegistries';
+import type { ListedDifference } from '../../../capabilities/recovery';
 import {
   type DeletedRow,
   deletedRows,
@@ -14,7 +15,6 @@ import {
   revisionBeforeDeletions,
   type SearchedSource,
 } from '../../../capabilities/recovery';
-import type { ListedDifference } from '../../../capabilities/recovery/compare/differenceList';
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { type Source, withHeldStates } from '../../../capabilities/source';

@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { maxRankedKeys, RankedKeys, resolveName } from '../../../capabilities/search';
 import { keyQuery } from '../../../capabilities/search/keyQuery';
+import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/rankedKeys';
+import { resolveName } from '../../../capabilities/search/resolveName';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes, hexFromBytes } from '../../../core/base/bytes';
 import { DisposableStore } from '../../../core/base/disposable';

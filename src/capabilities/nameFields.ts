@@ -1,0 +1,20 @@
+/** The input fields for names, which `withResolvedName` turns into keys. */
+import * as l10n from '@vscode/l10n';
+import { argument, field, type InputField, required } from './capability';
+
+/** Returns the argument of a capability that takes a key, a prefix or the name of an object. */
+export function nameField(naming: NonNullable<InputField['naming']>, description: string): InputField<string> {
+  return { ...argument((naming === 'query' ? field.text : field.key)(description)), naming };
+}
+
+export const objectField = (naming: InputField['naming'] = 'read') =>
+  required(nameField(naming, l10n.t('A key, or an object as for kubectl: deploy/web.')));
+
+export const prefixField = (naming: InputField['naming'] = 'read') =>
+  nameField(naming, l10n.t('A prefix, or objects as for kubectl: pods, deploy/web. Default: all keys.'));
+
+/** The options that belong to a {@link nameField}. */
+export const namespaceFields = () => ({
+  namespace: field.text(l10n.t('The Kubernetes namespace.')),
+  allNamespaces: field.flag(l10n.t('All Kubernetes namespaces.')),
+});
