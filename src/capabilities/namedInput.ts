@@ -1,8 +1,10 @@
+import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../core/base/errors';
 import { prefixRange } from '../core/base/keyValue';
 import { keyText } from '../core/keyspace/keyText';
 import { describeRegistryKey } from '../core/kubernetes/registryPath';
-import { prefixFromInput } from '../report/keyInput';
+import { prefixFromInput, quoted } from '../report/keyInput';
+import { shortened } from '../report/messageText';
 import type { Capability, RunContext } from './capability';
 import { rangesOfInput } from './completeness';
 import type { Source } from './source';
@@ -26,14 +28,17 @@ export async function withResolvedName(
   const scope = namespace === undefined ? (allNamespaces ? '-A' : '') : `-n ${namespace}`;
   const text = [typed, scope].filter(Boolean).join(' ');
   const refusal = (reason: string) => new EtcdscopeError('input.notOneObject', { name: text, reason });
-  if (!use || (takesNamespace && /^(\/|$)/.test(typed))) {
+  if (!use) {
     return [input, given];
   }
   if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
-    throw refusal('syntax');
+    throw refusal('scope');
   }
-  if (use === 'query' || (typed === '' && namespace === undefined)) {
+  if (use === 'query' || (takesNamespace && /^(\/|$)/.test(typed)) || (typed === '' && namespace === undefined)) {
     return [input, given];
+  }
+  if (scope !== '' && (typed === '' || typed !== typed.trim())) {
+    throw refusal('syntax');
   }
   const other = typeof input.from === 'string' ? await given.openSource?.(input.from) : undefined;
   const isKeyInScope =
@@ -46,11 +51,16 @@ export async function withResolvedName(
     throw refusal('syntax');
   }
   if (kind === 'directory' && isRequired && !takesDirectory && input.prefix !== true) {
-    throw refusal('directory');
+    throw refusal(fields.prefix ? 'withoutPrefix' : 'directory');
   }
   // The prefix of `web` would also select `web-2`.
   if (kind === 'object' && effect === 'changes' && input.prefix === true) {
     throw refusal('prefix');
+  }
+  if (result.hidesObjects) {
+    given.warn?.(l10n.t("'{0}' is taken as a key. For objects of Kubernetes, add -n or -A.", shortened(text)));
+  } else if (kind !== 'typed' && scope === '' && !isRequired) {
+    given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));
   }
   const resolved = { ...rest, [id]: keyText(key) };
   given.completeness?.isAbout(kind === 'directory' ? [prefixRange(key)] : rangesOfInput(resolved));

@@ -113,13 +113,17 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     const options: Options = { ...given, output: given.writeOut ?? given.output };
     session.isJson = ['json', 'jsonl', 'record'].includes(options.output ?? '');
     if (
-      naming &&
+      (naming || given.file) &&
       command.args.some(word => word !== word.trim() || word === '') &&
       (command.args.length > 1 || given.namespace || given.allNamespaces)
     ) {
       throw new UsageError('A part of the name is empty. Check the variables in the command.');
     }
-    const args = naming && command.args.length > 1 ? [command.args.join(' ')] : command.args;
+    // With a file, `put` has no second argument of its own.
+    const args =
+      (naming ?? (positional[0]?.[1].naming && given.file)) && command.args.length > 1
+        ? [command.args.join(' ')]
+        : command.args;
     const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])) };
     const files = args.slice(positional.length);
     const isJoined = args !== command.args && naming !== 'query';

@@ -5,10 +5,12 @@ import type { Deletion } from '../../core/keyspace/history/deletedKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { nearestName } from '../../core/kubernetes/encode/nearestName';
+import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { describeRegistryKey, partsOf, registryOfKey } from '../../core/kubernetes/registryPath';
 import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import { nameText } from '../../report/messageText';
+import { knownRegistries } from '../knownRegistries';
 import type { Source } from '../source';
 import { type ResourceDirectory, resourceDirectories, usedRegistries } from './resourceDirectories';
 
@@ -16,6 +18,8 @@ export interface Named {
   readonly key: Uint8Array;
   /** `typed` if the text is itself the key or the prefix. A `directory` has all objects of a type, or those in one namespace. */
   readonly kind: 'typed' | 'object' | 'directory';
+  /** True for a typed key that could also name objects of Kubernetes. */
+  readonly hidesObjects?: boolean;
   /** For a deleted object, the revision that has its last value. */
   readonly lastRevision?: bigint | undefined;
 }
@@ -51,9 +55,12 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     return typed;
   }
   if (await lookup.hasPrefix(text)) {
-    return typed;
+    return {
+      ...typed,
+      hidesObjects: query.readings[0]?.isBuiltIn && (await usedRegistries(source.reader, { signal })).length > 0,
+    };
   }
-  const directories = path ? await lookup.directoriesOf(path.type) : [];
+  const directories = path ? await lookup.directoriesOf(path.type, query.hasSyntax || use === 'restore') : [];
   if (!path || directories.length === 0) {
     if (query.hasSyntax && (await usedRegistries(source.reader, { signal })).length > 0) {
       throw new EtcdscopeError('input.notOneObject', { name: text, reason: path ? 'type' : 'syntax' });
@@ -67,8 +74,8 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   const canBeKey = !query.hasSyntax && query.words.length === 1;
   // What a write hits must not depend on which objects exist: a script that deletes its own key `nodes/a` can run twice.
   if (use !== 'read' && use !== 'watch') {
-    if (canBeKey && (await lookup.wasDeleted(text))) {
-      return typed;
+    if (!query.hasSyntax && (await lookup.wasDeleted(text))) {
+      return { ...typed, hidesObjects: true };
     }
     const reason = writeRefusal(use, {
       canBeKey,
@@ -77,7 +84,7 @@ export async function resolveName(source: Source, text: string, options: NameOpt
       hasOtherScope: namespace !== undefined && directories.some(({ isNamespaced }) => !isNamespaced),
     });
     if (reason) {
-      const escaped = `\\x${text.charCodeAt(0).toString(16)}${text.slice(1)}`;
+      const escaped = `\\x${text.charCodeAt(0).toString(16)}${query.typedWords.join(' ').slice(1)}`;
       throw new EtcdscopeError('input.notOneObject', { name: text, reason, found: namesText(keys), escaped });
     }
     return { kind: name === undefined ? 'directory' : 'object', key: onlyOf(keys, text) };
@@ -172,9 +179,26 @@ class Lookup {
     return passed;
   }
 
-  async directoriesOf(type: string): Promise<readonly ResourceDirectory[]> {
+  /** @param searchesHistory True to also find a type whose definition, or whose whole API server, was deleted. */
+  async directoriesOf(type: string, searchesHistory = false): Promise<readonly ResourceDirectory[]> {
     const all = await this.ask(({ reader }) => resourceDirectories(reader, type, this.options));
-    return [...new Map(all.map(each => [each.path, each])).values()];
+    const found = new Map(all.map(each => [each.path, each]));
+    const [reading] = parseObjectQuery(type).readings;
+    const { reader, etcdPrefixes } = this.sources[0] as Source;
+    const registries = found.size === 0 && searchesHistory ? await knownRegistries(reader) : [];
+    const deletions = await Promise.all(registries.slice(0, maxNamed).map(registry => this.deleted(`${registry}/`)));
+    for (const { key } of deletions.flat()) {
+      const object = objectOfKey(key, etcdPrefixes);
+      if (object && reading?.isKindOf(object)) {
+        const isNamespaced = object.namespace !== undefined;
+        const path = `${keyText(key)
+          .split('/')
+          .slice(0, isNamespaced ? -2 : -1)
+          .join('/')}/`;
+        found.set(path, { path, isNamespaced });
+      }
+    }
+    return [...found.values()];
   }
 
   async hasPrefix(prefix: string): Promise<boolean> {

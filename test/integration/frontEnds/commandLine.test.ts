@@ -107,11 +107,12 @@ describe('the command line @anyEtcd', function () {
       [1, /No key matches/, 'export', 'cm/nothing-like-it', '-n', 'shop'],
       [1, /namespace shpo does not exist/, 'deleted', '-n', 'shpo'],
       [1, /"incomplete": \["Not listed/, 'get', 'secrets', '-A', '-o', 'json'],
+      [0, /'jobs' is taken as '\/registry\/jobs\/'/, 'watch', 'jobs', '--seconds', '1'],
       [2, /Too many arguments/, 'delete', '/a', '/b', '--yes'],
       [2, /is no prefix/, 'delete', 'svc/web', '-n', 'shop', '--prefix', '--yes'],
       [2, /names all objects of a type/, 'delete', 'svc', '-n', 'shop', '--yes'],
       [2, /names no Kubernetes objects/, 'delete', web, '-n', 'payments', '--yes'],
-      [2, /names no Kubernetes objects/, 'delete', 'svc', '-n', '', '--prefix', '--yes'],
+      [2, /one namespace, or -A/, 'delete', 'svc', '-n', '', '--prefix', '--yes'],
       [2, /--system is required. Choose one of: kubeadm/, 'snapshot', 'restore-plan', sample],
       [2, /--limit is not valid/, 'list', '--limit', '0'],
     ];

@@ -94,4 +94,15 @@ describe('the name of a key or an object @anyEtcd', () => {
       assert.equal(await resolved('cm/ssa -n shop', use), 'input.notOneObject several', use);
     }
   });
+
+  it('stays the same after everything was deleted', async () => {
+    await source.store.put(bytesFromText('node worker-3'), bytesFromText(''));
+    for (const prefix of ['node ', '/kubernetes.io/']) {
+      await source.store.deletePrefix(bytesFromText(prefix));
+    }
+    assert.equal(await resolved('node worker-3', 'change'), 'typed node worker-3');
+    await source.store.deletePrefix(bytesFromText('/registry/'));
+    assert.equal(await resolved('ns/shop', 'restore'), 'object /registry/namespaces/shop');
+    assert.equal(await resolved('widgets -A'), 'directory /registry/lab.example.com/widgets/');
+  });
 });

@@ -147,7 +147,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
       {
         title: timeline.length === undefined ? l10n.t('Writes by Revision') : l10n.t('Writes Over Time'),
         text: longestOf(timeline).map(index =>
-          l10n.t('Bars are longer where fewer times are known. The longest one is from {start} to {end}.', {
+          l10n.t('Times are approximate. The longest period is from {start} to {end}.', {
             start: texts.start(index),
             end: texts.end(index),
           }),
@@ -287,7 +287,7 @@ function verdict(
       { level: 'information', sentence: l10n.t('No deletions were found, but there can be some'), detail: doubt },
     );
   }
-  const detail = l10n.t('Deleted from {from} to {to}, and missing at the end: {count}.', {
+  const detail = l10n.t('Deleted from {from} to {to}, and not created again: {count}.', {
     ...whole,
     count: number(lost.length),
   });

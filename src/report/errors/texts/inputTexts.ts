@@ -60,7 +60,7 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t("Kubernetes has no type of objects for '{0}'. Check its spelling, or use the key.", name);
           case 'syntax':
             return l10n.t(
-              "'{0}' names no Kubernetes objects. Write a key alone, or a type with one namespace: deploy/web -n shop, svc -A.",
+              "'{0}' names no Kubernetes objects. Write a key alone, or one type with at most one name: deploy/web -n shop, svc -A.",
               name,
             );
           case 'namespace':
@@ -83,6 +83,10 @@ export function inputTexts(): ErrorTexts<'input'> {
             );
           case 'directory':
             return l10n.t("'{0}' names all objects of a type. Add the name of one, as in deploy/web.", name);
+          case 'withoutPrefix':
+            return l10n.t("'{0}' names all objects of a type. Add the name of one, or --prefix for all.", name);
+          case 'scope':
+            return l10n.t('Give either the name of one namespace, or -A for all.');
           case 'prefix':
             return l10n.t("Nothing was changed: '{0}' names one object, which is no prefix.", name);
           default:
