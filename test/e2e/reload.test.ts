@@ -6,9 +6,9 @@ import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
-import { waitForEditorText } from './support/editor';
+import { activeEditor, save, typeOver, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
-import { notificationTexts, pressNotificationButton } from './support/messages';
+import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
 import { panelPage } from './support/panel';
 import { clickRow } from './support/pointer';
 import { acceptInput, enterText, pick, quickInput, runCommand } from './support/quickInput';
@@ -84,6 +84,32 @@ describe('a reload of the window', function () {
     await pressNotificationButton(page.locator('.notifications-center .notification-list-item'), 'Connect');
     await waitForEditorText(page, 'kind: Namespace');
     await chooseFromContextMenu(treeRow(page, 'closed'), 'Disconnect');
+  });
+
+  it('saves an edit from before without a question, unless the key was changed', async () => {
+    const { page } = workbench();
+    await put('/registry/edited');
+    await runCommand(page, 'etcd: Go to Key…');
+    await enterText(page, '/registry/edited');
+    await waitForActiveTab(page, 'edited');
+    await waitForEditorText(page, 'value');
+    const editAndReload = async (text: string, meanwhile?: () => Promise<unknown>) => {
+      await typeOver(page, text);
+      // Nothing shows when VS Code has stored its copy of the text, which it does after a second.
+      await page.waitForTimeout(3000);
+      await meanwhile?.();
+      await reload();
+      await waitForEditorText(page, text);
+      await page.locator('.statusbar').getByText(/rev/i).first().waitFor();
+      await activeEditor(page).click();
+      await save(page);
+    };
+    await editAndReload('first');
+    await waitForDirty(page, false);
+    await editAndReload('second', () => put('/registry/edited'));
+    assert.match(await dialogText(page), /unknown which revision/);
+    await pressDialogButton(page, 'Overwrite');
+    await waitForDirty(page, false);
   });
 
   it('brings back the dashboard', async () => {

@@ -60,11 +60,11 @@ export function shownReport(): ReportView | undefined {
   return [...pages].findLast(([panel]) => panel.visible)?.[1].view;
 }
 
-/** Presses a button of the visible report, as its page does. Returns the report that it was in. */
-export function pressButton(label: string | RegExp): Promise<ReportView> {
+/** Presses a button of the visible report, as its page does. Returns its page, and the report at that moment. */
+export function pressButton(label: string | RegExp) {
   return eventually(`the button ${label}`, () => {
-    const [, { view = assert.fail('No report is shown.'), send }] =
-      [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
+    const [, page] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
+    const { view = assert.fail('No report is shown.'), send } = page;
     const inSections = view.sections.flatMap(({ tasks = [], table }) => [
       ...tasks,
       ...(table?.rowActions ?? []),
@@ -75,14 +75,13 @@ export function pressButton(label: string | RegExp): Promise<ReportView> {
       all.find(each => (typeof label === 'string' ? each.label === label : label.test(each.label))) ??
       assert.fail(all.map(each => each.label).join('\n'));
     send?.({ type: 'event', name: 'act', data: { id } });
-    return view;
+    return { page, view };
   });
 }
 
 /** Like {@link pressButton}, and returns the report that replaces this one. */
 export async function reportAfter(label: string | RegExp): Promise<ReportView> {
-  const before = await pressButton(label);
-  const [, page] = [...pages].find(([, { view }]) => view === before) ?? assert.fail();
+  const { page, view: before } = await pressButton(label);
   await eventually(`a new report after ${label}`, () => page.view !== before);
   return page.view as ReportView;
 }

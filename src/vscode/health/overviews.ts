@@ -7,6 +7,7 @@ import { commands } from '../../manifest/commands';
 import { type ConnectionConfiguration, isCluster, sourceKind } from '../../report/connectionConfiguration';
 import { failureSentence } from '../../report/errors/errorSentences';
 import type { ReportView } from '../../report/reportView';
+import { sentencesOf } from '../../report/sentences';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isKine } from '../shared/connections/connection';
 import { FollowedConnections } from '../shared/connections/followedConnections';
@@ -138,7 +139,8 @@ export class Overviews extends DisposableOwner {
       ...this.live.last(connectionId),
       kept: connection ? this.status.kept(connection.configuration) : {},
       changes: this.changesOf(connection).map(({ write, at, id }) => ({
-        sentence: write.sentence,
+        // Later sentences are about that moment, such as a check that was running.
+        sentence: sentencesOf(write.sentence)[0] ?? '',
         at,
         undo: undoPrefix + id,
       })),

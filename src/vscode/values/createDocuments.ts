@@ -35,6 +35,7 @@ import { completeNewObjects } from './saving/completeNewObjects';
 import { createSaver } from './saving/createSaver';
 import { EditPermissions } from './saving/editPermissions';
 import { explainMissingPermission } from './saving/missingPermission';
+import { resumeEdits } from './saving/resumeEdits';
 
 /** The file system for keys, and everything that its open documents require. */
 export interface Documents extends Disposable {
@@ -79,6 +80,7 @@ export function createDocuments(
 
   disposables.addAll(
     trackDocumentStates(bases),
+    resumeEdits(memory, bases),
     onDidCloseEditors(uri => {
       pendingKeys.delete(uri.toString());
       forms.forget(uri);

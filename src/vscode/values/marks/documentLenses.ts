@@ -22,7 +22,8 @@ const firstLine = new vscode.Range(0, 0, 0, 0);
 /** Returns the news that the document does not show itself. Without unsaved changes, a newer value replaces the text. */
 export function unshownNews(bases: DocumentStates, { uri, isDirty }: vscode.TextDocument): KeyNews | undefined {
   const news = bases.newsOf(uri.toString());
-  return news?.kind === 'changed' && !isDirty ? undefined : news;
+  // Without a base, as after a reload, nothing shows that the key has changed. A save asks.
+  return news?.kind === 'changed' && !(isDirty && bases.baseOf(uri.toString())) ? undefined : news;
 }
 
 /**

@@ -115,11 +115,12 @@ function sentenceOfChanged(
 }
 
 /** Returns what each side changed, and what the user loses with each answer. */
-function changesOf({ entry, merged, isClusterReplaced }: SaveConflict): readonly string[] {
+function changesOf({ entry, merged, isClusterReplaced, expectedRevision }: SaveConflict): readonly string[] {
   const both = merged?.conflicts ?? [];
-  const ofValue = isClusterReplaced
-    ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
-    : l10n.t("Overwrite discards the other client's changes. Reload discards yours.");
+  const ofValue =
+    isClusterReplaced || expectedRevision === undefined
+      ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
+      : l10n.t("Overwrite discards the other client's changes. Reload discards yours.");
   return [
     ...(merged
       ? [

@@ -1,0 +1,66 @@
+/**
+ * VS Code restores unsaved text after a reload, but not the state of the key that it is based on. So a digest of both is stored, and if the
+ * current state gives the same digest, the edit continues without a conflict. Secrets have none, because a digest can confirm a guess.
+ */
+import * as vscode from 'vscode';
+import type { Disposable } from '../../../core/base/disposable';
+import type { DocumentServices } from '../documentServices';
+import type { DocumentStates } from '../documentStates';
+import { followDocuments, isKeyDocument, openDocuments } from '../openDocuments';
+import { digestOfText, type Edition } from './edition';
+
+const storageKey = 'unsavedEdits';
+const maxEdits = 100;
+/** Milliseconds without typing. VS Code writes its own copy of the text after a second. */
+const typingPause = 200;
+
+export function resumeEdits(memory: DocumentServices['memory'], bases: DocumentStates): Disposable {
+  const stored = () => [memory?.get(storageKey) ?? []].flat();
+  const digestOf = (id: string, text: string, { revision, valueDigest, digest }: Edition) =>
+    digestOfText([id, revision, valueDigest, digest, text].join(' '));
+  let own: readonly unknown[] = [];
+  let timer: NodeJS.Timeout | undefined;
+  const store = () => {
+    const current = openDocuments().flatMap(document => {
+      const id = document.uri.toString();
+      const base = document.isDirty ? bases.baseOf(id) : undefined;
+      return base?.facts && !base.facts.isSecret && !base.facts.protection
+        ? digestOf(id, document.getText(), base)
+        : [];
+    });
+    if (current.join() !== own.join()) {
+      void memory?.update(storageKey, [...stored().filter(each => !own.includes(each)), ...current].slice(-maxEdits));
+      own = current;
+    }
+  };
+  const tried = new WeakSet<vscode.TextDocument>();
+  const resume = async (document: vscode.TextDocument) => {
+    const [id, text] = [document.uri.toString(), document.getText()];
+    tried.add(document);
+    await vscode.workspace.fs.readFile(document.uri);
+    const current = bases.shownBy(id);
+    if (current && !bases.baseOf(id) && stored().includes(digestOf(id, text, current))) {
+      bases.documentIsClean(id, current.digest);
+    }
+  };
+  return vscode.Disposable.from(
+    vscode.workspace.onDidChangeTextDocument(({ document }) => {
+      if (isKeyDocument(document)) {
+        clearTimeout(timer);
+        timer = setTimeout(store, typingPause);
+      }
+    }),
+    followDocuments(bases, document => {
+      if (
+        isKeyDocument(document) &&
+        document.isDirty &&
+        !bases.baseOf(document.uri.toString()) &&
+        !tried.has(document)
+      ) {
+        // The next attempt follows when the cluster is connected.
+        resume(document).catch(() => tried.delete(document));
+      }
+    }),
+    { dispose: () => clearTimeout(timer) },
+  );
+}
