@@ -139,7 +139,7 @@ export class KeyspaceView implements Disposable {
   /** The parts of the tree view that auto-refresh and the commands use. */
   get tree(): Pick<
     vscode.TreeView<TreeNode>,
-    'selection' | 'onDidChangeSelection' | 'visible' | 'onDidChangeVisibility' | 'description'
+    'selection' | 'onDidChangeSelection' | 'visible' | 'onDidChangeVisibility' | 'description' | 'message'
   > {
     return this.view;
   }

@@ -14,12 +14,13 @@ import type { LevelNode, LoadedLevel, ParentNode, TreeNode } from './treeNode';
 /** Milliseconds between two rounds, and the number of levels in one. */
 const minPause = 10_000;
 const maxLevels = 20;
+const maxSilentAge = 60_000;
 /** After a round, it pauses this many times as long as the round took, because etcd counts large directories slowly. */
 const pauseFactor = 30;
 
 interface ShownTree {
   readonly model: KeyspaceModel;
-  readonly tree: Pick<vscode.TreeView<TreeNode>, 'visible' | 'onDidChangeVisibility' | 'description'>;
+  readonly tree: Pick<vscode.TreeView<TreeNode>, 'visible' | 'onDidChangeVisibility' | 'description' | 'message'>;
   readonly collapsed: WeakSet<TreeNode>;
 }
 
@@ -37,12 +38,15 @@ export function rereadTree({ model, tree: view, collapsed }: ShownTree, { connec
   const showAge = () => {
     const readAt = shownLevels()[0]?.level.readAt;
     view.description = readAt === undefined ? undefined : l10n.t('keys read {0}', ageText(readAt));
+    // VS Code omits the description of a view that is alone. A message moves the rows, so it appears only if they are old.
+    view.message =
+      view.visible && readAt !== undefined && Date.now() - readAt > maxSilentAge ? view.description : undefined;
   };
   let dueAt = 0;
   const round = async () => {
-    showAge();
     const startedAt = Date.now();
     if (!view.visible || startedAt < dueAt) {
+      showAge();
       return;
     }
     dueAt = Number.POSITIVE_INFINITY;
@@ -65,7 +69,6 @@ export function rereadTree({ model, tree: view, collapsed }: ShownTree, { connec
   };
   const timer = setInterval(round, minPause);
   const shown = view.onDidChangeVisibility(round);
-  showAge();
   return {
     dispose: () => {
       clearInterval(timer);

@@ -33,7 +33,8 @@ describe('a tree that follows what others write', () => {
     await etcd?.stop();
   });
 
-  it('lists its expanded rows again without a watch, which is switched on above the tree', async () => {
+  it('lists its expanded rows again without a watch, which is switched on above the tree', async function () {
+    this.timeout(240_000);
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
@@ -48,7 +49,11 @@ describe('a tree that follows what others write', () => {
     await put('/registry/pods/shop/late');
     await treeRow(page, 'late').waitFor();
     await somebodyElse.delete(bytesFromText('/registry/pods/shop/late'));
-    await page.locator('.part.sidebar').getByText('keys read just now').locator('visible=true').first().waitFor();
+    const age = page.locator('.part.sidebar .message').getByText('keys read 1 min');
+    await etcd.kill();
+    await age.waitFor({ timeout: 90_000 });
+    await etcd.restart();
+    await age.waitFor({ state: 'hidden' });
     await runCommand(page, 'etcd: Start Auto-Refresh');
   });
 

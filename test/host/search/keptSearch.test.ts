@@ -121,11 +121,7 @@ describe('the keys that a search has kept', function () {
     let pick: vscode.QuickPick<vscode.QuickPickItem>;
     const rows = () => pick.items.slice(1).map(({ label, description }) => `${label} ${description}`);
     try {
-      pick = await quickPickOf(
-        this,
-        commands.goToKey,
-        { connectionId: 'writable', prefix: bytesFromText('/many/') },
-      );
+      pick = await quickPickOf(this, commands.goToKey, { connectionId: 'writable', prefix: bytesFromText('/many/') });
       await eventually('the age in the title', () => assert.match(pick.title ?? '', / · as read \d+ seconds ago$/));
       assert.deepEqual([rows(), pick.busy], [['a/ 1,000 keys', 'b/ 51,000 keys'], true]);
     } finally {

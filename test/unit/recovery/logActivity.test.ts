@@ -159,7 +159,10 @@ describe('the timeline of a log', () => {
       long.map(({ time }) => time),
       [{ from: start + 60 * minute, to: next }],
     );
-    assert.match(JSON.stringify(view.sections[0]?.text), /The longest one is from Dec 20, 2026, .* to Dec 23, 2026, /);
+    assert.match(
+      JSON.stringify(view.sections[0]?.text),
+      /The longest period is from Dec 20, 2026, .* to Dec 23, 2026, /,
+    );
   });
 
   it('shows revisions where no time is known, and directories outside of Kubernetes', async () => {

@@ -95,7 +95,7 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'undoableWrite',
   ],
   recovery: ['logActivity/logProblems'],
-  search: ['keyQuery'],
+  search: ['keyQuery', 'rankedKeys', 'resolveName'],
   values: ['documentFormat', 'encodeDocument', 'reviewWrite'],
 };
 
