@@ -102,3 +102,6 @@ export const memoryKeys = {
   keyRollouts: 'keyRollouts',
   keyRolloutFiles: 'keyRolloutFiles',
 } as const;
+
+/** The names under which the samples are opened. */
+export const sampleFiles = { cluster: 'sample-cluster.db.gz', incident: 'sample-incident.tar.gz' };

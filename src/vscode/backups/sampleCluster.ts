@@ -8,15 +8,13 @@ import * as vscode from 'vscode';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import { readRegularFile, statRegularFile } from '../../core/base/regularFile';
 import { commands } from '../../manifest/commands';
-import { views } from '../../manifest/ids';
+import { sampleFiles, views } from '../../manifest/ids';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
 const maxBytes = 2 ** 20;
 
-const snapshotName = 'sample-cluster.db.gz';
-
 export function isSample({ storageUri }: SnapshotServices, path: string): boolean {
-  return path === join(storageUri.fsPath, snapshotName);
+  return path === join(storageUri.fsPath, sampleFiles.cluster);
 }
 
 /**
@@ -26,7 +24,7 @@ export function isSample({ storageUri }: SnapshotServices, path: string): boolea
 export async function openSample(services: SnapshotServices, kind: unknown): Promise<void> {
   const { connections, openSnapshots, extensionUri, storageUri } = services;
   const isIncident = kind === 'incident';
-  const name = isIncident ? 'sample-incident.tar.gz' : snapshotName;
+  const name = isIncident ? sampleFiles.incident : sampleFiles.cluster;
   // The file is copied, because the connection outlives an update of the extension, which removes its folder.
   const copy = join(storageUri.fsPath, name);
   const entry = {

@@ -12,7 +12,7 @@ import { temporaryParent } from '../../../src/sources/files/temporaryFolder';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
-import { pressButton, reportAfter, shownReport } from '../shownParts';
+import { pressButton, reportAfter } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 const bytes = bytesFromText;
@@ -154,14 +154,11 @@ describe('bringing back what was deleted', function () {
     await etcd.etcdctl(['compact', String((await store.put(bytes('/other'), bytes(''))).revision)]);
     assert.equal((await reportAfter('Search Again')).verdict.sentence, '2 deleted keys were found');
     await answering(this, ['Restore Key'], async () => {
-      await pressButton('Restore /late/a');
-      await eventually('the key to open', () =>
-        vscode.window.visibleTextEditors.some(({ document }) => document.getText() === 'value of a'),
-      );
+      assert.equal((await reportAfter('Restore /late/a')).verdict.sentence, '1 deleted key was found');
     });
     assert.equal(valueText(await store.get(bytes('/late/a'))), 'value of a');
-    assert.equal((await show()).verdict.sentence, '1 deleted key was found');
-    await eventually('the new rows', () => shownReport()?.verdict.sentence === '1 deleted key was found');
+    await store.put(bytes('/late/b'), bytes('by an operator'));
+    assert.match(String((await reportAfter('Search Again')).sections[0]?.table?.rows), /^\/late\/b,.+,exists again$/);
     await pressButton('/late/b');
     await eventually('the deleted value', () =>
       vscode.window.visibleTextEditors.some(({ document }) => document.getText() === 'value of b'),

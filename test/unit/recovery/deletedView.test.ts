@@ -56,6 +56,18 @@ describe('the page Deleted', () => {
     );
   });
 
+  it('does not restore with a namespace what was deleted before it', () => {
+    const keys = [
+      deletedKey('/registry/secrets/a/revoked', 3),
+      deletedKey('/registry/secrets/a/b', 7),
+      deletedKey('/registry/namespaces/a', 9, { intactAt: 5n }),
+    ];
+    assert.deepEqual(rowsOf(searchedSource('cluster', ...keys)), [
+      'Namespace a, 2 objects | revision 9',
+      'Secret a/revoked | revision 3',
+    ]);
+  });
+
   it('neither counts nor prefers a file that may be from a different cluster', () => {
     const sources = [
       searchedSource('cluster', deletedKey('/a', 3)),

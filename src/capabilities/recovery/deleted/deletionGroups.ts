@@ -20,6 +20,10 @@ import type { FoundDeletion } from './findDeleted';
 export interface LinkedDeletion extends FoundDeletion {
   /** Absent if its value was not read. */
   readonly links?: ObjectLinks | undefined;
+  /** The last revision before its deletion was requested. */
+  readonly intactAt?: bigint | undefined;
+  /** Who has created the key again since it was found. Its former value is still held. */
+  readonly recreatedBy?: 'thisWindow' | 'other' | undefined;
 }
 
 export interface DeletionGroup {
@@ -50,13 +54,13 @@ export async function readLinks(
     .filter(({ isValueMissing }) => !isValueMissing)
     .sort((a, b) => Number(a.isExpired) - Number(b.isExpired) || Number(b.leftRevision - a.leftRevision))
     .map(deleted => ({ deleted, key: deleted.key, revision: deleted.leftRevision }));
-  const links = new Map<FoundDeletion, ObjectLinks>();
+  const links = new Map<FoundDeletion, Pick<LinkedDeletion, 'links' | 'intactAt'>>();
   const others = wanted.filter(({ key }) => !namespaceOfKey(key, reader.etcdPrefixes));
   for (const objects of others.length < wanted.length ? [wanted, others] : [wanted]) {
     let bytes = 0;
     for await (const { former, state } of usableStates(reader, objects, options)) {
       if (state) {
-        links.set(former.deleted, linksOf(state.keyValue.value));
+        links.set(former.deleted, { links: linksOf(state.keyValue.value), intactAt: state.revision });
         bytes += state.keyValue.value.length;
       }
       if (bytes > maxReadBytes) {
@@ -64,7 +68,7 @@ export async function readLinks(
       }
     }
   }
-  return keys.map(each => ({ ...each, links: links.get(each) }));
+  return keys.map(each => ({ ...each, ...links.get(each) }));
 }
 
 /** Controllers delete these in every rollout and after every run of a CronJob. */
@@ -76,12 +80,21 @@ const maxLevels = 16;
 export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: EtcdPrefixes): readonly DeletionGroup[] {
   const byKey = new Map(keys.map(each => [keyText(each.key), each]));
   const byUid = new Map(keys.map(each => [each.links?.uid, each]));
-  const parentOf = ({ key, links }: LinkedDeletion) => {
+  const parentOf = ({ key, links, leftRevision }: LinkedDeletion) => {
+    // A Secret that was revoked an hour earlier must not return with its namespace.
+    const isBefore = (parent?: LinkedDeletion) =>
+      parent && !parent.recreatedBy && (parent.intactAt ?? 0n) <= leftRevision;
+    // Without a mark, it was deleted directly in etcd, in any order.
+    const isUnmarked = (parent?: LinkedDeletion) =>
+      parent && !parent.recreatedBy && parent.intactAt === parent.leftRevision;
     const place = placeOfStoredKey(key, etcdPrefixes);
     const above = Object.values(place ? whatItDependsOn(place) : {}).map(each => byKey.get(keyText(each)));
-    return [...above, ...(links?.owners ?? []).map(({ uid }) => byUid.get(uid))].find(Boolean);
+    return (
+      above.find(each => isBefore(each) || isUnmarked(each)) ??
+      links?.owners.map(({ uid }) => byUid.get(uid)).find(isBefore)
+    );
   };
-  const parents = new Map(keys.map(each => [each, each.isExpired ? undefined : parentOf(each)]));
+  const parents = new Map(keys.map(each => [each, each.isExpired || each.recreatedBy ? undefined : parentOf(each)]));
   const causeOf = (deleted: LinkedDeletion) => {
     let cause = deleted;
     for (let level = 0; level < maxLevels; level++) {
@@ -102,7 +115,9 @@ export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: Et
   const caused = [...groupBy(keys, causeOf)].map(([cause, own]) => groupOf(own, cause, isRoutine(cause)));
   // The keys that are missing since the end of a file have one revision, but no common cause.
   const together = groupBy(caused, group =>
-    group.keys.length > 1 || group.cause?.isAfterEnd ? group : `${group.revision} ${group.isRoutine}`,
+    group.keys.length > 1 || group.cause?.isAfterEnd || group.cause?.recreatedBy
+      ? group
+      : `${group.revision} ${group.isRoutine}`,
   );
   return [...together.values()]
     .flatMap(groups =>

@@ -69,15 +69,21 @@ export async function locateDeleted(
       compared = progress;
     },
   });
-  const { items: found, total } = await pageOf(keys, { limit: maxListed });
+  const { items: found, total } = await pageOf<LinkedDeletion>(keys, { limit: maxListed });
   const names = new Set(found.map(({ key }) => keyText(key)));
   const kept = earlier.filter(({ key, leftRevision }) => !names.has(keyText(key)) && held.find(key, leftRevision));
   for (const part of batchesOf(kept, keysTogether)) {
-    const counts = await source.reader.ranges(
-      part.map(({ key }) => ({ key, countOnly: true })),
+    const current = await source.reader.ranges(
+      part.map(({ key }) => ({ key, keysOnly: true })),
       { signal },
     );
-    found.push(...part.filter((_, index) => counts[index]?.count === 0));
+    for (const [index, each] of part.entries()) {
+      const [now] = current[index]?.keyValues ?? [];
+      found.push({
+        ...each,
+        recreatedBy: now && (source.store?.hasWritten(now.createRevision) ? 'thisWindow' : 'other'),
+      });
+    }
   }
   const linked = await readLinks(source.store ? held.over(source.store) : source.wholeReader, found, { signal });
   const users = options.auditLog
@@ -134,7 +140,7 @@ export function deletedRows(
 ): readonly DeletedRow[] {
   const all = sources.flatMap(source =>
     deletionGroups(
-      source.keys.filter(({ key }) => includes(key)),
+      source.keys.filter(({ key, recreatedBy }) => recreatedBy !== 'thisWindow' && includes(key)),
       etcdPrefixes,
     ).map(group => ({ ...group, source, isOutdated: false })),
   );

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { timeOfRevision } from '../../../capabilities/history/revisionTimes';
@@ -24,6 +25,7 @@ import { HeldStates } from '../../../core/keyspace/history/heldStates';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
 import { commands } from '../../../manifest/commands';
+import { sampleFiles } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { auditLogOf } from '../../shared/connections/auditLogs';
 import { connectedSource, otherFiles } from '../../shared/connections/connectedSource';
@@ -51,7 +53,7 @@ interface Selection {
   readonly hasRoutine?: boolean;
 }
 
-interface Found extends Pick<DeletedContent, 'name' | 'sources' | 'etcdPrefixes' | 'copy'> {
+interface Found extends Pick<DeletedContent, 'name' | 'sources' | 'etcdPrefixes' | 'copy' | 'takenAt'> {
   readonly connectionId: string;
   /** The cluster in which the keys are missing; absent for a file without one. */
   readonly clusterId: string | undefined;
@@ -114,7 +116,10 @@ async function search(
     const sources = [
       await locateDeleted(source, cluster ?? source, { ...options, earlier: earlier?.sources[0]?.keys }),
     ];
-    const files = source.store ? otherFiles(connections, connectionId) : [];
+    // The samples have nothing of any user's cluster.
+    const isSample = ({ configuration: { file } }: Source) =>
+      Object.values(sampleFiles).includes(basename(file?.path ?? ''));
+    const files = source.store ? otherFiles(connections, connectionId).filter(file => !isSample(file)) : [];
     for (const file of files) {
       const { id, name } = file.configuration;
       const unreadable = (error: unknown): SearchedSource => {
@@ -130,7 +135,7 @@ async function search(
       source.store && !source.store.isKine ? await describeLogCopy(source.store, { signal }, ssh) : undefined;
     const etcdPrefixes = await prefixesOfSources(source, ...files);
     const found = { connectionId, clusterId: configuration?.id, generation, name, sources, etcdPrefixes, copy, held };
-    return select(services, found, selection, signal);
+    return select(services, { ...found, takenAt: Date.now() }, selection, signal);
   });
 }
 
@@ -193,7 +198,10 @@ async function act(services: Services, action: string, page: Page): Promise<Page
   const { connectionId, selection } = page;
   const [name, index] = action.split(' ');
   const again = (next = selection) => search(services, connectionId, next, page);
-  const rows = index === undefined ? page.rows : page.rows.slice(Number(index), Number(index) + 1);
+  const rows =
+    index === undefined
+      ? page.rows.filter(({ cause }) => name !== 'restore' || !cause?.recreatedBy)
+      : page.rows.slice(Number(index), Number(index) + 1);
   const [row] = rows;
   switch (name) {
     case 'search':

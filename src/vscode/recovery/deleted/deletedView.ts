@@ -28,6 +28,8 @@ export interface DeletedContent {
   readonly existing?: ExistingKeys | undefined;
   /** True if the values have not all fitted into memory. */
   readonly isPartlyHeld?: boolean;
+  /** When it was searched, in milliseconds since 1970. */
+  readonly takenAt?: number;
   /** Absent for a file. */
   readonly copy?: LogCopy | undefined;
 }
@@ -47,11 +49,12 @@ export function deletedView(content: DeletedContent): ReportView {
     all.flatMap(([isOffered, id, label]) => (isOffered ? [{ id, label }] : []));
   return {
     title: l10n.t('Deleted'),
-    facts: [name, ...(filter ? [shortened(filter)] : [])],
+    facts: [filter ? `${name} · ${shortened(filter)}` : name],
+    takenAt: content.takenAt,
     ...(notice.length > 0 && { notice }),
     verdict: verdictOf(content),
     verdictActions: offered(
-      [isOneSource && rows.length > 1, 'restore', l10n.t('Restore All…')],
+      [isOneSource && rows.filter(({ cause }) => !cause?.recreatedBy).length > 1, 'restore', l10n.t('Restore All…')],
       [existing?.count === 1, 'existing', l10n.t('Open Existing Key')],
       [filter, 'all', l10n.t('Show All Deletions')],
     ),
@@ -122,6 +125,7 @@ function whenText({ keys, time, revision }: DeletedContent['rows'][number]): str
 function notesOf({ source, cause, keys, isOutdated }: DeletedRow, namesSource: boolean): string {
   const withoutValue = keys.filter(({ isValueMissing }) => isValueMissing).length;
   return [
+    cause?.recreatedBy && l10n.t('exists again'),
     cause?.user && userWords(cause.user),
     namesSource && source.kind !== 'cluster' && l10n.t('From: {0}', shortened(source.name)),
     !isOfCluster(source) && l10n.t('may never have been in this cluster'),

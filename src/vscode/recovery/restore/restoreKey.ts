@@ -86,7 +86,7 @@ async function showAndRestore(
     const afterWrite = async () => {
       await (opened && closeDifference(opened));
       // The diff has replaced the editor from which the key was restored, if that was a preview.
-      await vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true });
+      await (!request.held && vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true }));
     };
     const outcome = await confirmAndApply(services, cluster, change, { afterWrite });
     if (outcome?.write) {
