@@ -154,7 +154,7 @@ describe('a reload of the window', function () {
     await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/watched/');
     await pick(page, 'From Now On');
-    await panel().locator('.state-live').waitFor();
+    await panel().locator('.state-empty').waitFor();
     await put('/watched/first');
     await event('/watched/first').waitFor();
     await reload();

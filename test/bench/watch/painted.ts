@@ -52,7 +52,7 @@ export async function painted({ rate, seconds }: PaintedOptions): Promise<void> 
       await enterText(page, prefix);
       await pick(page, 'From Now On');
       const panel = panelPage(page);
-      await panel.locator('.state-live').waitFor();
+      await panel.locator('.state-live, .state-empty').waitFor();
       await load(endpoint, rate, 1);
       await sleep(settle);
       const delivered = recordDelivered(store, controller.signal);

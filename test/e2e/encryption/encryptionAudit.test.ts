@@ -95,7 +95,7 @@ describe('proving encryption at rest', () => {
   it('marks the directory of Secrets in the tree', async () => {
     const { page, screenshot } = workbench();
     await runCommand(page, 'etcd: Go to Key…');
-    await quickInput(page).getByPlaceholder('A key or a prefix').waitFor();
+    await quickInput(page).getByPlaceholder('A key, parts of it').waitFor();
     // The question stays while the user looks something up.
     await panel().getByRole('heading', { name: 'Findings' }).click();
     await enterText(page, '/registry/secrets/');
