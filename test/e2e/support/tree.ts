@@ -133,7 +133,8 @@ export async function contextMenuTitles(row: Locator): Promise<string[]> {
   const titles = (await labels.allTextContents()).map(title => title.trim());
   for (const { label, titles: possible } of submenus.filter(({ label }) => titles.includes(label))) {
     await menuEntry(row.page(), label).hover();
-    await menuEntry(row.page(), ...possible).waitFor();
+    // An entry of the menu itself does not show that the submenu is open.
+    await menuEntry(row.page(), ...possible.filter(title => !titles.includes(title))).waitFor();
     titles.push(...(await row.page().locator('.monaco-submenu .action-label:not(.separator)').allTextContents()));
   }
   await closeMenus(row.page());
