@@ -3,7 +3,6 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { repositoryRoot } from '../support/repositoryRoot';
-import { waitForActiveTab } from './support/editor';
 import { installedPackage } from './support/installedPackage';
 import { useWorkbench } from './support/journey';
 import { panelPage } from './support/panel';
@@ -33,9 +32,7 @@ describe('a window in a different language', () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await page.getByRole('button', { name: manifest['command.openSample'] }).click();
-    await waitForActiveTab(page, 'web');
     await treeRow(page, texts['Sample cluster']).waitFor();
-    await runCommand(page, manifest['command.showOverview']);
     await panelPage(page).getByText(texts['The snapshot is intact']).first().waitFor();
     await screenshot(`language ${language}`);
   });

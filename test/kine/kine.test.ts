@@ -169,7 +169,7 @@ for (const series of ['0.17', '0.13'] as const) {
         [['list', '/registry/'], /configmaps/],
         [['get', '/registry/namespaces/shop'], /kind: Namespace/],
         [['search', 'of /x/a_b', '--in', 'values'], /\/x\/a_b/],
-        [['health'], /kine works[\s\S]*revisions are kept/],
+        [['health', '--all'], /kine works[\s\S]*revisions are kept/],
         [['space'], /\/registry\//],
       ] as const) {
         const { stdout, stderr } = await run(...args);

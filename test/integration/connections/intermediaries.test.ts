@@ -71,8 +71,9 @@ describe('what is between a connection and its members @slow', function () {
     });
 
     it('is named, and raises no alarm', async () => {
-      for (const command of ['health', 'members']) {
-        const text = await answer(team, command);
+      assert.match(await answer(team, 'health'), /through a gRPC proxy with a namespace/);
+      for (const command of [['health', '--all'], ['members']]) {
+        const text = await answer(team, ...command);
         assert.match(text, /through a gRPC proxy with a namespace[\s\S]+reads through the proxy succeed/);
         assert.doesNotMatch(text, falseAlarm);
         assert.doesNotMatch(text, /only member|· 1 member/);
