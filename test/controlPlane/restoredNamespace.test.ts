@@ -86,10 +86,13 @@ describe('a namespace that was deleted through a real API server', function () {
     const { revision } = await store.range({ key: bytesFromText('/'), countOnly: true });
     await plane.etcd.etcdctl(['compact', '--physical', String(revision)]);
     const copy = join(folder, 'copy');
-    await cp(plane.etcd.members[0]?.dataDirectory ?? '', copy, {
-      recursive: true,
-      filter: file => !file.endsWith('.tmp'),
-    });
+    // In the order of the guide: a database that is copied later can have writes that the copy of the log lacks.
+    for (const part of ['member/snap', 'member/wal']) {
+      await cp(join(plane.etcd.members[0]?.dataDirectory ?? '', part), join(copy, part), {
+        recursive: true,
+        filter: file => !file.endsWith('.tmp'),
+      });
+    }
     await restore('log', '--from', copy);
   });
 
