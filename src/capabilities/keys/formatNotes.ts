@@ -1,31 +1,56 @@
 import * as l10n from '@vscode/l10n';
+import { emptyBytes } from '../../core/base/bytes';
+import { groupBy } from '../../core/base/collections';
+import { throwIfAborted } from '../../core/base/errors';
+import type { CallOptions } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
+import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { keyText } from '../../core/keyspace/keyText';
+import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { formatChanges } from '../../core/kubernetes/diff/formatChanges';
-import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
+import { dependsOnNeighbors, formatChanges } from '../../core/kubernetes/diff/formatChanges';
+import { registryOfKey } from '../../core/kubernetes/registryPath';
 import type { PlannedChange } from '../../core/writes/changePlan';
+import { keysText } from '../../report/messageText';
 import { namesOf } from '../../report/namesOf';
+import { readNeighbors } from '../values/clusterObjects';
 
-/** Returns a warning about the keys outside Kubernetes whose new value has a different format than the one that it replaces. */
+/** Each takes up to three requests. */
+const maxDirectories = 50;
+
+/** Returns a warning about the keys outside Kubernetes whose new value has a different format than the replaced one, or than its neighbors. */
 export async function formatNotes(
+  reader: KeyspaceReader,
   changes: readonly PlannedChange[],
-  etcdPrefixes: EtcdPrefixes,
+  { signal }: CallOptions,
 ): Promise<readonly string[]> {
-  const keys: Uint8Array[] = [];
-  for (const { key, before, value } of changes) {
-    if (before && !before.isValueMissing && value && registryOfKey(key, etcdPrefixes) === undefined) {
+  const unusual: Uint8Array[] = [];
+  let [directories, unchecked] = [0, 0];
+  const plain = changes.filter(({ key, value }) => value && registryOfKey(key, reader.etcdPrefixes) === undefined);
+  for (const ofDirectory of groupBy(plain, ({ key }) => keyText(parentOf(key, delimitersFrom('/')))).values()) {
+    let neighbors: readonly DecodedValue[] | undefined;
+    for (const { key, before, value = emptyBytes } of ofDirectory) {
       await yieldIfDue();
-      if (formatChanges(decodeValue(key, value), decodeValue(key, before.value), []).length > 0) {
-        keys.push(key);
+      throwIfAborted(signal);
+      const edited = decodeValue(key, value);
+      const stored = before && !before.isValueMissing ? decodeValue(key, before.value) : undefined;
+      if (!neighbors && dependsOnNeighbors(edited)) {
+        neighbors =
+          directories++ < maxDirectories
+            ? (await readNeighbors({ reader }, key)).map(each => decodeValue(key, each))
+            : undefined;
+        unchecked += neighbors || stored ? 0 : 1;
       }
+      unusual.push(...(formatChanges(edited, stored, neighbors ?? []).length > 0 ? [key] : []));
     }
   }
-  return keys.length > 0
-    ? [
-        l10n.t(
-          '⚠ The format or the type of a field changes, so programs that read these keys can fail: {0}.',
-          namesOf(keys),
-        ),
-      ]
-    : [];
+  return [
+    unusual.length > 0 &&
+      l10n.t(
+        '⚠ The format or the type of a field differs from the current or the neighboring values, so programs that read these keys can fail: {0}.',
+        namesOf(unusual),
+      ),
+    unchecked > 0 && l10n.t('Not compared with the format of their neighbors: {0}.', keysText(unchecked)),
+  ].filter(line => line !== false);
 }

@@ -112,7 +112,7 @@ export async function keyWrites(
       ? l10n.t('Objects can get different uids than in the source. References between the written objects are updated.')
       : undefined,
     ...omitted,
-    ...(await formatNotes(written, store.etcdPrefixes)),
+    ...(await formatNotes(store, written, { signal })),
     ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
   const applying = applyingPlan(cluster, { ...returning, changes, unchanged }, texts);

@@ -28,7 +28,10 @@ const maxNeighbors = 8;
 const maxLevels = 3;
 
 /** Returns the values of some other keys in the nearest directory that has any; none if they cannot be read. */
-export async function readNeighbors({ reader }: ObjectSource, key: Uint8Array): Promise<readonly Uint8Array[]> {
+export async function readNeighbors(
+  { reader }: Pick<ObjectSource, 'reader'>,
+  key: Uint8Array,
+): Promise<readonly Uint8Array[]> {
   const delimiters = delimitersFrom('/');
   let directory = parentOf(key, delimiters);
   // The keys at the top belong to different programs.
