@@ -134,6 +134,28 @@ describe('findings and restores, with a real API server', function () {
     const { api, etcd } = plane;
     assert.doesNotMatch(await run('health'), /cannot be decoded|cannot call|does not end/);
     const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['DELETE'], resources: ['configmaps'] }];
+    await api.create('/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations', {
+      metadata: { name: 'outside' },
+      webhooks: [
+        {
+          name: 'b.example.com',
+          rules,
+          clientConfig: { url: 'https://127.0.0.1:1' },
+          sideEffects: 'None',
+          admissionReviewVersions: ['v1'],
+        },
+      ],
+    });
+    const mistyped = {
+      apiVersion: 'v1',
+      kind: 'LimitRange',
+      metadata: { name: 'a', namespace: 'default' },
+      spec: { limits: 'none' },
+    };
+    await etcd.etcdctl(['put', '/registry/limitranges/default/a', JSON.stringify(mistyped)]);
+    await assert.rejects(api.get('/api/v1/namespaces/default/limitranges/a'));
+    assert.match(await run('health', '--all'), /^✕ 1 object cannot be decoded[\s\S]*webhook URLs of\soutside/m);
+    await etcd.etcdctl(['del', '/registry/limitranges/default/a']);
     const clientConfig = { service: { namespace: 'policy', name: 'hook' } };
     await api.create('/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations', {
       metadata: { name: 'policy' },

@@ -9,14 +9,13 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../core/kubernetes/diff/formatChanges';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
 import { placeOfKey } from '../../core/kubernetes/encode/checkIdentity';
-import { isEditError } from '../../core/kubernetes/encode/editError';
+import { hasWrongFieldType } from '../../core/kubernetes/fieldTypes';
 import { type FieldPath, isJsonObject, type JsonObject, textAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { pathText } from '../../core/kubernetes/problem';
 import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
-import { renderJson } from '../../core/kubernetes/render/renderValue';
-import { encodeNewInThread, validateInThread } from '../../core/kubernetes/thread';
+import { validateInThread } from '../../core/kubernetes/thread';
 import type { Validation } from '../../core/kubernetes/validation';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { firstTexts, shortened } from '../../report/messageText';
@@ -68,7 +67,7 @@ export async function reviewWrite(
   const described = describeRegistryKey(key, etcdPrefixes);
   if (
     isListedByApiServer(key, etcdPrefixes) &&
-    (!isObject || corruptedObjectAt(described, edited) !== undefined || (await hasWrongType(key, edited, etcdPrefixes)))
+    (!isObject || corruptedObjectAt(described, edited) !== undefined || hasWrongType(described, edited))
   ) {
     return { objection: 'undecodable', remarks: [], isKubernetes: true };
   }
@@ -129,16 +128,9 @@ function formatSentence(change: FormatChange, exists: boolean): string {
 }
 
 /** Returns true for an object of a built-in resource that has a different kind, or a field that its kind cannot hold. */
-async function hasWrongType(key: Uint8Array, edited: DecodedValue, etcdPrefixes: EtcdPrefixes): Promise<boolean> {
-  const { what, resource = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
-  const kind = what === 'customResource' ? undefined : kindOfResource(resource);
-  if (kind === undefined || kind !== edited.kind || edited.format === 'kubernetes-protobuf') {
-    return kind !== undefined && kind !== edited.kind;
-  }
-  return encodeNewInThread(key, renderJson(edited), 'json', etcdPrefixes).then(
-    () => false,
-    error => isEditError(error) && error.problems.some(({ code }) => code === 'wrongType'),
-  );
+function hasWrongType(described: RegistryKey | undefined, edited: DecodedValue): boolean {
+  const kind = described?.what === 'customResource' ? undefined : kindOfResource(described?.resource ?? '');
+  return kind !== undefined && (kind !== edited.kind || hasWrongFieldType(edited));
 }
 
 /** Returns the refusals of a name or a namespace that is not that of the key. Bytes that are written as they are had no such check. */

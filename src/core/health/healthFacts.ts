@@ -5,7 +5,7 @@ import type { CertificateDetails, ClusterMember, Intermediary, MemberStatus } fr
 import type { PeerCertificate } from '../etcd/members/handshake';
 import type { UnavailableApi } from '../kubernetes/apiServices';
 import type { LargestField } from '../kubernetes/largestField';
-import type { DeadWebhook } from './kubernetes/deadWebhooks';
+import type { WebhookFacts } from './kubernetes/deadWebhooks';
 import type { MemberMetrics } from './metrics/memberMetrics';
 
 export type MemberRole = 'leader' | 'follower' | 'learner';
@@ -288,7 +288,7 @@ export interface HealthFacts extends ClusterFacts {
   /** Absent if there are none, or if they could not be read. */
   readonly unavailableApis?: readonly UnavailableApi[];
   /** Absent in a light check. */
-  readonly deadWebhooks?: readonly DeadWebhook[];
+  readonly webhooks?: WebhookFacts;
   /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */
   readonly objectProblems?: Fact<ObjectProblems>;
   /** Absent in a light check, and if they cannot be listed. */

@@ -6,7 +6,7 @@
 import type { UnavailableApi } from '../kubernetes/apiServices';
 import type { LargestField } from '../kubernetes/largestField';
 import type { BlockedObjects, GatewayState, Problem } from './healthFacts';
-import type { DeadWebhook } from './kubernetes/deadWebhooks';
+import type { WebhookFacts } from './kubernetes/deadWebhooks';
 
 export type CheckStatus = 'ok' | 'warning' | 'critical' | 'unknown';
 
@@ -210,7 +210,7 @@ export interface CheckMeasures {
     readonly hasOtherRegistries?: true;
   };
   readonly apiServices: { readonly unavailable: readonly UnavailableApi[] };
-  readonly webhooks: { readonly dead: readonly DeadWebhook[] };
+  readonly webhooks: WebhookFacts;
   readonly undecodableObjects: {
     readonly count: number;
     readonly objects: readonly BlockedObjects[];

@@ -30,6 +30,12 @@ describe('what peers and other clients depend on @slow', () => {
     }
   });
 
+  it('warns of a gateway that is off where Patroni has keys', () =>
+    withEtcd({ arguments: ['--enable-grpc-gateway=false'] }, async ({ etcd, open }) => {
+      await etcd.etcdctl(['put', '/service/pg/leader', 'pg1']);
+      assert.match(await checkOf(await open(), 'gateway'), /^warning .*off/);
+    }));
+
   it('includes the peer certificate, also of a different authority', async () => {
     const { ca, server, expiredServer, wrongHostServer } = makeCertificates();
     const folder = await mkdtemp(join(tmpdir(), 'peer-'));

@@ -59,6 +59,8 @@ export const sampleMeasures: CheckMeasures = {
     unavailable: [{ name: 'v1beta1.metrics.k8s.io', service: 'kube-system/metrics-server', reason: 'ServiceNotFound' }],
   },
   webhooks: {
+    byUrl: [],
+    isWhole: true,
     dead: [
       {
         resource: 'validatingwebhookconfigurations',

@@ -58,8 +58,10 @@ export const memberNodes: Check<'memberNodes'> = ({ membersWithoutNode, members 
 export const apiServices: Check<'apiServices'> = ({ unavailableApis: unavailable }) =>
   unavailable && { id: 'apiServices', theme: 'kubernetes', status: 'warning', measured: { unavailable } };
 
-export const webhooks: Check<'webhooks'> = ({ deadWebhooks: dead = [] }) =>
-  dead.length > 0 ? { id: 'webhooks', theme: 'kubernetes', status: 'warning', measured: { dead } } : undefined;
+export const webhooks: Check<'webhooks'> = ({ webhooks: measured }) =>
+  measured && (measured.dead.length + measured.byUrl.length > 0 || !measured.isWhole)
+    ? { id: 'webhooks', theme: 'kubernetes', status: measured.dead.length > 0 ? 'warning' : 'unknown', measured }
+    : undefined;
 
 export const undecodableObjects = checkObjects('undecodableObjects', 'undecodable', 'critical');
 export const stuckDeletions = checkObjects('stuckDeletions', 'stuck', 'warning');

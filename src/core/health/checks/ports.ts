@@ -25,14 +25,23 @@ export const peerCertificates: Check<'peerCertificates'> = ({ members, takenAt }
     : undefined;
 };
 
-/** Kubernetes does not use the gateway, and one that is off can be intended. Those cases pass with a note. */
-export const gateway: Check<'gateway'> = ({ members, kubernetes }) => {
+/** The default prefixes of APISIX and Patroni. */
+const gatewayClients = ['/apisix/', '/service/'];
+
+/** Kubernetes does not use the gateway, and one that is off can be intended if no known client has keys here. Those cases pass with a note. */
+export const gateway: Check<'gateway'> = ({ members, kubernetes, otherPrefixes }) => {
   const state = (['fails', 'off', 'refusesCommonName', 'silent', 'works'] as const).find(each =>
     members.some(member => member.gateway === each),
   );
   const names = members.filter(member => member.gateway === state).map(({ name }) => name);
-  const isUneven = state === 'off' && members.some(member => member.gateway === 'works');
+  const isNeeded =
+    members.some(member => member.gateway === 'works') ||
+    otherPrefixes?.value?.some(({ resource }) => gatewayClients.includes(resource));
   const status =
-    (state === 'fails' || isUneven) && !kubernetes?.value ? 'warning' : state === 'silent' ? 'unknown' : 'ok';
+    (state === 'fails' || (state === 'off' && isNeeded)) && !kubernetes?.value
+      ? 'warning'
+      : state === 'silent'
+        ? 'unknown'
+        : 'ok';
   return state && { id: 'gateway', theme: 'availability', status, measured: { state, names } };
 };

@@ -20,6 +20,14 @@ export interface DeadWebhook {
   readonly reason: 'ServiceNotFound' | 'MissingEndpoints';
 }
 
+export interface WebhookFacts {
+  readonly dead: readonly DeadWebhook[];
+  /** The names of the objects that require a webhook at a URL. Only the API server can try it: etcdscope never connects there. */
+  readonly byUrl: readonly string[];
+  /** False if a limit ended the search. */
+  readonly isWhole: boolean;
+}
+
 const directories = [
   'validatingwebhookconfigurations',
   'mutatingwebhookconfigurations',
@@ -40,9 +48,10 @@ export async function deadWebhooks(
   reader: KeyspaceReader,
   registry: string,
   options: CallOptions,
-): Promise<readonly DeadWebhook[]> {
+): Promise<WebhookFacts> {
   const reasons = new Map<string, DeadWebhook['reason'] | undefined>();
   const found: DeadWebhook[] = [];
+  const byUrl: string[] = [];
   let bytes = 0;
   for (const directory of directories) {
     for await (const { keyValues } of walkValues(reader, [bytesFromText(`${registry}${directory}/`)], options)) {
@@ -50,26 +59,28 @@ export async function deadWebhooks(
         await yieldIfDue();
         bytes += value.length;
         const { object } = decodeValue(key, value);
-        for (const service of requiredServices(object)) {
+        const name = textAt(object, 'metadata', 'name')?.slice(0, maxCharacters) ?? '';
+        const clients = requiredClients(object);
+        byUrl.push(...(byUrl.length < maxFound && clients.some(client => textAt(client, 'url')) ? [name] : []));
+        for (const service of servicesOf(clients)) {
           if (!reasons.has(service) && reasons.size < maxServices) {
             reasons.set(service, await whyUnreachable(reader, registry, service, options));
           }
           const reason = reasons.get(service);
-          const name = textAt(object, 'metadata', 'name')?.slice(0, maxCharacters) ?? '';
           found.push(...(reason ? [{ resource: directory.split('/').at(-1) ?? '', name, service, reason }] : []));
         }
         if (bytes > maxBytes || found.length >= maxFound) {
-          return found.slice(0, maxFound);
+          return { dead: found.slice(0, maxFound), byUrl, isWhole: false };
         }
       }
     }
   }
-  return found;
+  return { dead: found, byUrl, isWhole: reasons.size < maxServices };
 }
 
-function requiredServices(object: JsonValue | undefined): ReadonlySet<string> {
+function requiredClients(object: JsonValue | undefined): readonly (JsonValue | undefined)[] {
   const conversion = listAt(object, 'spec', 'versions').length > 1 ? objectAt(object, 'spec', 'conversion') : {};
-  const clients = [
+  return [
     ...objectsAt(object, 'webhooks')
       .filter(hook => hook.failurePolicy === 'Fail' && listAt(hook, 'rules').length > 0)
       .map(hook => hook.clientConfig),
@@ -77,6 +88,9 @@ function requiredServices(object: JsonValue | undefined): ReadonlySet<string> {
     conversion.webhookClientConfig,
     objectAt(conversion, 'webhook').clientConfig,
   ];
+}
+
+function servicesOf(clients: readonly (JsonValue | undefined)[]): ReadonlySet<string> {
   const names = clients.map(client =>
     ['namespace', 'name'].map(field => textAt(client, 'service', field)?.slice(0, maxCharacters)),
   );

@@ -92,7 +92,7 @@ export async function withKeyspace(
     kubernetes: { value: kubernetes.value },
     ...(withoutNode && { membersWithoutNode: withoutNode }),
     ...(apis.length > 0 && { unavailableApis: apis }),
-    ...(webhooks?.value && { deadWebhooks: webhooks.value }),
+    ...(webhooks?.value && { webhooks: webhooks.value }),
     valueSizes: sizes,
     compaction,
   };

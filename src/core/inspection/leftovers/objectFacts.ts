@@ -5,6 +5,7 @@ import type { Summary } from '../../keyspace/cache/cachedPage';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodeValue } from '../../kubernetes/decodeValue';
+import { hasWrongFieldType } from '../../kubernetes/fieldTypes';
 import {
   childOf,
   isJsonObject,
@@ -64,7 +65,7 @@ export function summarizeObject({ key, lease }: KeyValue, plaintext: Uint8Array 
   const metadata = isJsonObject(found) ? found : undefined;
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;
   const bits =
-    (corruptedAt(decoded) === undefined ? 0 : traits.corrupted) |
+    (corruptedAt(decoded) === undefined && !hasWrongFieldType(decoded) ? 0 : traits.corrupted) |
     (isForeign(decoded) ? traits.foreign : 0) |
     (lease === 0n ? 0 : traits.leased) |
     (metadata ? traits.metadata : 0) |

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckMeasures } from '../../../../core/health/healthReport';
 import { counted, undecodableText } from '../../../../report/foundObjects';
-import { andMore, nameText, numberText, numberTexts, shortened } from '../../../../report/messageText';
+import { andMore, firstNames, nameText, numberText, numberTexts, shortened } from '../../../../report/messageText';
 import { unavailableApiAdvice, unavailableApiText } from '../../../../report/unavailableApiText';
 import type { Advice, CheckItem, TextsOf } from './checkText';
 import { bytesText, quantityText, shareText } from './measureText';
@@ -73,10 +73,17 @@ export const kubernetesTexts: TextsOf<
   },
   webhooks: {
     name: l10n.t('Webhooks'),
-    found: ({ dead: [first, ...others] }) =>
-      others.length === 0
-        ? l10n.t('The API server cannot call the webhook of {name}', { name: nameText(first?.name ?? '') })
-        : l10n.t('The API server cannot call {count} webhooks', { count: numberText(others.length + 1) }),
+    found: ({ dead: [first, ...others], byUrl }) =>
+      !first
+        ? byUrl.length > 0
+          ? l10n.t(
+              'Only the API server can try the webhook URLs of {0}. If one is down, kubectl reports "failed calling webhook".',
+              firstNames(byUrl, 3, nameText),
+            )
+          : l10n.t('There are too many webhooks and definitions to check them all.')
+        : others.length === 0
+          ? l10n.t('The API server cannot call the webhook of {name}', { name: nameText(first.name) })
+          : l10n.t('The API server cannot call {count} webhooks', { count: numberText(others.length + 1) }),
     items: ({ dead }) => dead.map(hook => ({ name: `${hook.resource}/${hook.name}`, text: unavailableApiText(hook) })),
     why: l10n.t(
       'Every request that requires such a webhook fails: the writes that an admission webhook selects, and the lists of a custom resource that must be converted.',
