@@ -1,5 +1,6 @@
 /** Causes outside of the data: settings, the machine, the network and certificates. */
 import * as l10n from '@vscode/l10n';
+import { isAlone } from '../../core/diagnosis/clusterPicture';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
 import { ownPeerUrl } from '../../core/diagnosis/findMembers';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
@@ -116,11 +117,15 @@ export const hostCauseTexts = {
     ]),
     danger: l10n.t('Do not delete anything in the folder member to make room: the files in wal and snap are the data.'),
   }),
-  'disk-failure': ({ names, each }) => ({
+  'disk-failure': ({ names, each, cluster, members }) => ({
     title: l10n.t('The disk of {0} fails, or is read-only', names),
-    remedy: l10n.t(
-      'Check the disk and its file system. If they cannot be trusted, replace the member on a different disk.',
-    ),
+    remedy: members.some(member => isAlone(cluster, member) !== false)
+      ? l10n.t(
+          'No other member is known, so this disk can have the only data. Copy the data directory to a different disk now, then check the disk and its file system.',
+        )
+      : l10n.t(
+          'Check the disk and its file system. If they cannot be trusted, replace the member on a different disk.',
+        ),
     commands: each(on => [`findmnt --target ${on.dataDirectory}`, 'dmesg --level=err,crit | tail -n 30']),
     danger: l10n.t('Keep a copy of the data directory before you change anything in it.'),
   }),
@@ -247,18 +252,27 @@ export const hostCauseTexts = {
     // kubeadm, k3s and RKE2 issue all of them on the same day.
     ...(words.subject === 'client' && words.on.system !== 'kubeadm' && !words.on.isRancher
       ? { remedy: l10n.t('Renew the certificate of that client.') }
-      : {
-          remedy: `${l10n.t('Renew the certificates on ALL members: they usually expire together.')}${noRestart(words)}`,
-          commands: reissue(
-            words.cluster,
-            words.cluster.members.length > 1 ? words.cluster.members : words.members,
-            words.subject?.includes('ca') ? '' : 'server,peer,client',
-            true,
+      : words.subject?.includes('ca')
+        ? {
+            remedy: l10n.t(
+              'Renew the CA, install it on ALL members and clients, and restart etcd: it does not read the CA file again. New certificates from the expired CA do not help.',
+            ),
+          }
+        : {
+            remedy: `${l10n.t('Renew the certificates on ALL members: they usually expire together.')}${noRestart(words)}`,
+            commands: reissue(
+              words.cluster,
+              words.cluster.members.length > 1 ? words.cluster.members : words.members,
+              'server,peer,client',
+              true,
+            ),
+          }),
+    danger:
+      words.on.isRancher || words.subject?.includes('ca')
+        ? l10n.t('The data is intact, so do not restore a backup.')
+        : l10n.t(
+            'Do not restart a member that runs: it loses the connections that still work. The data is intact, so do not restore a backup.',
           ),
-        }),
-    danger: l10n.t(
-      'Do not restart a member that runs: it loses the connections that still work. The data is intact, so do not restore a backup.',
-    ),
   }),
   'cert-wrong-ca': words => ({
     title: l10n.t('{0} is not signed by the CA that the other side trusts', certificateText(words)),

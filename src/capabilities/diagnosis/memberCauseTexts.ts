@@ -91,12 +91,17 @@ export const memberCauseTexts = {
   }),
   'data-inconsistent': ({ cluster, on }) => ({
     title: l10n.t('The members have different data'),
-    remedy: l10n.t('Compare their hashes, replace the member that differs from the majority, then disarm the alarm.'),
+    remedy:
+      cluster.voters?.length === 2
+        ? l10n.t('Two members have no majority. Restore both from one snapshot, usually that with the higher revision.')
+        : l10n.t(
+            'Compare their hashes, replace the member that differs from the majority, then disarm the alarm. If no majority agrees, restore all from one snapshot.',
+          ),
     commands: [...on.onWithEtcdctl(), on.etcdctl(['endpoint hashkv -w table'], cluster.voters ?? cluster.members)],
     danger: l10n.t(
       'Do not disarm the alarm first: clients would write based on wrong data. Save a snapshot of each member.',
     ),
-    plan: 'members',
+    plan: cluster.voters?.length === 2 ? 'restore' : 'members',
   }),
   'restore-refused': () => ({
     title: l10n.t('The restore has refused its snapshot: the digest is missing or wrong'),
@@ -130,7 +135,7 @@ export const memberCauseTexts = {
         shortened(own),
       ),
       remedy: isLost
-        ? `${l10n.t('Without a quorum, the list cannot be corrected. Start it with the URL of the list. Otherwise:')} ${forceNewClusterAdvice().replaceAll('`', '')}`
+        ? `${l10n.t('Without a quorum, the list cannot be corrected. Start it with the URL of the list. Otherwise:')} ${(cluster.voters?.length ?? 0) > 2 ? l10n.t('Start the members that are down, then check again.') : forceNewClusterAdvice().replaceAll('`', '')}`
         : l10n.t('Correct its peer URL in the member list. With TLS, its certificates must name the new address too.'),
       commands: isLost
         ? []
@@ -227,7 +232,10 @@ export const memberCauseTexts = {
             ...joiners.flatMap(correct),
           ]
         : [on.restorePlan],
-      danger: keepSnapshot(),
+      danger:
+        !canUpdate && cluster.members.some(each => cluster.states.get(each) === 'serving')
+          ? `${l10n.t('This discards the writes since the first restore: save a snapshot of each member that runs.')} ${keepSnapshot()}`
+          : keepSnapshot(),
       plan: canUpdate ? 'members' : 'restore',
     };
   },

@@ -189,7 +189,11 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
     commands: [
       on.on(),
       `cp -a ${directory} ${directory}.copy.$(date +%s)`,
-      comment(l10n.t('Add --from for the newest backup, and for the data directory of each other member:')),
+      comment(
+        alone
+          ? l10n.t('Add --from for the newest backup:')
+          : l10n.t('Add --from for the newest backup, and for the data directory of each other member:'),
+      ),
       `etcdscope snapshot rebuild rebuilt.db --from ${directory}`,
       on.restorePlan.replace('BACKUP.db', 'rebuilt.db'),
     ],

@@ -20,7 +20,15 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
     return withSuggestion(missingKeySentence(error), error.facts.meant);
   }
   const [fact = '', ...advice] = errorSentence(error, connections).split(/(?<=\.) (?=[A-Z])/);
-  return [fact, ...advice.filter(sentence => !windowAdvice.test(sentence))].join(' ');
+  return [fact, ...advice.map(withoutEditing).filter(sentence => !windowAdvice.test(sentence))].join(' ');
+}
+
+/** Keeps the part of a remedy that applies to options and settings files too. */
+function withoutEditing(sentence: string): string {
+  return sentence
+    .replace(/, (or|then) edit the connection.*/, '.')
+    .replace(', edit the connection and ', ', ')
+    .replace(/^Edit the connection(?: and|:) (?=change|use)(.)/, (_, first: string) => first.toUpperCase());
 }
 
 function missingKeySentence({ facts }: EtcdscopeError): string {

@@ -25,6 +25,14 @@ describe('the diagnosis of a few pasted lines', () => {
     );
   });
 
+  it('does not advise replacing what can be the only member', async () => {
+    const error = 'write /var/lib/etcd/member/wal/0.wal: input/output error';
+    assert.match(
+      await reportOf(json('fatal', 'failed to save Raft hard state and entries', { error })),
+      /this disk can have the only data/,
+    );
+  });
+
   it('knows how etcd ends, even without its fatal line', async () => {
     assert.match(
       await reportOf(

@@ -44,6 +44,18 @@ describe('the view of an audit', () => {
     report = await auditEncryption(reader, { prefixes });
   });
 
+  it('gives no advice that is only true of a running etcd', () => {
+    const viewOf = (code: 'unusedKey' | 'earlierPlaintext', source: object) =>
+      findingView(
+        { code, severity: 'notice', examples: [], facts: { isProven: true, revision: '42' } },
+        { ...context, report, ...source },
+      );
+    assert.match(viewOf('unusedKey', {}).explanation, /^You can remove it/);
+    assert.match(viewOf('unusedKey', { isFile: true }).explanation, /Audit the cluster before/);
+    assert.match(JSON.stringify(viewOf('earlierPlaintext', {})), /defrag/);
+    assert.doesNotMatch(JSON.stringify(viewOf('earlierPlaintext', { isKine: true })), /defrag/);
+  });
+
   it("has the figures of the fixture's own table", () => {
     const { resources } = viewOfReport(report, context);
     const figures = Object.fromEntries(

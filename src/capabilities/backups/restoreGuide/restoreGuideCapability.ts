@@ -147,6 +147,7 @@ export async function examineCluster(
     name: configuration.name,
     revision: revisions.reduce((highest, next) => (next > highest ? next : highest), 0n),
     hasQuorum: facts.quorum?.isProven ?? false,
+    hasDifferentData: facts.members.some(({ alarms }) => alarms.some(({ type }) => type === 'CORRUPT')),
     isOther: await areDifferentClusters(snapshot, cluster),
     members: facts.members
       .filter(({ isLearner }) => !isLearner)

@@ -20,6 +20,8 @@ export interface DamagedCluster {
   /** The highest revision that a member reported. */
   readonly revision: bigint;
   readonly hasQuorum: boolean;
+  /** True if a member has the CORRUPT alarm. */
+  readonly hasDifferentData?: boolean;
   /** True if the snapshot is of a different Kubernetes cluster. */
   readonly isOther: boolean;
   readonly members: readonly RestoredMember[];
@@ -186,12 +188,21 @@ function verdict({ cluster, rebuild }: ClusterRestoreGuide): ReportView['verdict
       ),
     };
   }
+  if (cluster?.hasDifferentData) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('The members disagree about the data (CORRUPT alarm)'),
+      detail: l10n.t(
+        'Restore only if the health check finds no majority that agrees. Otherwise, replace the member that differs.',
+      ),
+    };
+  }
   if (cluster?.hasQuorum) {
     return {
       level: 'warning',
       sentence: l10n.t("'{name}' still works: it probably needs no restore", { name: cluster.name }),
       detail: l10n.t(
-        'Replace a lost member instead, or restore single keys from the snapshot. Restoring the cluster discards everything that was written since.',
+        'Unless the health check finds no majority with the same data, replace a lost member instead, or restore single keys from the snapshot. Restoring the cluster discards everything that was written since.',
       ),
     };
   }

@@ -13,6 +13,7 @@ import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { authorOfReport } from '../../../report/writers/reportAuthor';
 import { type Capability, type DataFormat, field, inputOf } from '../../capability';
 import { currentStore } from '../../source';
+import { isOfKine } from '../../sourceFacts';
 import { isCorruptedSnapshot } from '../../sourceGaps';
 import { readConfiguration } from '../atRest/readConfiguration';
 import { type AuditedCluster, auditDocument } from './auditDocument';
@@ -81,7 +82,12 @@ export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, Ch
       throw state.phase === 'failed' ? state.error : new EtcdscopeError('cancelled');
     }
     const { report, isExpected, startedAt, configurationDigest: digest } = state;
-    const view = viewOfReport(report, { isExpected, hasConfiguration: configuration !== undefined });
+    const view = viewOfReport(report, {
+      isExpected,
+      hasConfiguration: configuration !== undefined,
+      isFile: file !== undefined,
+      isKine: isOfKine(source),
+    });
     const { rows } = audit;
     return {
       record: {

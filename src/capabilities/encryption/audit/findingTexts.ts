@@ -25,7 +25,7 @@ interface FindingText {
 }
 
 /** The values that the texts of a finding can use. */
-interface Subject {
+interface Subject extends AuditedSource {
   /** `12 Secrets`. */
   readonly objects: string;
   /** `Secrets`. */
@@ -57,7 +57,13 @@ const maxNamed = 3;
 /** Returns a command for the audited cluster, or for one member of it. */
 export type Etcdctl = (args: readonly string[], member?: string) => string;
 
-interface FindingContext {
+/** What decides whether advice can be followed. Both are false for a running etcd. */
+export interface AuditedSource {
+  readonly isFile?: boolean;
+  readonly isKine?: boolean;
+}
+
+interface FindingContext extends AuditedSource {
   readonly isExpected: IsExpected;
   /** The complete report, because the text of a finding can depend on other findings. */
   readonly report: AuditReport;
@@ -68,10 +74,13 @@ interface FindingContext {
 
 export function findingView(
   finding: AuditFinding,
-  { isExpected, report, members = [], etcdctl = args => `etcdctl ${args.join(' ')}` }: FindingContext,
+  { isExpected, report, isFile, isKine, members = [], etcdctl = args => `etcdctl ${args.join(' ')}` }: FindingContext,
 ): FindingView {
-  const subject = { ...subjectOf(finding, report), etcdctl, members };
-  const text = texts()[finding.code](subject);
+  const subject = { ...subjectOf(finding, report), etcdctl, members, isFile };
+  const usual = texts()[finding.code](subject);
+  // kine has no members to defragment, and saves no snapshots.
+  const text =
+    isKine && ['earlierPlaintext', 'filesNotChecked'].includes(finding.code) ? kineText(finding.code, usual) : usual;
   const { title, actions = [] } = text;
   // The rewrite starts by listing the resource, which fails if one object is unreadable.
   const isBlocked = text.commands === subject.rewrite && hasFinding(report, 'unreadableObjects', finding.resource);
@@ -88,6 +97,15 @@ export function findingView(
     actions,
     ...(finding.examples.length > 0 && { objects: namesOf(finding) }),
     ...(state && { state }),
+  };
+}
+
+function kineText(code: AuditFindingCode, { title }: FindingText): FindingText {
+  return {
+    title: code === 'filesNotChecked' ? l10n.t('The files of the SQL database were not checked') : title,
+    explanation: l10n.t(
+      'kine keeps replaced values until it compacts them, and its SQL database and the backups of that can keep them longer. If plaintext values may have been read, change them.',
+    ),
   };
 }
 
@@ -266,7 +284,7 @@ function texts(): Texts {
                 }),
               ]
             : []),
-          isFile
+          isFile && !hasPlaintext
             ? l10n.t(
                 'A file does not change. Compact the cluster, defragment every member, save a new snapshot, and delete this file.',
               )
@@ -374,13 +392,14 @@ function texts(): Texts {
         ? l10n.t('New ones are stored as plaintext. Add secrets to the configuration.')
         : l10n.t('These objects often contain secrets. If yours do, add the resource to the configuration.'),
     }),
-    unusedKey: ({ resource, provider, key, fact }) => ({
+    unusedKey: ({ resource, provider, key, fact, isFile }) => ({
       title:
         fact('isProven') === 'true'
           ? l10n.t('No object of {resource} uses the key {key} of {provider}', { resource, key, provider })
           : l10n.t('No audited object of {resource} uses the key {key} of {provider}', { resource, key, provider }),
-      explanation:
-        fact('isProven') === 'true'
+      explanation: isFile
+        ? l10n.t('The cluster can have used the key since this file was saved. Audit the cluster before you remove it.')
+        : fact('isProven') === 'true'
           ? l10n.t('You can remove it from the configuration, unless you need it to restore a backup.')
           : l10n.t('Not all of these objects were audited. Audit all of them before you remove the key.'),
     }),

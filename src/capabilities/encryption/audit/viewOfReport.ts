@@ -19,10 +19,10 @@ import {
   type ResourceView,
   type Segment,
 } from './auditView';
-import { type Etcdctl, findingView } from './findingTexts';
+import { type AuditedSource, type Etcdctl, findingView } from './findingTexts';
 
 /** What is needed to show a report. */
-export interface AuditContext {
+export interface AuditContext extends AuditedSource {
   readonly isExpected: IsExpected;
   readonly hasConfiguration: boolean;
   /** Returns a command for the audited cluster, or for one member. */

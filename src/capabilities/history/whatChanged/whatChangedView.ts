@@ -320,10 +320,17 @@ export function gapTexts({
   recordedSince,
   hasAuditLog,
   source,
-}: Pick<Story, 'gap' | 'since' | 'isSinceUnknown' | 'recordedSince' | 'hasAuditLog' | 'source'>): readonly string[] {
+  isDifference,
+}: Pick<
+  Story,
+  'isDifference' | 'gap' | 'since' | 'isSinceUnknown' | 'recordedSince' | 'hasAuditLog' | 'source'
+>): readonly string[] {
   const revision = numberText(since);
   const others = {
-    limit: l10n.t('There were too many writes to read all of them. Choose a shorter span, or open a write-ahead log.'),
+    limit:
+      isDifference || source.isKine
+        ? l10n.t('There were too many changes to read all of them. Choose a prefix.')
+        : l10n.t('There were too many writes to read all of them. Choose a shorter span, or open a write-ahead log.'),
     unconfirmed: l10n.t('The server did not confirm that it has sent all writes.'),
   };
   const other = gap && gap !== 'compacted' ? [others[gap]] : [];
@@ -337,7 +344,11 @@ export function gapTexts({
       ),
       ...(hasAuditLog
         ? []
-        : [l10n.t('Deletions and removed fields are missing: a write-ahead log or an audit log has them.')]),
+        : [
+            source.isKine
+              ? l10n.t('Deletions and removed fields are missing: an audit log has them.')
+              : l10n.t('Deletions and removed fields are missing: a write-ahead log or an audit log has them.'),
+          ]),
       ...other,
     ];
   }

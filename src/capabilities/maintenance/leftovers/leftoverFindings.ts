@@ -101,6 +101,7 @@ export function terminatingFinding(
                   )
                 : stateText(namespace, { isWhole, untouched: untouchedCount }),
             ),
+            ...waiting.flatMap(blockerParagraphs),
             ...finalizerParagraphs([...waiting.map(({ cause }) => cause), ...finalizers]),
           ]
         : [{ text: [l10n.t('This can take a few minutes. Search again later.')] }]),
@@ -111,7 +112,9 @@ export function terminatingFinding(
       : unconverted
         ? unconverted.map(conversionCommand)
         : count > 0 || !isWhole
-          ? [listCommand(keys, name), deletion, ...editCommands(waiting)].filter(command => command !== undefined)
+          ? [listCommand(keys, name), deletion, ...editCommands(waiting.filter(({ usingPods }) => !usingPods))].filter(
+              command => command !== undefined,
+            )
           : emptyNamespaceCommands(namespace),
   };
 }

@@ -14,6 +14,7 @@ import {
 } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
+import { startAbsentText } from './memberTexts';
 import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
 import { differentDataWarnings, memberName } from './stepTexts';
 
@@ -242,7 +243,7 @@ function obstacleText({ reason, member }: PlanObstacle, plan: FreeSpacePlan) {
   const texts: Readonly<Record<PlanObstacle['reason'], { readonly sentence: string; readonly detail: string }>> = {
     noQuorum: {
       sentence: l10n.t('No space can be freed: the cluster has no quorum'),
-      detail: l10n.t('Start the members that are down, then check again.'),
+      detail: startAbsentText(plan.members),
     },
     endpointShared: { sentence: l10n.t('No space can be freed through this connection'), detail: sharedEndpointText() },
     membersUnknown: {
@@ -336,10 +337,17 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['ver
   return {
     level: 'warning',
     sentence,
-    detail: `${l10n.t(
-      'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
-      { share: shareText(use, textLanguage) },
-    )} ${time}`,
+    detail: `${
+      plan.keptHistory === 0 || !plan.hasHistory
+        ? l10n.t(
+            'The largest database still takes {0} of its quota. Delete keys that are not needed, or raise the quota.',
+            shareText(use, textLanguage),
+          )
+        : l10n.t(
+            'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
+            { share: shareText(use, textLanguage) },
+          )
+    } ${time}`,
   };
 }
 

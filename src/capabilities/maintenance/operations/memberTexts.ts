@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { MemberChange, MemberObstacle, MemberPlan } from '../../../core/operations';
 import { sharedEndpointText } from '../../../report/intermediaryText';
-import { nameText } from '../../../report/messageText';
+import { firstNames, nameText } from '../../../report/messageText';
 import { memberName } from './stepTexts';
 
 /** Returns what the change is called in titles and on buttons. */
@@ -59,9 +59,10 @@ export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPla
     },
     onlyEndpoint: {
       sentence: l10n.t('The connection reaches the cluster only through {name}', { name }),
-      detail: l10n.t(
-        'Add the endpoint of a different member to the connection first. If there is no other member, add one before.',
-      ),
+      detail:
+        plan.members.length > 1
+          ? l10n.t('Add the endpoint of a different member to the connection first.')
+          : l10n.t('Add a second member first, and its endpoint to the connection.'),
     },
     notPermitted: {
       sentence: l10n.t('The user of the connection may not change the members'),
@@ -80,7 +81,7 @@ export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPla
       detail:
         plan.change.kind === 'add'
           ? l10n.t('A new voting member counts as failed until it has started. Add it as a learner.')
-          : l10n.t('Too few voting members answer. Start those that are down first.'),
+          : `${l10n.t('Too few voting members answer.')} ${startAbsentText(plan.members)}`,
     },
     lastMember: {
       sentence: l10n.t('The only voting member cannot be removed'),
@@ -113,4 +114,14 @@ export function obstacleText({ reason, member }: MemberObstacle, plan: MemberPla
     },
   };
   return texts[reason];
+}
+
+export function startAbsentText(members: readonly { readonly name: string; readonly isAbsent?: boolean }[]): string {
+  const absent = members.filter(({ name, isAbsent }) => isAbsent && name !== '');
+  return absent.length > 0
+    ? l10n.t(
+        'Start {0}, then check again.',
+        firstNames(absent, 5, ({ name }) => nameText(name)),
+      )
+    : l10n.t('Start the members that are down, then check again.');
 }

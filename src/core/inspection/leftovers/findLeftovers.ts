@@ -40,20 +40,28 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
   const terminating = results.flatMap(result => result.terminating);
   const reading = unavailableApis(reader, terminating.length > 0 ? registries : [], { signal: options.signal });
   const unavailable = (await reading.catch(error => throwUnless(error, 'auth.permissionDenied'))) ?? [];
-  const leftovers: Leftover[] = [];
-  for (const leftover of results.flatMap(result => result.leftovers)) {
+  const explained = new Map<Leftover, Leftover>();
+  const found = results.flatMap(result => result.leftovers);
+  for (const leftover of [...found, ...terminating.flatMap(({ waiting }) => waiting)]) {
     const blockers = await deletionBlockers(reader, leftover, { signal: options.signal }).catch(error =>
       throwUnless(error, 'auth.permissionDenied', 'log.valueMissing'),
     );
-    leftovers.push({ ...leftover, ...blockers });
+    explained.set(leftover, { ...leftover, ...blockers });
   }
+  const withBlockers = (leftover: Leftover) => explained.get(leftover) ?? leftover;
   return {
     ...inspection,
-    leftovers: leftovers.sort((a, b) => reasons.indexOf(a.reason) - reasons.indexOf(b.reason) || b.count - a.count),
+    leftovers: found
+      .map(withBlockers)
+      .sort((a, b) => reasons.indexOf(a.reason) - reasons.indexOf(b.reason) || b.count - a.count),
     terminating: terminating.map(namespace => {
       const apis = unavailable.filter(api => namespace.messages.some(message => isApiNamedIn(message, api)));
       // Waiting longer does not help then.
-      return apis.length > 0 ? { ...namespace, apis, isStuck: true } : namespace;
+      return {
+        ...namespace,
+        waiting: namespace.waiting.map(withBlockers),
+        ...(apis.length > 0 && { apis, isStuck: true }),
+      };
     }),
     encrypted: {
       resource: encrypted.length === 1 ? (encrypted[0]?.resource ?? '') : '',

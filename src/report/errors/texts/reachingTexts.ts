@@ -160,7 +160,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
       summary: l10n.t('client certificate required'),
       sentence: ({ cluster }) =>
         l10n.t(
-          '{cluster} requires a client certificate. Edit the connection and choose a client certificate and its key. With kubeadm, they are in /etc/kubernetes/pki/etcd on the control plane nodes.',
+          '{cluster} requires a client certificate. Edit the connection and choose a client certificate and its key. With kubeadm, the certificates are in /etc/kubernetes/pki/etcd on the control plane nodes.',
           { cluster },
         ),
     },

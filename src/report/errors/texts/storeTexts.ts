@@ -99,7 +99,8 @@ export function storeTexts(): ErrorTexts<
           ending(fact('revision'), revision =>
             l10n.t('Revision {revision} of {cluster} was compacted and can no longer be read.', { revision, cluster }),
           ) ?? l10n.t('The requested revision of {cluster} was compacted and can no longer be read.', { cluster }),
-          l10n.t('Refresh to read the current revision.'),
+          ending(fact('compactRevision'), oldest => l10n.t('The oldest revision is {0}.', oldest)) ??
+            l10n.t('Refresh to read the current revision.'),
         ),
     },
     'revision.future': {
@@ -109,7 +110,8 @@ export function storeTexts(): ErrorTexts<
           ending(fact('revision'), revision =>
             l10n.t('{cluster} has not reached revision {revision}.', { cluster, revision }),
           ) ?? l10n.t('{cluster} has not reached the requested revision.', { cluster }),
-          l10n.t('It may have been restored from a backup. Refresh the view.'),
+          ending(fact('current'), last => l10n.t('It ends at revision {0}.', last)) ??
+            l10n.t('It may have been restored from a backup. Refresh the view.'),
         ),
     },
     'key.tooMany': {

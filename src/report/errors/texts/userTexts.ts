@@ -65,6 +65,9 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
             { path },
           );
         }
+        const edit = ending(fact('connectionId', 'endpoint'), () =>
+          l10n.t('Edit {cluster} and choose a different file.', { cluster }),
+        );
         switch (fact('reason')) {
           case 'noLog':
             return l10n.t(
@@ -86,23 +89,16 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
               { path },
             );
           case 'ENOENT':
-            return l10n.t(
-              '{path} does not exist on the machine where the extension runs. Edit {cluster} and choose a different file.',
-              { path, cluster },
-            );
+            return sentences(l10n.t('{path} does not exist on the machine where the extension runs.', { path }), edit);
           case 'EACCES':
           case 'EPERM':
-            return l10n.t(
-              'The user that runs VS Code cannot read {path}. Change its permissions, or edit {cluster} and choose a different file.',
-              { path, cluster },
-            );
+            return l10n.t('The user that runs VS Code cannot read {path}. Change its permissions, or use a copy.', {
+              path,
+            });
           case 'tooLarge':
-            return l10n.t(
-              '{path} is too large to be a certificate or a key. Edit {cluster} and choose a different file.',
-              { path, cluster },
-            );
+            return sentences(l10n.t('{path} is too large to be a certificate or a key.', { path }), edit);
           default:
-            return l10n.t('{path} cannot be read. Edit {cluster} and choose a different file.', { path, cluster });
+            return sentences(l10n.t('{path} cannot be read.', { path }), edit);
         }
       },
     },

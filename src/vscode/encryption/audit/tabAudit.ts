@@ -10,6 +10,7 @@ import {
   unfinishedView,
   viewOfReport,
 } from '../../../capabilities/encryption';
+import { isOfKine } from '../../../capabilities/sourceFacts';
 import { extensionId } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -101,7 +102,14 @@ export function auditedCluster(
       dateTimeText(endedAt, textLanguage),
       seconds < 1 ? l10n.t('{0} ms', numberText(Math.round(seconds * 1000))) : l10n.t('{0} s', seconds.toFixed(1)),
     ],
-    view: viewOfReport(report, { isExpected, hasConfiguration: path !== undefined, etcdctl, members }),
+    view: viewOfReport(report, {
+      isExpected,
+      hasConfiguration: path !== undefined,
+      etcdctl,
+      members,
+      isFile: configuration?.file !== undefined,
+      isKine: source && isOfKine(source),
+    }),
     report,
     rows: run.rows.all(),
     omitted: run.rows.omitted,

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict';
-import { leftoverFinding } from '../../../../src/capabilities/maintenance/leftovers/leftoverFindings';
+import {
+  leftoverFinding,
+  terminatingFinding,
+} from '../../../../src/capabilities/maintenance/leftovers/leftoverFindings';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { findLeftovers } from '../../../../src/core/inspection/leftovers/findLeftovers';
 import { keyText } from '../../../../src/core/keyspace/keyText';
@@ -82,6 +85,11 @@ describe('findLeftovers', () => {
       [claims?.paragraphs[0]?.text, claims?.commands],
       [["Still used by: '/registry/pods/shop/db'."], []],
     );
+    reader.put(['/registry/namespaces/shop', objectOf('Namespace', deleted)]);
+    const [namespace = assert.fail()] = (await findLeftovers(reader)).terminating;
+    const { paragraphs, commands } = terminatingFinding(namespace, true, undefined);
+    assert.match(JSON.stringify(paragraphs), /Still used by/);
+    assert.doesNotMatch(commands.join(), /edit persistentvolumeclaims/);
   });
 
   it('finds objects whose owners are all gone', async () => {
