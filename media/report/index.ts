@@ -32,7 +32,6 @@ import { drawList, type LongList, listLayout } from './longList';
 import { DrawnParts, drawFinder, drawLines, drawTasks, drawTiles, keepChildren } from './overviewParts';
 import { drawShares } from './shares';
 import { drawStages } from './stages';
-import { drawTimeline } from './timelineBars';
 import { Treemap } from './treemap';
 
 const pageState = record({
@@ -105,7 +104,7 @@ function keptSection(view: ReportSection): HTMLElement {
   if (view.tiles) {
     return drawTiles(view.title, view.tiles, drawn, act);
   }
-  if (view.list || view.timeline || view.treemap) {
+  if (view.list || view.treemap) {
     return drawSection(view);
   }
   return drawn.of(view, () => {
@@ -122,7 +121,7 @@ function actionButton({ id, isRefresh, ...rest }: ReportAction): HTMLElement {
 }
 
 function drawSection(view: ReportSection): HTMLElement {
-  const { title, isFolded, text: words, bars, seats, steps, findings, items, timeline, treemap, table } = view;
+  const { title, isFolded, text: words, bars, seats, steps, findings, items, treemap, table } = view;
   const { shares, list, commands = [] } = view;
   const parts = [
     ...(words ? [paragraph(words)] : []),
@@ -134,7 +133,6 @@ function drawSection(view: ReportSection): HTMLElement {
     ...(view.tasks ? [drawTasks(view.tasks, act)] : []),
     ...(view.lines ? [drawLines(view.lines, act)] : []),
     ...(items ? [drawItems(items)] : []),
-    ...(timeline ? [drawTimeline(timeline, (from, to) => host.post('select', { from, to }))] : []),
     ...(view.lanes ? [drawLanes(view.lanes)] : []),
     ...(treemap ? [new Treemap(treemap, id => host.post('act', { id })).element] : []),
     ...(table ? [drawTable(table, title)] : []),

@@ -23,7 +23,7 @@ export function drawLanes({ lanes, times, legend }: ReportLanes): HTMLElement {
   });
   const axis = element(
     'div',
-    { class: 'timeline-axis' },
+    { class: 'lanes-axis' },
     ...[times[0], times.at(-1)].map(text => element('span', { text })),
   );
   const names = legend.map(([state, text]) =>

@@ -511,11 +511,6 @@ export const commandList = {
       explorer('3_etcd@3', isOnDisk, 'resourceFilename =~ /^(member|wal|.*\\.(tgz|tar|tar\\.gz))$/'),
     ],
   },
-  showTimeline: {
-    title: 'Show Timeline',
-    palette: [hasSnapshots],
-    menus: [keyspace.row('2_open@6', is('connection snapshot'))],
-  },
   compareWith: {
     title: 'Compare With…',
     icon: 'compare-changes',

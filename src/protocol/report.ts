@@ -20,7 +20,6 @@ export const report = contract({
       ready: nothing,
       copy: record({ text: text(20_000) }),
       act: record({ id: text(100), row: optional(count) }),
-      select: record({ from: count, to: count }),
     },
   },
   toPanel: unchecked<{ readonly keep: unknown; readonly view: ReportView }>(),

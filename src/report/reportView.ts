@@ -67,21 +67,6 @@ export interface ReportTreemap {
   readonly root: ReportArea;
 }
 
-/** Bars over time. The user can select a span of them. */
-export interface ReportTimeline {
-  readonly periods: readonly {
-    /** Each names a time or a revision. */
-    readonly start: string;
-    readonly end: string;
-    readonly writes: number;
-    readonly deletions: number;
-  }[];
-  /** The indexes of the first and the last selected period. */
-  readonly selected: readonly [from: number, to: number];
-  /** What is written at the bars of some periods, by their index. */
-  readonly marks?: readonly { readonly period: number; readonly label: string }[];
-}
-
 export type LaneState =
   | 'start'
   | 'leader'
@@ -259,7 +244,6 @@ export interface ReportSection {
   readonly findings?: readonly ReportFinding[];
   readonly items?: readonly Prose[];
   readonly treemap?: ReportTreemap;
-  readonly timeline?: ReportTimeline;
   readonly lanes?: ReportLanes;
   readonly table?: ReportTable;
   readonly list?: ReportList;

@@ -31,17 +31,7 @@ export {
   type SearchedSource,
 } from './deleted/locateDeleted';
 export { revisionBeforeDeletions } from './deleted/revisionBeforeDeletions';
-export { lostIn } from './logActivity/logActivity';
 export { logActivityCapability } from './logActivity/logActivityCapability';
-export {
-  browsedRevision,
-  groupsOf,
-  type LogActivityContent,
-  logActivityActions,
-  logActivityView,
-  revisionBefore,
-  selectedSpan,
-} from './logActivity/logActivityView';
 export { describeLogCopy, type LogCopy } from './logActivity/logCopy';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';
 export { definitionContent } from './restore/definitionContent';

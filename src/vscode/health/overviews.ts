@@ -80,7 +80,7 @@ export class Overviews extends DisposableOwner {
     const { configuration, state } = connection;
     const connectionId = configuration.id;
     if (!isCluster(connection)) {
-      const command = sourceKind(connection) === 'snapshot' ? commands.showSnapshotStatus : commands.showTimeline;
+      const command = sourceKind(connection) === 'snapshot' ? commands.showSnapshotStatus : commands.showDeletedKeys;
       await vscode.commands.executeCommand(command, { connectionId });
       return;
     }

@@ -37,7 +37,6 @@ export function register(services: Services): Disposable {
       (await comparisons.get())[name](target, selected),
     ),
     registerCommand(services, commands.openLog, async file => (await load()).openLog(services, file)),
-    registerReport(services, 'showTimeline', 'timeline', async () => (await load()).logActivityPage(services)),
     registerReport(services, 'showDeletedKeys', 'deleted', async () => (await load()).deletedPage(services)),
   );
 }

@@ -47,7 +47,6 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       browseNow: l10n.t('now'),
       compareWith: l10n.t('diff, drift'),
       openLog: l10n.t('WAL'),
-      showTimeline: l10n.t('writes over time'),
     },
   ],
   [

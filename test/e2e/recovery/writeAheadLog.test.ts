@@ -85,7 +85,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
       .waitFor();
   });
 
-  it('is on the timeline of the log', async () => {
+  it('is in the log', async () => {
     const { page, folder, pictures } = workbench();
     const directory = etcd.members[0]?.dataDirectory ?? '';
     assert.deepEqual(await readdir(directory), ['member']);
@@ -99,31 +99,17 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await row('member.tgz').and(page.locator('.selected')).filter({ hasText: 'revisions 1 to' }).waitFor();
     await restoreButton().waitFor();
     await pictures('recover deleted keys', () => assertAccessible(page));
-    await chooseFromContextMenu(row('member.tgz'), 'Show Timeline');
-    await panel().getByRole('paragraph').getByText(`'${namespace}'`).waitFor();
-    await pictures('timeline', () => assertAccessible(page));
   });
 
-  it('offers the whole cluster as it was before, on the timeline and in the list of deletions', async () => {
-    const { page } = workbench();
-    const title = 'Rebuild as It Was Before This…';
-    const offered = async () => {
-      await panel().getByText('What Is Discarded').waitFor();
-      const headline = await panel()
-        .getByText(/ at revision [\d,]+, all certain/)
-        .first()
-        .textContent();
-      await runCommand(page, 'View: Close Editor');
-      return headline;
-    };
-    await panel().getByRole('button', { name: title }).click();
-    const onTimeline = await offered();
+  it('offers the whole cluster as it was before, to browse and to rebuild', async () => {
+    await panel().getByRole('button', { name: 'Browse as It Was Before This' }).click();
+    await row('member.tgz').filter({ hasText: 'at revision' }).waitFor();
+    await panel().getByRole('button', { name: 'Rebuild as It Was Before This…' }).click();
     await panel()
-      .getByRole('button', { name: `Show the deleted keys of ${namespace}` })
-      .click();
-    await restoreButton().waitFor();
-    await panel().getByRole('button', { name: title }).click();
-    assert.equal(await offered(), onTimeline);
+      .getByText(/ at revision [\d,]+, all certain/)
+      .first()
+      .waitFor();
+    await runCommand(workbench().page, 'View: Close Editor');
   });
 
   it('comes back with everything in it', async () => {

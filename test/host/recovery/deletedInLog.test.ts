@@ -54,9 +54,11 @@ describe('the write-ahead log of a member', function () {
 
   it('says when something was deleted that is still missing @packaged', async () => {
     const target = { connectionId: connectionId() };
-    const view = await vscode.commands.executeCommand<ReportView>(commands.showTimeline, target);
-    assert.deepEqual(view.sections[1]?.table?.rows, [[[{ code: '/lost/' }], [''], ['2']]]);
-    assert.ok(view.actions.some(({ label }) => label === 'Show Deleted Keys (2)'));
+    const view = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, target);
+    assert.deepEqual(
+      view.sections[0]?.table?.rows.map(([name]) => name),
+      [['/lost/*, 2 keys']],
+    );
   });
 
   it('shows former values in documents that cannot be written', async () => {
@@ -109,12 +111,11 @@ describe('the write-ahead log of a member', function () {
     const target = { connectionId: snapshotEntry(directory, []).id };
     try {
       assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(directory)), true);
-      const view = await vscode.commands.executeCommand<ReportView>(commands.showTimeline, target);
+      const view = await vscode.commands.executeCommand<ReportView>(commands.showDeletedKeys, target);
       const notice = String(view.notice);
-      assert.match(notice, /^The last write in this log is not shown, .* committed: the deletion of '\/app\/a'\./);
-      assert.equal(view.verdict.sentence, 'The last deletion in the log may not have been committed');
-      assert.match(notice, /All revisions are estimates/);
-      assert.match(view.facts.at(-1) ?? '', /^revisions ≈ \d+ to ≈ \d+$/);
+      assert.match(notice, /The last write in this log is not shown, .* committed: the deletion of '\/app\/a'\./);
+      assert.equal(view.verdict.level, 'warning');
+      assert.match(JSON.stringify(view.sections), /estimates and can be far too low/);
     } finally {
       await vscode.commands.executeCommand(commands.closeSnapshot, target);
       await rm(directory, { recursive: true, force: true });

@@ -21,6 +21,7 @@ import type { Source } from '../../source';
 import { sourceGaps } from '../../sourceGaps';
 import { maxListed } from '../compare/differenceList';
 import { readKnownTimes } from '../logActivity/knownTimes';
+import { estimatesText, limitsOf, unconfirmedText } from '../logActivity/logProblems';
 import { type DeletionGroup, deletionGroups, type LinkedDeletion, readLinks } from './deletionGroups';
 import { type FoundDeletion, findDeleted } from './findDeleted';
 
@@ -39,6 +40,8 @@ export interface SearchedSource {
   readonly relation: ClusterRelation;
   /** Why deleted keys can be missing, as sentences. */
   readonly gaps: readonly string[];
+  /** What else limits a file, as sentences. */
+  readonly limits?: readonly string[];
   /** How far back the source reaches, in milliseconds since 1970; absent if unknown. */
   readonly since?: number;
 }
@@ -105,6 +108,7 @@ export async function locateDeleted(
       !searched.isComplete &&
       l10n.t('The cluster did not confirm that it has sent all deletions. Search again.'),
     isLimited && gapSentence('permissions'),
+    source.kind === 'wal' && source.file.report.unconfirmed?.newest.isDeletion && unconfirmedText(source.file),
     ...(source.file ? sourceGaps(source, 0n).map(gapSentence) : []),
   ];
   return {
@@ -116,6 +120,14 @@ export async function locateDeleted(
     // Keys that both wrote at the same revisions show one history, also without Kubernetes.
     relation: known === 'unknown' && !hasDiverged && compared?.shared ? 'same' : known,
     gaps: [...new Set(gaps.flatMap(gap => gap || []))],
+    limits:
+      source.kind === 'wal'
+        ? [
+            unconfirmedText(source.file),
+            estimatesText(source.file),
+            ...limitsOf(source.file).map(each => `${l10n.t('What Is Not Shown')}: ${each}`),
+          ].flatMap(each => each ?? [])
+        : [],
     since: oldest?.time ?? searched.time?.to,
   };
 }

@@ -1,7 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import type { WriteAheadLog } from '../../../core/snapshot';
+import type { SnapshotStore } from '../../../core/snapshot/snapshotStore';
 import { quoted } from '../../../report/keyInput';
 import { numberText } from '../../../report/messageText';
+import { revisionText } from '../../../report/revisionText';
+import type { FileSource } from '../../source';
 
 /**
  * Says which writes at the end of a log are missing: those of which it does not say whether they were committed. Somebody may be searching
@@ -75,6 +78,42 @@ export function fileProblemsOf({ report: { gaps, problems } }: WriteAheadLog): r
             'A snapshot or database that does not fit the log was not used: it is corrupted, of a different cluster, or from before this one was restored.',
           ),
         ]
+      : []),
+  ];
+}
+
+/** Returns why revisions of a file are estimates; undefined if none is. */
+export function estimatesText(file: SnapshotStore | WriteAheadLog): string | undefined {
+  const reason = file.hasEstimates(file.revision)
+    ? l10n.t('Revisions with ≈ are estimates and can be far too low, because the log lacks its beginning.')
+    : l10n.t('Revisions with ≈ are estimates, because the log lacks its beginning.');
+  return file.hasEstimates(file.compactRevision, file.revision)
+    ? `${reason} ${l10n.t('For exact ones, open a snapshot of the cluster or the log of another member, then open this log again.')}`
+    : undefined;
+}
+
+/** Returns what the file cannot show, which the user needs to know if a key seems to be missing. */
+export function limitsOf(file: FileSource['file']): readonly string[] {
+  const first = revisionText(file.compactRevision, file.hasEstimates(file.compactRevision));
+  return [
+    ...('report' in file ? fileProblemsOf(file) : []),
+    ...(file.compactRevision > 1n ? [l10n.t('Everything from before revision {0}.', first)] : []),
+    ...('report' in file && file.isIncomplete
+      ? [
+          l10n.t(
+            'Keys that were last written before the log begins, unless the log names them. To add them, open an older snapshot or the log of another member, then open this log again.',
+          ),
+        ]
+      : file.completeSince > 0n
+        ? [
+            l10n.t(
+              'Before revision {0}: keys that expired or were deleted together with others.',
+              numberText(file.completeSince),
+            ),
+          ]
+        : []),
+    ...('report' in file && file.report.likely > 0
+      ? [l10n.t('The exact revisions of {0} changes: they are estimates.', numberText(file.report.likely))]
       : []),
   ];
 }

@@ -19,11 +19,13 @@ import {
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { type Source, withHeldStates } from '../../../capabilities/source';
+import { isOfKine } from '../../../capabilities/sourceFacts';
 import { emptyBytes, startsWithBytes } from '../../../core/base/bytes';
 import { throwIfAborted } from '../../../core/base/errors';
 import { HeldStates } from '../../../core/keyspace/history/heldStates';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
+import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { commands } from '../../../manifest/commands';
 import { sampleFiles } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
@@ -34,12 +36,12 @@ import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/c
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import { isDeletionTarget, type KeysTarget } from '../../shared/targets/keyTarget';
+import { isPrefixTarget, type KeysTarget } from '../../shared/targets/keyTarget';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
 import { restoreKey } from '../restore/restoreKey';
 import { restoreKeys } from '../restore/restoreKeys';
-import { openLogFile } from '../wal/openLog';
 import { type DeletedContent, deletedView, maxRows } from './deletedView';
+import { openLogFile } from './openLog';
 
 /** Which deletions the page lists. */
 interface Selection {
@@ -53,7 +55,7 @@ interface Selection {
   readonly hasRoutine?: boolean;
 }
 
-interface Found extends Pick<DeletedContent, 'name' | 'sources' | 'etcdPrefixes' | 'copy' | 'takenAt'> {
+interface Found extends Pick<DeletedContent, 'name' | 'sources' | 'etcdPrefixes' | 'copy' | 'takenAt' | 'isKine'> {
   readonly connectionId: string;
   /** The cluster in which the keys are missing; absent for a file without one. */
   readonly clusterId: string | undefined;
@@ -79,9 +81,8 @@ export function deletedPage(services: Services): ReportKind<Page> {
       if (!configuration) {
         return undefined;
       }
-      const { prefix = emptyBytes, keys } = isDeletionTarget(target) ? target : {};
-      const only = keys && { keys: new Set(keys.map(keyText)), name: l10n.t('Selection') };
-      const content = await search(services, configuration.id, { prefix, only }, open.get(configuration.id));
+      const prefix = isPrefixTarget(target) ? target.prefix : emptyBytes;
+      const content = await search(services, configuration.id, { prefix }, open.get(configuration.id));
       open.set(configuration.id, content);
       return { configuration, content };
     },
@@ -109,6 +110,8 @@ async function search(
   const source = await connectedSource(connections, connectionId);
   const cluster = source.store ? source : await clusterOfFile(connections, source);
   const { generation, configuration } = cluster ?? {};
+  // A log without its beginning can lack the keys by which the prefix of an API server is found. Its cluster still knows it.
+  addEtcdPrefixes(source, cluster?.etcdPrefixes);
   const earlier = source.store && before?.generation === generation ? before : undefined;
   const held = earlier?.held ?? new HeldStates(maxReadBytes);
   return withCancellableProgress(l10n.t('Searching for deleted keys'), undefined, async (_report, signal) => {
@@ -135,7 +138,7 @@ async function search(
       source.store && !source.store.isKine ? await describeLogCopy(source.store, { signal }, ssh) : undefined;
     const etcdPrefixes = await prefixesOfSources(source, ...files);
     const found = { connectionId, clusterId: configuration?.id, generation, name, sources, etcdPrefixes, copy, held };
-    return select(services, { ...found, takenAt: Date.now() }, selection, signal);
+    return select(services, { ...found, takenAt: Date.now(), isKine: isOfKine(source) }, selection, signal);
   });
 }
 
@@ -277,15 +280,20 @@ async function actOnKeys(
   } else if (action === 'manifests') {
     const past = keys.map(({ key, leftRevision: revision }) => ({ key, revision }));
     await run(commands.exportManifests, { connectionId, keys: past, held } satisfies KeysTarget);
-  } else if (action === 'rebuild') {
+  } else if (action === 'rebuild' || action === 'browse') {
     const revision = await revisionBeforeDeletions(withHeldStates(connected, held), keys);
-    await (revision === undefined
-      ? showInformationMessage(
-          l10n.t(
-            'The deletion was requested before the history begins. Open a write-ahead log or an earlier snapshot.',
-          ),
-        )
-      : run(commands.rebuildSnapshot, { connectionId, revision: String(revision) }));
+    if (revision === undefined) {
+      void showInformationMessage(
+        l10n.t('The deletion was requested before the history begins. Open a write-ahead log or an earlier snapshot.'),
+      );
+    } else if (action === 'browse') {
+      // This fails if the revision has been compacted since the search.
+      await connected.reader.range({ key: first.key, revision, countOnly: true });
+      connections.browseAt(connectionId, revision);
+      await run(commands.revealInTree, { connectionId });
+    } else {
+      await run(commands.rebuildSnapshot, { connectionId, revision: String(revision) });
+    }
   } else {
     const to = page.clusterId ?? (await pickWritableConnection(connections, l10n.t('Restore To')))?.configuration.id;
     if (to !== undefined) {

@@ -30,6 +30,8 @@ export interface DeletedContent {
   readonly isPartlyHeld?: boolean;
   /** When it was searched, in milliseconds since 1970. */
   readonly takenAt?: number;
+  /** kine has no write-ahead log, and saves no snapshots. */
+  readonly isKine?: boolean;
   /** Absent for a file. */
   readonly copy?: LogCopy | undefined;
 }
@@ -41,7 +43,7 @@ export function deletedView(content: DeletedContent): ReportView {
   const notice = [
     ...sources.flatMap(source => source.gaps.map(gap => `${shortened(source.name)}: ${gap} `)),
     ...(isPartlyHeld
-      ? [l10n.t('Not all values fit into memory. Save a snapshot now, before a compaction removes the others.')]
+      ? [l10n.t('Not all values fit into memory. Make a backup now, before a compaction removes the others.')]
       : []),
   ];
   const isOneSource = rows.length > 0 && rows.every(({ source }) => source === rows[0]?.source);
@@ -65,7 +67,8 @@ export function deletedView(content: DeletedContent): ReportView {
         tasks: offered(
           [routine, 'routine', l10n.t('Show Replaced Pods and Expired Keys ({0})', numberText(routine))],
           [isOneSource, 'manifests', l10n.t('Export as YAML for kubectl apply…')],
-          [isOneSource, 'rebuild', beforeThisAction().label],
+          [isOneSource, 'browse', l10n.t('Browse as It Was Before This')],
+          [isOneSource && !content.isKine, 'rebuild', beforeThisAction().label],
           [copy, 'openSnapshot', l10n.t('Open Snapshot File…')],
           [copy, 'openLog', l10n.t('Open Write-Ahead Log…')],
           [copy, 'saveSnapshot', l10n.t('Save Snapshot…')],
@@ -164,7 +167,7 @@ function verdictOf(content: DeletedContent): ReportView['verdict'] {
               ),
             ]
           : []),
-        ...(sources.length === 1
+        ...(sources.length === 1 && !content.isKine
           ? [l10n.t('What was deleted before {0} can be in an older snapshot or a write-ahead log.', since)]
           : []),
       ].join(' '),
@@ -186,12 +189,15 @@ function verdictOf(content: DeletedContent): ReportView['verdict'] {
 
 /** Returns the verdict if no source has a value. A slip of the finger must not lead to copying a log. */
 function nothingFound(
-  { filter, sources, rows, existing, routine }: DeletedContent,
+  { filter, sources, rows, existing, routine, isKine }: DeletedContent,
   since: string,
 ): ReportView['verdict'] {
-  const earlier = l10n.t(
-    'What was deleted before that can be in the write-ahead log of a member. Copy it soon: etcd overwrites the oldest part all the time.',
-  );
+  const earlier =
+    isKine || sources[0]?.kind !== 'cluster'
+      ? l10n.t('What was deleted before that can be in an older backup.')
+      : l10n.t(
+          'What was deleted before that can be in the write-ahead log of a member. Copy it soon: etcd overwrites the oldest part all the time.',
+        );
   const name = shortened(filter);
   if (rows.length > 0) {
     return {
@@ -258,7 +264,7 @@ function sourceItem(source: SearchedSource): Prose {
     snapshot: l10n.t('Snapshot {name}', { name: nameText(name) }),
   }[kind];
   const reach = since === undefined ? '' : l10n.t('It reaches back to {time}.', { time: momentText(since) });
-  return [{ strong: title }, ` ${reach} ${doubtText(source)}`];
+  return [{ strong: title }, ['', reach, doubtText(source), ...(source.limits ?? [])].join(' ')];
 }
 
 function copySection(copy: LogCopy): ReportSection {

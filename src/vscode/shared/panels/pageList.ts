@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { CapabilityName } from '../../../capabilities';
 import type { CommandName } from '../../../manifest/commands';
 import type { Navigation } from '../../../protocol/navigation';
-import { isCluster, isFile, sourceKind } from '../../../report/connectionConfiguration';
+import { isCluster, sourceKind } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import { type Connection, isKine } from '../connections/connection';
 
@@ -47,7 +47,6 @@ const pages = {
   etcdUpgrade: { kind: 'upgrades', label: () => l10n.t('etcd Upgrade'), command: 'checkEtcdUpgrade', applies: isEtcd },
   leftovers: { kind: 'upgrades', label: () => l10n.t('Leftovers'), command: 'findLeftovers' },
   deleted: { kind: 'recover', label: () => l10n.t('Deleted'), command: 'showDeletedKeys' },
-  timeline: { kind: 'recover', label: () => l10n.t('Timeline'), command: 'showTimeline', applies: isFile },
   restorePlan: { kind: 'recover', label: () => l10n.t('Restore Plan'), command: 'planRestore', applies: isSnapshot },
   story: { kind: 'watch', label: () => l10n.t('What Changed'), command: 'whatChanged' },
   why: { kind: 'watch', label: () => l10n.t('Why Unhealthy') },

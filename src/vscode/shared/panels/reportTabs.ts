@@ -63,8 +63,6 @@ export interface ReportKind<T> {
   readonly act?: (action: string, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
   /** Returns rows of the report's list. */
   readonly rows?: (query: ListQuery, content: T) => ListPage | undefined;
-  /** Returns the content after the user has selected periods of a timeline, by the indexes of the first and the last one. */
-  readonly select?: (selected: readonly [from: number, to: number], content: T) => T;
   /** Returns what `restore` needs besides the connection. Never a value or a result. */
   readonly keep?: (content: T) => object | undefined;
   /** Returns the content for a tab of an earlier window, or false to close it. Without this, the tab offers to run the command again. */
@@ -223,11 +221,6 @@ export class ReportTabs<T> extends DisposableOwner {
           },
           copy: ({ text: copied }) => void vscode.env.clipboard.writeText(copied),
           act: ({ id, row }) => void this.act(id, entry, row),
-          select: ({ from, to }) => {
-            if (kind.select && hasContent(entry.tab)) {
-              this.change(entry, { ...entry.tab, content: kind.select([from, to], entry.tab.content) });
-            }
-          },
         },
       },
     });

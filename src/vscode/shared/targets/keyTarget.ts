@@ -21,12 +21,6 @@ export interface PrefixTarget extends ConnectionTarget {
   readonly prefix: Uint8Array;
 }
 
-/** Keys that were deleted. */
-export interface DeletionTarget extends PrefixTarget {
-  /** Only these keys. */
-  readonly keys?: readonly Uint8Array[];
-}
-
 /** Several keys, each as it was at a revision of its own. */
 export interface KeysTarget extends ConnectionTarget {
   readonly keys: readonly { readonly key: Uint8Array; readonly revision: bigint }[];
@@ -67,11 +61,6 @@ function isKeyAtRevision(value: unknown): boolean {
 
 export function isPrefixTarget(value: unknown): value is PrefixTarget {
   return isConnectionTarget(value) && 'prefix' in value && value.prefix instanceof Uint8Array;
-}
-
-export function isDeletionTarget(value: unknown): value is DeletionTarget {
-  const { keys = [] } = isRecord(value) ? value : {};
-  return isPrefixTarget(value) && Array.isArray(keys) && keys.every(key => key instanceof Uint8Array);
 }
 
 /** VS Code passes the row that was clicked and, if that is one of several selected rows, all of them. */

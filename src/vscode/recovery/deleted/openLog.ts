@@ -5,7 +5,7 @@ import { showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 
 /**
- * Opens the copy of a write-ahead log like a snapshot, and shows its timeline. Returns true if it is open.
+ * Opens the copy of a write-ahead log like a snapshot, and shows what was deleted in it. Returns true if it is open.
  * @param given A file or folder of the Explorer. By default, the user chooses one.
  */
 export async function openLog({ connections }: Pick<Services, 'connections'>, given: unknown): Promise<boolean> {
@@ -14,7 +14,7 @@ export async function openLog({ connections }: Pick<Services, 'connections'>, gi
     return false;
   }
   const log = connections.all.find(({ configuration }) => configuration.file?.path === file.fsPath);
-  await vscode.commands.executeCommand(commands.showTimeline, log && { connectionId: log.configuration.id });
+  await vscode.commands.executeCommand(commands.showDeletedKeys, log && { connectionId: log.configuration.id });
   return true;
 }
 
