@@ -5,7 +5,6 @@
 import { contextKeys as context } from './ids';
 import {
   type CommandEntry,
-  differences,
   editorTab,
   editorTitle,
   explorer,
@@ -139,12 +138,7 @@ export const commandList = {
     menus: [keyspace.title('navigation@3', hasConnections, hasKubernetes, isByNamespace)],
   },
   loadMore: { title: 'Load Next or Previous Keys', palette: false },
-  openKey: {
-    title: 'Open Key',
-    icon: 'go-to-file',
-    palette: false,
-    menus: [keyspace.row('1_open@1', is('key'), one), differences.row('1_open@2', is('existing'), one)],
-  },
+  openKey: { title: 'Open Key', icon: 'go-to-file', palette: false, menus: [keyspace.row('1_open@1', is('key'), one)] },
   goToKey: {
     title: 'Go to Key…',
     icon: 'go-to-file',
@@ -163,21 +157,12 @@ export const commandList = {
     title: 'Reveal in etcd View',
     icon: 'list-tree',
     palette: [isKeyDocument],
-    menus: [
-      search.row('1_open@1', one),
-      differences.row('1_open@3', is('existing'), one),
-      editorTitle('1_open@1', isKeyDocument),
-      editorTab('2_files@1', isKeyDocument),
-    ],
+    menus: [search.row('1_open@1', one), editorTitle('1_open@1', isKeyDocument), editorTab('2_files@1', isKeyDocument)],
   },
   copyKey: {
     title: 'Copy Key',
     palette: false,
-    menus: [
-      search.row('3_copy@1'),
-      inCopy('5_copy@1', is('key', 'prefix')),
-      differences.row('5_copy@1', is('difference')),
-    ],
+    menus: [search.row('3_copy@1'), inCopy('5_copy@1', is('key', 'prefix'))],
     keybinding: { key: 'ctrl+c', mac: 'cmd+c', args: 'focused', when: keyspace.hasFocus },
   },
   copyName: { title: 'Copy Name', palette: false, menus: [inCopy('5_copy@2', is('key', 'prefix'))] },
@@ -272,7 +257,6 @@ export const commandList = {
     menus: [
       search.row('9_delete@1', is('key'), one),
       keyspace.row('9_delete@1', is('key'), is('writable'), one),
-      differences.row('9_delete@1', is('removable'), one),
       editorTitle('9_delete@1', isKeyDocument, isOfCluster, '!(resource =~ /\\?revision/)'),
     ],
   },
@@ -286,7 +270,6 @@ export const commandList = {
     title: 'Delete Keys…',
     palette: false,
     menus: [
-      differences.row('9_delete@1', is('removable'), several),
       keyspace.row('9_delete@1', is('key', 'prefix'), is('writable'), several),
       search.row('9_delete@1', several),
     ],
@@ -521,95 +504,10 @@ export const commandList = {
     palette: false,
     menus: [keyspace.row('4_compare@1', is('key'), several), search.row('3_compare@1', several)],
   },
-  openDifference: {
-    title: 'Open Difference',
-    icon: 'diff',
-    palette: false,
-    menus: [differences.row('1_open@1', is('difference'), one)],
-  },
-  restoreKey: {
-    title: 'Restore This Key…',
-    icon: 'discard',
-    palette: false,
-    menus: [
-      differences.row('3_edit@1', is('difference'), is('restorable'), one),
-      differences.row('inline@1', is('difference'), is('restorable')),
-    ],
-  },
-  restoreKeys: {
-    title: 'Restore All…',
-    palette: [context.hasComparison, not(context.comparesPlaces)],
-    menus: [
-      differences.title('4_restore@1', not(context.comparesPlaces)),
-      differences.row('3_edit@1', is('directory'), is('restorable')),
-      differences.row('3_edit@1', is('difference'), is('restorable'), several),
-    ],
-  },
-  copyToLeft: {
-    title: 'Copy to Left Side…',
-    icon: 'arrow-left',
-    palette: [context.comparesPlaces],
-    menus: [
-      differences.title('4_restore@2', context.comparesPlaces),
-      differences.row('3_edit@3', is('toLeft')),
-      differences.row('inline@1', is('toLeft')),
-    ],
-  },
-  copyToRight: {
-    title: 'Copy to Right Side…',
-    icon: 'arrow-right',
-    palette: [context.comparesPlaces],
-    menus: [
-      differences.title('4_restore@1', context.comparesPlaces),
-      differences.row('3_edit@2', is('toRight')),
-      differences.row('inline@2', is('toRight')),
-    ],
-  },
   restoreRevision: {
     title: 'Restore This Revision…',
     palette: [isKeyDocument],
     menus: [history.row('3_restore@1', is('put'))],
-  },
-  refreshComparison: {
-    title: 'Compare Again',
-    icon: 'refresh',
-    palette: [context.hasComparison],
-    menus: [differences.title('navigation@2')],
-  },
-  swapComparison: {
-    title: 'Swap the Sides of the Comparison',
-    icon: 'arrow-swap',
-    palette: [context.hasComparison],
-    menus: [differences.title('1_compare@1')],
-  },
-  filterDifferences: {
-    title: 'Filter Differences…',
-    icon: 'filter',
-    palette: [context.hasComparison],
-    menus: [differences.title('navigation@1', not(context.comparisonIsFiltered)), differences.title('2_filter@1')],
-  },
-  filterDifferenceKinds: {
-    title: 'Filter Differences by Kind…',
-    palette: [context.hasComparison],
-    menus: [differences.title('2_filter@2')],
-  },
-  clearDifferenceFilter: {
-    title: 'Show All Differences',
-    icon: 'filter-filled',
-    palette: [context.comparisonIsFiltered],
-    menus: [differences.title('navigation@1', context.comparisonIsFiltered)],
-  },
-  exportDifferences: {
-    title: 'Export Differences…',
-    icon: 'export',
-    palette: [context.hasComparison],
-    menus: [differences.title('3_export@1')],
-  },
-  clearComparison: {
-    title: 'Clear the Comparison',
-    icon: 'clear-all',
-    palette: [context.hasComparison],
-    menus: [differences.title('navigation@3')],
   },
   showDashboard: {
     title: 'Show Member Dashboard',
@@ -649,14 +547,6 @@ export const commandList = {
   showDeletedKeys: {
     title: 'Show Deleted Keys',
     menus: [keyspace.row('2_open@6', is('connection')), inSearch('2_deleted@1', is('prefix'), one)],
-  },
-  exportDifferenceManifests: {
-    title: 'Export as YAML for kubectl apply…',
-    palette: false,
-    menus: [
-      differences.title('3_export@2', hasKubernetes),
-      differences.row('5_copy@6', is('changed', 'deleted', 'directory'), hasKubernetes),
-    ],
   },
   planRestore: { title: 'Restore Plan…', menus: [keyspace.row('4_audit@3', is('connection snapshot'))] },
   rebuildSnapshot: { title: 'Rebuild Snapshot…', menus: [keyspace.row('4_audit@5', is('connection snapshot'))] },

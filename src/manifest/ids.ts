@@ -31,7 +31,6 @@ export const agentTools = ['connections', 'read', 'find', 'changes', 'check', 'p
 export const views = {
   keyspace: 'etcdscope.keyspace',
   history: 'etcdscope.history',
-  differences: 'etcdscope.differences',
   search: 'etcdscope.search',
   replacements: 'etcdscope.replacements',
 } as const;
@@ -63,15 +62,10 @@ export const contextKeys = {
   secretDocuments: 'etcdscope.secretDocuments',
   /** URIs of the open documents of decrypted values that are read-only until the user asks to edit them. */
   decryptedDocuments: 'etcdscope.decryptedDocuments',
-  /** Set if there is a comparison to show, and if a filter hides part of it. */
-  hasComparison: 'etcdscope.hasComparison',
   hasSearch: 'etcdscope.hasSearch',
   isSearching: 'etcdscope.isSearching',
   canReplace: 'etcdscope.canReplace',
   hasReplacements: 'etcdscope.hasReplacements',
-  comparisonIsFiltered: 'etcdscope.comparisonIsFiltered',
-  /** Set if the sides of the comparison are two places, such as staging and production. */
-  comparesPlaces: 'etcdscope.comparesPlaces',
 } as const;
 
 export type ContextKey = (typeof contextKeys)[keyof typeof contextKeys];

@@ -36,11 +36,7 @@ type RowToken =
   | 'connection snapshot connected'
   | 'connection snapshot'
   | 'connection'
-  | 'deleted'
-  | 'difference'
-  | 'directory'
   | 'disconnected'
-  | 'existing'
   | 'failed'
   | 'former'
   | 'group'
@@ -52,13 +48,9 @@ type RowToken =
   | 'plain'
   | 'prefix'
   | 'put'
-  | 'removable'
-  | 'restorable'
   | 'revision'
   | 'snapshot'
   | 'tunneled'
-  | 'toLeft'
-  | 'toRight'
   | 'writable';
 
 /** Returns the condition that a row has one of these tokens. */
@@ -89,7 +81,6 @@ function placeInPage(panel: string, section: string, ...always: readonly string[
 
 export const keyspace = placesOf(views.keyspace);
 export const history = placesOf(views.history);
-export const differences = placesOf(views.differences);
 export const search = placesOf(views.search);
 export const replacements = placesOf(views.replacements);
 export const editorTitle = placeIn('editor/title');

@@ -294,6 +294,13 @@ export function prose(text: string): Prose {
     });
 }
 
+/** Returns the buttons whose conditions are true. */
+export function offeredActions(
+  ...all: readonly (readonly [isOffered: unknown, id: string, label: string])[]
+): readonly ReportAction[] {
+  return all.flatMap(([isOffered, id, label]) => (isOffered ? [{ id, label }] : []));
+}
+
 /** The action of a report that runs its command again. */
 export const againAction = 'again';
 

@@ -16,7 +16,7 @@ import { assertIncludes, eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { ownedObjects } from '../support/ownedObjects';
 import { repositoryRoot } from '../support/repositoryRoot';
-import { shownReport, waitForViewText } from './shownParts';
+import { showComparison, shownReport, waitForViewText } from './shownParts';
 import { answering, closeEditors, openEditor, startTestCluster, type TestCluster, type, uriOf } from './testCluster';
 import { setConnections, untilConnected } from './testConnections';
 
@@ -65,7 +65,6 @@ describe('a window and a terminal', function () {
   });
   afterEach(async () => {
     Object.assign(vscode.window, { showInputBox, showOpenDialog, showQuickPick });
-    await inWindow(commands.clearComparison);
     await closeEditors();
     for (const connectionId of opened.splice(0)) {
       await inWindow(commands.closeSnapshot, { connectionId });
@@ -227,8 +226,8 @@ describe('a window and a terminal', function () {
     await cluster.put(key, Buffer.from(value).toString().replace('00000000-', '11111111-'));
     await cluster.put(`${prefix}changed`, '2');
     Object.assign(vscode.window, { showInputBox: async () => prefix });
-    await inWindow(commands.compareWith, { connectionId: await openFile(path), prefix: bytesFromText(prefix) });
-    await waitForViewText(views.differences, /1 changed · 1 restored/);
+    const { verdict } = await showComparison({ connectionId: await openFile(path), prefix: bytesFromText(prefix) });
+    assert.match(`${verdict.sentence} ${verdict.detail}`, /^1 changed .* new uids: 1 key/);
     const { counts, restored } = await jsonInTerminal('diff', path, '--prefix', prefix);
     assert.deepEqual([counts, restored], [{ created: 0, changed: 1, deleted: 0 }, 1]);
   });

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
+import { commands } from '../../src/manifest/commands';
 import type { ReportView } from '../../src/report/reportView';
 import { assertSome, eventually } from '../support/eventually';
 
@@ -84,6 +85,28 @@ export async function reportAfter(label: string | RegExp): Promise<ReportView> {
   const { page, view: before } = await pressButton(label);
   await eventually(`a new report after ${label}`, () => page.view !== before);
   return page.view as ReportView;
+}
+
+/** Presses a button that opens a list of actions, and picks one. Returns the labels of all. */
+export async function chooseAction(button: string, action: string): Promise<readonly string[]> {
+  const { showQuickPick } = vscode.window;
+  const offered = new Promise<readonly string[]>(resolve => {
+    const pick = async (items: readonly vscode.QuickPickItem[]) => {
+      Object.assign(vscode.window, { showQuickPick });
+      resolve(items.map(({ label }) => label));
+      return items.find(({ label }) => label === action);
+    };
+    Object.assign(vscode.window, { showQuickPick: pick });
+  });
+  await pressButton(button);
+  return offered;
+}
+
+/** Runs Compare With…, and waits until its page shows the result. */
+export async function showComparison(target: object): Promise<ReportView> {
+  const view = await vscode.commands.executeCommand<ReportView>(commands.compareWith, target);
+  await eventually('the comparison', () => shownReport()?.takenAt === view.takenAt);
+  return view;
 }
 
 export function statusBarTexts(): readonly string[] {

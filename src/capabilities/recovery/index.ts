@@ -1,24 +1,16 @@
 /** The capabilities of this subject, and what `src/vscode/recovery` uses of their parts. */
 
-export { type ComparedSource, type CompareSourcesOptions, compareKey, compareSources } from './compare/compareSources';
+export { type ListedComparison, listComparison } from './compare/compareSources';
 export {
   type ComparedConnection,
   type ComparedPart,
   type ComparisonRequest,
   hasTwoPrefixes,
-  isSelected,
   mappingFrom,
   type Side,
 } from './compare/comparisonRequest';
 export { diffCapability } from './compare/diffCapability';
-export {
-  DifferenceList,
-  differenceKinds,
-  differenceLines,
-  type ListedDifference,
-  maxListed,
-  noFilter,
-} from './compare/differenceList';
+export { differenceLines, type ListedDifference } from './compare/differenceList';
 export { deletedCapability } from './deleted/deletedCapability';
 export { groupOf, groupText, maxReadBytes } from './deleted/deletionGroups';
 export {

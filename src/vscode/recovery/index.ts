@@ -1,4 +1,7 @@
 /** What `register.ts` loads on first use. */
-export { Comparisons } from './compare/comparisons';
+
+export { compareSelected } from './compare/compareSelected';
+export { comparisonPage } from './compare/comparisonPage';
 export { deletedPage } from './deleted/deletedPage';
 export { openLog } from './deleted/openLog';
+export { restoreFrom, restoreRevision } from './restore/formerKeys';

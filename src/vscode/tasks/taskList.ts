@@ -138,21 +138,6 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
     },
   ],
   [
-    l10n.t('Comparison'),
-    {
-      restoreKeys: '',
-      copyToLeft: '',
-      copyToRight: '',
-      refreshComparison: '',
-      swapComparison: '',
-      filterDifferences: '',
-      filterDifferenceKinds: '',
-      clearDifferenceFilter: '',
-      exportDifferences: '',
-      clearComparison: '',
-    },
-  ],
-  [
     l10n.t('Connections'),
     {
       addConnection: l10n.t('new cluster, ssh, kubeconfig'),

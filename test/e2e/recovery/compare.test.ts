@@ -14,13 +14,14 @@ import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
-import { waitForActiveTab } from '../support/editor';
+import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
+import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
-import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { enterText, pick, quickInput } from '../support/quickInput';
 import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
-import { chooseFromContextMenu, contextMenuTitles, openViewContainer, treeRow } from '../support/tree';
+import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const secretKey = bytesFromText('/registry/secrets/shop/plain-opaque');
@@ -71,6 +72,7 @@ describe('comparing a snapshot with its cluster', () => {
     },
   }));
   const row = (label: string) => treeRow(workbench().page, label);
+  const button = (name: string) => panelPage(workbench().page).getByRole('button', { name, exact: true });
 
   it('goes from a row to the differences', async () => {
     const { page, folder, screenshot } = workbench();
@@ -89,43 +91,24 @@ describe('comparing a snapshot with its cluster', () => {
     await screenshot('compare sides');
     await pick(page, /^kubernetes-a(?! at)/);
     await enterText(page, '');
-    await row('configmaps/shop/flags').waitFor();
+    await button('/registry/configmaps/shop/flags').waitFor();
     await screenshot('compare differences');
-    for (const label of ['plain-opaque', 'regcred', 'shop/web', 'payments/api']) {
-      await row(label).waitFor();
-    }
+    await panelPage(page).getByText('1 created, 2 changed, 2 deleted').first().waitFor();
+    await assertAccessible(page);
   });
 
   it('opens the diff of the decoded values', async () => {
     const { page, pictures } = workbench();
-    await clickRow(row('shop/web'));
+    await button('/registry/deployments/shop/web').click();
     await page.locator('.monaco-diff-editor .line-insert').first().waitFor();
-    await waitForActiveTab(page, /^web: snapshot\.db @ 1,460 ↔ kubernetes-a @ [\d,]+$/);
+    await page.getByRole('tab', { name: /^web: snapshot\.db @ 1,460 ↔ kubernetes-a @ / }).waitFor();
     await pictures('compare');
-  });
-
-  it('shows an empty side for what is gone', async () => {
-    const { page, screenshot } = workbench();
-    await clickRow(row('plain-opaque'));
-    await waitForActiveTab(page, 'plain-opaque: snapshot.db @ 1,460 ↔ kubernetes-a (does not exist)');
-    await page.locator('.monaco-diff-editor .line-delete').first().waitFor();
-    await screenshot('compare deleted');
-  });
-
-  it('filters', async () => {
-    const { page, screenshot } = workbench();
-    await runCommand(page, 'etcd: Filter Differences…');
-    await enterText(page, 'secrets/*opaque');
-    await row('regcred').waitFor({ state: 'detached' });
-    await screenshot('compare filtered');
-    await runCommand(page, 'etcd: Show All Differences');
-    await row('regcred').waitFor();
   });
 
   it('restores one key, after asking as production wants it', async () => {
     const { page, screenshot } = workbench();
-    assert.ok((await contextMenuTitles(row('configmaps/shop/flags'))).includes('Delete Key…'));
-    await chooseFromContextMenu(row('plain-opaque'), 'Restore This Key…');
+    await button('Actions for /registry/secrets/shop/plain-opaque').click();
+    await pick(page, 'Restore This Key…');
     const text = await dialogText(page);
     assert.match(text, /^Restore the key '\/registry\/secrets\/shop\/plain-opaque'\?\nPRODUCTION: kubernetes-a/);
     assert.match(text, /bypassing the API server/);
@@ -135,8 +118,7 @@ describe('comparing a snapshot with its cluster', () => {
     await page.locator('.monaco-diff-editor').waitFor({ state: 'detached' });
     const restored = await store.get(secretKey);
     assert.ok(restored && original);
-    // It differs by its uid.
-    await row('plain-opaque').waitFor();
+    await button('/registry/secrets/shop/plain-opaque').waitFor({ state: 'detached' });
     assert.deepEqual(linesWithoutUids([restored]), linesWithoutUids([{ key: secretKey, value: original }]));
     await screenshot('compare restored');
   });
@@ -163,12 +145,8 @@ describe('comparing a snapshot with its cluster', () => {
     await pressDialogButton(page, `Restore ${lasting.length} Keys`);
     await enterText(page, 'kubernetes-a');
     // What had a lease has expired, and no controller runs here that creates Pods.
-    await page
-      .locator('.part.sidebar')
-      .getByText(`${former.length - lasting.length} deleted ·`)
-      .waitFor();
     const names = (keyValues: typeof former) => keyValues.map(({ key }) => keyText(key));
-    assert.deepEqual(names(await stored()), names(lasting));
+    await eventually('the objects', async () => assert.deepEqual(names(await stored()), names(lasting)));
     await screenshot('restored namespace');
   });
 
@@ -189,11 +167,5 @@ describe('comparing a snapshot with its cluster', () => {
     await pressDialogButton(page, `Restore ${count + 1} Keys`);
     await enterText(page, 'kubernetes-a');
     await eventually('the objects', async () => (await objects()).count === count);
-  });
-
-  it('clears', async () => {
-    const { page } = workbench();
-    await runCommand(page, 'etcd: Clear the Comparison');
-    await page.locator('.part.sidebar .pane-header').filter({ hasText: 'Differences' }).waitFor({ state: 'detached' });
   });
 });

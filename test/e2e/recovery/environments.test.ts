@@ -5,16 +5,10 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { waitForActiveTab, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { dialogText, notificationTexts, pressDialogButton } from '../support/messages';
+import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
-import { enterText, pick, runCommand } from '../support/quickInput';
-import {
-  chooseFromContextMenu,
-  contextMenuTitles,
-  expandRow,
-  historyRow,
-  openViewContainer,
-  treeRow,
-} from '../support/tree';
+import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { chooseFromContextMenu, expandRow, historyRow, openViewContainer, treeRow } from '../support/tree';
 
 const values = (environment: string) => ({
   'db/url': `postgres://shop:secret@db.${environment}.shop.internal:5432/shop`,
@@ -63,6 +57,7 @@ describe('environments of an application', () => {
     },
   }));
   const row = (label: string) => treeRow(workbench().page, label);
+  const button = (name: string) => panelPage(workbench().page).getByRole('button', { name, exact: true });
 
   it('are compared although their prefixes differ', async () => {
     const { page, screenshot } = workbench();
@@ -73,24 +68,19 @@ describe('environments of an application', () => {
     await pick(page, /^production(?! at)/);
     await screenshot('environments prefix');
     await enterText(page, '/shop/');
-    await row('only-staging').waitFor();
-    await page
-      .locator('.part.sidebar')
-      .getByText('1 only in staging, 1 only in production, 3 different')
-      .first()
-      .waitFor();
+    await panelPage(page).getByText('1 only in production, 3 different, 1 only in staging').first().waitFor();
     await screenshot('environments differences');
   });
 
   it('are equalized in the direction that the user chooses, several keys at once', async () => {
     const { page, screenshot } = workbench();
-    await clickRow(row('only-staging'));
-    await waitForActiveTab(page, /^only-staging/);
-    await clickRow(row('db/url'), { modifier: 'ControlOrMeta' });
-    await clickRow(row('mail/smtp'), { modifier: 'ControlOrMeta' });
-    const titles = await contextMenuTitles(row('mail/smtp'));
-    assert.deepEqual(titles, ['Copy to Right Side…', 'Copy Key']);
-    await chooseFromContextMenu(row('mail/smtp'), 'Copy to Right Side…');
+    await button('Select Keys…').click();
+    for (const name of ['only-staging', 'db/url', 'mail/smtp']) {
+      await quickInput(page).getByText(`/shop/${name}`).click();
+    }
+    await quickInput(page).getByRole('button', { name: 'OK' }).click();
+    await button('Remove Filter').waitFor();
+    await button('Copy to production…').click();
     const text = await dialogText(page);
     await screenshot('environments copy');
     assert.match(text, /^Copy 3 keys to production\?/);
@@ -98,7 +88,7 @@ describe('environments of an application', () => {
     assert.doesNotMatch(text, /secret/);
     await pressDialogButton(page, 'Copy');
     await enterText(page, 'production');
-    await row('only-staging').waitFor({ state: 'detached' });
+    await button('only-staging').waitFor({ state: 'detached' });
     assert.ok((await notificationTexts(page)).some(each => each.includes('Copied 3 of 3 keys to production.')));
     await screenshot('environments copied');
     const copied = await stores[1]?.get(bytesFromText('/shop/mail/smtp'));
@@ -107,7 +97,7 @@ describe('environments of an application', () => {
 
   it('leave the restored key open', async () => {
     const { page, screenshot } = workbench();
-    await runCommand(page, 'etcd: Clear the Comparison');
+    await runCommand(page, 'View: Close Editor');
     await stores[0]?.put(bytesFromText('/features/wishlist'), bytesFromText('changed'));
     await expandRow(row('features'));
     await clickRow(row('wishlist').first());

@@ -42,7 +42,6 @@ describe('Kubernetes under its own prefix', function () {
     assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path)), true);
   });
   after(async () => {
-    await vscode.commands.executeCommand(commands.clearComparison);
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });
     await cluster?.stop();
     await rm(directory, { recursive: true, force: true });

@@ -48,7 +48,6 @@ describe('a change of many keys that loses its cluster', function () {
   });
   afterEach(async () => {
     Object.assign(vscode.window, { showInformationMessage, showWarningMessage, showErrorMessage, withProgress });
-    await vscode.commands.executeCommand(commands.clearComparison);
   });
   after(async () => {
     await cluster?.stop();

@@ -9,6 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
+import { chooseAction, reportAfter, showComparison } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { connectSoon, setConnections, untilConnected } from '../testConnections';
 
@@ -101,7 +102,6 @@ describe('several selected rows', function () {
   });
   afterEach(async () => {
     Object.assign(vscode.window, { showInformationMessage, showInputBox, showQuickPick, showSaveDialog });
-    await vscode.commands.executeCommand(commands.clearComparison);
     await closeEditors();
   });
 
@@ -110,12 +110,14 @@ describe('several selected rows', function () {
     return keyValues.map(({ key: name }) => Buffer.from(name).toString());
   };
 
-  /** A row of the comparison, as the view hands it to commands. The comparison knows it by its key. */
-  const difference = (name: string) => ({ kind: 'difference', ...key(name), difference: { key: bytesFromText(name) } });
+  const filter = (text: string) => {
+    Object.assign(vscode.window, { showInputBox: async () => text });
+    return reportAfter('Filter…');
+  };
   const compareWithOther = async () => {
     choosing(/^Other$/);
     Object.assign(vscode.window, { showInputBox: async () => '' });
-    await vscode.commands.executeCommand(commands.compareWith, { connectionId: 'writable' });
+    await showComparison({ connectionId: 'writable' });
   };
 
   it('are deleted together after one question, and brought back together', async function () {
@@ -220,7 +222,6 @@ describe('several selected rows', function () {
       assert.deepEqual(await names(), ['/a', '/b/1', '/b/2']);
     } finally {
       await vscode.commands.executeCommand(commands.browseNow, { connectionId: 'writable' });
-      await vscode.commands.executeCommand(commands.clearComparison);
     }
   });
 
@@ -257,8 +258,9 @@ describe('several selected rows', function () {
       assert.deepEqual(await exported(), ['one', 'two']);
       await compareWithOther();
       await rm(file);
-      await run(commands.exportDifferenceManifests, difference(one), difference(two));
-      assert.deepEqual(await exported(), ['one', 'two']);
+      await filter('two');
+      await chooseAction('More…', 'Export as YAML for kubectl apply…');
+      await eventually('the export', async () => assert.deepEqual(await exported().catch(() => []), ['two']));
     } finally {
       await rm(folder, { recursive: true, force: true });
     }
@@ -266,17 +268,26 @@ describe('several selected rows', function () {
 
   it('of a comparison are copied to the other side', async function () {
     await compareWithOther();
-    await answering(this, ['Copy'], () => run(commands.copyToRight, difference('/a'), difference('/b/2')));
-    assert.deepEqual(await names(other), ['/a', '/b/2']);
-    await other.put(bytesFromText('/a'), bytesFromText('1'));
+    await filter('/b/');
+    await answering(this, ['Copy'], () => reportAfter('Copy to Other…'));
+    assert.deepEqual(await names(other), ['/b/1', '/b/2']);
     await other.put(bytesFromText('/c'), bytesFromText('1'));
     await other.put(bytesFromText('/d'), bytesFromText('1'));
-    await vscode.commands.executeCommand(commands.refreshComparison);
-    await answering(this, ['Copy'], () => run(commands.copyToLeft, difference('/a'), difference('/d')));
-    assert.deepEqual(
-      [valueText(await cluster.get('/a')), valueText(await cluster.get('/c')), valueText(await cluster.get('/d'))],
-      ['1', 'value of /c', '1'],
+    await reportAfter('Compare Again');
+    await reportAfter('Show: only in Other');
+    await answering(this, ['Copy'], () => reportAfter('Copy to Writable…'));
+    assert.deepEqual([valueText(await cluster.get('/c')), valueText(await cluster.get('/d'))], ['value of /c', '1']);
+  });
+
+  it('of a long comparison are chosen by their directory', async () => {
+    await Promise.all(
+      Array.from({ length: 40 }, (_, index) => other.put(bytesFromText(`/many/${index}`), bytesFromText('1'))),
     );
+    await compareWithOther();
+    assert.equal((await reportAfter('/many/')).verdict.sentence, '40 only in Other');
+    assert.ok((await chooseAction('More…', '')).includes('Delete from Other…'));
+    assert.match((await reportAfter('Swap Sides')).facts[0] ?? '', /^Other @ .* ↔ Writable/);
+    assert.ok(!(await chooseAction('More…', '')).some(label => label.startsWith('Delete')));
   });
 
   it('of a comparison are restored together', async function () {
@@ -285,14 +296,10 @@ describe('several selected rows', function () {
     const typed = [String(revision), '/'];
     choosing(/^Writable at a Revision/);
     Object.assign(vscode.window, { showInputBox: async () => typed.shift() ?? '/' });
-    await vscode.commands.executeCommand(commands.compareWith, { connectionId: 'writable' });
-    // The command of a single row was called on one of several.
-    for (const command of [commands.restoreKey, commands.restoreKeys]) {
-      await answering(this, ['Restore 2 Keys'], () => run(command, difference('/a'), difference('/b/1')));
-      assert.deepEqual(await names(), ['/a', '/b/1']);
-      await cluster.store.deletePrefix(bytesFromText('/'));
-      await vscode.commands.executeCommand(commands.refreshComparison);
-    }
+    await showComparison({ connectionId: 'writable' });
+    await filter('/b/');
+    await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore All…'));
+    assert.deepEqual(await names(), ['/b/1', '/b/2']);
   });
 
   it('that are connections get a command one after the other', async () => {

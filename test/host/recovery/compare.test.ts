@@ -3,16 +3,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
-import type { ListedDifference } from '../../../src/capabilities/recovery/compare/differenceList';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
 import { snapshotEntry } from '../../../src/vscode/backups/snapshotEntry';
 import { askComparison } from '../../../src/vscode/recovery/compare/askComparison';
-import type { DifferenceNode } from '../../../src/vscode/recovery/compare/differenceTree';
 import type { Connection, Connections } from '../../../src/vscode/shared/connections/connection';
 import { assertSome, eventually } from '../../support/eventually';
 import { skip } from '../../support/skip';
 import { readerSource } from '../../support/sources';
+import { chooseAction, pressButton, reportAfter, showComparison, shownReport } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 
 const bytes = bytesFromText;
@@ -48,7 +47,6 @@ describe('comparing and restoring', function () {
     await store.put(bytes('/compare/created'), bytes('new'));
   });
   after(async () => {
-    await vscode.commands.executeCommand(commands.clearComparison);
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: snapshotId() });
     await cluster?.stop();
     await rm(directory, { recursive: true, force: true });
@@ -58,15 +56,12 @@ describe('comparing and restoring', function () {
   const snapshotId = () => snapshotEntry(path, []).id;
   const get = async (name: string) => cluster.store.get(bytes(`/compare/${name}`));
 
-  /** A row of the view, as the view itself hands it to commands. */
-  const row = (name: string, connectionId = 'writable'): DifferenceNode => {
-    const key = bytes(`/compare/${name}`);
-    const numbers = { createRevision: 1n, modRevision: 1n, version: 1n, lease: 0n };
-    const sides = { ...(name !== 'created' && { left: numbers }), ...(name !== 'deleted' && { right: numbers }) };
-    const kind = name === 'created' ? 'created' : name === 'deleted' ? 'deleted' : 'changed';
-    const difference: ListedDifference = { kind, key, ...sides, leftRevision: revision, rightRevision: revision + 1n };
-    return { kind: 'difference', connectionId, key, name, difference };
-  };
+  const restore = (name: string, connectionId = 'writable') =>
+    vscode.commands.executeCommand(commands.restoreRevision, {
+      connectionId,
+      key: bytes(`/compare/${name}`),
+      revision,
+    });
 
   /** Compares the snapshot with a connection; the questions of the command are answered in the person's stead. */
   const compare = async (context: Mocha.Context, connectionName: string) => {
@@ -85,7 +80,7 @@ describe('comparing and restoring', function () {
     });
     try {
       const target = { connectionId: snapshotId() };
-      assert.equal(await vscode.commands.executeCommand(commands.compareWith, target), true);
+      await showComparison(target);
     } finally {
       Object.assign(vscode.window, { showQuickPick, showInputBox });
     }
@@ -107,11 +102,11 @@ describe('comparing and restoring', function () {
 
   it('opens both values beside each other, an empty one for a key that is not there', async function () {
     await compare(this, 'Writable');
-    await vscode.commands.executeCommand(commands.openDifference, row('changed'));
+    await pressButton('/compare/changed');
     await eventually('both sides of the diff', () => assert.equal(vscode.window.visibleTextEditors.length, 2));
     const texts = vscode.window.visibleTextEditors.map(({ document }) => document.getText()).sort();
     assert.deepEqual(texts, ['new', 'old changed']);
-    await vscode.commands.executeCommand(commands.openDifference, row('deleted'));
+    await pressButton('/compare/deleted');
     await eventually('the empty side of the diff', () =>
       assertSome(vscode.window.visibleTextEditors, ({ document }) => document.uri.scheme === 'etcd-missing'),
     );
@@ -160,7 +155,7 @@ describe('comparing and restoring', function () {
     const before = await values();
     await compare(this, 'Writable');
     const { dialogs } = await answering(this, ['Include Leased Keys…', 'Restore 4 Keys'], async () =>
-      vscode.commands.executeCommand(commands.restoreKeys),
+      reportAfter('Restore All…'),
     );
     assert.match(dialogs[0]?.detail ?? '', /former values: 2 keys\.\nNOT WRITTEN, .*'\/compare\/leased'/);
     assert.match(dialogs[1]?.detail ?? '', /Created again: 1 key[\s\S]*former values: 3 keys[\s\S]*are new: 1 key/);
@@ -184,7 +179,9 @@ describe('comparing and restoring', function () {
     const answers = ['Restore Key', 'Restore Key', 'Include Leased Keys…', 'Restore Key'];
     const { dialogs } = await answering(this, answers, async () => {
       for (const name of ['changed', 'deleted', 'leased']) {
-        assert.equal(await vscode.commands.executeCommand(commands.restoreKey, row(name)), true);
+        const before = shownReport()?.takenAt ?? 0;
+        await chooseAction(`Actions for /compare/${name}`, 'Restore This Key…');
+        await eventually('the next comparison', () => (shownReport()?.takenAt ?? 0) > before);
       }
     });
     assert.deepEqual(
@@ -204,15 +201,14 @@ describe('comparing and restoring', function () {
     );
   });
 
-  it('asks again where somebody else writes meanwhile, and writes nothing unseen', async function () {
-    await compare(this, 'Writable');
+  it('asks again where somebody else writes meanwhile, and writes nothing unseen', async () => {
     let asked = 0;
     const original = vscode.window.showWarningMessage;
     const details: string[] = [];
     Object.assign(vscode.window, {
       showWarningMessage: async (_: string, { detail = '' }: vscode.MessageOptions) => {
         details.push(detail);
-        assert.match(tabs().at(-1)?.label ?? '', /^raced: Writable @ \d+ ↔ before\.db @ \d+$/);
+        assert.match(tabs().at(-1)?.label ?? '', /^raced: Writable @ \d+ ↔ Writable @ \d+$/);
         if (++asked === 1) {
           await cluster.store.put(bytes('/compare/raced'), bytes('newer'));
           return 'Restore Key';
@@ -221,7 +217,7 @@ describe('comparing and restoring', function () {
       },
     });
     try {
-      assert.equal(await vscode.commands.executeCommand(commands.restoreKey, row('raced')), false);
+      assert.equal(await restore('raced'), false);
     } finally {
       Object.assign(vscode.window, { showWarningMessage: original });
     }
@@ -231,12 +227,11 @@ describe('comparing and restoring', function () {
   });
 
   it('wants the name typed for production', async function () {
-    await compare(this, 'Production');
     const { showInputBox } = vscode.window;
     Object.assign(vscode.window, { showInputBox: async () => 'Productio' });
     try {
       await answering(this, ['Restore Key'], async () => {
-        const isRestored = await vscode.commands.executeCommand(commands.restoreKey, row('raced', 'production'));
+        const isRestored = await restore('raced', 'production');
         assert.equal(isRestored, false);
       });
     } finally {
@@ -247,9 +242,8 @@ describe('comparing and restoring', function () {
 
   it('refuses to write on a read-only connection before it asks', async function () {
     await compare(this, 'Frozen');
-    const { dialogs } = await answering(this, [], async () =>
-      vscode.commands.executeCommand(commands.restoreKey, row('raced', 'frozen')),
-    );
+    assert.deepEqual(await chooseAction('Actions for /compare/raced', ''), ['Open Key', 'Copy Key', 'Export List…']);
+    const { dialogs } = await answering(this, [], async () => restore('raced', 'frozen'));
     assert.deepEqual(dialogs, []);
     assert.equal(valueText(await get('raced')), 'new');
   });

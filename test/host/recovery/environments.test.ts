@@ -16,6 +16,7 @@ import { assertIncludes, assertSome, eventually } from '../../support/eventually
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { reportAfter, showComparison } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -79,7 +80,6 @@ describe('environments that are prefixes', function () {
   });
   afterEach(async () => {
     Object.assign(vscode.window, { showErrorMessage, showInformationMessage, showInputBox, showQuickPick });
-    await vscode.commands.executeCommand(commands.clearComparison);
     await vscode.workspace
       .getConfiguration(settings.section)
       .update(settings.protobufTypes, undefined, vscode.ConfigurationTarget.Global);
@@ -104,7 +104,7 @@ describe('environments that are prefixes', function () {
   const staging = { connectionId: 'staging', prefix: bytes('/shop/staging/') };
   const compare = async (label: RegExp, prefix: string) => {
     choosing(label, prefix);
-    assert.equal(await vscode.commands.executeCommand(commands.compareWith, staging), true);
+    await showComparison(staging);
   };
   const run =
     (command: string, ...args: readonly unknown[]) =>
@@ -115,7 +115,7 @@ describe('environments that are prefixes', function () {
     const before = await contents(other, '/');
     // The delimiter at the end is completed.
     await compare(/^production$/, '/shop');
-    const { dialogs } = await answering(this, ['Copy'], run(commands.copyToRight));
+    const { dialogs } = await answering(this, ['Copy'], () => reportAfter('Copy to production…'));
     assert.equal(dialogs[0]?.message, 'Copy 2 keys to production?');
     const detail = dialogs[0]?.detail ?? '';
     assert.match(detail, /^From: staging, with '\/shop\/' in place of '\/shop\/staging\/'\n/);
@@ -154,7 +154,7 @@ describe('environments that are prefixes', function () {
     }
     await setOrderType('/shop/orders/');
     await compare(/^production$/, '/shop/');
-    const { dialogs } = await answering(this, ['Copy'], run(commands.copyToRight));
+    const { dialogs } = await answering(this, ['Copy'], () => reportAfter('Copy to production…'));
     const detail = dialogs[0]?.detail ?? '';
     assert.match(detail, /cdn\.production\.internal → cdn\.staging\.internal/);
     assert.match(detail, /pay\.production\.internal → pay\.staging\.internal/);
@@ -177,7 +177,7 @@ describe('environments that are prefixes', function () {
 
   it('are copied in the other direction', async function () {
     await compare(/^production$/, '/shop/');
-    await answering(this, ['Copy'], run(commands.copyToLeft));
+    await answering(this, ['Copy'], () => reportAfter('Copy to staging…'));
     assert.deepEqual(await contents(cluster.store, '/'), [
       '/shop/staging/db {"url":"postgres://u:p@db.production.internal/shop"}',
       '/shop/staging/legacy old',
@@ -189,7 +189,7 @@ describe('environments that are prefixes', function () {
   it('can be in one cluster, also one below the other', async function () {
     await cluster.put('/shop/db', 'above');
     await compare(/^staging$/, '/shop/');
-    await answering(this, ['Copy'], run(commands.copyToLeft));
+    await answering(this, ['Copy'], () => reportAfter("Copy to '/shop/staging/'…"));
     assert.deepEqual(await contents(cluster.store, '/'), [
       '/shop/db above',
       '/shop/staging/db above',
@@ -216,11 +216,10 @@ describe('environments that are prefixes', function () {
       await cluster.etcd.etcdctl(['snapshot', 'save', path]);
       await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path));
       choosing(/^production$/, '/shop/');
-      await run(commands.compareWith, { ...staging, connectionId })();
-      await answering(this, ['Copy'], run(commands.copyToRight));
+      await showComparison({ ...staging, connectionId });
+      await answering(this, ['Copy'], () => reportAfter('Copy to production…'));
       assert.ok((await contents(other, '/')).includes('/shop/web/theme blue'));
     } finally {
-      await vscode.commands.executeCommand(commands.clearComparison);
       await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });
       await rm(folder, { recursive: true, force: true });
     }

@@ -33,7 +33,6 @@ describe('bringing back what was deleted', function () {
     assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path)), true);
   });
   after(async () => {
-    await vscode.commands.executeCommand(commands.clearComparison);
     await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId });
     await cluster?.stop();
     await rm(directory, { recursive: true, force: true });

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import type { AtRestValues } from '../../../src/capabilities/encryption/atRest/atRestValues';
 import { valueCodec } from '../../../src/capabilities/encryption/atRest/connectionCodec';
+import { listComparison } from '../../../src/capabilities/recovery/compare/compareSources';
 import { emptyBytes } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
 import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration/restoration';
 import { plainCodec, type ValueCodec } from '../../../src/core/writes/restoration/valueCodec';
-import { Comparison } from '../../../src/vscode/recovery/compare/comparison';
 import { startEtcd } from '../../support/etcd';
 import { ownedObjects } from '../../support/ownedObjects';
 import { sealedValues } from '../../support/sealedValues';
@@ -29,19 +29,14 @@ it('a comparison does not list an encrypted object that was restored for an owne
 
     const compare = async (each: ValueCodec) => {
       const request = { left: { connectionId, revision }, right: { connectionId }, prefix: emptyBytes };
-      const comparison = new Comparison(request, async () => sourceOver(store), { left: each, right: each });
-      await comparison.run();
-      return comparison;
+      const side = { source: await sourceOver(store), codec: each };
+      const { listed, restored } = await listComparison({ left: side, right: side }, request, {});
+      return { listed: listed.length, restored };
     };
-    const counts = ({ list }: Comparison) => ({ listed: list.listed.length, restored: list.restored.size });
-    assert.deepEqual(counts(await compare(plainCodec)), { listed: 1, restored: 1 });
-    const comparison = await compare(codec);
-    assert.deepEqual(counts(comparison), { listed: 0, restored: 2 });
-    await comparison.compareAgain(key);
-    assert.deepEqual(counts(comparison), { listed: 0, restored: 2 });
+    assert.deepEqual(await compare(plainCodec), { listed: 1, restored: 1 });
+    assert.deepEqual(await compare(codec), { listed: 0, restored: 2 });
     await store.put(key, sealed.seal(key, owner.value, 'two'));
-    await comparison.compareAgain(key);
-    assert.deepEqual(counts(comparison), { listed: 1, restored: 1 });
+    assert.deepEqual(await compare(codec), { listed: 1, restored: 1 });
   } finally {
     store.close();
     await Promise.all([etcd.stop(), sealed.stop()]);

@@ -106,7 +106,7 @@ describe('All Tasks…', () => {
     };
     const ids = offered({ ...context, [contextKeys.noSnapshots]: true });
     assert.ok(ids.includes(commands.compact));
-    for (const name of ['openAs', 'showManagedFields', 'clearComparison', 'closeSnapshot', 'copyKey'] as const) {
+    for (const name of ['openAs', 'showManagedFields', 'applyReplacements', 'closeSnapshot', 'copyKey'] as const) {
       assert.ok(!ids.includes(commands[name]), name);
     }
   });

@@ -1,4 +1,4 @@
-/** Compares two sources. The Differences view, `diff` and `restore` all list what these functions find. */
+/** Compares two sources. What Changed, `diff` and `restore` all list what these functions find. */
 
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
@@ -6,7 +6,6 @@ import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import {
   type CompareProgress,
   compareKeyspaces,
-  differenceOf,
   type KeyDifference,
 } from '../../../core/keyspace/compare/compareKeyspaces';
 import {
@@ -20,12 +19,18 @@ import { isIncompleteAt, type KeyspaceReader } from '../../../core/keyspace/keys
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import type { Span } from '../../../core/keyspace/partition';
 import { commonParts } from '../../../core/keyspace/readableKeyspace';
-import { areSameExceptUids, sameExceptUids } from '../../../core/writes/restoration/sameExceptUids';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { sameExceptUids } from '../../../core/writes/restoration/sameExceptUids';
 import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
+import type { RunContext } from '../../capability';
+import { prefixesOfSources } from '../../knownRegistries';
 import { areSameClusters } from '../../sameCluster';
 import type { Source } from '../../source';
+import { sourceAt } from '../../source';
 import type { Side } from './comparisonRequest';
+import { type ComparisonRequest, isSelected } from './comparisonRequest';
 import type { ListedDifference } from './differenceList';
+import { type DifferenceList, listDifferences } from './differenceList';
 
 /** A side of a comparison. It is read at the revision of its source. */
 export interface ComparedSource {
@@ -188,38 +193,32 @@ async function markRestored(
   return differences.map(each => (restored?.has(each) ? { ...each, isRestored: true } : each));
 }
 
-/**
- * Compares a single key. Returns undefined if both sides have the same value, or none.
- * @param key Its name on the right side.
- * @throws what the sources throw.
- */
-export async function compareKey(
-  left: ComparedSource,
-  right: ComparedSource,
-  key: Uint8Array,
-  options: CompareSourcesOptions,
-): Promise<FoundDifference | undefined> {
-  const read = async ({ source: { wholeReader, revision } }: ComparedSource, name: Uint8Array) => {
-    const result = await wholeReader.range({ key: name, revision }, { signal: options.signal });
-    return [result.keyValues[0], revision ?? result.revision] as const;
-  };
-  const mapping = mappingOf(options);
-  const [after, rightRevision] = await read(right, key);
-  const [before, leftRevision] = await read(left, (mapping && mappedKey(key, reversedMapping(mapping))) ?? key);
-  const difference = before && after && equalBytes(before.value, after.value) ? undefined : differenceOf(before, after);
-  if (!difference) {
-    return undefined;
-  }
-  const isRestored =
-    before &&
-    after &&
-    areSameExceptUids(
-      key,
-      await left.codec.plaintextOf(before.key, before.value),
-      await right.codec.plaintextOf(key, after.value),
-      left.source.etcdPrefixes,
-    );
-  return { ...withLeftKey({ ...difference, key, leftRevision, rightRevision }, mapping), isRestored };
+export interface ListedComparison extends DifferenceList, Pick<SourceDifferences, 'isLimited'> {
+  /** The revisions, and the number of keys that were compared. */
+  readonly progress: CompareProgress | undefined;
+  readonly etcdPrefixes: EtcdPrefixes;
+}
+
+/** Like {@link compareSources}, at the revisions and for the keys of a request. It reads to the end. */
+export async function listComparison(
+  sides: Readonly<Record<Side, ComparedSource>>,
+  request: ComparisonRequest,
+  context: RunContext,
+): Promise<ListedComparison> {
+  const at = (side: Side) => ({ ...sides[side], source: sourceAt(sides[side].source, request[side].revision) });
+  const etcdPrefixes = await prefixesOfSources(sides.left.source, sides.right.source);
+  let progress: CompareProgress | undefined;
+  const { isLimited, differences } = await compareSources(at('left'), at('right'), {
+    prefix: request.prefix,
+    leftPrefix: request.leftPrefix,
+    includes: key => isSelected(key, request, etcdPrefixes),
+    signal: context.signal,
+    onProgress: next => {
+      progress = next;
+      context.progress?.(next.compared / Math.max(1, next.total));
+    },
+  });
+  return { ...(await listDifferences(differences)), isLimited, progress, etcdPrefixes };
 }
 
 /** Returns how the keys of the left side are named on the right side; undefined if they have the same names. */

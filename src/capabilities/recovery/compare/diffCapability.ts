@@ -207,7 +207,7 @@ function differencesReport({
   ].join(' ');
   return {
     ...sourceHeader({ ...source, ...(gap && { gap }) }),
-    title: l10n.t('Differences'),
+    title: l10n.t('What Changed'),
     facts: [`${atRevision(earlier.name, earlier.revision)} → ${atRevision(source.name, source.revision)}`],
     verdict:
       keys.total > 0

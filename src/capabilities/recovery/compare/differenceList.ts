@@ -1,11 +1,8 @@
-import { compareBytes, equalBytes, textFromBytes } from '../../../core/base/bytes';
-import { firstNotBefore } from '../../../core/base/collections';
-import type { DifferenceKind, KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
+import { compareBytes, textFromBytes } from '../../../core/base/bytes';
+import type { KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
 import type { KeyNumbers } from '../../../core/keyspace/compare/sharedHistory';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
-import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { keyQuery } from '../../search/keyQuery';
 
 /** A difference, and the revisions at which the two sides were read. */
 export interface ListedDifference extends KeyDifference {
@@ -21,117 +18,33 @@ export interface ListedDifference extends KeyDifference {
   user?: FoundUser | undefined;
 }
 
-export interface DifferenceFilter {
-  /** A text for `keyQuery`; empty for every key. */
-  readonly text: string;
-  readonly kinds: ReadonlySet<DifferenceKind>;
-}
-
-export const differenceKinds: readonly DifferenceKind[] = ['created', 'changed', 'deleted'];
-export const noFilter: DifferenceFilter = { text: '', kinds: new Set(differenceKinds) };
-
 /** Maximum number of differences that are kept, about 40 MB. Further differences are only counted. */
 export const maxListed = 50_000;
 
-/** The differences of one comparison in key order, and the subset that matches the filter. */
-export class DifferenceList {
-  private readonly all: ListedDifference[] = [];
-  private isSorted = true;
-  private shown: readonly ListedDifference[] | undefined;
-  private currentFilter = noFilter;
-  /** Number of differences that the comparison found beyond {@link maxListed}. */
-  unlisted = 0;
-  /** The keys of restored Kubernetes objects, as `keyText` writes them: they have new uids, and are the same otherwise. Not listed. */
-  readonly restored = new Set<string>();
-  /** Those of both sides, for a filter such as `cm -n shop`. */
-  etcdPrefixes: EtcdPrefixes;
+export interface DifferenceList {
+  /** In key order. */
+  readonly listed: readonly ListedDifference[];
+  /** The number of differences beyond {@link maxListed}. */
+  readonly unlisted: number;
+  /** The number of restored Kubernetes objects. They are not listed, because they are the same except for new uids. */
+  readonly restored: number;
+}
 
-  get filter(): DifferenceFilter {
-    return this.currentFilter;
-  }
-
-  setFilter(filter: DifferenceFilter): void {
-    this.currentFilter = filter;
-    this.shown = undefined;
-  }
-
-  get isFiltered(): boolean {
-    return this.currentFilter.text !== '' || this.currentFilter.kinds.size < differenceKinds.length;
-  }
-
-  get listed(): readonly ListedDifference[] {
-    this.sort();
-    return this.all;
-  }
-
-  /** The differences that match the filter, in key order. */
-  get visible(): readonly ListedDifference[] {
-    if (!this.shown) {
-      this.sort();
-      const { text, kinds } = this.currentFilter;
-      const matches = text === '' ? () => true : keyQuery(text, this.etcdPrefixes).matches;
-      this.shown = this.isFiltered ? this.all.filter(({ kind, key }) => kinds.has(kind) && matches(key)) : this.all;
-    }
-    return this.shown;
-  }
-
-  add(difference: ListedDifference): void {
-    if (this.all.length >= maxListed) {
-      this.unlisted++;
-      return;
-    }
-    const last = this.all.at(-1);
-    this.isSorted &&= last === undefined || compareBytes(last.key, difference.key) < 0;
-    this.all.push(difference);
-    this.shown = undefined;
-  }
-
-  /** Adds what a comparison finds. Restored objects are only noted, as long as there is room for their keys. */
-  async addAll(differences: AsyncIterable<ListedDifference & { readonly isRestored?: boolean }>): Promise<void> {
-    for await (const difference of differences) {
-      if (difference.isRestored && this.restored.size < maxListed) {
-        this.restored.add(keyText(difference.key));
-      } else {
-        this.add(difference);
-      }
+export async function listDifferences(
+  found: AsyncIterable<ListedDifference & { readonly isRestored?: boolean }>,
+): Promise<DifferenceList> {
+  const listed: ListedDifference[] = [];
+  let [unlisted, restored] = [0, 0];
+  for await (const difference of found) {
+    if (difference.isRestored) {
+      restored++;
+    } else if (listed.length < maxListed) {
+      listed.push(difference);
+    } else {
+      unlisted++;
     }
   }
-
-  /** Returns the difference of a key; undefined if it is not listed. */
-  find(key: Uint8Array): ListedDifference | undefined {
-    this.sort();
-    const found = this.all[this.placeOf(key)];
-    return found && equalBytes(found.key, key) ? found : undefined;
-  }
-
-  /**
-   * Replaces the difference of a single key, or removes it if the sides are equal now. Beyond {@link maxListed}, this changes
-   * nothing: it is unknown whether {@link unlisted} includes the key.
-   */
-  replace(key: Uint8Array, difference: ListedDifference | undefined): void {
-    const isListed = this.find(key) !== undefined;
-    const at = this.placeOf(key);
-    if (isListed || this.all.length < maxListed) {
-      this.all.splice(at, isListed ? 1 : 0, ...(difference ? [difference] : []));
-    }
-    this.shown = undefined;
-  }
-
-  count(kind: DifferenceKind): number {
-    return this.all.reduce((sum, difference) => sum + (difference.kind === kind ? 1 : 0), 0);
-  }
-
-  private sort(): void {
-    if (!this.isSorted) {
-      this.all.sort((a, b) => compareBytes(a.key, b.key));
-      this.isSorted = true;
-    }
-  }
-
-  private placeOf(key: Uint8Array): number {
-    const { all } = this;
-    return firstNotBefore(index => compareBytes((all[index] as ListedDifference).key, key) < 0, all.length);
-  }
+  return { listed: listed.sort((a, b) => compareBytes(a.key, b.key)), unlisted, restored };
 }
 
 /** Returns one line of JSON per difference, with its key, kind and revisions. Never includes a value. */

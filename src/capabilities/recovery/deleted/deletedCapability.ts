@@ -134,7 +134,7 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
   const names = { keys: keysText(keys.total - remnants), revision: numberText(since) };
   return {
     ...sourceHeader(source),
-    title: l10n.t('Deleted Keys'),
+    title: l10n.t('Deleted'),
     verdict: {
       level: 'information',
       sentence: l10n.t('Deleted since revision {revision}: {keys}', names),

@@ -12,7 +12,7 @@ import type { ChangedCluster } from '../../keys/changedCluster';
 import { type Source, sourceAt } from '../../source';
 import { hasGap } from '../../sourceGaps';
 import { compareSources } from '../compare/compareSources';
-import { DifferenceList, type ListedDifference } from '../compare/differenceList';
+import { type ListedDifference, listDifferences } from '../compare/differenceList';
 import type { FormerState } from './keyRestoration';
 import { type ComparedKeys, limitedText, unlistedText } from './keysRestoration';
 import { sidesOf } from './restoreSource';
@@ -44,8 +44,7 @@ export async function definitionContent(
     { ...to, source: cluster },
     { prefix, signal },
   );
-  const list = new DifferenceList();
-  await list.addAll(compared.differences);
+  const list = await listDifferences(compared.differences);
   const deleted = list.listed.filter(({ kind }) => kind === 'deleted');
   const isDefined = (each: ListedDifference) => {
     const described = describeRegistryKey(each.key, cluster.etcdPrefixes);

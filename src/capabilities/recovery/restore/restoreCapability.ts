@@ -1,11 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import { emptyBytes } from '../../../core/base/bytes';
+import { compareBytes, emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { ShapeType } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
+import { namesOf } from '../../../report/namesOf';
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
 import { gapSentence } from '../../completeness';
@@ -13,13 +14,15 @@ import { describeWrite } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
+import { pageOf } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';
-import { type Source, sourceAt } from '../../source';
+import type { Source } from '../../source';
 import { hasGap } from '../../sourceGaps';
-import { compareSources } from '../compare/compareSources';
+import { listComparison } from '../compare/compareSources';
 import { isSelected } from '../compare/comparisonRequest';
-import { DifferenceList } from '../compare/differenceList';
-import { findDeleted } from '../deleted/findDeleted';
+import { maxListed } from '../compare/differenceList';
+import { deletionGroups, readLinks } from '../deleted/deletionGroups';
+import { type FoundDeletion, findDeleted } from '../deleted/findDeleted';
 import { checkAfterRestoring } from './checkKept';
 import { definitionContent } from './definitionContent';
 import { fieldRestoration, revisionChoice } from './editedKey';
@@ -76,13 +79,12 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const { etcdPrefixes } = cluster;
     const namespace = isPrefix || path !== undefined ? undefined : namespaceOfKey(key, etcdPrefixes);
     const request = {
-      left: { connectionId: source.configuration.id },
+      left: { connectionId: source.configuration.id, revision: revision === undefined ? undefined : BigInt(revision) },
       right: { connectionId: cluster.configuration.id },
       prefix: namespace ? emptyBytes : key,
       ...(!isPrefix && { parts: [namespace ?? { key }] }),
     };
     const { count } = await cluster.store.range({ ...(isPrefix ? prefixRange(key) : { key }), countOnly: true });
-    const list = new DifferenceList();
     const selection = {
       prefix: request.prefix,
       includes: (each: Uint8Array) => isSelected(each, request, etcdPrefixes),
@@ -91,21 +93,27 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     // Without a revision, a cluster or a log is searched for deletions, because its last state no longer has the keys.
     const isState = revision !== undefined || (source !== cluster && source.kind !== 'wal');
     const { from: left, to: right } = sidesOf(cluster, source);
-    const former = sourceAt(source, revision === undefined ? undefined : BigInt(revision));
     const compared = isState
-      ? await compareSources({ ...left, source: former }, { ...right, source: cluster }, selection)
+      ? await listComparison({ left: { ...left, source }, right: { ...right, source: cluster } }, request, context)
       : undefined;
-    await (compared && list.addAll(compared.differences));
     // A snapshot can still have keys that were deleted before it was saved. They are restored only if neither side has a live key of that
     // name.
     const findsDeletedKeys =
-      !isState || (revision === undefined && source.kind === 'snapshot' && count === 0 && list.count('deleted') === 0);
+      !isState ||
+      (revision === undefined &&
+        source.kind === 'snapshot' &&
+        count === 0 &&
+        !compared?.listed.some(({ kind }) => kind === 'deleted'));
     const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
-    await (deleted && list.addAll(deleted.keys));
+    const { items: found, total } = await pageOf(deleted?.keys ?? [], { limit: maxListed });
+    const { keys: missing, note } = namespace ? await deletedWith(key, found, source, context) : { keys: found };
     const searchedHistory = isState ? undefined : deleted?.searched;
-    const differences = list.listed.filter(({ kind }) => !onlyDeleted || kind === 'deleted');
+    const differences = [...(compared?.listed ?? []), ...missing]
+      .filter(({ kind }) => !onlyDeleted || kind === 'deleted')
+      .sort((a, b) => compareBytes(a.key, b.key));
     const notes = [
-      unlistedText(list.unlisted),
+      unlistedText((compared?.unlisted ?? 0) + total - found.length),
+      note,
       (isPrefix || namespace) && (compared ?? deleted)?.isLimited ? limitedText() : undefined,
       (isPrefix || namespace) && hasGap(source, 'startsLate') ? gapSentence('startsLate') : undefined,
       searchedHistory?.isComplete === false &&
@@ -154,6 +162,31 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   },
   report: change => changeReport(restoreCapability.title, change),
 };
+
+/** Returns the keys that the deletion of a namespace has taken along, as in its row of the page Deleted; all keys if it still exists. */
+async function deletedWith(
+  namespace: Uint8Array,
+  found: readonly FoundDeletion[],
+  { wholeReader, etcdPrefixes }: Source,
+  { signal }: RunContext,
+): Promise<{ readonly keys: readonly FoundDeletion[]; readonly note?: string }> {
+  const groups = deletionGroups(await readLinks(wholeReader, found, { signal }), etcdPrefixes);
+  const own = groups.find(({ keys }) => keys.some(({ key }) => equalBytes(key, namespace)));
+  if (!own) {
+    return { keys: found };
+  }
+  const earlier = groups.flatMap(group => (group === own || group.isRoutine ? [] : group.keys.map(({ key }) => key)));
+  return {
+    // The plan says why it omits expired keys.
+    keys: [...own.keys, ...found.filter(({ isExpired }) => isExpired)],
+    ...(earlier.length > 0 && {
+      note: l10n.t(
+        'Not restored, because they were deleted before the namespace: {0}. To get them too, restore the namespace a second time.',
+        namesOf(earlier),
+      ),
+    }),
+  };
+}
 
 async function sourceOf(
   cluster: ChangedCluster,

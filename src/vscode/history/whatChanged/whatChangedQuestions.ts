@@ -1,6 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
 import type { StoryInput } from '../../../capabilities/history';
 import { parseRevision, parseTime } from '../../../capabilities/history/resolveRevision';
+import { commands } from '../../../manifest/commands';
 import { isCluster, isFile } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import type { Connection } from '../../shared/connections/connection';
@@ -16,6 +18,10 @@ export async function askSpan({ connections }: Services, connection: Connection)
     { label: l10n.t('The Last 30 Minutes'), span: { since: '30m' } },
     { label: l10n.t('The Last 5 Minutes'), span: { since: '5m' } },
   ];
+  const between = {
+    label: l10n.t('Between Two States…'),
+    description: l10n.t('every key that differs, to restore or copy'),
+  };
   const items: readonly { readonly label: string; readonly description?: string; readonly span?: Span }[] = [
     ...(isCluster(connection) ? recent : []),
     { label: l10n.t('All History'), span: {} },
@@ -27,12 +33,17 @@ export async function askSpan({ connections }: Services, connection: Connection)
         description: l10n.t('the difference from this file'),
         span: { from: id },
       })),
+    between,
   ];
   const picked = await showQuickPick(items, {
     title,
     placeHolder: l10n.t('Choose a span of time'),
     ignoreFocusOut: true,
   });
+  if (picked === between) {
+    await vscode.commands.executeCommand(commands.compareWith, { connectionId: connection.configuration.id });
+    return undefined;
+  }
   if (!picked || picked.span) {
     return picked?.span;
   }

@@ -1,24 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import {
-  type ComparedConnection,
-  type ComparisonRequest,
-  type DifferenceList,
-  differenceKinds,
-  type Side,
-} from '../../../capabilities/recovery';
+import type { ComparedConnection, ComparisonRequest, Side } from '../../../capabilities/recovery';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeyspaces';
 import { delimitersFrom, endingLike } from '../../../core/keyspace/delimiters';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isFile, placeOf } from '../../../report/connectionConfiguration';
 import { prefixFromInput, prefixProblem, quoted } from '../../../report/keyInput';
-import { numberText, shortened } from '../../../report/messageText';
+import { shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { askRevision } from '../../shared/dialogs/askRevision';
 import { pickConnection } from '../../shared/dialogs/chooseConnection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
-import { pickSeveral } from '../../shared/dialogs/pickSeveral';
 import { delimiterOf } from '../../shared/settings';
 import { isConnectionTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { nameOf } from './openDifference';
@@ -167,31 +159,4 @@ async function enterPrefix({ title, prompt, prefix, problemOf }: PrefixQuestion)
     validateInput: typed => prefixProblem(typed) ?? problemOf?.(prefixFromInput(typed)),
   });
   return text === undefined ? undefined : prefixFromInput(text);
-}
-
-/** Returns the text to filter keys by; undefined if the user dismisses the prompt. */
-export async function askText({ filter }: DifferenceList): Promise<string | undefined> {
-  return showInputBox({
-    title: l10n.t('Filter Differences'),
-    prompt: l10n.t('Parts of a key with * and ?, or as for kubectl: cm app-config, -n shop. Leave empty for all keys.'),
-    value: filter.text,
-  });
-}
-
-/** Returns the kinds to show, or all kinds if none is selected; undefined if the user dismisses the prompt. */
-export async function askKinds(
-  list: DifferenceList,
-  wordOf: (kind: DifferenceKind) => string,
-): Promise<ReadonlySet<DifferenceKind> | undefined> {
-  const items = differenceKinds.map(difference => ({
-    label: wordOf(difference),
-    description: numberText(list.count(difference)),
-    picked: list.filter.kinds.has(difference),
-    difference,
-  }));
-  const chosen = await pickSeveral(items, {
-    title: l10n.t('Filter Differences'),
-    placeholder: l10n.t('Choose what is shown'),
-  });
-  return chosen && new Set(chosen.length === 0 ? differenceKinds : chosen.map(({ difference }) => difference));
 }

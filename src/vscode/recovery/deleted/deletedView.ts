@@ -9,7 +9,7 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { userWords } from '../../../report/changeWords';
 import { counted } from '../../../report/foundObjects';
 import { durationText, keysText, nameText, numberText, shortened } from '../../../report/messageText';
-import { type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
+import { offeredActions, type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 
 /** What the page shows. It has no values. */
@@ -47,15 +47,13 @@ export function deletedView(content: DeletedContent): ReportView {
       : []),
   ];
   const isOneSource = rows.length > 0 && rows.every(({ source }) => source === rows[0]?.source);
-  const offered = (...all: readonly (readonly [isOffered: unknown, id: string, label: string])[]) =>
-    all.flatMap(([isOffered, id, label]) => (isOffered ? [{ id, label }] : []));
   return {
     title: l10n.t('Deleted'),
     facts: [filter ? `${name} · ${shortened(filter)}` : name],
     takenAt: content.takenAt,
     ...(notice.length > 0 && { notice }),
     verdict: verdictOf(content),
-    verdictActions: offered(
+    verdictActions: offeredActions(
       [isOneSource && rows.filter(({ cause }) => !cause?.recreatedBy).length > 1, 'restore', l10n.t('Restore All…')],
       [existing?.count === 1, 'existing', l10n.t('Open Existing Key')],
       [filter, 'all', l10n.t('Show All Deletions')],
@@ -64,7 +62,7 @@ export function deletedView(content: DeletedContent): ReportView {
       ...(rows.length > 0 ? [tableSection(content)] : []),
       {
         title: l10n.t('More'),
-        tasks: offered(
+        tasks: offeredActions(
           [routine, 'routine', l10n.t('Show Replaced Pods and Expired Keys ({0})', numberText(routine))],
           [isOneSource, 'manifests', l10n.t('Export as YAML for kubectl apply…')],
           [isOneSource, 'browse', l10n.t('Browse as It Was Before This')],

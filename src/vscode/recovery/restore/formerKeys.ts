@@ -13,10 +13,50 @@ import type { Connection } from '../../shared/connections/connection';
 import { pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
+import { givenTarget } from '../../shared/targets/commandTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../../shared/targets/keyTarget';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow } from '../../shared/targets/selectedRows';
+import { compare, restoreDifferences } from '../compare/compare';
+import { restoreKey } from './restoreKey';
 
-export interface Restoration {
+/** Restores a key as it was at an earlier revision: that of a row in the history, or of the active editor. */
+export async function restoreRevision(services: Services, given: unknown): Promise<boolean> {
+  const target = givenTarget(given);
+  if (target?.revision === undefined) {
+    void showInformationMessage(l10n.t('Open an earlier revision of a key first.'));
+    return false;
+  }
+  const { connectionId, key, revision } = target;
+  const { connections } = services;
+  const to = connections.find(connectionId)?.configuration.file
+    ? await pickWritableConnection(connections, l10n.t('Restore To'))
+    : connections.find(connectionId);
+  if (!to) {
+    return false;
+  }
+  const request = { left: { connectionId, revision }, right: { connectionId: to.configuration.id }, prefix: key };
+  return restoreKey(services, request, { kind: 'changed', key, leftRevision: revision, rightRevision: 0n });
+}
+
+/** Restores the selected rows of a tree that shows former keys, after comparing them with the current ones. */
+export async function restoreFrom(services: Services, given: unknown, selected: unknown): Promise<void> {
+  const { request, key } = (await askRestoration(services, given, selected)) ?? {};
+  if (request && key) {
+    const reader = await services.connections.reader(request.left.connectionId);
+    const leftRevision = request.left.revision ?? (await reader.range({ key, countOnly: true })).revision;
+    await restoreKey(services, request, { kind: 'changed', key, leftRevision, rightRevision: 0n });
+  } else if (request) {
+    const compared = await compare(services, request);
+    const former = compared.listed.filter(({ left }) => left);
+    if (former.length + compared.unlisted === 0) {
+      void showInformationMessage(l10n.t('There is nothing to restore: all of these keys are as they were.'));
+    } else {
+      await restoreDifferences(services, compared, former);
+    }
+  }
+}
+
+interface Restoration {
   readonly request: ComparisonRequest;
   /** Set if only this key is to be restored. */
   readonly key?: Uint8Array;
@@ -26,11 +66,7 @@ export interface Restoration {
  * Returns how to restore the selected rows of a snapshot, or of an earlier revision: from there to a cluster that the user chooses. For
  * the key of a namespace, that is everything in the namespace. Returns undefined if the user dismisses a prompt.
  */
-export async function askRestoration(
-  services: Services,
-  given: unknown,
-  selected: unknown,
-): Promise<Restoration | undefined> {
+async function askRestoration(services: Services, given: unknown, selected: unknown): Promise<Restoration | undefined> {
   const { connections, selection } = services;
   const rows = keyRowsOf(given, selected);
   if (rows.length > 1 && connectionIdOf(rows) === undefined) {

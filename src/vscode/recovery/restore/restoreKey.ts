@@ -26,16 +26,18 @@ import { restoreKeys } from './restoreKeys';
 /**
  * Restores a key from the left side to the right side, after showing a diff and asking for confirmation. The transaction expects
  * the value that was shown, so that a change in the meantime is not overwritten. Returns true if the key was written.
+ * @param viewColumn For the diff, if it must not cover the page that asks.
  * @throws EtcdscopeError `store.readOnly` before the user is asked; `key.notFound` if the left side does not have the key.
  */
 export async function restoreKey(
   services: Services,
   request: ComparisonRequest,
   difference: ListedDifference,
+  viewColumn?: vscode.ViewColumn,
 ): Promise<boolean> {
   const target: KeyTarget = { connectionId: request.right.connectionId, key: difference.key };
   try {
-    return await showAndRestore(services, request, difference, target);
+    return await showAndRestore(services, request, difference, target, viewColumn);
   } catch (error) {
     throw errorAbout(error, target);
   }
@@ -46,6 +48,7 @@ async function showAndRestore(
   request: ComparisonRequest,
   listed: ListedDifference,
   target: KeyTarget,
+  viewColumn: vscode.ViewColumn | undefined,
 ): Promise<boolean> {
   const { key } = target;
   const cluster = await clusterToChange(services, target.connectionId, [{ key }]);
@@ -82,11 +85,15 @@ async function showAndRestore(
     };
     const restoration = { ...request, left: request.right, right: request.left };
     const opened =
-      change.apply && !request.held && (await openDifference(services, restoration, shown, { preserveFocus: true }));
+      change.apply &&
+      !request.held &&
+      (await openDifference(services, restoration, shown, { preserveFocus: true, viewColumn }));
     const afterWrite = async () => {
       await (opened && closeDifference(opened));
       // The diff has replaced the editor from which the key was restored, if that was a preview.
-      await (!request.held && vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true }));
+      await (!request.held &&
+        !viewColumn &&
+        vscode.commands.executeCommand(commands.openKey, target, { preserveFocus: true }));
     };
     const outcome = await confirmAndApply(services, cluster, change, { afterWrite });
     if (outcome?.write) {

@@ -1,0 +1,203 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import {
+  differenceLines,
+  type ListedDifference,
+  mappingFrom,
+  type Side,
+  unlistedText,
+} from '../../../capabilities/recovery';
+import { keyQuery } from '../../../capabilities/search/keyQuery';
+import { compareBytes } from '../../../core/base/bytes';
+import { keyText } from '../../../core/keyspace/keyText';
+import { isInNamespace, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import { commands } from '../../../manifest/commands';
+import { keysText } from '../../../report/messageText';
+import { shownKey } from '../../../report/shownKey';
+import type { Connections } from '../../shared/connections/connection';
+import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import { pickSeveral } from '../../shared/dialogs/pickSeveral';
+import { saveText } from '../../shared/dialogs/saveText';
+import type { ReportKind } from '../../shared/panels/reportTabs';
+import type { Services } from '../../shared/services';
+import type { CopyTarget } from '../../shared/targets/copyTarget';
+import type { KeysTarget } from '../../shared/targets/keyTarget';
+import { restoreKey } from '../restore/restoreKey';
+import { askComparison } from './askComparison';
+import { type Compared, compare, restoreDifferences } from './compare';
+import {
+  byDirectory,
+  byKind,
+  comparisonView,
+  keyActions,
+  kindText,
+  type Part,
+  type ShownComparison,
+} from './comparisonView';
+import { openDifference } from './openDifference';
+
+let editions = 0;
+
+function showing(compared: Compared, shown: Part = { name: '', keys: compared.listed }): ShownComparison {
+  return { ...compared, shown, edition: ++editions };
+}
+
+/** The page of What Changed between two states: every key that differs, to compare, restore or copy. */
+export function comparisonPage(services: Services): ReportKind<ShownComparison> {
+  const { connections } = services;
+  return {
+    icon: 'eye',
+    title: l10n.t('What Changed'),
+    tabTitle: name => l10n.t('What Changed: {0}', name),
+    closesWithConnection: true,
+    view: ({ content }) => comparisonView(connections, content),
+    run: async target => {
+      const request = await askComparison(connections, target);
+      const configuration = request && connections.find(request.right.connectionId)?.configuration;
+      return configuration && { configuration, content: showing(await compare(services, request)) };
+    },
+    act: async (action, { content }, change) => {
+      const next = await act(services, action, content);
+      if (next) {
+        change(next);
+      }
+    },
+  };
+}
+
+/** Returns what the page shows next, if that is different. An action without the number of a row is about all keys that pass the filter. */
+async function act(services: Services, action: string, page: ShownComparison): Promise<ShownComparison | undefined> {
+  const { connections, keyChanges } = services;
+  const { request, shown } = page;
+  const [name = '', row] = action.split(' ');
+  const index = Number(row);
+  const keys = row === undefined ? shown.keys : shown.keys.slice(index, index + 1);
+  const narrowed = (part: Part | undefined) =>
+    part && showing(page, { ...part, name: [shown.name, part.name].filter(Boolean).join(' · ') });
+  switch (name) {
+    case 'all':
+      return showing(page);
+    case 'kind':
+      return narrowed(byKind(connections, page, shown.keys)[index]);
+    case 'directory':
+      return narrowed(byDirectory(connections, page)[index]);
+    case 'filter':
+      return narrowed(await askFilter(page));
+    case 'select':
+      return narrowed(await askKeys(connections, page));
+    case 'compare':
+      return showing(await compare(services, request));
+    case 'swap': {
+      const { left, right, prefix, leftPrefix = prefix } = request;
+      const prefixes = request.leftPrefix && { prefix: leftPrefix, leftPrefix: prefix };
+      return showing(await compare(services, { ...request, left: right, right: left, ...prefixes }));
+    }
+    case 'open':
+      await (keys[0] &&
+        openDifference(services, request, keys[0], { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true }));
+      return undefined;
+  }
+  const title = keys.length === 1 && keys[0] ? shownKey(keys[0].key) : keysText(keys.length);
+  const id = name === 'menu' ? (await showQuickPick(keyActions(connections, page, keys), { title }))?.id : name;
+  let writes = 0;
+  const counting = keyChanges.event(() => writes++);
+  await actOnKeys(services, id, page, keys).finally(() => counting.dispose());
+  return writes > 0 ? comparedAgain(services, page) : undefined;
+}
+
+/** Keeps the filter, so that the next button does not act on more keys than the last one. */
+async function comparedAgain(services: Services, { request, shown }: ShownComparison): Promise<ShownComparison> {
+  const compared = await compare(services, request);
+  const names = new Set(shown.keys.map(({ key }) => keyText(key)));
+  return showing(
+    compared,
+    shown.name ? { ...shown, keys: compared.listed.filter(({ key }) => names.has(keyText(key))) } : undefined,
+  );
+}
+
+async function askFilter({ shown, etcdPrefixes }: ShownComparison): Promise<Part | undefined> {
+  const prompt = l10n.t('Parts of a key with * and ?, or as for kubectl: cm app-config, -n shop.');
+  const name = (await showInputBox({ title: l10n.t('Filter What Changed'), prompt }))?.trim();
+  const { matches } = keyQuery(name ?? '', etcdPrefixes);
+  return name ? { name, keys: shown.keys.filter(({ key }) => matches(key)) } : undefined;
+}
+
+async function askKeys(connections: Connections, page: ShownComparison): Promise<Part | undefined> {
+  const items = page.shown.keys.map(difference => ({
+    label: shownKey(difference.key),
+    description: kindText(connections, page, difference.kind),
+    difference,
+  }));
+  const picked = await pickSeveral(items, {
+    title: l10n.t('Filter What Changed'),
+    placeholder: l10n.t('Choose what is shown'),
+  });
+  const keys = picked?.map(({ difference }) => difference).sort((a, b) => compareBytes(a.key, b.key));
+  return keys?.length ? { name: l10n.t('Selection'), keys } : undefined;
+}
+
+async function actOnKeys(
+  services: Services,
+  action: string | undefined,
+  compared: Compared,
+  keys: readonly ListedDifference[],
+): Promise<unknown> {
+  const { request } = compared;
+  const run = vscode.commands.executeCommand;
+  const targetOn = (side: Side, { key, leftKey = key }: ListedDifference) => ({
+    connectionId: request[side].connectionId,
+    key: side === 'left' ? leftKey : key,
+  });
+  const existing = keys.map(each => targetOn(each.right ? 'right' : 'left', each));
+  switch (action) {
+    case 'restore':
+      return restore(services, compared, keys);
+    case 'copyLeft':
+    case 'copyRight': {
+      const [from, to]: readonly [Side, Side] = action === 'copyLeft' ? ['right', 'left'] : ['left', 'right'];
+      return run(commands.copyToConnection, {
+        rows: keys.filter(each => each[from]).map(each => targetOn(from, each)),
+        revision: request[from].revision,
+        to: request[to].connectionId,
+        mapping: mappingFrom(from, request),
+        notes: [unlistedText(compared.unlisted)].filter(note => note !== undefined),
+      } satisfies CopyTarget);
+    }
+    case 'openKey':
+      return run(commands.openKey, existing[0]);
+    case 'keyNames':
+    case 'delete':
+      return run(action === 'delete' ? commands.deleteKeys : commands.copyKey, existing[0], existing);
+    case 'manifests': {
+      const former = keys
+        .filter(({ left }) => left)
+        .map(each => ({ key: each.leftKey ?? each.key, revision: each.leftRevision }));
+      return run(commands.exportManifests, {
+        connectionId: request.left.connectionId,
+        keys: former,
+      } satisfies KeysTarget);
+    }
+    case 'list': {
+      const question = {
+        title: l10n.t('Export What Changed'),
+        name: 'changes',
+        ending: 'jsonl',
+        format: l10n.t('JSON lines'),
+      };
+      return saveText(question, () => differenceLines(keys));
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** A deleted namespace stands for everything in it, as in the tree. */
+function restore(services: Services, compared: Compared, keys: readonly ListedDifference[]): Promise<unknown> {
+  const { listed, etcdPrefixes, request } = compared;
+  const only = keys.length === 1 ? keys[0] : undefined;
+  const namespace = only?.kind === 'deleted' && namespaceOfKey(only.key, etcdPrefixes);
+  const all = namespace ? listed.filter(({ key }) => isInNamespace(key, namespace, etcdPrefixes)) : keys;
+  return only && all.length === 1
+    ? restoreKey(services, request, only, vscode.ViewColumn.Beside)
+    : restoreDifferences(services, compared, all);
+}
