@@ -31,7 +31,6 @@ const notKine = not(is('kine'));
 const hasConnections = not(context.noConnections);
 const hasSnapshots = not(context.noSnapshots);
 const hasKubernetes = not(context.onlyPlainKeyspaces);
-const isAutoRefreshing = 'config.etcdscope.keyspace.autoRefresh';
 const isByNamespace = 'config.etcdscope.keyspace.byNamespace';
 const isKeyDocument = 'resourceScheme == etcd';
 const isOfCluster = not('resource =~ /^etcd:\\/\\/snapshot-[0-9a-f]{16}\\//');
@@ -46,7 +45,6 @@ export const commandList = {
     palette: [hasConnections],
     menus: [inConnection('2_edit@1', is('connection live'))],
   },
-  renameConnection: { title: 'Rename Connection…', palette: false },
   moveToGroup: {
     title: 'Move to Group…',
     palette: false,
@@ -69,6 +67,7 @@ export const commandList = {
     palette: [hasConnections],
     menus: [
       keyspace.row('inline@1', is('disconnected'), is('live')),
+      keyspace.row('inline@1', is('failed')),
       keyspace.row('1_connection@1', is('disconnected', 'failed'), is('live')),
     ],
   },
@@ -78,7 +77,6 @@ export const commandList = {
     palette: [hasConnections],
     menus: [keyspace.row('8_connection@2', is('connected', 'connecting'), is('live'))],
   },
-  retryConnection: { title: 'Retry', icon: 'refresh', palette: false, menus: [keyspace.row('inline@1', is('failed'))] },
   setEncryptionConfiguration: {
     title: 'Set EncryptionConfiguration…',
     palette: [hasConnections, hasKubernetes],
@@ -113,17 +111,10 @@ export const commandList = {
     palette: [hasConnections],
     menus: [keyspace.title('navigation@2', hasConnections)],
   },
-  startAutoRefresh: {
-    title: 'Start Auto-Refresh',
-    icon: 'sync',
-    palette: [hasConnections, not(isAutoRefreshing)],
-    menus: [keyspace.title('2_refresh@1', hasConnections, not(isAutoRefreshing))],
-  },
-  stopAutoRefresh: {
-    title: 'Stop Auto-Refresh',
-    icon: 'sync-ignored',
-    palette: [isAutoRefreshing],
-    menus: [keyspace.title('2_refresh@1', hasConnections, isAutoRefreshing)],
+  toggleAutoRefresh: {
+    title: 'Toggle Auto-Refresh',
+    palette: [hasConnections],
+    menus: [keyspace.title('2_refresh@1', hasConnections)],
   },
   groupByNamespace: {
     title: 'Group by Namespace',
@@ -138,11 +129,11 @@ export const commandList = {
     menus: [keyspace.title('navigation@3', hasConnections, hasKubernetes, isByNamespace)],
   },
   loadMore: { title: 'Load Next or Previous Keys', palette: false },
-  openKey: { title: 'Open Key', icon: 'go-to-file', palette: false, menus: [keyspace.row('1_open@1', is('key'), one)] },
-  goToKey: {
-    title: 'Go to Key…',
+  openKey: {
+    title: 'Open Key',
     icon: 'go-to-file',
-    menus: [keyspace.title('1_open@1', hasConnections), inSearch('1_search@3', is('connected'))],
+    palette: false,
+    menus: [watchedEvent('1_open@1'), keyspace.row('1_open@1', is('key'), one)],
   },
   searchKeys: {
     title: 'Search Keys…',
@@ -157,12 +148,17 @@ export const commandList = {
     title: 'Reveal in etcd View',
     icon: 'list-tree',
     palette: [isKeyDocument],
-    menus: [search.row('1_open@1', one), editorTitle('1_open@1', isKeyDocument), editorTab('2_files@1', isKeyDocument)],
+    menus: [
+      watchedEvent('1_open@2'),
+      search.row('1_open@1', one),
+      editorTitle('1_open@1', isKeyDocument),
+      editorTab('2_files@1', isKeyDocument),
+    ],
   },
   copyKey: {
     title: 'Copy Key',
     palette: false,
-    menus: [search.row('3_copy@1'), inCopy('5_copy@1', is('key', 'prefix'))],
+    menus: [watchedEvent('5_copy@1'), search.row('3_copy@1'), inCopy('5_copy@1', is('key', 'prefix'))],
     keybinding: { key: 'ctrl+c', mac: 'cmd+c', args: 'focused', when: keyspace.hasFocus },
   },
   copyName: { title: 'Copy Name', palette: false, menus: [inCopy('5_copy@2', is('key', 'prefix'))] },
@@ -178,6 +174,7 @@ export const commandList = {
   },
   renameKey: {
     title: 'Rename or Move…',
+    keybinding: { key: 'f2', args: 'focused', when: keyspace.hasFocus },
     palette: [hasConnections],
     menus: [search.row('4_edit@1', is('key'), one), keyspace.row('3_edit@3', is('key', 'prefix'), is('writable'), one)],
   },
@@ -192,14 +189,9 @@ export const commandList = {
     menus: [search.row('3_copy@2', is('key'), one), inCopy('5_copy@3', is('key'), one)],
   },
   copyAsCommand: {
-    title: 'Copy as etcdctl Command…',
+    title: 'Copy as Command…',
     palette: [hasConnections],
     menus: [search.row('3_copy@3', is('key'), one), inCopy('5_copy@4', is('key', 'prefix'), one)],
-  },
-  copyAsOwnCommand: {
-    title: 'Copy as etcdscope Command…',
-    palette: [hasConnections],
-    menus: [search.row('3_copy@4', is('key'), one), inCopy('5_copy@4', is('key', 'prefix'), one)],
   },
   addToAgents: { title: 'Add to Agents…', palette: [hasConnections] },
   saveValue: {
@@ -255,6 +247,7 @@ export const commandList = {
     icon: 'trash',
     palette: [hasConnections],
     menus: [
+      watchedEvent('9_delete@1', 'watchIsWritable'),
       search.row('9_delete@1', is('key'), one),
       keyspace.row('9_delete@1', is('key'), is('writable'), one),
       editorTitle('9_delete@1', isKeyDocument, isOfCluster, '!(resource =~ /\\?revision/)'),
@@ -268,6 +261,7 @@ export const commandList = {
   },
   deleteKeys: {
     title: 'Delete Keys…',
+    keybinding: { key: 'delete', mac: 'cmd+backspace', args: 'focused', when: keyspace.hasFocus },
     palette: false,
     menus: [
       keyspace.row('9_delete@1', is('key', 'prefix'), is('writable'), several),
@@ -278,16 +272,6 @@ export const commandList = {
     title: 'Undo Last Change',
     palette: [hasConnections],
     keybinding: { key: 'ctrl+z', mac: 'cmd+z', args: 'focused', when: keyspace.hasFocus },
-  },
-  deleteSelected: {
-    title: 'Delete the Selected Row…',
-    palette: false,
-    keybinding: { key: 'delete', mac: 'cmd+backspace', when: keyspace.hasFocus },
-  },
-  renameSelected: {
-    title: 'Rename the Selected Row…',
-    palette: false,
-    keybinding: { key: 'f2', when: keyspace.hasFocus },
   },
   openAs: {
     title: 'Open As…',
@@ -304,17 +288,11 @@ export const commandList = {
     palette: [hasConnections],
     menus: [keyspace.row('1_open@7', is('prefix'), one), inConnection('1_open@2', is('connected'), is('live'))],
   },
-  showManagedFields: {
-    title: 'Show managedFields',
+  toggleManagedFields: {
+    title: 'Toggle managedFields',
     icon: 'eye',
-    palette: [isAmong(context.documentsHidingFields)],
-    menus: [editorTitle('navigation@1', isAmong(context.documentsHidingFields))],
-  },
-  hideManagedFields: {
-    title: 'Hide managedFields',
-    icon: 'eye-closed',
-    palette: [isAmong(context.documentsShowingFields)],
-    menus: [editorTitle('navigation@1', isAmong(context.documentsShowingFields))],
+    palette: [isAmong(context.managedDocuments)],
+    menus: [editorTitle('navigation@1', isAmong(context.managedDocuments))],
   },
   showDecodedData: {
     title: 'Show Decoded Data',
@@ -336,7 +314,6 @@ export const commandList = {
     palette: [hasKubernetes],
     menus: [inCheck('1_content@0', is('connected'), notPlain)],
   },
-  showEncryptionAudit: { title: 'Show the Last Encryption Audit', palette: false },
   showRawBytes: {
     title: 'Show Raw Bytes at Rest',
     icon: 'file-binary',
@@ -446,14 +423,7 @@ export const commandList = {
     ],
   },
   openAuditLog: { title: 'Open Audit Log…', palette: [hasConnections, hasKubernetes] },
-  watchedCompare: { title: 'Before and After', palette: false, menus: [watchedEvent('2_compare@1')] },
-  watchedCompareWithNow: { title: 'Compare with Current', palette: false, menus: [watchedEvent('2_compare@2')] },
-  watchedOpen: { title: 'Open Key', palette: false, menus: [watchedEvent('1_open@1')] },
-  watchedReveal: { title: 'Reveal in etcd View', palette: false, menus: [watchedEvent('1_open@2')] },
-  watchedHistory: { title: 'Show History…', palette: false, menus: [watchedEvent('1_open@3')] },
-  watchedCopyKey: { title: 'Copy Key', palette: false, menus: [watchedEvent('5_copy@1')] },
-  watchedPin: { title: 'Pin or Unpin Key', palette: false, menus: [watchedEvent('6_pin@1')] },
-  watchedDelete: { title: 'Delete Key…', palette: false, menus: [watchedEvent('9_delete@1', 'watchIsWritable')] },
+  pinKey: { title: 'Pin or Unpin Key', palette: false, menus: [watchedEvent('6_pin@1')] },
   openSample: { title: 'Explore a Sample Cluster', menus: [keyspace.title('1_open@9')] },
   openSnapshot: {
     title: 'Open Snapshot File…',
@@ -577,6 +547,7 @@ export const commandList = {
     title: 'Show History…',
     icon: 'history',
     menus: [
+      watchedEvent('1_open@3'),
       keyspace.row('1_open@5', is('key'), one),
       editorTitle('1_open@5', isKeyDocument),
       editorTab('2_files@3', isKeyDocument),
@@ -597,13 +568,13 @@ export const commandList = {
     title: 'Compare with Previous',
     icon: 'diff',
     palette: false,
-    menus: [history.row('1_open@2', is('comparable'))],
+    menus: [watchedEvent('2_compare@1'), history.row('1_open@2', is('comparable'))],
   },
   compareWithCurrent: {
     title: 'Compare with Current',
     icon: 'diff',
     palette: false,
-    menus: [history.row('1_open@3', is('put'))],
+    menus: [watchedEvent('2_compare@2'), history.row('1_open@3', is('put'))],
   },
   browseAtRevision: {
     title: 'Browse at Revision…',
@@ -635,6 +606,4 @@ export const commandList = {
       keyspace.row('0_overview@1', is('connected'), is('live')),
     ],
   },
-  showAllClusters: { title: 'All Clusters', palette: false },
-  exportHealthReport: { title: 'Export Health Report…', icon: 'save', palette: [hasConnections] },
 } satisfies Record<string, CommandEntry>;

@@ -56,9 +56,8 @@ export const contextKeys = {
   onlyPlainKeyspaces: 'etcdscope.onlyPlainKeyspaces',
   /** Set if the view for the history of a key has something to show. */
   hasHistory: 'etcdscope.hasHistory',
-  /** URIs of the open documents that hide managedFields, of those that show them, and of those that show a Secret. */
-  documentsHidingFields: 'etcdscope.documentsHidingFields',
-  documentsShowingFields: 'etcdscope.documentsShowingFields',
+  /** URIs of the open documents whose objects have managedFields, and of those that show a Secret. */
+  managedDocuments: 'etcdscope.managedDocuments',
   secretDocuments: 'etcdscope.secretDocuments',
   /** URIs of the open documents of decrypted values that are read-only until the user asks to edit them. */
   decryptedDocuments: 'etcdscope.decryptedDocuments',

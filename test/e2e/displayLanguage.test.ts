@@ -22,8 +22,8 @@ describe('a window in a different language', () => {
     await cp(await installedPackage(), extension, { recursive: true });
     const without = (all: object, ...keys: readonly string[]) =>
       JSON.stringify(Object.fromEntries(Object.entries(all).filter(([key]) => !keys.includes(key))));
-    await writeFile(join(extension, manifestFile), without(manifest, 'command.goToKey'));
-    await writeFile(join(extension, textsFile), without(texts, 'Go to Key', 'Pages'));
+    await writeFile(join(extension, manifestFile), without(manifest, 'command.searchKeys'));
+    await writeFile(join(extension, textsFile), without(texts, 'Search Keys', 'Pages'));
   });
   const workbench = useWorkbench(() => ({ language, extension }));
   after(() => rm(extension, { recursive: true, force: true }));
@@ -40,7 +40,7 @@ describe('a window in a different language', () => {
   it('shows in English what has no translation yet', async () => {
     const { page } = workbench();
     await panelPage(page).getByRole('navigation', { name: 'Pages' }).waitFor();
-    await runCommand(page, 'etcd: Go to Key…');
-    await quickInput(page).getByText(`Go to Key · ${texts['Sample cluster']}`).waitFor();
+    await runCommand(page, 'etcd: Search Keys…');
+    await quickInput(page).getByText(`Search Keys · ${texts['Sample cluster']}`).waitFor();
   });
 });

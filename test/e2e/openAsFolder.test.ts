@@ -126,7 +126,7 @@ describe('a directory that is opened as a folder', function () {
     await untilRestored();
     await openViewContainer(page, 'etcd');
     // The connection can resume and expand automatically, and a click would then collapse it.
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, '/shop/');
     await treeRow(page, 'orders').waitFor();
     await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');

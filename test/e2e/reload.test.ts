@@ -60,7 +60,7 @@ describe('a reload of the window', function () {
     await openViewContainer(page, 'etcd');
     await clickRow(treeRow(page, 'closed'));
     await treeRow(page, 'configmaps').waitFor();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, '/registry/namespaces/default');
     await waitForEditorText(page, 'kind: Namespace');
     await runCommand(page, 'View: Keep Editor');
@@ -68,7 +68,7 @@ describe('a reload of the window', function () {
     await treeRow(page, 'configmaps').waitFor({ state: 'detached' });
     await clickRow(treeRow(page, 'kubernetes-a'));
     await treeRow(page, 'configmaps').waitFor();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, key);
     await waitForEditorText(page, 'BEGIN CERTIFICATE');
     await runCommand(page, 'View: Keep Editor');
@@ -89,7 +89,7 @@ describe('a reload of the window', function () {
   it('saves an edit from before without a question, unless the key was changed', async () => {
     const { page } = workbench();
     await put('/registry/edited');
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, '/registry/edited');
     await waitForActiveTab(page, 'edited');
     await waitForEditorText(page, 'value');

@@ -39,7 +39,7 @@ describe('the data of a Secret beside the chat', function () {
     (await notificationTexts(workbench().page)).filter(text => text.includes("VS Code's chat can add text"));
   const openSecret = async (name: string) => {
     const { page } = workbench();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, `/registry/secrets/shop/${name}`);
     await waitForActiveTab(page, name);
     await page.locator('.part.statusbar').getByText('etcd Secret (YAML)').waitFor();

@@ -7,8 +7,10 @@ import { agentsMayUse } from '../../agents/agentAccess';
 import { type AgentHost, callTool } from '../../agents/callTool';
 import { keyWord, sourceWords } from '../../capabilities/commandText';
 import { isRecord } from '../../core/base/isRecord';
+import { readKey } from '../../core/keyspace/readKey';
 import { settings } from '../../manifest/ids';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { wayText } from '../../report/connectionConfiguration';
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
 import { parseConnections } from '../../sources/settings/parseConnections';
@@ -24,7 +26,8 @@ import { writeLauncher } from '../shared/launcher';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { givenTarget } from '../shared/targets/commandTarget';
-import { isPrefixTarget } from '../shared/targets/keyTarget';
+import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
+import { etcdctlForKey, type KeyCommand, shellOf } from './etcdctlForKey';
 
 export interface AgentServices extends Services {
   /** The storage folder of the extension, whose path does not change with an update. */
@@ -98,8 +101,8 @@ async function commandFor(
   return [`node ${shellWord(launcher)}`, options.join(' ')];
 }
 
-/** Copies a command of the command line for a key or a prefix. */
-export async function copyAsOwnCommand(services: AgentServices, row: unknown): Promise<void> {
+/** Copies a command of etcdscope or etcdctl for a key or a prefix. */
+export async function copyAsCommand(services: AgentServices, row: unknown): Promise<void> {
   const target = isPrefixTarget(row) ? row : givenTarget(row);
   const configuration = target && services.connections.find(target.connectionId)?.configuration;
   if (!target || !configuration) {
@@ -109,25 +112,54 @@ export async function copyAsOwnCommand(services: AgentServices, row: unknown): P
   const [key, at] = 'prefix' in target ? [target.prefix] : [target.key, target.revision];
   const revision = at ?? services.connections.find(target.connectionId)?.browsedRevision;
   const past = revision === undefined ? '' : ` --at=${revision}`;
-  const item = (label: string, description: string, options = '') => ({
-    label,
+  const [program, source] = await commandFor(services, configuration);
+  const item = (verb: string, description: string, options = '') => ({
+    label: `etcdscope ${verb}`,
     description,
-    words: `${label} ${keyWord(key)}${options}`,
+    command: `${program} ${verb} ${keyWord(key)}${options} ${source}`,
   });
   const items =
     'prefix' in target
       ? [item('list', l10n.t('list one level'), past), item('export', l10n.t('print all keys with their values'), past)]
       : [item('get', l10n.t('read'), past), item('history', l10n.t('who changed it, and when'))];
   const live = configuration.file ? [] : [item('watch', l10n.t('show changes as they happen'))];
-  const chosen = await showQuickPick([...items, ...live], {
-    title: l10n.t('Copy as etcdscope Command'),
-    placeHolder: l10n.t('Choose what the command does'),
-  });
+  const chosen = await showQuickPick(
+    [...items, ...live, ...(configuration.file || past ? [] : await etcdctlItems(services, configuration, target))],
+    { title: l10n.t('Copy as Command'), placeHolder: l10n.t('Choose what the command does') },
+  );
   if (chosen) {
-    const [program, options] = await commandFor(services, configuration);
-    await vscode.env.clipboard.writeText(`${program} ${chosen.words} ${options}`);
+    await vscode.env.clipboard.writeText(chosen.command);
     setStatusBarMessage(l10n.t('Command copied'), statusTime);
   }
+}
+
+/** Longer values are passed as a file, because systems limit the length of a command. */
+const maxValueInCommand = 4096;
+
+/** Returns the commands that the shell of VS Code passes on unchanged. */
+async function etcdctlItems(
+  { connections }: Services,
+  configuration: ConnectionConfiguration,
+  target: KeyTarget | PrefixTarget,
+) {
+  const host = configuration.ssh ?? (configuration.kubectl && l10n.t('a pod of etcd'));
+  const detail = host && l10n.t('Run it on {0}, not on this machine', host);
+  const isPrefix = 'prefix' in target;
+  const key = isPrefix ? target.prefix : target.key;
+  const current = isPrefix ? undefined : await readKey(await connections.reader(target.connectionId), key);
+  const value = current && current.value.length <= maxValueInCommand ? current.value : undefined;
+  const shell = wayText(configuration) ? 'posix' : shellOf(vscode.env.shell);
+  const item = (verb: KeyCommand['verb'], description: string, written?: Uint8Array) => {
+    const command = etcdctlForKey({ verb, key, isPrefix, value: written }, configuration, shell);
+    return command === undefined ? [] : [{ label: `etcdctl ${verb}`, description, detail, command }];
+  };
+  const put = value ? item('put', l10n.t('write the current value'), value) : [];
+  return [
+    ...item('get', l10n.t('read')),
+    ...item('watch', l10n.t('show changes as they happen')),
+    ...(isPrefix || put.length > 0 ? put : item('put', l10n.t('write the content of a file'))),
+    ...item('del', l10n.t('delete')),
+  ];
 }
 
 /** Adds the MCP server to `.mcp.json` of the workspace, as an edit that the user saves. Without a folder, the entry opens as a new document. */

@@ -1,2 +1,2 @@
 /** What `register.ts` loads on first use. */
-export { addToAgents, copyAsOwnCommand, invokeTool } from './agentCommands';
+export { addToAgents, copyAsCommand, invokeTool } from './agentCommands';

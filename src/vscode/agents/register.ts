@@ -9,7 +9,7 @@ export function register(services: AgentServices): Disposable {
   const disposables = new DisposableStore();
   const load = () => import('.');
   disposables.add(
-    registerCommands(services, ['addToAgents', 'copyAsOwnCommand'], async (name, row) =>
+    registerCommands(services, ['addToAgents', 'copyAsCommand'], async (name, row) =>
       (await load())[name](services, row),
     ),
   );

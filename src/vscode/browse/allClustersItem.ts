@@ -35,7 +35,7 @@ export class AllClustersRow implements Disposable {
       description,
       tooltip: description,
       iconPath,
-      command: { command: commands.showAllClusters, title },
+      command: { command: commands.showOverview, arguments: ['all'], title },
     };
   }
 

@@ -30,7 +30,7 @@ export function problemItem(node: ProblemNode, connections: Pick<Connections, 'a
   item.tooltip = sentence;
   item.iconPath = new vscode.ThemeIcon('error', new vscode.ThemeColor('list.errorForeground'));
   item.contextValue = 'problem';
-  const command = hasFailed ? commands.retryConnection : commands.refresh;
+  const command = hasFailed ? commands.connect : commands.refresh;
   item.command = { command, title: l10n.t('Retry'), arguments: [parent] };
   item.accessibilityInformation = { label: l10n.t('Error: {0}', sentence) };
   return item;
@@ -81,7 +81,7 @@ export function extraItem(node: ActionNode | NoticeNode | LoadMoreNode): vscode.
 function describeAction(item: vscode.TreeItem, { action, parent }: ActionNode): vscode.TreeItem {
   const { label, icon, command } = {
     diagnose: { label: l10n.t('Diagnose'), icon: 'pulse', command: commands.diagnose },
-    retry: { label: l10n.t('Retry'), icon: 'refresh', command: commands.retryConnection },
+    retry: { label: l10n.t('Retry'), icon: 'refresh', command: commands.connect },
     showLog: { label: l10n.t('Show Log'), icon: 'output', command: commands.showLog },
     edit: { label: l10n.t('Edit Connection…'), icon: 'edit', command: commands.editConnection },
     openAnother: { label: l10n.t('Open Another File…'), icon: 'folder-opened', command: commands.openSnapshot },

@@ -4,8 +4,8 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { type CommandId, commands } from '../../manifest/commands';
 import { keyScheme, settings } from '../../manifest/ids';
-import { registerCommand } from '../shared/commandRegistry';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { handleForCaller, registerCommand } from '../shared/commandRegistry';
+import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf, groupsByNamespace, pageSize, refreshesItself, showsRowDetails } from '../shared/settings';
 import { type ConnectionTarget, isConnectionTarget, rowsOf } from '../shared/targets/keyTarget';
@@ -85,8 +85,10 @@ export function register(services: Services): Disposable {
   void followLayout();
   const set = (name: string, isOn: boolean) =>
     vscode.workspace.getConfiguration(settings.section).update(name, isOn, vscode.ConfigurationTarget.Global);
-  add(commands.startAutoRefresh, () => set(settings.autoRefresh, true));
-  add(commands.stopAutoRefresh, () => set(settings.autoRefresh, false));
+  add(commands.toggleAutoRefresh, async () => {
+    await set(settings.autoRefresh, !refreshesItself());
+    setStatusBarMessage(refreshesItself() ? l10n.t('Auto-refresh is on') : l10n.t('Auto-refresh is off'), 4000);
+  });
   add(commands.groupByNamespace, () => set(settings.byNamespace, true));
   add(commands.showKeysAsStored, () => set(settings.byNamespace, false));
   add(commands.refreshAll, () => model.refreshAll());
@@ -101,8 +103,19 @@ export function register(services: Services): Disposable {
       ? view.revealAndReport(key, { preserveFocus: isRecord(options) && options.preserveFocus === true })
       : void showInformationMessage(l10n.t('Open a key to reveal it in the etcd view.'));
   });
-  add(commands.deleteSelected, async () => (await load()).deleteFocusedRow(view, services));
-  add(commands.renameSelected, async () => (await load()).renameFocusedRow(view, services));
+  const isCaller = (argument: unknown) => argument === 'focused';
+  disposables.addAll(
+    handleForCaller({
+      id: commands.deleteKeys,
+      isCaller,
+      handler: async () => (await load()).deleteFocusedRow(view, services),
+    }),
+    handleForCaller({
+      id: commands.renameKey,
+      isCaller,
+      handler: async () => (await load()).renameFocusedRow(view, services),
+    }),
+  );
   add(commands.copyKey, async (target, selected) => {
     const { copyKeys, rowsInFocus } = await load();
     // The key binding in package.json passes `focused` to copy the row that has the focus.

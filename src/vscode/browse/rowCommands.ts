@@ -53,7 +53,7 @@ export async function renameFocusedRow(view: KeyspaceView, services: Services): 
   if (row?.kind === 'key' || row?.kind === 'prefix') {
     await vscode.commands.executeCommand(commands.renameKey, row);
   } else if (row?.kind === 'connection' && !isSnapshot(row, services)) {
-    await vscode.commands.executeCommand(commands.renameConnection, row);
+    await vscode.commands.executeCommand(commands.editConnection, { connectionId: row.connectionId, isOnlyName: true });
   } else if (row) {
     void showInformationMessage(l10n.t('A snapshot is named after its file.'));
   }

@@ -57,20 +57,16 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
 export async function editConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
   const title = l10n.t('Edit Connection');
   const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
-  if (connection !== undefined) {
-    await editInForm(services, connection, namesOfOthers(services, connection));
-  }
-}
-
-export async function renameConnection(services: ConnectionFeatureServices, target: unknown): Promise<void> {
-  const title = l10n.t('Rename Connection');
-  const connection = await chosenConnection(services.connections, target, { title, applies: isCluster });
-  if (connection !== undefined) {
+  if (connection && isRecord(target) && target.isOnlyName === true) {
     const { id, name } = connection.configuration;
-    const newName = acceptedValue(await askName({ title }, name, namesOfOthers(services, connection)));
+    const newName = acceptedValue(
+      await askName({ title: l10n.t('Rename Connection') }, name, namesOfOthers(services, connection)),
+    );
     if (newName !== undefined && newName !== name) {
       await services.connectionSettings.update(id, { name: newName });
     }
+  } else if (connection) {
+    await editInForm(services, connection, namesOfOthers(services, connection));
   }
 }
 
@@ -92,19 +88,6 @@ export async function connect(services: Services, target: unknown): Promise<bool
     title: l10n.t('Connect'),
     applies: ({ state }) => state.kind === 'disconnected' || state.kind === 'failed',
     none: l10n.t('Every connection is connected already.'),
-  });
-  return connection !== undefined && connectAndReport(services, connection.configuration.id);
-}
-
-/**
- * Connects again after a failure.
- * @returns True if the connection is established.
- */
-export async function retryConnection(services: Services, target: unknown): Promise<boolean> {
-  const connection = await chosenConnection(services.connections, target, {
-    title: l10n.t('Retry'),
-    applies: ({ state }) => state.kind === 'failed',
-    none: l10n.t('No connection has failed.'),
   });
   return connection !== undefined && connectAndReport(services, connection.configuration.id);
 }

@@ -6,8 +6,6 @@ export {
   editConnection,
   openSettings,
   removeConnection,
-  renameConnection,
-  retryConnection,
 } from './connectionCommands';
 export { setEncryptionConfiguration, setKmsPlugin } from './encryptionCommands';
 export { exportConnections, importConnections, moveToGroup } from './sharingCommands';

@@ -10,10 +10,8 @@ const load = () => import('.');
 const connectionCommands = [
   'addConnection',
   'editConnection',
-  'renameConnection',
   'removeConnection',
   'connect',
-  'retryConnection',
   'disconnect',
   'exportConnections',
   'importConnections',

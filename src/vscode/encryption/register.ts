@@ -23,7 +23,6 @@ export function register(services: Services, memory: vscode.Memento): Disposable
   };
   const audits = registerTabs(services, 'encryptionAudit', createAudits, {
     auditEncryption: (tabs, target) => tabs.audit(target),
-    showEncryptionAudit: (tabs, target) => tabs.show(target),
   });
   const rawBytesChanges = new vscode.EventEmitter<vscode.Uri>();
   const rawBytes = onFirstUse(async () => new (await load()).RawBytes(services, uri => rawBytesChanges.fire(uri)));

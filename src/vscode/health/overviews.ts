@@ -103,13 +103,6 @@ export class Overviews extends DisposableOwner {
     return overviewView(this.knowledgeOf(this.tabs.show(configuration, undefined)));
   }
 
-  async export(target: unknown): Promise<void> {
-    const configuration = await this.chooseCluster(target, l10n.t('Export Health Report'));
-    if (configuration) {
-      await this.health.export(configuration.id);
-    }
-  }
-
   /** Lists all clusters, and shows the Overview of the one that the user picks. */
   async showAll(): Promise<void> {
     const connectionId = await pickCluster(this.status, id => this.health.glance(id));
@@ -162,6 +155,9 @@ export class Overviews extends DisposableOwner {
     if (action.startsWith(undoPrefix)) {
       const change = this.changesOf(connection).find(({ id }) => action === undoPrefix + id);
       return change && vscode.commands.executeCommand(commands.undoLastChange, change.write);
+    }
+    if (action === 'exportHealthReport') {
+      return this.health.export(connectionId);
     }
     return action === 'copyHealthSummary'
       ? this.health.copySummary(connectionId)

@@ -22,10 +22,8 @@ export function register(services: Services): Disposable {
   };
   const tabs = disposables.add(
     registerTabs(services, 'health', create, {
-      showOverview: (overviews, target) => overviews.show(target),
-      showAllClusters: overviews => overviews.showAll(),
+      showOverview: (overviews, target) => (target === 'all' ? overviews.showAll() : overviews.show(target)),
       runHealthCheck: (overviews, target) => overviews.check(target),
-      exportHealthReport: (overviews, target) => overviews.export(target),
     }),
   );
   const createDashboards = async () => new (await load()).Dashboards(services);

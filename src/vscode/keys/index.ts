@@ -12,4 +12,4 @@ export { newKey } from './newKey';
 export { openKey } from './openKey';
 export { duplicateKey, renameKey } from './renameKey';
 export { undoLastChange } from './undoLastChange';
-export { copyAsCommand, copyValue, loadValue, saveValue } from './valueCommands';
+export { copyValue, loadValue, saveValue } from './valueCommands';

@@ -16,7 +16,6 @@ const keyCommands = [
   'deleteKeys',
   'undoLastChange',
   'copyValue',
-  'copyAsCommand',
   'saveValue',
   'loadValue',
   'importKeys',

@@ -14,7 +14,6 @@ import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { withIdentities } from '../../core/writes/restoration/identities';
-import { wayText } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
@@ -29,14 +28,11 @@ import {
 import { writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import { givenTarget } from '../shared/targets/commandTarget';
-import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
+import type { KeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { confirmed } from '../shared/writes/clusterChanges';
 import { confirmObjection } from '../shared/writes/confirmObjection';
-import { etcdctlForKey, type KeyCommand, shellOf } from './etcdctlForKey';
 
-/** Longer values are passed as a file, because systems limit the length of a command. */
-const maxValueInCommand = 4096;
 /** Milliseconds. */
 const statusTime = 2000;
 
@@ -49,47 +45,6 @@ export async function copyValue(_services: Services, row: unknown): Promise<void
     const text = textFromBytes(bytes);
     await vscode.env.clipboard.writeText(text ?? Buffer.from(bytes).toString('base64'));
     setStatusBarMessage(text === undefined ? l10n.t('Value copied as base64') : l10n.t('Value copied'), statusTime);
-  }
-}
-
-/** Copies an etcdctl command for a key or a prefix, for the shell that VS Code uses. */
-export async function copyAsCommand({ connections }: Services, row: unknown): Promise<void> {
-  const target: KeyTarget | PrefixTarget | undefined = isPrefixTarget(row) ? row : keyOf(row);
-  const configuration = target && connections.find(target.connectionId)?.configuration;
-  if (!target || !configuration) {
-    return;
-  }
-  const isPrefix = 'prefix' in target;
-  const key = isPrefix ? target.prefix : target.key;
-  const current = isPrefix ? undefined : await readKey(await connections.reader(target.connectionId), key);
-  const value = current && current.value.length <= maxValueInCommand ? current.value : undefined;
-  const shell = wayText(configuration) ? 'posix' : shellOf(vscode.env.shell);
-  const item = (verb: KeyCommand['verb'], description: string, written?: Uint8Array) => {
-    const command = etcdctlForKey({ verb, key, isPrefix, value: written }, configuration, shell);
-    return command === undefined ? [] : [{ label: verb, description, command }];
-  };
-  const put = value ? item('put', l10n.t('write the current value'), value) : [];
-  const commands = [
-    ...item('get', l10n.t('read')),
-    ...item('watch', l10n.t('show changes as they happen')),
-    ...(isPrefix || put.length > 0 ? put : item('put', l10n.t('write the content of a file'))),
-    ...item('del', l10n.t('delete')),
-  ];
-  if (commands.length === 0) {
-    void showInformationMessage(
-      l10n.t('No command can be copied, because your shell could change the name of the key.'),
-    );
-    return;
-  }
-  const title = l10n.t('Copy as etcdctl Command');
-  const host = configuration.ssh ?? (configuration.kubectl && l10n.t('a pod of etcd'));
-  const placeHolder = host
-    ? l10n.t('Choose what the command does. Run it on {0}, not on this machine', host)
-    : l10n.t('Choose what the command does');
-  const chosen = await showQuickPick(commands, { title, placeHolder });
-  if (chosen) {
-    await vscode.env.clipboard.writeText(chosen.command);
-    setStatusBarMessage(l10n.t('Command copied'), statusTime);
   }
 }
 

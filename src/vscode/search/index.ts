@@ -1,5 +1,5 @@
 /** What `register.ts` loads on first use. */
 
 export { reviewCommands } from '../shared/replacements/reviewReplacements';
-export { goToKey, searchKeys } from './keys/goToKey';
+export { searchKeys } from './searchKeys';
 export { ValueSearches } from './values/valueSearches';

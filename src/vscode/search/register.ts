@@ -1,6 +1,7 @@
 import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
-import { onFirstUse, registerCommands } from '../shared/commandRegistry';
+import { commands } from '../../manifest/commands';
+import { onFirstUse, registerCommand, registerCommands } from '../shared/commandRegistry';
 import type { Services } from '../shared/services';
 
 const load = () => import('.');
@@ -20,9 +21,7 @@ export function register(services: Services): Disposable {
   const searches = onFirstUse(async () => new (await load()).ValueSearches(services));
   return vscode.Disposable.from(
     searches,
-    registerCommands(services, ['goToKey', 'searchKeys'], async (name, target) =>
-      (await load())[name](services, target),
-    ),
+    registerCommand(services, commands.searchKeys, async target => (await load()).searchKeys(services, target)),
     registerCommands(services, searchCommands, async (name, target, selected) =>
       (await searches.get())[name](target, selected),
     ),

@@ -20,7 +20,8 @@ export function registerCommand(
 ): Disposable {
   const run = async (...args: readonly unknown[]): Promise<unknown> => {
     try {
-      return await handler(...args);
+      const own = [...callers].find(caller => caller.id === id && caller.isCaller(args[0]));
+      return await (own?.handler ?? handler)(...args);
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         services.log.error(id, error);
@@ -55,6 +56,21 @@ export function registerCommands<Name extends CommandName>(
     disposables.add(registerCommand(services, commands[name], (...args) => run(name, ...args)));
   }
   return disposables;
+}
+
+interface Caller {
+  readonly id: CommandId;
+  /** Returns true if the first argument of the command is from this caller. */
+  readonly isCaller: (argument: unknown) => boolean;
+  readonly handler: (...args: readonly unknown[]) => unknown;
+}
+
+const callers = new Set<Caller>();
+
+/** Takes over a command for a caller that cannot pass a target: a key binding, or the context menu of a page. */
+export function handleForCaller(caller: Caller): Disposable {
+  callers.add(caller);
+  return { dispose: () => void callers.delete(caller) };
 }
 
 /** What {@link setContext} has set. VS Code does not return it. */

@@ -23,8 +23,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
   [
     l10n.t('Find'),
     {
-      searchKeys: l10n.t('find an object, kubectl get, pod, secret'),
-      goToKey: l10n.t('open by path'),
+      searchKeys: l10n.t('go to key, find an object, kubectl get, pod, secret'),
       searchValues: l10n.t('grep, text, content'),
       watch: l10n.t('live changes, events, follow'),
       groupByNamespace: l10n.t('tree, kinds'),
@@ -75,7 +74,6 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       disarmAlarm: l10n.t('NOSPACE, CORRUPT'),
       checkKubernetesUpgrade: l10n.t('removed API versions, deprecated'),
       checkEtcdUpgrade: l10n.t('update, version'),
-      exportHealthReport: '',
     },
   ],
   [
@@ -113,8 +111,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       deleteKey: l10n.t('remove'),
       deletePrefix: l10n.t('remove a directory'),
       openAs: l10n.t('format, encoding'),
-      showManagedFields: '',
-      hideManagedFields: '',
+      toggleManagedFields: '',
       setTimeToLive: l10n.t('TTL, expire'),
       showLeases: l10n.t('TTL, revoke'),
       showLocks: l10n.t('mutex'),
@@ -133,8 +130,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       saveValue: l10n.t('download'),
       loadValue: l10n.t('upload'),
       copyValue: l10n.t('clipboard'),
-      copyAsCommand: '',
-      copyAsOwnCommand: l10n.t('command line'),
+      copyAsCommand: l10n.t('etcdctl, command line'),
     },
   ],
   [

@@ -45,9 +45,9 @@ export function register(services: DocumentServices): Disposable {
     registerCommands(services, ['showBlame', 'compareField', 'restoreField'], async (name, ...given) =>
       (await documents.get()).blame[name](given),
     ),
-    registerCommands(services, ['showManagedFields', 'hideManagedFields'], async (name, uri) => {
+    registerCommand(services, commands.toggleManagedFields, async uri => {
       const { forms, fileSystem } = await documents.get();
-      (await load()).toggleManagedFields(forms, fileSystem, { hide: name === 'hideManagedFields', uri });
+      (await load()).toggleManagedFields(forms, fileSystem, uri);
     }),
   );
 }

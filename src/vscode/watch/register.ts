@@ -1,19 +1,19 @@
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
-import { registerCommand } from '../shared/commandRegistry';
+import { handleForCaller, registerCommand } from '../shared/commandRegistry';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
 
 /** The commands in the context menu of an event. */
 const eventCommands = [
-  [commands.watchedCompare, 'compare'],
-  [commands.watchedCompareWithNow, 'compareWithNow'],
-  [commands.watchedOpen, 'open'],
-  [commands.watchedReveal, 'reveal'],
-  [commands.watchedHistory, 'showHistory'],
-  [commands.watchedCopyKey, 'copyKey'],
-  [commands.watchedPin, 'togglePin'],
-  [commands.watchedDelete, 'delete'],
+  [commands.compareWithPrevious, 'compare'],
+  [commands.compareWithCurrent, 'compareWithNow'],
+  [commands.openKey, 'open'],
+  [commands.revealInTree, 'reveal'],
+  [commands.showHistory, 'showHistory'],
+  [commands.copyKey, 'copyKey'],
+  [commands.deleteKey, 'delete'],
 ] as const;
 
 /** Registers the commands that watch a key, a prefix or a whole store. */
@@ -23,8 +23,12 @@ export function register(services: Services): Disposable {
   const { load } = disposables.add(
     registerTabs(services, 'watch', create, { watch: (watches, target, selected) => watches.ask(target, selected) }),
   );
+  const isCaller = (context: unknown) => isRecord(context) && context.webviewSection === 'event';
   for (const [id, action] of eventCommands) {
-    disposables.add(registerCommand(services, id, async context => (await load()).act(context, action)));
+    disposables.add(handleForCaller({ id, isCaller, handler: async context => (await load()).act(context, action) }));
   }
+  disposables.add(
+    registerCommand(services, commands.pinKey, async context => (await load()).act(context, 'togglePin')),
+  );
   return disposables;
 }

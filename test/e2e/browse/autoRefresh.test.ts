@@ -54,7 +54,7 @@ describe('a tree that follows what others write', () => {
     await age.waitFor({ timeout: 90_000 });
     await etcd.restart();
     await age.waitFor({ state: 'hidden' });
-    await runCommand(page, 'etcd: Start Auto-Refresh');
+    await runCommand(page, 'etcd: Toggle Auto-Refresh');
   });
 
   it('shows new, changed and deleted keys as they come, and counts them', async () => {
@@ -109,7 +109,7 @@ describe('a tree that follows what others write', () => {
     const { page } = workbench();
     // An open key has a watch, too.
     await closeAllEditors(page);
-    await runCommand(page, 'etcd: Stop Auto-Refresh');
+    await runCommand(page, 'etcd: Toggle Auto-Refresh');
     await eventually('the watch to end', async () => assert.equal(await watchersOf(etcd), 0));
   });
 });

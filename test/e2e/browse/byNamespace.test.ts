@@ -47,8 +47,8 @@ describe('a user of kubectl', () => {
 
   it('finds a Service by its short name, and reveals it in its namespace', async () => {
     const { page, screenshot } = workbench();
-    await runCommand(page, 'etcd: Go to Key…');
-    await quickInput(page).getByText('Go to Key · production').waitFor();
+    await runCommand(page, 'etcd: Search Keys…');
+    await quickInput(page).getByText('Search Keys · production').waitFor();
     await enterText(page, 'svc');
     await quickInput(page).getByText('svc-settings').waitFor();
     assert.deepEqual(await pickLabels(page), ['ledger', 'svc-settings']);

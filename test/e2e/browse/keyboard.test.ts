@@ -174,7 +174,7 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       await put(`/levels/second/${name}`, 'text');
     }
     const input = quickInput(page).locator('input').first();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await input.fill('/levels/se');
     await quickInput(page)
       .getByRole('option', { name: /^second/ })

@@ -33,7 +33,7 @@ describe('an application’s etcd with many keys side by side', () => {
     await enterText(page, 'jobs');
     await pick(page, 'Save and Connect');
     await treeRow(page, '/jobs').waitFor();
-    await runCommand(page, 'Go to Key…');
+    await runCommand(page, 'Search Keys…');
     await enterText(page, '/jobs/1200');
     await waitForActiveTab(page, '1200');
     // The tab is there before its document is read, and until then the palette offers no command for `etcd:` documents.

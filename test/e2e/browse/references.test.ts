@@ -83,7 +83,7 @@ describe('from a pod to what it depends on', () => {
 
   it('tells in a hover what a field means, and goes there with F12', async () => {
     const { page } = workbench();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, `/registry/pods/shop/${web}`);
     await waitForEditorText(page, 'kind: Pod');
     const value = activeEditor(page)

@@ -44,7 +44,7 @@ describe('proving encryption at rest', () => {
         { id: 'cluster', name: 'kubernetes-a', endpoints: [`http://127.0.0.1:${proxy.port}`], connectOnStart: true },
       ],
       'etcdscope.callTimeoutSeconds': 300,
-      // The default of VS Code, with which Go to Key… must stay open.
+      // The default of VS Code, with which Search Keys… must stay open.
       'workbench.quickOpen.closeOnFocusLost': true,
       'files.simpleDialog.enable': true,
     },
@@ -94,7 +94,7 @@ describe('proving encryption at rest', () => {
 
   it('marks the directory of Secrets in the tree', async () => {
     const { page, screenshot } = workbench();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await quickInput(page).getByPlaceholder('A key, parts of it').waitFor();
     // The question stays while the user looks something up.
     await panel().getByRole('heading', { name: 'Findings' }).click();

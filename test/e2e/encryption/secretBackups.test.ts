@@ -50,7 +50,7 @@ describe('unsaved changes of Secrets', function () {
   }));
   const lens = (text: string) => workbench().page.locator('.codelens-decoration a').filter({ hasText: text });
   const openKey = async (key: string) => {
-    await runCommand(workbench().page, 'etcd: Go to Key…');
+    await runCommand(workbench().page, 'etcd: Search Keys…');
     await enterText(workbench().page, key);
     await waitForEditorText(workbench().page, 'kind: Secret');
   };

@@ -135,7 +135,7 @@ describe('comparing a snapshot with its cluster', () => {
     await page.keyboard.press('Home');
     // Its rows are above those of the snapshot.
     await page.keyboard.press('ArrowLeft');
-    await chooseFromContextMenu(row('snapshot.db'), 'Go to Key…');
+    await chooseFromContextMenu(row('snapshot.db'), 'Search Keys…');
     await enterText(page, '/registry/namespaces/');
     await chooseFromContextMenu(row('data-platform'), 'Restore…');
     const text = await dialogText(page);
@@ -159,7 +159,7 @@ describe('comparing a snapshot with its cluster', () => {
     await clickRow(row('data-platform').first());
     await page.keyboard.press('Home');
     await page.keyboard.press('ArrowLeft');
-    await chooseFromContextMenu(row('snapshot.db').first(), 'Go to Key…');
+    await chooseFromContextMenu(row('snapshot.db').first(), 'Search Keys…');
     await enterText(page, '/registry/apiextensions.k8s.io/customresourcedefinitions/');
     await chooseFromContextMenu(row('clusterthings.lab.example.com'), 'Restore…');
     assert.match(await dialogText(page), new RegExp(`^Restore ${count + 1} keys`));

@@ -50,9 +50,9 @@ export async function openRow(row: Locator): Promise<void> {
   await row.and(row.page().locator('.selected')).waitFor();
 }
 
-/** Reveals a directory with Go to Key…, and returns when the tree has scrolled to its row and expanded it. */
+/** Reveals a directory with Search Keys…, and returns when the tree has scrolled to its row and expanded it. */
 export async function goToDirectory(page: Page, prefix: string): Promise<void> {
-  await runCommand(page, 'etcd: Go to Key…');
+  await runCommand(page, 'etcd: Search Keys…');
   await enterText(page, prefix);
   const name = page.locator('.label-name').filter({ hasText: exactly(prefix.split('/').at(-2) ?? '') });
   await treeRows(page).and(page.locator('.selected[aria-expanded="true"]')).filter({ has: name }).waitFor();

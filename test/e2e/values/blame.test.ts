@@ -38,7 +38,7 @@ describe('who changed a field', () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await expandRow(treeRow(page, 'Lab'));
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, key);
     await page
       .locator('.codelens-decoration')

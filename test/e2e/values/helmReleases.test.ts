@@ -52,7 +52,7 @@ describe('reading Helm releases', function () {
   }));
   const open = async (key: string) => {
     const { page } = workbench();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, key);
     await waitForActiveTab(page, key.slice(key.lastIndexOf('/') + 1));
   };

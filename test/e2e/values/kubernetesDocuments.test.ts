@@ -26,7 +26,7 @@ describe('editing objects of Kubernetes by hand', function () {
   };
   const openKey = async (key: string) => {
     const { page } = workbench();
-    await runCommand(page, 'etcd: Go to Key…');
+    await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, key);
   };
   const pressTitleAction = (name: string) =>
@@ -100,10 +100,10 @@ describe('editing objects of Kubernetes by hand', function () {
 
   it('shows managedFields by the eye in the title', async () => {
     const { page, screenshot } = workbench();
-    await pressTitleAction('Show managedFields');
+    await pressTitleAction('Toggle managedFields');
     await waitForEditorText(page, 'managedFields:');
     await screenshot('managed fields');
-    await pressTitleAction('Hide managedFields');
+    await pressTitleAction('Toggle managedFields');
     await activeEditor(page)
       .locator('.view-line')
       .filter({ hasText: 'managedFields' })

@@ -49,7 +49,7 @@ describe('agents and the command line', function () {
   it('copies a command that runs as it is @packaged', async () => {
     await cluster.put("/it's $HOME", 'a b');
     const target = { connectionId: 'writable', key: bytesFromText("/it's $HOME") };
-    await acceptUntilEnd(vscode.commands.executeCommand(commands.copyAsOwnCommand, target));
+    await acceptUntilEnd(vscode.commands.executeCommand(commands.copyAsCommand, target));
     const { stdout } = await promisify(exec)(await vscode.env.clipboard.readText());
     assert.equal(stdout, 'a b\n');
   });

@@ -20,6 +20,7 @@ import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { secretsPrefixes } from '../../../src/core/encryption/audit/storedResources';
+import { keyText } from '../../../src/core/keyspace/keyText';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
@@ -195,7 +196,9 @@ describe('snapshot files', function () {
     const path = await fileOf('searched.db');
     await open(path);
     const connectionId = idOf(path);
-    await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key: secretKey }));
+    await acceptUntilEnd(
+      vscode.commands.executeCommand(commands.searchKeys, { connectionId, query: keyText(secretKey) }),
+    );
     await eventually('the Secret in an editor', () => assertIncludes(activeText(), 'kind: Secret'));
   });
 
@@ -343,14 +346,18 @@ describe('snapshot files', function () {
     const connectionId = idOf(path);
     const row = { kind: 'revision', connectionId, key: deploymentKey, revision: 1313n };
     await vscode.commands.executeCommand(commands.browseAtRevision, row);
-    await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key: deploymentKey }));
+    await acceptUntilEnd(
+      vscode.commands.executeCommand(commands.searchKeys, { connectionId, query: keyText(deploymentKey) }),
+    );
     await eventually('the editor of the revision', () =>
       assert.equal(vscode.window.activeTextEditor?.document.uri.query, 'revision=1313'),
     );
     await eventually('the tab of the revision', () => assertSome(tabs(), ({ label }) => label === 'web @ 1,313'));
     await eventually('the former value', () => assertIncludes(activeText(), 'availableReplicas: 2'));
     await vscode.commands.executeCommand(commands.browseNow, { connectionId });
-    await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key: deploymentKey }));
+    await acceptUntilEnd(
+      vscode.commands.executeCommand(commands.searchKeys, { connectionId, query: keyText(deploymentKey) }),
+    );
     await eventually('the editor of the current revision', () =>
       assert.equal(vscode.window.activeTextEditor?.document.uri.query, ''),
     );

@@ -23,7 +23,7 @@ describe('auto-refresh', function () {
     return Number(/^etcd_debugging_mvcc_watcher_total (\d+)$/m.exec(metrics)?.[1]);
   };
   const start = async () => {
-    await vscode.commands.executeCommand(commands.startAutoRefresh);
+    await vscode.commands.executeCommand(commands.toggleAutoRefresh);
     await eventually('a watch for each connection', async () => assert.equal(await watches(), connections));
   };
   const isSet = () => vscode.workspace.getConfiguration(settings.section).get(settings.autoRefresh);
@@ -33,7 +33,7 @@ describe('auto-refresh', function () {
     await cluster.store.put(bytesFromText('/registry/pods/default/web'), bytesFromText(''));
     await vscode.commands.executeCommand(`${views.keyspace}.focus`);
   });
-  afterEach(async () => vscode.commands.executeCommand(commands.stopAutoRefresh));
+  afterEach(async () => isSet() && vscode.commands.executeCommand(commands.toggleAutoRefresh));
   after(async () => {
     await vscode.workspace
       .getConfiguration(settings.section)
@@ -84,7 +84,7 @@ describe('auto-refresh', function () {
 
   it('ends when it is switched off', async () => {
     await start();
-    await vscode.commands.executeCommand(commands.stopAutoRefresh);
+    await vscode.commands.executeCommand(commands.toggleAutoRefresh);
     assert.equal(isSet(), false);
     await eventually('the watches to end', async () => assert.equal(await watches(), 0));
   });

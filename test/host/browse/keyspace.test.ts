@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
+import { keyText } from '../../../src/core/keyspace/keyText';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commands } from '../../../src/manifest/commands';
 import { settings } from '../../../src/manifest/ids';
@@ -146,7 +147,7 @@ describe('keyspace', function () {
 
   it('goes to a key by opening it, and to a directory by selecting it @packaged', async () => {
     const key = bytesFromText('/registry/secrets/kube-system/token');
-    await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, key }));
+    await acceptUntilEnd(vscode.commands.executeCommand(commands.searchKeys, { connectionId, query: keyText(key) }));
     await eventually('the editor of the key', () => {
       const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
       return (
@@ -156,7 +157,7 @@ describe('keyspace', function () {
       );
     });
     const prefix = bytesFromText('/registry/pods/');
-    await acceptUntilEnd(vscode.commands.executeCommand(commands.goToKey, { connectionId, prefix }));
+    await acceptUntilEnd(vscode.commands.executeCommand(commands.searchKeys, { connectionId, query: keyText(prefix) }));
     assert.equal(await selected(), '/registry/pods/');
   });
 

@@ -46,7 +46,7 @@ describe('connections', () => {
     const [port] = await freePorts(1);
     await setConnections([{ id: 'wrong', name: 'Wrong', endpoints: [`http://127.0.0.1:${port}`] }]);
     assert.equal(await connectSoon('wrong'), false);
-    assert.equal(await vscode.commands.executeCommand(commands.retryConnection, { connectionId: 'wrong' }), false);
+    assert.equal(await vscode.commands.executeCommand(commands.connect, { connectionId: 'wrong' }), false);
     await setConnections([{ id: 'wrong', name: 'Right', endpoints: etcd.endpoints }]);
     await eventually('the new endpoints to be used', async () => assert.equal(await connect('wrong'), true));
   });
@@ -152,7 +152,7 @@ describe('connections', () => {
     const entries = [{ name: 'Local', endpoints: etcd.endpoints }];
     await setConnections(entries);
     assert.equal(await connectSoon('local'), true);
-    for (const command of [commands.addConnection, commands.editConnection, commands.renameConnection]) {
+    for (const command of [commands.addConnection, commands.editConnection]) {
       await closeUntilEnd(vscode.commands.executeCommand(command));
       assert.deepEqual(setting(), entries, command);
     }

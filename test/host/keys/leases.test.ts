@@ -156,7 +156,7 @@ describe('leases, and commands for values', function () {
 
   it('copies a command that etcdctl runs', async () => {
     await cluster.put("/it's", 'a b');
-    choosing(/^put$/);
+    choosing(/^etcdctl put$/);
     await run(commands.copyAsCommand, target("/it's"));
     const command = await vscode.env.clipboard.readText();
     assert.match(command, /^etcdctl --endpoints=\S+ put \$'\/it\\047s' "a b"$/);

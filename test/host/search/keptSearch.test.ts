@@ -100,7 +100,7 @@ describe('the keys that a search has kept', function () {
     }
   });
 
-  it('complete a key in Go to Key… while the cluster does not answer, with their age', async function () {
+  it('complete a key in Search Keys… while the cluster does not answer, with their age', async function () {
     const [endpoint = ''] = cluster.etcd.endpoints;
     // Fewer keys are counted as fast by etcd.
     for (let from = 0; from < 52_000; from += 125) {
@@ -121,7 +121,7 @@ describe('the keys that a search has kept', function () {
     let pick: vscode.QuickPick<vscode.QuickPickItem>;
     const rows = () => pick.items.slice(1).map(({ label, description }) => `${label} ${description}`);
     try {
-      pick = await quickPickOf(this, commands.goToKey, { connectionId: 'writable', prefix: bytesFromText('/many/') });
+      pick = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: '/many/' });
       await eventually('the age in the title', () => assert.match(pick.title ?? '', / · as read \d+ seconds ago$/));
       assert.deepEqual([rows(), pick.busy], [['a/ 1,000 keys', 'b/ 51,000 keys'], true]);
     } finally {

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
+import { eventually } from '../../support/eventually';
+import { pressButton } from '../shownParts';
 
 /**
  * Exports the last health report of a connection, and returns the content of the file. Dialogs can only be answered for an
@@ -18,7 +20,11 @@ export async function exportedReport(connectionId: string, format: 'Markdown' | 
     showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === format),
   });
   try {
-    await vscode.commands.executeCommand(commands.exportHealthReport, { connectionId });
+    await vscode.commands.executeCommand(commands.showOverview, { connectionId });
+    await pressButton('Export…');
+    await eventually('the exported file to open', () =>
+      vscode.workspace.textDocuments.some(({ uri }) => uri.fsPath === file),
+    );
     assert.equal((await stat(file)).mode & 0o777, 0o600, 'only its owner can read it');
     return await readFile(file, 'utf8');
   } finally {

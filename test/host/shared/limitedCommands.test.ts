@@ -36,9 +36,9 @@ const writing: Partial<Record<CommandName, object>> = {
 
 /** They change the connections or the window, read no keys, or require the focus in a list. */
 const skipped: readonly CommandName[] = [
-  ...(['addConnection', 'editConnection', 'renameConnection', 'removeConnection', 'connect', 'disconnect'] as const),
-  ...(['retryConnection', 'setEncryptionConfiguration', 'setKmsPlugin', 'showLog', 'openSettings'] as const),
-  ...(['startAutoRefresh', 'stopAutoRefresh', 'openAsFolder', 'deleteSelected', 'renameSelected'] as const),
+  ...(['addConnection', 'editConnection', 'removeConnection', 'connect', 'disconnect'] as const),
+  ...(['setEncryptionConfiguration', 'setKmsPlugin', 'showLog', 'openSettings'] as const),
+  ...(['toggleAutoRefresh', 'openAsFolder'] as const),
   ...(['dismissResult', 'groupByNamespace', 'showKeysAsStored'] as const),
   'openSample',
   // These exist only after a document was opened.

@@ -268,12 +268,12 @@ describe('documents of Kubernetes', function () {
       const document = await open(deployment);
       const { uri } = document;
       assert.doesNotMatch(document.getText(), /managedFields/);
-      await vscode.commands.executeCommand(commands.showManagedFields, uri);
+      await vscode.commands.executeCommand(commands.toggleManagedFields, uri);
       await eventually('managedFields', () => assertIncludes(document.getText(), 'managedFields'));
       await setReplicas(document, 2);
       await answering(this, [], async () => assert.equal(await document.save(), true));
       assert.match(document.getText(), /managedFields/);
-      await vscode.commands.executeCommand(commands.hideManagedFields, uri);
+      await vscode.commands.executeCommand(commands.toggleManagedFields, uri);
       await eventually('managedFields to be hidden', () => !document.getText().includes('managedFields'));
       assert.ok(((await objectOf(deployment)).metadata as JsonObject).managedFields);
     });
@@ -281,7 +281,7 @@ describe('documents of Kubernetes', function () {
     it('stay where they are while there are unsaved changes', async () => {
       const document = await open(deployment);
       await setReplicas(document, 2);
-      await vscode.commands.executeCommand(commands.showManagedFields, document.uri);
+      await vscode.commands.executeCommand(commands.toggleManagedFields, document.uri);
       assert.doesNotMatch(document.getText(), /managedFields/);
       assert.equal(document.isDirty, true);
     });

@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
-import { etcdctlForKey, type KeyCommand, type Shell } from '../../../src/vscode/keys/etcdctlForKey';
+import { etcdctlForKey, type KeyCommand, type Shell } from '../../../src/vscode/agents/etcdctlForKey';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { runInPowerShell } from '../../support/powerShell';
 

@@ -11,7 +11,7 @@ From the command palette (F1):
 - **etcd: Watch…** and a prefix. Then change a ConfigMap and save it: the list shows what changed.
 - **etcd: Show Member Dashboard** and **etcd: Run Health Check**.
 - **etcd: Audit Encryption at Rest…**: which Secrets are stored as plaintext, and which are encrypted with what key.
-- **etcd: Go to Key…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
+- **etcd: Search Keys…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
 - **etcd: New Key…**, type \`hello\`, write something and save.
 
 Without any cluster, **etcd: Open Snapshot File…** opens a backup the same way.
@@ -27,7 +27,7 @@ From the command palette (F1):
 - **etcd: Search Keys…** and a part of a name. Or expand \`/registry\`, then \`secrets\` and a namespace, and click a Secret.
 - **etcd: Browse at Revision…**: the cluster as it was before.
 - **etcd: Audit Encryption at Rest…**: which Secrets are stored as plaintext, and which are encrypted with what key.
-- **etcd: Go to Key…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
+- **etcd: Search Keys…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
 - **etcd: Snapshot Status**: revision, size, members and leases.
 
 To write, watch and check the health of members, install etcd, set \`ETCD_BIN\` to the folder that has \`etcd\` and \`etcdctl\`, and

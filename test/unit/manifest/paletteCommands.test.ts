@@ -42,24 +42,26 @@ describe('the command palette', () => {
     assert.ok(paletteCommands.length <= 45, `${paletteCommands.length} commands`);
   });
 
+  it('is a part of at most 120 commands', () => {
+    assert.ok(declaredCommands.length <= 120, `${declaredCommands.length} commands`);
+  });
+
   it('finds each task by the words of users, before the first connection too', () => {
     const meant = {
       backup: 'Save Snapshot…',
       restore: 'Restore Plan…',
       undelete: 'Show Deleted Keys',
       'who changed': 'Show History…',
-      members: 'Show Member Dashboard',
+      member: 'Show Member Dashboard',
       quota: 'Free Space…',
       'disk full': 'Free Space…',
-      certificate: 'Run Health Check',
-      slow: 'Run Health Check',
       secret: 'Audit Encryption at Rest…',
     };
     const titles = palette(contextKeys.noConnections, contextKeys.noSnapshots);
     const tasks = allTasks({ [contextKeys.noConnections]: true, [contextKeys.noSnapshots]: true });
     for (const [typed, title] of Object.entries(meant)) {
       assert.ok(
-        titles.some(each => each.startsWith(title) && each.includes(typed)),
+        titles.some(each => each.startsWith(title) && each.toLowerCase().includes(typed)),
         typed,
       );
       assert.ok(
@@ -99,14 +101,10 @@ describe('All Tasks…', () => {
   });
 
   it('omits what does not apply to the active editor or to the views', () => {
-    const context = {
-      resource: 'file:///a',
-      resourceScheme: 'file',
-      [contextKeys.documentsHidingFields]: ['etcd://a/b'],
-    };
+    const context = { resource: 'file:///a', resourceScheme: 'file', [contextKeys.managedDocuments]: ['etcd://a/b'] };
     const ids = offered({ ...context, [contextKeys.noSnapshots]: true });
     assert.ok(ids.includes(commands.compact));
-    for (const name of ['openAs', 'showManagedFields', 'applyReplacements', 'closeSnapshot', 'copyKey'] as const) {
+    for (const name of ['openAs', 'toggleManagedFields', 'applyReplacements', 'closeSnapshot', 'copyKey'] as const) {
       assert.ok(!ids.includes(commands[name]), name);
     }
   });

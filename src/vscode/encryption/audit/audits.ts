@@ -22,7 +22,6 @@ import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { saveResult } from '../../shared/dialogs/saveReport';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import { isConnectionTarget } from '../../shared/targets/keyTarget';
 import { createConfiguration } from '../keyRollout/createConfiguration';
 import { auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
@@ -69,13 +68,6 @@ export class Audits implements Disposable {
       chosen &&
       (await chooseConfiguration(this.services, { ...chosen, ...(offered && { configurationFile: offered }) }));
     this.start(request);
-  }
-
-  /** Shows the tab of a connection's last audit. If the tab was closed, starts a new audit. */
-  async show(target: unknown): Promise<void> {
-    if (!isConnectionTarget(target) || !this.tabs.reveal(target.connectionId)) {
-      await this.audit(target);
-    }
   }
 
   /** Shows the result of an earlier window in the status bar. */
@@ -242,10 +234,6 @@ function auditStatus(connectionId: string, { level, sentence, summary, at }: Sav
     isOutage: false,
     icon: icons[level],
     checkedAt: at,
-    command: {
-      command: commands.showEncryptionAudit,
-      title: l10n.t('Show Encryption Audit'),
-      arguments: [{ connectionId }],
-    },
+    command: { command: commands.showOverview, title: l10n.t('Open Overview'), arguments: [{ connectionId }] },
   };
 }

@@ -166,7 +166,8 @@ export class ClusterStatus extends DisposableOwner {
       text,
       tooltip: others.length > 0 ? listTooltip(standings) : tooltipOf(verdicts),
       label: l10n.t('etcd cluster {0}', text),
-      command: more > 0 ? { command: commands.showAllClusters, title: l10n.t('All Clusters') } : details,
+      command:
+        more > 0 ? { command: commands.showOverview, arguments: ['all'], title: l10n.t('All Clusters') } : details,
       // The result of a closed connection is outdated, so it has no color.
       background: urgency === 'outage' ? 'error' : ['threat', 'findings'].includes(urgency) ? 'warning' : undefined,
     });
@@ -175,12 +176,12 @@ export class ClusterStatus extends DisposableOwner {
 
 function listTooltip(standings: readonly RankedCluster[]): vscode.MarkdownString {
   const tooltip = new vscode.MarkdownString('', true);
-  tooltip.isTrusted = { enabledCommands: [commands.showAllClusters] };
+  tooltip.isTrusted = { enabledCommands: [commands.showOverview] };
   for (const line of firstTexts(standings, maxNamed, ({ name, summary }) => `${shortened(name)}: ${summary}`)) {
     appendPlainText(tooltip.appendMarkdown('- '), line).appendMarkdown('\n');
   }
   return tooltip.appendMarkdown(
-    `\n${commandLink({ command: commands.showAllClusters, title: l10n.t('All Clusters') })}`,
+    `\n${commandLink({ command: commands.showOverview, arguments: ['all'], title: l10n.t('All Clusters') })}`,
   );
 }
 

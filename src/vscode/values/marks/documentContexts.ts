@@ -17,8 +17,7 @@ type Group = readonly [key: ContextKey, belongs: (facts: DocumentFacts, uri: vsc
  */
 export function keepDocumentContexts(bases: DocumentStates, permissions: EditPermissions): Disposable {
   const groups: readonly Group[] = [
-    [contextKeys.documentsHidingFields, ({ managedFields }) => managedFields === 'hidden'],
-    [contextKeys.documentsShowingFields, ({ managedFields }) => managedFields === 'shown'],
+    [contextKeys.managedDocuments, ({ managedFields }) => managedFields !== undefined],
     [
       contextKeys.secretDocuments,
       (facts, { query }) => hasEncodedData(facts) && facts.keyValue !== undefined && query === '',

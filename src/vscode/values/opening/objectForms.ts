@@ -46,12 +46,12 @@ function idOf(uri: vscode.Uri): string {
 export function toggleManagedFields(
   forms: ObjectForms,
   fileSystem: FileChanges,
-  { hide, uri = vscode.window.activeTextEditor?.document.uri }: { readonly hide: boolean; readonly uri?: unknown },
+  uri: unknown = vscode.window.activeTextEditor?.document.uri,
 ): void {
   if (!(uri instanceof vscode.Uri) || uri.scheme !== keyScheme) {
     throw new EtcdscopeError('key.invalid');
   }
-  chooseForm(forms, fileSystem, uri, { hideManagedFields: hide });
+  chooseForm(forms, fileSystem, uri, { hideManagedFields: !forms.formOf(uri).hideManagedFields });
 }
 
 /**
