@@ -42,7 +42,8 @@ class Heading {
     // The last fact is the time of the figures.
     setText(this.facts, [name, ...known.slice(-1)].join(' · '));
     this.facts.title = [name, ...known].join(' · ');
-    this.notes.show(problem === undefined ? [] : [{ level: phase === 'failed' ? 'bad' : 'warning', text: problem }]);
+    const level = phase === 'failed' ? 'bad' : phase === 'closed' ? 'information' : 'warning';
+    this.notes.show(problem === undefined ? [] : [{ level, text: problem }]);
   }
 }
 

@@ -125,7 +125,7 @@ export interface TileView {
 }
 
 export interface DashboardView {
-  readonly phase: 'connecting' | 'live' | 'failed';
+  readonly phase: 'connecting' | 'live' | 'failed' | 'closed';
   readonly connectionId: string;
   /** The name of the connection. */
   readonly name: string;

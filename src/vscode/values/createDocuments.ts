@@ -113,7 +113,10 @@ export function createDocuments(
     checkEdits({ atRest, connections, log, bases, problems }),
     vscode.languages.registerDocumentSymbolProvider(
       // VS Code has its own outline for JSON.
-      ['yaml', 'etcd-secret-yaml', 'etcd-secret-json'].map(language => ({ scheme: keyScheme, language })),
+      ['yaml', 'etcd-yaml', 'etcd-json', 'etcd-secret-yaml', 'etcd-secret-json'].map(language => ({
+        scheme: keyScheme,
+        language,
+      })),
       { provideDocumentSymbols: documentSymbols },
     ),
     vscode.languages.registerHoverProvider({ scheme: keyScheme }, { provideHover: certificateHover }),

@@ -124,6 +124,10 @@ describe('saving documents', function () {
       try {
         const { revision } = await cluster.put('/save/auto.yaml', 'a: 1\n');
         const document = await openEditor(uriOf('/save/auto.yaml'));
+        await eventually('a language without Auto Save', () => document.languageId === 'etcd-yaml');
+        assert.equal(vscode.workspace.getConfiguration('files', document).get('autoSave'), 'off');
+        // The user can choose any language.
+        await vscode.languages.setTextDocumentLanguage(document, 'yaml');
         await typeText(document, 'a: 2\n');
         await eventually('Auto Save to try', () => assertIncludes(saves, vscode.TextDocumentSaveReason.AfterDelay));
         await typeText(document, 'a: 3\n');

@@ -188,8 +188,10 @@ export class DashboardPanel implements Disposable {
   }
 
   private show(): void {
+    const { state } = this.watch;
     this.lastView = {
-      phase: this.watch.state.phase,
+      phase:
+        state.phase === 'failed' && hasCode(state.error, 'cancelled', 'connection.closed') ? 'closed' : state.phase,
       connectionId: this.connectionId,
       name: this.connectionName,
       isWritable: this.services.connections.find(this.connectionId)?.configuration.readOnly !== true,

@@ -1,9 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
+import { showInformationMessage } from '../../shared/dialogs/dialogs';
 
 /**
  * Returns the reader for a file that VS Code reads. VS Code also reads files without any user action, such as documents that it
@@ -47,6 +50,38 @@ export function requireConsent(connections: Pick<Connections, 'find'>, uri: vsco
   if (connection && connection.state.kind !== 'connected' && isAskedByWorkspace) {
     throw notConnected(connection);
   }
+}
+
+/** By connection, so that all of its tabs share one message. */
+const offers = new Map<string, Promise<unknown>>();
+
+/**
+ * Waits until the user has connected, or has closed the message that offers it. A tab that is restored in Restricted Mode waits for this,
+ * because VS Code shows a failed read as "an unexpected error".
+ */
+export async function offerToConnect(connections: Connections, connectionId: string): Promise<void> {
+  const connection = connections.find(connectionId);
+  if (connection?.state.kind === 'disconnected' && !offers.has(connectionId)) {
+    const disposables = new DisposableStore();
+    const connected = new Promise<void>(resolve => {
+      disposables.add(
+        connections.onDidChangeState(() => connections.find(connectionId)?.state.kind === 'connected' && resolve()),
+      );
+    });
+    const message = l10n.t(
+      "'{0}' is not connected: Restricted Mode does not connect automatically.",
+      shortened(connection.configuration.name),
+    );
+    const answered = showInformationMessage(message, l10n.t('Connect')).then(
+      answer => answer && vscode.commands.executeCommand(commands.connect, { connectionId }),
+    );
+    disposables.add({ dispose: () => offers.delete(connectionId) });
+    offers.set(
+      connectionId,
+      Promise.race([connected, answered]).finally(() => disposables.dispose()),
+    );
+  }
+  await offers.get(connectionId);
 }
 
 function notConnected({ configuration }: Connection): vscode.FileSystemError {

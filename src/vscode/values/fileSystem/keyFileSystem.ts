@@ -8,11 +8,11 @@ import { isEditError } from '../../../core/kubernetes/encode/editError';
 import type { Connections } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import type { Services } from '../../shared/services';
-import { findOpenDocument, isOpenAsNotebook } from '../openDocuments';
+import { findOpenDocument, hasEditor, isOpenAsNotebook } from '../openDocuments';
 import { digestOfText, editionOf } from '../saving/edition';
 import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
 import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
-import { fileReader, requireConsent } from './fileReader';
+import { fileReader, offerToConnect, requireConsent } from './fileReader';
 import { explainUnreadable, fileSystemError } from './fileSystemError';
 import type { KeyFileSystemParts } from './fileSystemParts';
 import { FileWriter, type WriteOptions } from './fileWriter';
@@ -237,6 +237,9 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     task: () => Promise<T>,
     didFail?: (failure: vscode.FileSystemError, error: unknown) => void,
   ): Promise<T> {
+    if (!vscode.workspace.isTrusted && hasEditor(uri.toString()) && !findOpenDocument(uri.toString())) {
+      await offerToConnect(this.services.connections, uri.authority);
+    }
     requireConsent(this.services.connections, uri);
     try {
       return await task();

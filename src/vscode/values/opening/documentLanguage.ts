@@ -7,6 +7,7 @@ import { binaryLanguage } from '../../../manifest/ids';
 import { numberText, shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument } from '../openDocuments';
+import { hasAutoSave } from '../saving/automaticSaves';
 import type { DocumentFacts, DocumentLanguage } from './loadedDocument';
 
 /**
@@ -29,6 +30,8 @@ type GivenLanguage =
   | GuessedLanguage
   | DocumentLanguage
   | typeof valueLanguage
+  | 'etcd-yaml'
+  | 'etcd-json'
   | (typeof secretLanguages)[DocumentLanguage];
 
 /** Languages that are as suitable as the given one. The user may have set them. */
@@ -66,12 +69,23 @@ function languageOf(facts: DocumentFacts, document: vscode.TextDocument): GivenL
   const { entry, isSecret, protection } = facts;
   const language = facts.language ?? languageOfText(document);
   if (!isSecret && !protection) {
-    return language;
+    return languageWithoutAutoSave(document.uri, language ?? document.languageId) ?? language;
   }
   // Without a language of ours, the document has that of its name, or already a protected one.
-  const format = language ?? document.languageId.replace(/^etcd-secret-/, '');
+  const format = language ?? document.languageId.replace(/^etcd-(secret-)?/, '');
   const hasOwn = Object.hasOwn(secretLanguages, format) && (facts.language !== undefined || !entry);
   return hasOwn ? secretLanguages[format as DocumentLanguage] : valueLanguage;
+}
+
+/**
+ * Returns one of our languages, whose defaults turn Auto Save off; undefined if it is off already. VS Code has no such setting for a file
+ * system, and shows every refused save as an error.
+ */
+function languageWithoutAutoSave(uri: vscode.Uri, languageId: string): GivenLanguage | undefined {
+  if (languageId.startsWith('etcd-') || !hasAutoSave({ uri, languageId })) {
+    return undefined;
+  }
+  return languageId === 'yaml' || languageId === 'json' ? `etcd-${languageId}` : valueLanguage;
 }
 
 /**

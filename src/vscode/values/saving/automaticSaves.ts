@@ -55,6 +55,6 @@ export class AutomaticSaves extends DisposableOwner {
   }
 }
 
-function hasAutoSave(document: vscode.TextDocument): boolean {
+export function hasAutoSave(document: Pick<vscode.TextDocument, 'uri' | 'languageId'>): boolean {
   return vscode.workspace.getConfiguration('files', document).get('autoSave') !== 'off';
 }
