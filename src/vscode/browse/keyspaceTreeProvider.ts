@@ -1,4 +1,5 @@
 import * as vscode from 'vscode';
+import { RecentMap } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf, isKine } from '../shared/connections/connection';
@@ -9,7 +10,7 @@ import type { KeyspaceModel } from './keyspaceModel';
 import type { RowTraits } from './levelItem';
 import { LevelRequests } from './levelRequests';
 import type { PlainKeyspaces } from './plainKeyspaces';
-import { type GroupNode, isParentNode, type TreeNode } from './treeNode';
+import { type GroupNode, isParentNode, nodeId, type TreeNode } from './treeNode';
 
 const load = () => import('./rows');
 
@@ -17,6 +18,8 @@ const load = () => import('./rows');
 const allClusters: GroupNode = { kind: 'group', connectionId: '', group: '' };
 /** The number of clusters from which it is shown. The rows of two are read as fast as their summary. */
 const manyClusters = 3;
+
+const maxExpanded = 200;
 
 /** Provides the rows of the model to VS Code as tree items. */
 export class KeyspaceTreeProvider extends DisposableOwner implements vscode.TreeDataProvider<TreeNode> {
@@ -26,6 +29,8 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   private readonly requests = new LevelRequests<TreeNode>(node => this.changes.fire(node));
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
+  /** VS Code forgets that a row is expanded if its parent changes, as when a first key beside `/registry/` makes `/` the top row. */
+  readonly expanded = new RecentMap<string, true>(maxExpanded);
   readonly onDidChangeTreeData = this.changes.event;
 
   constructor(
@@ -58,6 +63,15 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       const above = this.connections.all.filter(isCluster).length < manyClusters ? [] : [allClusters];
       return [...above, ...new Set(this.model.roots().map(row => this.getParent(row) ?? row))];
     }
+    if (node.kind === 'prefix' && this.model.parent(node)?.kind === 'connection') {
+      // A top row stands for a chain of directories, each of which can become a row.
+      const { prefix } = node;
+      for (const [index, byte] of prefix.subarray(0, maxExpanded).entries()) {
+        if (byte === prefix.at(-1)) {
+          this.expanded.set(nodeId({ ...node, prefix: prefix.subarray(0, index + 1) }), true);
+        }
+      }
+    }
     if (node.kind === 'group') {
       if (node.scope) {
         return (await load()).rowsOfScope(node.scope, this.services.log);
@@ -80,6 +94,9 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     const connection = this.connections.find(node.connectionId);
     if (connection && this.plain.isPlain(connection)) {
       item.contextValue &&= `${item.contextValue} plain`;
+    }
+    if (node.kind === 'prefix' && this.expanded.get(nodeId(node))) {
+      item.collapsibleState = vscode.TreeItemCollapsibleState.Expanded;
     }
     return item;
   }

@@ -17,6 +17,7 @@ import {
   isParentNode,
   isTreeNode,
   type LoadMoreNode,
+  nodeId,
   rowMimeType,
   type TreeNode,
 } from './treeNode';
@@ -97,8 +98,18 @@ export class KeyspaceView implements Disposable {
     this.disposables.add(connections.onDidChangeState(connection => this.openConnection(connection)));
     this.disposables.add(connections.onDidChangeList(() => this.followShown()));
     this.disposables.add(this.view.onDidChangeVisibility(() => this.followShown()));
-    this.disposables.add(this.view.onDidCollapseElement(({ element }) => this.collapsed.add(element)));
-    this.disposables.add(this.view.onDidExpandElement(({ element }) => this.collapsed.delete(element)));
+    this.disposables.add(
+      this.view.onDidCollapseElement(({ element }) => {
+        this.collapsed.add(element);
+        this.provider.expanded.delete(nodeId(element));
+      }),
+    );
+    this.disposables.add(
+      this.view.onDidExpandElement(({ element }) => {
+        this.collapsed.delete(element);
+        this.provider.expanded.set(nodeId(element), true);
+      }),
+    );
     this.followShown();
     const whenShown = this.disposables.add(this.view.onDidChangeVisibility(() => this.connectOnceVisible(whenShown)));
     this.connectOnceVisible(whenShown);

@@ -38,7 +38,7 @@ describe('a tree that follows what others write', () => {
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
-    await quickInput(page).getByText('Add Connection (1/').waitFor();
+    await quickInput(page).getByText('Add Connection', { exact: true }).waitFor();
     await enterText(page, etcd.endpoints[0] ?? '');
     await quickInput(page).getByText('Add Connection (2/').waitFor();
     await enterText(page, 'shop');
@@ -103,6 +103,14 @@ describe('a tree that follows what others write', () => {
       [...new Set(await selections.jsonValue())].filter(name => name !== 'web-0'),
       ['api-0'],
     );
+  });
+
+  it('stays expanded when a key beside /registry changes the top row', async () => {
+    const { page } = workbench();
+    await somebodyElse.put(bytesFromText('/beside'), bytesFromText('1'));
+    await treeRow(page, 'web-3', { level: 6 }).waitFor();
+    await somebodyElse.delete(bytesFromText('/beside'));
+    await treeRow(page, 'web-3', { level: 5 }).waitFor();
   });
 
   it('is switched off again', async () => {
