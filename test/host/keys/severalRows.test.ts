@@ -110,9 +110,20 @@ describe('several selected rows', function () {
     return keyValues.map(({ key: name }) => Buffer.from(name).toString());
   };
 
-  const filter = (text: string) => {
-    Object.assign(vscode.window, { showInputBox: async () => text });
-    return reportAfter('Filter…');
+  const filter = async (value: string) => {
+    const { createQuickPick } = vscode.window;
+    const created = new Promise<vscode.QuickPick<vscode.QuickPickItem>>(resolve => {
+      const create = () => {
+        const pick = createQuickPick();
+        resolve(pick);
+        return pick;
+      };
+      Object.assign(vscode.window, { createQuickPick: create });
+    });
+    const filtered = reportAfter('Filter…');
+    (await created).value = value;
+    Object.assign(vscode.window, { createQuickPick });
+    await acceptUntilEnd(filtered);
   };
   const compareWithOther = async () => {
     choosing(/^Other$/);

@@ -7,7 +7,6 @@ import {
   type Side,
   unlistedText,
 } from '../../../capabilities/recovery';
-import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { compareBytes } from '../../../core/base/bytes';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isInNamespace, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
@@ -15,9 +14,10 @@ import { commands } from '../../../manifest/commands';
 import { keysText } from '../../../report/messageText';
 import { shownKey } from '../../../report/shownKey';
 import type { Connections } from '../../shared/connections/connection';
-import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
+import { showQuickPick } from '../../shared/dialogs/dialogs';
 import { pickSeveral } from '../../shared/dialogs/pickSeveral';
 import { saveText } from '../../shared/dialogs/saveText';
+import { pickFilter } from '../../shared/keyPicker/keyPicker';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import type { CopyTarget } from '../../shared/targets/copyTarget';
@@ -82,7 +82,7 @@ async function act(services: Services, action: string, page: ShownComparison): P
     case 'directory':
       return narrowed(byDirectory(connections, page)[index]);
     case 'filter':
-      return narrowed(await askFilter(page));
+      return narrowed(await askFilter(services, page));
     case 'select':
       return narrowed(await askKeys(connections, page));
     case 'compare':
@@ -115,11 +115,10 @@ async function comparedAgain(services: Services, { request, shown }: ShownCompar
   );
 }
 
-async function askFilter({ shown, etcdPrefixes }: ShownComparison): Promise<Part | undefined> {
-  const prompt = l10n.t('Parts of a key with * and ?, or as for kubectl: cm app-config, -n shop.');
-  const name = (await showInputBox({ title: l10n.t('Filter What Changed'), prompt }))?.trim();
-  const { matches } = keyQuery(name ?? '', etcdPrefixes);
-  return name ? { name, keys: shown.keys.filter(({ key }) => matches(key)) } : undefined;
+async function askFilter(services: Services, { shown, request }: ShownComparison): Promise<Part | undefined> {
+  const question = { title: l10n.t('Filter What Changed'), among: shown.keys.map(({ key }) => key) };
+  const filter = await pickFilter(services, request.right.connectionId, question);
+  return filter && { name: filter.text, keys: shown.keys.filter(({ key }) => filter.matches(key)) };
 }
 
 async function askKeys(connections: Connections, page: ShownComparison): Promise<Part | undefined> {

@@ -17,7 +17,6 @@ import {
   type SearchedSource,
 } from '../../../capabilities/recovery';
 import { areSameClusters } from '../../../capabilities/sameCluster';
-import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { type Source, withHeldStates } from '../../../capabilities/source';
 import { isOfKine } from '../../../capabilities/sourceFacts';
 import { emptyBytes, startsWithBytes } from '../../../core/base/bytes';
@@ -33,7 +32,8 @@ import { auditLogOf } from '../../shared/connections/auditLogs';
 import { connectedSource, otherFiles } from '../../shared/connections/connectedSource';
 import { type Connections, isReadOnly } from '../../shared/connections/connection';
 import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
-import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { showInformationMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { type KeyFilter, pickFilter } from '../../shared/keyPicker/keyPicker';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { isPrefixTarget, type KeysTarget } from '../../shared/targets/keyTarget';
@@ -50,8 +50,7 @@ interface Selection {
   readonly only?: { readonly keys: ReadonlySet<string>; readonly name: string };
   /** Set for an opened row: each key of this source has a row of its own. */
   readonly openedIn?: string;
-  /** A text for `keyQuery`. */
-  readonly text?: string;
+  readonly filter?: KeyFilter;
   readonly hasRoutine?: boolean;
 }
 
@@ -163,8 +162,8 @@ async function select(
   signal?: AbortSignal,
 ): Promise<Page> {
   const { etcdPrefixes, held } = found;
-  const { prefix, only, openedIn, text = '', hasRoutine } = selection;
-  const { matches } = keyQuery(text, etcdPrefixes);
+  const { prefix, only, openedIn, hasRoutine } = selection;
+  const { text = '', matches = () => true } = selection.filter ?? {};
   const matching = deletedRows(
     found.sources.filter(({ connectionId }) => connectionId === (openedIn ?? connectionId)),
     key => startsWithBytes(key, prefix) && (only?.keys.has(keyText(key)) ?? true),
@@ -214,9 +213,14 @@ async function act(services: Services, action: string, page: Page): Promise<Page
     case 'routine':
       return select(services, page, { ...selection, hasRoutine: true });
     case 'filter': {
-      const prompt = l10n.t('What was deleted? For example: app-config, cm -n shop, /app/');
-      const text = await showInputBox({ title: l10n.t('Deleted'), prompt, value: selection.text });
-      return text === undefined ? undefined : select(services, page, { ...selection, text: text.trim() });
+      const all = await select(services, page, { ...selection, filter: undefined });
+      const among = all.rows.flatMap(({ keys }) => keys.map(({ key }) => key));
+      const filter = await pickFilter(services, connectionId, {
+        title: l10n.t('Deleted'),
+        among,
+        text: selection.filter?.text,
+      });
+      return filter && select(services, page, { ...selection, filter });
     }
     case 'openLog':
     case 'openSnapshot':

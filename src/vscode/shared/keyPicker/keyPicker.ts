@@ -5,7 +5,7 @@ import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/rankedKeys';
 import { resolveName } from '../../../capabilities/search/resolveName';
 import type { Source } from '../../../capabilities/source';
-import { emptyBytes, hexFromBytes } from '../../../core/base/bytes';
+import { emptyBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted, throwUnless } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
@@ -40,6 +40,8 @@ export interface KeyQuestion {
   /** `existing` asks for a key or a directory, `past` for a key that can be deleted, and `watch` for any key or prefix. */
   readonly use: 'existing' | 'past' | 'watch';
   readonly placeholder?: string;
+  /** The keys to search instead of those of the store. */
+  readonly among?: readonly Uint8Array[];
   /** Returns the tasks to offer above the keys. */
   readonly tasksFor?: (text: string) => readonly PickerItem[];
 }
@@ -69,6 +71,25 @@ export async function pickKey(
   return kind === 'directory' || (kind === 'typed' && use === 'watch')
     ? { connectionId, prefix: key }
     : { connectionId, key };
+}
+
+export interface KeyFilter {
+  readonly text: string;
+  readonly matches: (key: Uint8Array) => boolean;
+}
+
+/** The same picker, for the keys of a page. The filter is the typed text, or exactly the key of a row. */
+export async function pickFilter(
+  services: Services,
+  connectionId: string,
+  question: Pick<KeyQuestion, 'title' | 'among' | 'text'>,
+): Promise<KeyFilter | undefined> {
+  const { configuration, etcdPrefixes } = services.connections.find(connectionId) ?? {};
+  const chosen =
+    configuration && (await new KeyPicker(services, configuration, { ...question, use: 'watch' }).choose());
+  return typeof chosen === 'string'
+    ? { text: chosen.trim(), matches: keyQuery(chosen.trim(), etcdPrefixes).matches }
+    : chosen && { text: keyText(chosen), matches: key => equalBytes(key, chosen) };
 }
 
 /** Milliseconds without typing before a level is listed. */
@@ -251,6 +272,12 @@ class KeyPicker {
       yield { last: problem ? informationItem(problem) : undefined };
       return;
     }
+    const { matches } = keyQuery(text, this.etcdPrefixes);
+    const among = this.question.among?.filter(key => matches(key));
+    if (among) {
+      yield { keys: among.slice(0, maxRankedKeys), last: lastItem(among, among.length > maxRankedKeys) };
+      return;
+    }
     if (this.question.tasksFor && !this.found) {
       // Tasks must not wait for a cluster that does not answer.
       yield {};
@@ -299,7 +326,7 @@ class KeyPicker {
       }
     }
     const { keys, hasMore } = found;
-    const last = hasMore ? moreItem() : keys.length === 0 ? informationItem(l10n.t('No key matches')) : undefined;
+    const last = lastItem(keys, hasMore);
     yield { completions, keys, last, readAt: oldest < startedAt ? oldest : undefined };
   }
 
@@ -328,7 +355,7 @@ class KeyPicker {
     const { completions, keys = [], last } = found;
     const rows = [
       ...(completions?.items ?? []),
-      ...keys.map(key => ({ ...itemOfMatch(key, this.etcdPrefixes), buttons })),
+      ...keys.map(key => ({ ...itemOfMatch(key, this.etcdPrefixes), ...(!question.among && { buttons }) })),
     ];
     // Enter accepts the first row: what is complete already, or else the first completion.
     const isTypedFirst = question.use === 'watch' || (completions?.isDirectory && question.use === 'existing');
@@ -365,6 +392,10 @@ class KeyPicker {
       isTyped: true,
     };
   }
+}
+
+function lastItem(keys: readonly Uint8Array[], hasMore: boolean): PickerItem | undefined {
+  return hasMore ? moreItem() : keys.length === 0 ? informationItem(l10n.t('No key matches')) : undefined;
 }
 
 function moreItem(): PickerItem {
