@@ -130,6 +130,19 @@ describe('findings and restores, with a real API server', function () {
     }
   });
 
+  it('bring back a namespace without what was deleted before it', async () => {
+    const { api } = plane;
+    const namespace = '/api/v1/namespaces/billing';
+    await api.create('/api/v1/namespaces', { metadata: { name: 'billing' } });
+    await Promise.all(['revoked', 'current'].map(name => api.create(`${namespace}/secrets`, { metadata: { name } })));
+    await api.delete(`${namespace}/secrets/revoked`);
+    await api.delete(namespace);
+    await eventually('the deletion', async () => !(await api.get(namespace)));
+    assert.match(await run('restore', 'ns/billing', '--yes', '--wait=0'), /before the namespace:\s'\S+revoked'/);
+    assert.ok(await api.get(`${namespace}/secrets/current`));
+    assert.equal(await api.get(`${namespace}/secrets/revoked`), undefined);
+  });
+
   it('show in the health check what makes the API server fail', async () => {
     const { api, etcd } = plane;
     assert.doesNotMatch(await run('health'), /cannot be decoded|cannot call|does not end/);
