@@ -1,4 +1,5 @@
 /** The icons of VS Code that pages use. esbuild turns each import into the text of the file (loader `text`). */
+
 import add from '@vscode/codicons/src/icons/add.svg';
 import arrowDown from '@vscode/codicons/src/icons/arrow-down.svg';
 import arrowLeft from '@vscode/codicons/src/icons/arrow-left.svg';
@@ -19,6 +20,7 @@ import exportIcon from '@vscode/codicons/src/icons/export.svg';
 import eye from '@vscode/codicons/src/icons/eye.svg';
 import eyeClosed from '@vscode/codicons/src/icons/eye-closed.svg';
 import fileBinary from '@vscode/codicons/src/icons/file-binary.svg';
+import history from '@vscode/codicons/src/icons/history.svg';
 import info from '@vscode/codicons/src/icons/info.svg';
 import loading from '@vscode/codicons/src/icons/loading.svg';
 import mortarBoard from '@vscode/codicons/src/icons/mortar-board.svg';
@@ -65,4 +67,5 @@ export const icons = {
   follow: arrowDown,
   compare: diff,
   pin,
+  history,
 } as const;

@@ -43,6 +43,7 @@ const toolbar = createToolbar({
   pause: () => host.post('pause'),
   resume: () => host.post('resume'),
   clear: () => host.post('clear'),
+  earlier: () => host.post('earlier'),
   putKey: () => host.post('putKey'),
   exportEvents: () => host.post('exportEvents'),
   follow: () => events.setFollowing(true),
@@ -142,7 +143,7 @@ function showEmptyText(): void {
     events.setEmptyText(l10n.t('The watch is starting…'), '');
   } else if (stateKind === 'empty') {
     events.setEmptyText(l10n.t('No key matches'), l10n.t('The watch shows one as soon as it is created.'));
-  } else if (stateKind === 'ended') {
+  } else if (stateKind === 'ended' || stateKind === 'closed') {
     events.setEmptyText(l10n.t('The watch ended'), l10n.t('New events do not appear here.'));
   } else if (stateKind === 'reconnecting') {
     events.setEmptyText(

@@ -10,6 +10,7 @@ export interface ToolbarActions {
   readonly pause: () => void;
   readonly resume: () => void;
   readonly clear: () => void;
+  readonly earlier: () => void;
   readonly putKey: () => void;
   readonly exportEvents: () => void;
   readonly follow: () => void;
@@ -36,6 +37,11 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
   const pause = iconButton({ label: l10n.t('Pause'), icon: icon(icons.pause), onClick: actions.pause });
   const resume = iconButton({ label: l10n.t('Resume'), icon: icon(icons.resume), onClick: actions.resume });
   const clear = iconButton({ label: l10n.t('Clear'), icon: icon(icons.clear), onClick: actions.clear });
+  const earlier = iconButton({
+    label: l10n.t('Show Earlier Events…'),
+    icon: icon(icons.history),
+    onClick: actions.earlier,
+  });
   const put = iconButton({ label: l10n.t('New Key…'), icon: icon(icons.add), onClick: actions.putKey });
   const save = iconButton({ label: l10n.t('Export…'), icon: icon(icons.export), onClick: actions.exportEvents });
   const follow = iconButton({ label: l10n.t('Follow new events'), icon: icon(icons.follow), onClick: actions.follow });
@@ -101,7 +107,7 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
     element: element(
       'div',
       { class: 'toolbar', role: 'toolbar', attributes: { 'aria-label': l10n.t('Watch') } },
-      element('div', { class: 'buttons' }, pause, resume, clear, put, save),
+      element('div', { class: 'buttons' }, pause, resume, clear, earlier, put, save),
       text,
       menus,
       renewals,

@@ -71,7 +71,7 @@ export interface PinView {
 }
 
 export interface StateView {
-  readonly kind: 'starting' | 'live' | 'empty' | 'reconnecting' | 'ended';
+  readonly kind: 'starting' | 'live' | 'empty' | 'reconnecting' | 'ended' | 'closed';
   /** A short label, for example `live` or `reconnecting (12 s)`. */
   readonly label: string;
   /** The revision that the watch has reached, or the reason why it ended. */
@@ -178,6 +178,7 @@ export const watch = contract({
       resume: nothing,
       clear: nothing,
       putKey: nothing,
+      earlier: nothing,
       exportEvents: nothing,
       continue: nothing,
       key: record({ id: count, action: oneOf(...keyActions) }),

@@ -13,7 +13,7 @@ import { replaceLine, save, waitForActiveTab, waitForDirty, waitForEditorText } 
 import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
-import { acceptInput, enterText, pick, quickInput, runCommand } from './support/quickInput';
+import { enterText, pick, quickInput, runCommand } from './support/quickInput';
 import {
   chooseFromContextMenu,
   expandRow,
@@ -65,7 +65,7 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
   it('adds one by its endpoint and shows the keyspace', async () => {
     const { page, pictures } = workbench();
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
-    await quickInput(page).getByText('Add Connection (1/').waitFor();
+    await quickInput(page).getByText('Add Connection', { exact: true }).waitFor();
     await enterText(page, etcd.endpoints[0] ?? '');
     await quickInput(page).getByText('Add Connection (2/').waitFor();
     await enterText(page, 'kubernetes-a');
@@ -95,9 +95,6 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
   it('finds the Secrets that are stored in plaintext', async () => {
     const { page } = workbench();
     await runCommand(page, 'etcd: Audit Encryption at Rest…');
-    await quickInput(page).getByText('configmaps').waitFor();
-    await acceptInput(page);
-    await pick(page, 'Without a Configuration');
     await panel().locator('.verdict-sentence', { hasText: 'Not encrypted: 9 of 25 Secrets' }).waitFor();
   });
 
@@ -113,7 +110,6 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     const { page } = workbench();
     await goToDirectory(page, '/registry/deployments/shop/');
     await chooseFromContextMenu(treeRow(page, 'web'), 'Watch…');
-    await pick(page, 'From Now On');
     await panel().locator('.state-live').waitFor();
     await openRow(treeRow(page, 'web'));
     await waitForEditorText(page, 'kind: Deployment');

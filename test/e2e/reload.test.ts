@@ -11,7 +11,7 @@ import { useWorkbench } from './support/journey';
 import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
 import { panelPage } from './support/panel';
 import { clickRow } from './support/pointer';
-import { acceptInput, enterText, pick, quickInput, runCommand } from './support/quickInput';
+import { enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { chooseFromContextMenu, openViewContainer, treeRow } from './support/tree';
 
 const key = '/registry/configmaps/default/kube-root-ca.crt';
@@ -153,7 +153,6 @@ describe('a reload of the window', function () {
     await runCommand(page, 'etcd: Watch…');
     await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/watched/');
-    await pick(page, 'From Now On');
     await panel().locator('.state-empty').waitFor();
     await put('/watched/first');
     await event('/watched/first').waitFor();
@@ -170,9 +169,6 @@ describe('a reload of the window', function () {
   it('says when an audit was made, and runs none', async () => {
     const { page, screenshot } = workbench();
     await runCommand(page, 'etcd: Audit Encryption at Rest…');
-    await quickInput(page).getByText('configmaps').waitFor();
-    await acceptInput(page);
-    await pick(page, 'Without a Configuration');
     const verdict = panel().locator('.verdict-sentence');
     await verdict.filter({ hasText: '9 of 25 Secrets' }).waitFor();
     await reload();

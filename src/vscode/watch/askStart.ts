@@ -18,13 +18,12 @@ const recent = 5 * 60 * 1000;
 /** Milliseconds to find out whether the times of revisions are known. A watch can also start while the cluster does not respond. */
 const maxWait = 1500;
 
-type Choice = 'now' | 'recent' | 'oldest' | 'revision';
+type Choice = 'recent' | 'oldest' | 'revision';
 
 /** Asks where to start the watch. Returns undefined if the user closed the list. */
 export async function askStart(services: Services, scope: WatchScope): Promise<WatchStart | undefined> {
   const timed = await timesOf(services, scope.connectionId);
   const items: readonly (vscode.QuickPickItem & { readonly choice: Choice })[] = [
-    { choice: 'now', label: l10n.t('From Now On'), iconPath: new vscode.ThemeIcon('play') },
     ...(timeProblem(Date.now() - recent, timed) === undefined
       ? [
           {
@@ -54,8 +53,6 @@ export async function askStart(services: Services, scope: WatchScope): Promise<W
     ignoreFocusOut: true,
   });
   switch (picked?.choice) {
-    case 'now':
-      return { from: 'now' };
     case 'oldest':
       return { from: 'oldest' };
     case 'recent':

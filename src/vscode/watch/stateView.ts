@@ -34,6 +34,9 @@ export function stateView(state: RunState, { sentence, summary, now, isEmpty }: 
       };
     }
     case 'ended':
+      if (hasCode(state.error, 'connection.closed')) {
+        return { kind: 'closed', label: l10n.t('not connected'), detail: '', next: 'continue' };
+      }
       if (state.error === undefined) {
         return { kind: 'ended', label: l10n.t('ended'), detail: '', next: 'continue' };
       }

@@ -19,6 +19,7 @@ import { watchEvents } from '../shared/settings';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { loadDescribeChange } from '../shared/values/messageTypes';
 import { actOnKey, type EventAction } from './actOnKey';
+import { askStart } from './askStart';
 import { Batcher } from './batcher';
 import { EarlierTimes } from './earlierTimes';
 import { noFilter } from './entryRing';
@@ -73,6 +74,8 @@ export class WatchPanel implements Disposable {
     private readonly scope: WatchScope,
     /** Distinguishes this watch from others of this window. */
     number: number,
+    /** Opens a second watch of the same keys. This one stays, because it can have events that were compacted since. */
+    openEarlier: (start: WatchStart) => void,
     restoredTab?: vscode.WebviewPanel,
   ) {
     this.mayConnect = restoredTab === undefined;
@@ -110,6 +113,11 @@ export class WatchPanel implements Disposable {
             resume: () => this.change(() => this.model.resume()),
             clear: () => this.change(() => this.model.clear()),
             putKey: () => void vscode.commands.executeCommand(commands.newKey, prefixTargetOf(scope)),
+            earlier: () =>
+              this.attempt(
+                'Choosing a start',
+                askStart(services, scope).then(start => start && openEarlier(start)),
+              ),
             exportEvents: () => this.attempt('Exporting events', this.export()),
             continue: () => {
               this.mayConnect = true;

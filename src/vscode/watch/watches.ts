@@ -8,7 +8,6 @@ import type { Services } from '../shared/services';
 import { keyRowsOf } from '../shared/targets/selectedRows';
 import type { EventAction } from './actOnKey';
 import { askReadableScope, askScope } from './askScope';
-import { askStart } from './askStart';
 import { watchOf } from './savedWatch';
 import { WatchPanel } from './watchPanel';
 import type { WatchStart } from './watchRun';
@@ -28,7 +27,7 @@ export class Watches extends DisposableOwner {
   }
 
   /**
-   * Asks for the scope, unless the target contains it, and for the start. Shows the watch in a separate tab; for several selected rows,
+   * Asks for the scope, unless the target contains it. Shows the watch in a separate tab; for several selected rows,
    * one tab each.
    */
   async ask(target: unknown, selected: unknown): Promise<void> {
@@ -45,16 +44,10 @@ export class Watches extends DisposableOwner {
       void showInformationMessage(l10n.t('A snapshot file does not change, so there is nothing to watch.'));
       return;
     }
-    const scope = await askReadableScope(this.services, asked);
-    const start = scope && (await askStart(this.services, scope));
-    if (!start) {
-      return;
-    }
-    this.open(scope, start);
-    for (const other of rows.slice(1)) {
+    for (const other of [asked, ...rows.slice(1)]) {
       const readable = await askReadableScope(this.services, other);
       if (readable) {
-        this.open(readable, start);
+        this.open(readable, { from: 'now' });
       }
     }
   }
@@ -78,7 +71,9 @@ export class Watches extends DisposableOwner {
 
   private open(scope: WatchScope, start: WatchStart, restoredTab?: vscode.WebviewPanel): void {
     const number = this.nextNumber++;
-    const panel = this.disposables.add(new WatchPanel(this.services, scope, number, restoredTab));
+    const panel = this.disposables.add(
+      new WatchPanel(this.services, scope, number, earlier => this.open(scope, earlier), restoredTab),
+    );
     this.panels.set(number, panel);
     panel.onDidDispose(() => {
       this.panels.delete(number);

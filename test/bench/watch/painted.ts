@@ -7,7 +7,7 @@ import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { panelPage } from '../../e2e/support/panel';
-import { enterText, pick, quickInput, runCommand } from '../../e2e/support/quickInput';
+import { enterText, quickInput, runCommand } from '../../e2e/support/quickInput';
 import { openViewContainer, treeRow } from '../../e2e/support/tree';
 import { openWorkbench } from '../../e2e/support/workbench';
 import { startEtcd } from '../../support/etcd';
@@ -50,7 +50,6 @@ export async function painted({ rate, seconds }: PaintedOptions): Promise<void> 
       await runCommand(page, 'etcd: Watch…');
       await quickInput(page).getByText('Use What Was Typed').waitFor();
       await enterText(page, prefix);
-      await pick(page, 'From Now On');
       const panel = panelPage(page);
       await panel.locator('.state-live, .state-empty').waitFor();
       await load(endpoint, rate, 1);

@@ -8,7 +8,7 @@ import { useWorkbench } from '../support/journey';
 import { bell, dialog, dialogText, notificationTexts, pressDialogButton } from '../support/messages';
 import { panelPage, waitForFit } from '../support/panel';
 import { clickRow } from '../support/pointer';
-import { acceptInput, enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { acceptInput, enterText, quickInput, runCommand } from '../support/quickInput';
 import { chooseFromMenu, expandRow, openViewContainer, treeRow, viewContainerTab } from '../support/tree';
 
 const narrow = { width: 620, height: 800 };
@@ -223,7 +223,6 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       await quickInput(page).getByText('Use What Was Typed').waitFor();
       assert.equal(await quickInput(page).locator('input').first().inputValue(), '/config/');
       await acceptInput(page);
-      await pick(page, 'From Now On');
       await panel().locator('.state-live').waitFor();
     });
 

@@ -4,7 +4,7 @@ import { findKine, kineBuildMilliseconds, type RunningKine, startKine } from '..
 import { closeAllEditors, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
-import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { enterText, quickInput, runCommand } from '../support/quickInput';
 import { contextMenuTitles, openRow, openViewContainer, revealRow, treeRow } from '../support/tree';
 
 describe('browsing a k3s without an etcd', () => {
@@ -55,7 +55,6 @@ describe('browsing a k3s without an etcd', () => {
     await runCommand(page, 'etcd: Watch…');
     await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/registry/');
-    await pick(page, 'From Now On');
     await panelPage(page).locator('.state-live').waitFor();
     await kine.write(bytesFromText('/registry/namespaces/shop'));
     await panelPage(page).getByRole('row').filter({ hasText: 'shop' }).waitFor();

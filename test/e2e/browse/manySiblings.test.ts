@@ -27,7 +27,7 @@ describe('an application’s etcd with many keys side by side', () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
-    await quickInput(page).getByText('Add Connection (1/').waitFor();
+    await quickInput(page).getByText('Add Connection', { exact: true }).waitFor();
     await enterText(page, etcd.endpoints[0] ?? '');
     await quickInput(page).getByText('Add Connection (2/').waitFor();
     await enterText(page, 'jobs');

@@ -136,7 +136,7 @@ describe('the form of a connection', function () {
     const { page } = workbench();
     const [url = ''] = etcd.endpoints;
     await runCommand(page, 'Add Connection…');
-    await quickInput(page).getByText('Add Connection (1/').waitFor();
+    await quickInput(page).getByText('Add Connection', { exact: true }).waitFor();
     await enterText(page, url.replace('https://', ''));
     await quickInput(page).getByText('Add Connection (2/4)').waitFor();
     await enterText(page, 'found');
@@ -151,7 +151,7 @@ describe('the form of a connection', function () {
   it('asks for the scheme where nothing answers', async () => {
     const { page } = workbench();
     await runCommand(page, 'Add Connection…');
-    await quickInput(page).getByText('Add Connection (1/').waitFor();
+    await quickInput(page).getByText('Add Connection', { exact: true }).waitFor();
     const [port] = await freePorts(1);
     await enterText(page, `127.0.0.1:${port}`);
     await quickInput(page).getByText(`127.0.0.1:${port} does not answer, so TLS cannot be detected.`).waitFor();

@@ -15,7 +15,7 @@ import { assertAccessible } from '../support/accessibility';
 import { closeAllEditors, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
-import { acceptInput, enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import { openViewContainer, treeRow } from '../support/tree';
 
 const configurationFile = join(repositoryRoot, 'test/fixtures/kubernetes-a/encryption.yaml.gz');
@@ -63,16 +63,10 @@ describe('proving encryption at rest', () => {
       .allTextContents();
 
   it('goes from the palette to a verdict', async () => {
-    const { page, screenshot, pictures } = workbench();
+    const { page, pictures } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'kubernetes-a').waitFor();
     await runCommand(page, 'etcd: Audit Encryption at Rest…');
-    await quickInput(page).getByText('configmaps').waitFor();
-    await screenshot('audit resources');
-    await acceptInput(page);
-    await quickInput(page).getByText('Without a Configuration').waitFor();
-    await screenshot('audit configuration');
-    await pick(page, 'Without a Configuration');
     await verdict().waitFor();
     assert.equal(await verdict().textContent(), 'Not encrypted: 9 of 25 Secrets');
     assert.equal(await panel().locator('.verdict').getAttribute('data-level'), 'bad');
@@ -143,12 +137,19 @@ describe('proving encryption at rest', () => {
       const { page, screenshot } = workbench();
       await closeAllEditors(page);
       await runCommand(page, 'etcd: Audit Encryption at Rest…');
+      await verdict().waitFor();
+      await panel().getByRole('button', { name: 'Resources…' }).click();
       await quickInput(page).getByText('configmaps').click();
       await quickInput(page).getByText('widgets.lab.example.com').click();
       await quickInput(page).getByRole('button', { name: 'OK' }).click();
+      await panel().locator('.share').getByRole('heading', { name: 'configmaps' }).waitFor();
+      await panel().getByRole('button', { name: 'Configuration…', exact: true }).click();
       await pick(page, 'Choose a File…');
       await pick(page, 'encryption.yaml');
-      await verdict().waitFor();
+      await panel()
+        .getByText(/not encrypted with the current key/)
+        .first()
+        .waitFor();
       await screenshot('encryption audit configuration');
       const resources = await panel().locator('.share').getByRole('heading').allTextContents();
       assert.deepEqual(resources, ['configmaps', 'widgets.lab.example.com', 'secrets']);
@@ -211,9 +212,11 @@ describe('proving encryption at rest', () => {
       const selected = (hasText: string) => grid().getByRole('row', { selected: true }).filter({ hasText });
       await closeAllEditors(page);
       await runCommand(page, 'etcd: Audit Encryption at Rest…');
+      await verdict().waitFor();
+      await panel().getByRole('button', { name: 'Resources…' }).click();
       await quickInput(page).getByText('configmaps').click();
       await quickInput(page).getByRole('button', { name: 'OK' }).click();
-      await pick(page, 'Without a Configuration');
+      await panel().locator('.share').getByRole('heading', { name: 'configmaps' }).waitFor();
       await filter().fill('map-');
       await rowCount(1000).waitFor();
       await grid().focus();
@@ -244,9 +247,6 @@ describe('proving encryption at rest', () => {
       );
       await closeAllEditors(page);
       await runCommand(page, 'etcd: Audit Encryption at Rest…');
-      await quickInput(page).getByText('configmaps').waitFor();
-      await acceptInput(page);
-      await pick(page, 'Without a Configuration');
       await treeRow(page, 'secrets').and(page.locator(':not([aria-label*="plaintext"])')).waitFor();
     });
   });

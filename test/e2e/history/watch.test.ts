@@ -68,9 +68,6 @@ describe('watching keys', () => {
     await runCommand(page, 'etcd: Watch…');
     await quickInput(page).getByText('Use What Was Typed').waitFor();
     await enterText(page, '/registry/');
-    await quickInput(page).getByText('From Now On').waitFor();
-    await screenshot('watch start');
-    await pick(page, 'From Now On');
     await panel().locator('.state-live').waitFor();
     await screenshot('watch empty');
   });
@@ -154,9 +151,8 @@ describe('watching keys', () => {
   it('says that it has ended where its beginning was compacted, and goes on behind the gap', async () => {
     const { page, screenshot } = workbench();
     await compact();
-    await runCommand(page, 'etcd: Watch…');
-    await quickInput(page).getByText('Use What Was Typed').waitFor();
-    await enterText(page, '/registry/');
+    await page.getByRole('tab', { name: /^Watch/ }).click();
+    await panel().getByRole('button', { name: 'Show Earlier Events…' }).click();
     // With "or Time", if times are known.
     const start = /From a Revision.*…/;
     await pick(page, start);

@@ -83,7 +83,7 @@ describe('the texts about a cluster without Kubernetes', function () {
       await askStart(services, { connectionId, prefix: bytes('/shop/') });
     });
     assert.match(shown[1] ?? '', /revision.* to \d+$/);
-    assert.deepEqual(shown.slice(2), ['From Now On', 'From the Oldest Revision', 'From a Revision…']);
+    assert.deepEqual(shown.slice(2), ['From the Oldest Revision', 'From a Revision…']);
   });
 
   it('say in a watch when a key expires, and that it has expired', async () => {

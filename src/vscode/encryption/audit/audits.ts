@@ -13,7 +13,8 @@ import {
 } from '../../../capabilities/encryption';
 import type { Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
-import { secretsPrefixes } from '../../../core/encryption/audit/storedResources';
+import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';
@@ -23,7 +24,7 @@ import { saveResult } from '../../shared/dialogs/saveReport';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { createConfiguration } from '../keyRollout/createConfiguration';
-import { auditInputs, chooseConfiguration } from './chooseConfiguration';
+import { auditedReader, auditInputs, chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { auditOf, savedAudit } from './savedAudit';
 import { auditedCluster, type TabAudit, viewOfAudit } from './tabAudit';
@@ -53,21 +54,26 @@ export class Audits implements Disposable {
     });
   }
 
-  /** Asks for the scope of an audit, and runs it in a separate tab. */
+  /** Audits the Secrets and the resources of the connection's policy. The tab has buttons for a different scope. */
   async audit(target: unknown): Promise<void> {
     const title = l10n.t('Audit Encryption at Rest');
     const connection = await chooseConnection(this.services, target, { title });
     if (!connection) {
       return;
     }
-    const connectionId = connection.configuration.id;
-    const chosen = await chooseResources(this.services, { connectionId, prefixes: secretsPrefixes() });
+    const {
+      id: connectionId,
+      encryptionPolicy,
+      encryptionConfigurationFile: configurationFile,
+    } = connection.configuration;
+    const reader = await auditedReader(this.services.connections, connectionId);
+    const scope = await policyPrefixes(reader, { secrets: [], ...encryptionPolicy }, await findRegistries(reader));
+    const request = { connectionId, configurationFile, ...scope };
     // That of a key rollout, for example. It is only offered, because any extension can call the command.
     const offered = isRecord(target) && typeof target.configurationFile === 'string' ? target.configurationFile : '';
-    const request =
-      chosen &&
-      (await chooseConfiguration(this.services, { ...chosen, ...(offered && { configurationFile: offered }) }));
-    this.start(request);
+    this.start(
+      offered ? await chooseConfiguration(this.services, { ...request, configurationFile: offered }) : request,
+    );
   }
 
   /** Shows the result of an earlier window in the status bar. */
