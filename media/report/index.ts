@@ -109,7 +109,6 @@ function keptSection(view: ReportSection): HTMLElement {
   }
   return drawn.of(view, () => {
     const made = drawSection(view);
-    made.classList.toggle('half', view.isHalf === true);
     made.classList.toggle('dimmed', view.isDimmed === true);
     return made;
   });

@@ -22,12 +22,11 @@ export function drawTasks(tasks: readonly ReportAction[], act: Act): HTMLElement
 }
 
 export function drawLines(lines: readonly ReportLine[], act: Act): HTMLElement {
-  const rows = lines.map(({ text, detail, share, action }) =>
+  const rows = lines.map(({ text, detail, action }) =>
     element(
       'li',
       {},
       element('span', { class: 'line-text', text, title: text }),
-      ...(share === undefined ? [] : [meter(share)]),
       element('span', { class: 'line-detail', text: detail }),
       ...(action ? [plainButton('link', action, act)] : []),
     ),

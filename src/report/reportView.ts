@@ -209,8 +209,6 @@ export interface ReportTile {
 export interface ReportLine {
   readonly text: string;
   readonly detail: string;
-  /** The length of a bar, between 0 and 1. */
-  readonly share?: number;
   readonly action?: ReportAction;
 }
 
@@ -226,8 +224,6 @@ export interface ReportSection {
   readonly taskId?: string;
   /** True if only the titles of its findings are displayed at first. */
   readonly isBrief?: boolean;
-  /** True if it shares a row with the next section, in a tab that is wide enough. */
-  readonly isHalf?: boolean;
   readonly isDimmed?: boolean;
   readonly text?: Prose;
   /** Only in a tab, and instead of all else. */

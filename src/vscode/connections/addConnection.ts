@@ -47,12 +47,15 @@ export async function askNewConnection({
       test,
     });
 
-  const draft = await runSteps<ConnectionDraft>({ name: '', endpoints: given }, ({ endpoints, tls }) => [
-    ...(given.length > 0 ? [] : [enterWhere]),
-    enterName,
-    ...(usesTls(endpoints) && !tls?.source ? [chooseCertificates] : []),
-    review,
-  ]);
+  const draft = await runSteps<ConnectionDraft>(
+    { name: '', endpoints: given, askBeforeFirstChange: true },
+    ({ endpoints, tls }) => [
+      ...(given.length > 0 ? [] : [enterWhere]),
+      enterName,
+      ...(usesTls(endpoints) && !tls?.source ? [chooseCertificates] : []),
+      review,
+    ],
+  );
   return draft && fieldsOf(draft);
 }
 

@@ -43,7 +43,7 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
   });
   if (draft !== undefined) {
     const isFirst = !services.connections.all.some(isCluster) && !services.memory?.get(hasAddedKey);
-    const id = await services.connectionSettings.add(draft.readOnly ? draft : { ...draft, askBeforeFirstChange: true });
+    const id = await services.connectionSettings.add(draft);
     if (isFirst) {
       void services.memory?.update(hasAddedKey, true);
       // Before connecting, which can take long: by then, the user may have opened something else.

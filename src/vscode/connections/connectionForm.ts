@@ -117,7 +117,7 @@ async function askAboutChanges(
 
 function choicesOf(
   draft: ConnectionDraft,
-  { acceptLabel, isNew }: FormOptions,
+  { acceptLabel }: FormOptions,
   showsAll: boolean,
 ): readonly (Choice<Action> | vscode.QuickPickItem)[] {
   const row = (value: Action, label: string, icon: string, description: string): Choice<Action> => ({
@@ -134,7 +134,11 @@ function choicesOf(
     value,
   });
   const none = l10n.t('none');
-  const asksFirst = !draft.readOnly && (isNew || draft.askBeforeFirstChange);
+  const changes = draft.readOnly
+    ? l10n.t('Never (read-only)')
+    : draft.askBeforeFirstChange
+      ? l10n.t('Ask first')
+      : l10n.t('Allowed');
   const first: (Choice<Action> | vscode.QuickPickItem)[] = [
     { label: acceptLabel, iconPath: new vscode.ThemeIcon('check'), value: 'done' },
     { label: l10n.t('Test Connection'), iconPath: new vscode.ThemeIcon('pulse'), value: 'test' },
@@ -150,10 +154,7 @@ function choicesOf(
       : []),
     row('username', l10n.t('User…'), 'person', draft.username || none),
     separator(l10n.t('Safety')),
-    {
-      ...mark('readOnly', l10n.t('Read-only'), draft.readOnly, l10n.t('Refuses every write on this connection')),
-      ...(asksFirst && { description: l10n.t('off, but asks before the first change to a Kubernetes cluster') }),
-    },
+    row('readOnly', l10n.t('Changes'), 'shield', changes),
     mark(
       'production',
       l10n.t('Production'),
@@ -243,6 +244,13 @@ async function askField(
     case 'delimiter':
       return askDelimiter(place, draft.delimiter);
     case 'readOnly':
+      // In turn: Ask first, Never, Allowed.
+      return {
+        value: {
+          readOnly: !draft.readOnly && draft.askBeforeFirstChange,
+          askBeforeFirstChange: !draft.readOnly && !draft.askBeforeFirstChange,
+        },
+      };
     case 'production':
     case 'connectOnStart':
       return { value: { [field]: !draft[field] } };

@@ -45,7 +45,8 @@ export async function runSteps<State>(
     if (step === undefined) {
       return state;
     }
-    const result = await step(state, { step: index + 1, totalSteps: steps.length, canGoBack: index > 0 });
+    // The first answer decides how many steps follow.
+    const result = await step(state, index === 0 ? {} : { step: index + 1, totalSteps: steps.length, canGoBack: true });
     if (result === undefined) {
       return undefined;
     }

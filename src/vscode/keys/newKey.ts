@@ -41,9 +41,7 @@ export async function newKey(services: Services, target: unknown): Promise<void>
   const prefix = keyText(parent);
   const text = await showInputBox({
     title: `${title}: ${shortened(connection.configuration.name)}`,
-    prompt: l10n.t(
-      'The full key. Nothing is written until you save. Write bytes that are not text as \\x00 to \\xff, and a backslash as \\\\.',
-    ),
+    prompt: l10n.t('The full key. Nothing is written until you save.'),
     value: prefix,
     valueSelection: [prefix.length, prefix.length],
     validateInput: keyNameValidation(services, connectionId, async key =>

@@ -30,7 +30,7 @@ describe('the story of a cluster @anyEtcd', () => {
       const story = await storyOf('1');
       assert.match(story, /before revision 3 is compacted/);
       assert.match(story, new RegExp(`/config/mode: slow → fast.+/services/a was deleted; its lease ${lease}`, 's'));
-      assert.match(await storyOf('3h'), /No revision is known for that time.+slow → fast/s);
+      assert.match(await storyOf('3h'), /The known history begins later.+slow → fast/s);
     } finally {
       store.close();
     }

@@ -38,7 +38,11 @@ export function fileOverview(status: ReportView, known: FileKnowledge): ReportVi
       { id: 'compareWith', label: l10n.t('Compare With…') },
       { id: 'planRestore', label: l10n.t('Restore…') },
     ],
-    sections: [{ title: l10n.t('At a Glance'), tiles }, taskSection('file'), ...status.sections],
+    sections: [
+      { title: l10n.t('At a Glance'), tiles },
+      taskSection('file'),
+      ...status.sections.map(section => ({ ...section, isFolded: status.verdict.level === 'good' })),
+    ],
   };
 }
 

@@ -6,7 +6,7 @@ import { conditionOf } from '../../../core/health/members/quorum';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
-import { ageText, andMore, keysText, numberText } from '../../../report/messageText';
+import { ageText, andMore, keysText } from '../../../report/messageText';
 import {
   pageAction,
   type ReportAction,
@@ -59,7 +59,6 @@ export interface ClusterKnowledge {
 const liveAge = 30_000;
 /** The number of further problems that the headline names. */
 const maxAlso = 2;
-const maxResources = 6;
 
 /** Returns the Overview of a cluster. */
 export function overviewView(known: ClusterKnowledge): ReportView {
@@ -71,7 +70,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   const [first, ...rest] = report?.sections ?? [];
   const findings = (!first?.isFolded && first?.findings) || [];
   const subject = state === 'kine' ? 'kine' : 'etcd';
-  const steppingBack = [taskSection(subject), changeSection(known), ...objectSection(health)];
+  const steppingBack = [taskSection(subject), changeSection(known)];
   const [tasks, ...lists] = steppingBack.map(section => ({ ...section, isDimmed: isBlocked }));
   // During an outage, the findings are expanded, so that the remedy is visible without a click.
   const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
@@ -275,33 +274,7 @@ function changeSection({ changes, now }: ClusterKnowledge): ReportSection {
   const action = { id: pageAction('story'), label: l10n.t('What Changed…') };
   return {
     title: l10n.t('Last Changes'),
-    isHalf: true,
     ...(changes.length === 0 && { text: [l10n.t('What you change in this window appears here, and can be undone.')] }),
     lines: [...own, { text: l10n.t('Changes by all clients'), detail: '', action }],
   };
-}
-
-/** Returns the resources with the most objects. The health check has counted them. */
-function objectSection(health: HealthOutcome | undefined): readonly ReportSection[] {
-  const facts = health?.kind === 'examined' ? health.facts : undefined;
-  const kubernetes = facts?.kubernetes?.value;
-  const all = (kubernetes?.resources ?? facts?.otherPrefixes?.value ?? []).toSorted((a, b) => b.count - a.count);
-  const most = all[0]?.count;
-  if (!most) {
-    return [];
-  }
-  const lines = all.slice(0, maxResources).map(({ resource, count }) => ({
-    // Built-in API groups are omitted, because kubectl accepts the resource without them.
-    text: (kubernetes ? resource.replace(/\..*\.k8s\.io$/, '') : resource) || l10n.t('Without a prefix'),
-    detail: numberText(count),
-    share: count / most,
-  }));
-  const browse = { id: 'revealInTree', label: l10n.t('Browse All') };
-  return [
-    {
-      title: kubernetes ? l10n.t('Objects') : l10n.t('Keys'),
-      isHalf: true,
-      lines: [...lines, { text: andMore(all.length - maxResources).join(), detail: '', action: browse }],
-    },
-  ];
 }

@@ -360,7 +360,7 @@ export function gapTexts({
     revision,
   );
   const unknown = l10n.t(
-    'No revision is known for that time, so this begins at revision {0}. The write-ahead log of a member can go back further.',
+    'The known history begins later than that, at revision {0}. The write-ahead log of a member can go back further.',
     revision,
   );
   return [...(isSinceUnknown ? [unknown] : []), ...(gap === 'compacted' ? [compacted] : other)];

@@ -80,7 +80,10 @@ async function askForCopies(configuration: ConnectionConfiguration): Promise<boo
   const [copy, again] = [l10n.t('Copy Command'), l10n.t('Read Again')];
   for (;;) {
     const answer = await showInformationMessage(
-      l10n.t('Only root can read the certificates on {0}, and sudo requires a password.', configuration.ssh ?? ''),
+      l10n.t(
+        'Only root can read the certificates on {0}, and sudo is missing or requires a password.',
+        configuration.ssh ?? '',
+      ),
       { modal: true, detail: l10n.t('Run this command there. It copies the files for you:\n\n{0}', command) },
       copy,
       again,

@@ -195,7 +195,7 @@ async function columnOf(
 }
 
 function cellText({ writers, isLikely, isExact, time }: FieldWrite): string {
-  const names = writers.join(' + ') || l10n.t('unknown');
+  const names = writers.join(' + ').replaceAll('kubectl-client-side-apply', 'kubectl apply');
   const room = maxName - Number(isLikely);
   const name = `${names.length > room ? `${names.slice(0, room - 1)}…` : names}${isLikely ? '?' : ''}`;
   const age = time ? `${isExact ? '' : '≥'}${durationText(Date.now() - time.to, 'narrow')}` : '';

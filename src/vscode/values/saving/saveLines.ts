@@ -32,7 +32,6 @@ export function bypassLines(
         ]
       : []),
     ...remarkLines(remarks.filter(({ code }) => !hidesRollout || code !== 'generation')),
-    l10n.t('You are asked once per connection and window, not for each object.'),
   ];
 }
 

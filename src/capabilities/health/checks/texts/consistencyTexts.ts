@@ -123,8 +123,8 @@ export const consistencyTexts: TextsOf<
             : l10n.t('{count} known issues in the versions in use, none of them urgent', { count: numberText(count) });
         }
         return count === 1
-          ? l10n.t('1 known issue in the versions in use')
-          : l10n.t('{count} known issues in the versions in use', { count: numberText(count) });
+          ? l10n.t('This version of etcd has 1 known issue: upgrade')
+          : l10n.t('This version of etcd has {count} known issues: upgrade', { count: numberText(count) });
       },
       said: ({ details: [version = ''] = [] }) => version,
       items: ({ advisories, notes }) => {
