@@ -9,6 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
+import { acceptUntilEnd } from '../connections/quickInput';
 import { chooseAction, reportAfter, showComparison } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { connectSoon, setConnections, untilConnected } from '../testConnections';
