@@ -239,11 +239,6 @@ export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
     return { deletions, since: this.compactRevision, revision: this.revision, isComplete };
   }
 
-  /** Returns the number of readable changes up to a revision. */
-  changesUpTo(revision: bigint): number {
-    return this.index.rowsUpTo(revision);
-  }
-
   /** Returns true if any of these revisions is an estimate, because the file does not say with which one it begins. */
   hasEstimates(from: bigint, to = from): boolean {
     const last = this.index.data.order.length - 1;
