@@ -173,7 +173,7 @@ describe('the member dashboard', function () {
     assert.match(failed.view?.problem ?? '', /does not trust the CA/);
     failed.dispose();
     const ended = open({ kind: 'disconnected' });
-    await eventually('the failed view', () => assert.equal(ended.view?.phase, 'failed'));
+    await eventually('the calm view', () => assert.equal(ended.view?.phase, 'closed'));
     assert.equal(ended.view?.problem, "'Watched' is not connected. Refresh connects it.");
     ended.dispose();
   });

@@ -33,14 +33,10 @@ const proofs: Readonly<Record<string, string>> = {
   copyKey: 'are copied to the clipboard line by line',
   copyName: 'are copied to the clipboard line by line',
   copyToConnection: 'are copied to another cluster, without keys that only begin like them',
-  copyToLeft: 'of a comparison are copied to the other side',
-  copyToRight: 'of a comparison are copied to the other side',
   deleteKeys: 'are deleted together after one question, and brought back together',
-  exportDifferenceManifests: 'are exported for kubectl apply together',
   exportKeys: 'are exported together',
   exportManifests: 'are exported for kubectl apply together',
   restoreFrom: 'are restored together from an earlier revision, and nothing else',
-  restoreKeys: 'of a comparison are restored together',
   watch: 'are watched together',
 };
 

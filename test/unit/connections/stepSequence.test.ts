@@ -12,7 +12,9 @@ function scripted(answers: FormAnswer<Partial<State>>[]) {
   const step =
     (label: string): Step<State> =>
     async (state, { step: number, totalSteps, canGoBack }) => {
-      asked.push(`${label} ${number}/${totalSteps}${canGoBack ? ' back' : ''} '${state.name}'`);
+      asked.push(
+        `${label} ${number ? `${number}/${totalSteps}` : 'unnumbered'}${canGoBack ? ' back' : ''} '${state.name}'`,
+      );
       const answer = answers.shift();
       if (answer === undefined || answer === 'back') {
         return answer;
@@ -29,7 +31,7 @@ describe('runSteps', () => {
     const { asked, step } = scripted([{ value: { name: 'a' } }, { value: { name: 'ab' } }]);
     const steps = [step('first'), step('second')];
     assert.deepEqual(await runSteps({ name: '' }, () => steps), { name: 'ab' });
-    assert.deepEqual(asked, ["first 1/2 ''", "second 2/2 back 'a'"]);
+    assert.deepEqual(asked, ["first unnumbered ''", "second 2/2 back 'a'"]);
   });
 
   it('goes back with all that was entered, in forms as well', async () => {
@@ -44,11 +46,11 @@ describe('runSteps', () => {
     const steps = [step('first'), step('second')];
     assert.deepEqual(await runSteps({ name: '' }, () => steps), { name: 'c' });
     assert.deepEqual(asked, [
-      "first 1/2 ''",
+      "first unnumbered ''",
       "second 2/2 back 'a'",
-      "first 1/2 'a'",
+      "first unnumbered 'a'",
       "second 2/2 back 'b'",
-      "first 1/2 'c'",
+      "first unnumbered 'c'",
       "second 2/2 back 'c'",
     ]);
   });
@@ -67,7 +69,7 @@ describe('runSteps', () => {
     assert.deepEqual(result, { name: 'done', secure: false });
     assert.deepEqual(
       asked.map(line => line.split(' ').slice(0, 2).join(' ')),
-      ['endpoints 1/2', 'certificates 2/3', 'endpoints 1/3', 'name 2/2'],
+      ['endpoints unnumbered', 'certificates 2/3', 'endpoints unnumbered', 'name 2/2'],
     );
   });
 

@@ -90,6 +90,6 @@ describe('the page Deleted', () => {
       isPartlyHeld: held.isFull,
     });
     assert.doesNotMatch(verdict.detail, /stay available/);
-    assert.match(String(notice), /Save a snapshot now/);
+    assert.match(String(notice), /Make a backup now/);
   });
 });
