@@ -12,6 +12,8 @@ export interface DeletionRequest {
   readonly key: Uint8Array;
   /** The revision that marked it. */
   readonly revision: bigint;
+  /** The revision that removed its key. */
+  readonly removedAt: bigint;
   /** Its `deletionTimestamp`, in milliseconds since 1970. */
   readonly time: number;
 }
@@ -25,7 +27,8 @@ export async function deletionRequest(
   key: Uint8Array,
   options: CallOptions,
 ): Promise<DeletionRequest | undefined> {
-  const writes = (await file.history(key, options)).slice(0, -1).slice(-maxWrites).reverse();
+  const history = await file.history(key, options);
+  const writes = history.slice(0, -1).slice(-maxWrites).reverse();
   let request: DeletionRequest | undefined;
   for (const { readRevision, modRevision: revision } of writes) {
     const stored = await readPast(file, key, { ...options, revision: readRevision });
@@ -33,7 +36,7 @@ export async function deletionRequest(
     if (time === undefined) {
       break;
     }
-    request = { key, revision, time };
+    request = { key, revision, removedAt: history.at(-1)?.modRevision ?? revision, time };
   }
   return request;
 }

@@ -7,7 +7,7 @@ import { type Capability, inputOf } from '../../capability';
 import { isOfKine } from '../../sourceFacts';
 import { deletionRequest } from './deletionRequest';
 import { readLogActivity } from './logActivity';
-import { deletedNamespaces, type LogActivityContent, logActivityView, maxNamespaces } from './logActivityView';
+import { deletedNamespaces, type LogActivityContent, logActivityView, maxGroups } from './logActivityView';
 import { estimatesText, fileProblemsOf, limitsOf, unconfirmedText } from './logProblems';
 
 export const logActivityCapability: Capability<'file', object, LogActivityContent> = {
@@ -23,8 +23,9 @@ export const logActivityCapability: Capability<'file', object, LogActivityConten
     const log = source.kind === 'wal' ? source.file : undefined;
     const text = log && unconfirmedText(log);
     const hasDeletion = log?.report.unconfirmed?.newest.isDeletion === true;
-    const namespaces = deletedNamespaces(timeline.lost).slice(0, maxNamespaces);
-    const requests = await Promise.all(namespaces.map(({ key }) => deletionRequest(file, key, { signal })));
+    const definitions = timeline.lost.filter(({ what }) => String(what).startsWith('customresourcedefinitions'));
+    const causes = [deletedNamespaces(timeline.lost), definitions].flatMap(keys => keys.slice(0, maxGroups));
+    const requests = await Promise.all(causes.map(({ key }) => deletionRequest(file, key, { signal })));
     return {
       requests: requests.filter(request => request !== undefined),
       name,

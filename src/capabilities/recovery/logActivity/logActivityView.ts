@@ -26,17 +26,17 @@ export interface LogActivityContent {
   readonly unconfirmed?: { readonly text: string; readonly hasDeletion: boolean };
   /** What the file cannot show, in sentences. */
   readonly limits: readonly string[];
-  /** For the deleted namespaces with most keys. */
+  /** For deleted namespaces and definitions. */
   readonly requests?: readonly DeletionRequest[];
   /** See `filesOf`; absent for the database of kine. */
   readonly files?: readonly string[] | undefined;
 }
 
 /** The maximum number of namespaces in the headline, and with commands. */
-export const maxNamespaces = 3;
+const maxNamespaces = 3;
 
 /** Maximum number of rows of the table. */
-const maxGroups = 50;
+export const maxGroups = 50;
 
 /** Keys that were deleted together: those of a namespace, or of a directory. */
 interface LostGroup {
@@ -55,15 +55,12 @@ export function deletedNamespaces(lost: readonly LostKey[]): readonly LostKey[] 
     .sort((a, b) => (keys.get(b.namespace) ?? 0) - (keys.get(a.namespace) ?? 0));
 }
 
-/** Returns the last revision before any of some keys was deleted, or was marked for deletion. */
+/** Returns the last revision before any of some keys was deleted at which no such request was pending: Kubernetes would complete it. */
 function revisionBefore(keys: readonly LostKey[], requests: readonly DeletionRequest[] = []): bigint {
-  const marked = requests.filter(request => keys.some(({ key }) => equalBytes(key, request.key)));
-  return (
-    [...marked, ...keys].reduce(
-      (first, { revision }) => (revision < first ? revision : first),
-      keys[0]?.revision ?? 1n,
-    ) - 1n
-  );
+  const first = keys.reduce((least, { revision }) => (revision < least ? revision : least), keys[0]?.revision ?? 1n);
+  return requests
+    .toSorted((a, b) => Number(b.revision - a.revision))
+    .reduce((at, { revision, removedAt }) => (revision <= at && at < removedAt ? revision - 1n : at), first - 1n);
 }
 
 /** Returns the groups of some deleted keys, the largest first. */
@@ -127,15 +124,18 @@ export function logActivityView(content: LogActivityContent): ReportView {
   const namespaces = groups.flatMap(({ keys }) => (keys.some(({ isNamespace }) => isNamespace) ? [keys] : []));
   const commands = namespaces.slice(0, maxNamespaces).flatMap(keys => {
     const { key, namespace = '' } = keys.find(({ isNamespace }) => isNamespace) as LostKey;
+    const request = requestOf(keys);
+    // As for `restore`, what was deleted before the namespace stays deleted.
+    const at = request ? request.revision - 1n : revisionBefore(keys);
     return [
-      `etcdscope manifests --namespace=${shellWord(namespace)} --at=${revisionBefore(keys, content.requests)} --include-secrets SOURCE`,
+      `etcdscope manifests --namespace=${shellWord(namespace)} --at=${at} --include-secrets SOURCE`,
       `etcdscope restore ${keyWord(key)} --from=FILE CLUSTER`,
     ];
   });
   const advice = l10n.t(
     'The first command prints the objects for kubectl apply, the second one writes them directly to etcd. SOURCE is --wal or --snapshot as for this report, FILE is each of these files, and CLUSTER is --endpoints or --connection.',
   );
-  const requested = namespaces.flatMap(keys => {
+  const requested = namespaces.slice(0, maxNamespaces).flatMap(keys => {
     const { time } = requestOf(keys) ?? {};
     return time === undefined
       ? []
@@ -153,7 +153,8 @@ export function logActivityView(content: LogActivityContent): ReportView {
     .map(({ name, keys }) => ({
       name: l10n.t('The deletions in {0}', name),
       revision: revisionBefore(keys, content.requests),
-    }));
+    }))
+    .filter(({ revision }, index, all) => all.findIndex(each => each.revision === revision) === index);
   const who = requested.length > 0 ? [l10n.t('Only the audit log of the API server records by whom.')] : [];
   const verdict = verdictOf(content);
   const notice = [content.unconfirmed?.text, content.estimates].filter(Boolean).join(' ');
