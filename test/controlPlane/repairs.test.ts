@@ -140,6 +140,7 @@ describe('findings and restores, with a real API server', function () {
     await eventually('the deletion', async () => !(await api.get(namespace)));
     assert.match(await run('restore', 'ns/billing', '--yes', '--wait=0'), /before the namespace:\s'\S+revoked'/);
     assert.ok(await api.get(`${namespace}/secrets/current`));
+    assert.match(await run('restore', 'ns/billing', '--yes', '--wait=0'), /nothing to restore/);
     assert.equal(await api.get(`${namespace}/secrets/revoked`), undefined);
   });
 

@@ -23,6 +23,7 @@ import { isSelected } from '../compare/comparisonRequest';
 import { maxListed } from '../compare/differenceList';
 import { deletionGroups, readLinks } from '../deleted/deletionGroups';
 import { type FoundDeletion, findDeleted } from '../deleted/findDeleted';
+import { revisionBeforeDeletions } from '../deleted/revisionBeforeDeletions';
 import { checkAfterRestoring } from './checkKept';
 import { definitionContent } from './definitionContent';
 import { fieldRestoration, revisionChoice } from './editedKey';
@@ -102,7 +103,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       !isState ||
       (revision === undefined &&
         source.kind === 'snapshot' &&
-        count === 0 &&
+        (count === 0 || (namespace !== undefined && !(await readKey(source.reader, key)))) &&
         !compared?.listed.some(({ kind }) => kind === 'deleted'));
     const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
     const { items: found, total } = await pageOf(deleted?.keys ?? [], { limit: maxListed });
@@ -163,26 +164,41 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   report: change => changeReport(restoreCapability.title, change),
 };
 
-/** Returns the keys that the deletion of a namespace has taken along, as in its row of the page Deleted; all keys if it still exists. */
+/** Returns the keys that the deletion of a namespace has taken along, as in its row of the page Deleted, and those deleted since. */
 async function deletedWith(
   namespace: Uint8Array,
   found: readonly FoundDeletion[],
-  { wholeReader, etcdPrefixes }: Source,
+  source: Source,
   { signal }: RunContext,
 ): Promise<{ readonly keys: readonly FoundDeletion[]; readonly note?: string }> {
-  const groups = deletionGroups(await readLinks(wholeReader, found, { signal }), etcdPrefixes);
-  const own = groups.find(({ keys }) => keys.some(({ key }) => equalBytes(key, namespace)));
+  const isNamespace = ({ key }: { readonly key: Uint8Array }) => equalBytes(key, namespace);
+  // A namespace that exists again still counts, or repeating the command would restore more than the first time.
+  const reader = source.kind === 'cluster' ? source.store : source.file;
+  const former =
+    found.length === 0 || found.some(isNamespace)
+      ? undefined
+      : (await reader.deletions(namespace, { signal })).deletions.findLast(isNamespace);
+  const all: readonly FoundDeletion[] = former
+    ? [
+        ...found,
+        { kind: 'deleted', key: namespace, leftRevision: former.revision - 1n, rightRevision: 0n, isExpired: false },
+      ]
+    : found;
+  const groups = deletionGroups(await readLinks(source.wholeReader, all, { signal }), source.etcdPrefixes);
+  const own = groups.find(({ keys }) => keys.some(isNamespace));
   if (!own) {
     return { keys: found };
   }
-  const earlier = groups.flatMap(group => (group === own || group.isRoutine ? [] : group.keys.map(({ key }) => key)));
+  const earlier = groups.flatMap(group => (group === own || group.isRoutine ? [] : group.keys));
+  const revision = await revisionBeforeDeletions(source, earlier, { signal });
   return {
     // The plan says why it omits expired keys.
-    keys: [...own.keys, ...found.filter(({ isExpired }) => isExpired)],
+    keys: [...own.keys.filter(each => !former || !isNamespace(each)), ...found.filter(({ isExpired }) => isExpired)],
     ...(earlier.length > 0 && {
       note: l10n.t(
-        'Not restored, because they were deleted before the namespace: {0}. To get them too, restore the namespace a second time.',
-        namesOf(earlier),
+        'Not restored, because they were deleted before the namespace: {0}. To get them too, restore them by name, or restore revision {1} of the namespace.',
+        namesOf(earlier.map(({ key }) => key)),
+        String(revision ?? earlier.at(-1)?.leftRevision),
       ),
     }),
   };
