@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { runCommandLine } from '../support/commandLine';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
 import { eventually } from '../support/eventually';
@@ -142,6 +145,16 @@ describe('findings and restores, with a real API server', function () {
     assert.ok(await api.get(`${namespace}/secrets/current`));
     assert.match(await run('restore', 'ns/billing', '--yes', '--wait=0'), /nothing to restore/);
     assert.equal(await api.get(`${namespace}/secrets/revoked`), undefined);
+  });
+
+  it('refuse an import that would break a list', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'import-'));
+    const file = join(folder, 'keys.jsonl');
+    await writeFile(file, JSON.stringify({ key: '/registry/serviceaccounts/default/a', value: 'hello' }));
+    assert.match(
+      await run('import', file, '--yes').finally(() => rm(folder, { recursive: true })),
+      /Nothing was written: the API server could not decode/,
+    );
   });
 
   it('show in the health check what makes the API server fail', async () => {

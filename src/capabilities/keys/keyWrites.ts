@@ -1,7 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { emptyBytes } from '../../core/base/bytes';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { keyText } from '../../core/keyspace/keyText';
 import { isHeldByOther } from '../../core/keyspace/locks';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '../../core/writes/changePlan';
@@ -15,6 +18,7 @@ import type { RunContext } from '../capability';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { valueCodec } from '../encryption/atRest/connectionCodec';
 import { describeWrite } from '../keyContent';
+import { breaksList } from '../values/documentFormat';
 import { applyingPlan, type PlanTexts } from './applyPlan';
 import { type ChangedCluster, undoLine } from './changedCluster';
 import { bypassLine, connectionLine, maxListedKeys } from './changeLines';
@@ -77,6 +81,17 @@ export async function keyWrites(
     : undefined;
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
+  for (const { key, value = emptyBytes } of keepsUids ? exact.changes : []) {
+    await yieldIfDue();
+    if (!isEncryptedAtRest(value) && breaksList(key, decodeValue(key, value), store.etcdPrefixes)) {
+      return refusedChange(
+        l10n.t(
+          'Nothing was written: the API server could not decode this value, and could not list its resource while {0} exists.',
+          quoted(key),
+        ),
+      );
+    }
+  }
   const different = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
   const unchanged = exact.unchanged + exact.changes.length - different.length;
   const returning = keepsUids

@@ -1,5 +1,8 @@
 import type { DecodedValue, Notation } from '../../core/kubernetes';
+import { corruptedObjectAt } from '../../core/kubernetes/corruption';
+import { hasWrongFieldType } from '../../core/kubernetes/fieldTypes';
 import type { MessageType } from '../../core/kubernetes/messages/messageType';
+import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { isHelmConfigMap } from '../../core/kubernetes/secrets/secretContent';
 
@@ -88,4 +91,16 @@ export function hasEncodedData(
 ): boolean {
   const { apiVersion, kind, object, hasRelease = isHelmConfigMap(object) } = value;
   return apiVersion === 'v1' && (kind === 'Secret' || hasRelease);
+}
+
+/** Returns true for a plaintext value that would make the API server fail to list the resource of its key. */
+export function breaksList(key: Uint8Array, value: DecodedValue, etcdPrefixes: EtcdPrefixes): boolean {
+  const described = describeRegistryKey(key, etcdPrefixes);
+  const kind = described?.what === 'customResource' ? undefined : kindOfResource(described?.resource ?? '');
+  return (
+    isListedByApiServer(key, etcdPrefixes) &&
+    (!isKubernetesObject(value) ||
+      corruptedObjectAt(described, value) !== undefined ||
+      (kind !== undefined && (kind !== value.kind || hasWrongFieldType(value))))
+  );
 }

@@ -3,17 +3,14 @@ import * as l10n from '@vscode/l10n';
 import { throwUnless } from '../../core/base/errors';
 import { removalOf } from '../../core/inspection/versions/releases';
 import { newestRelease } from '../../core/inspection/versions/removedVersions.generated';
-import { corruptedObjectAt } from '../../core/kubernetes/corruption';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../core/kubernetes/diff/formatChanges';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
 import { placeOfKey } from '../../core/kubernetes/encode/checkIdentity';
-import { hasWrongFieldType } from '../../core/kubernetes/fieldTypes';
 import { type FieldPath, isJsonObject, type JsonObject, textAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { pathText } from '../../core/kubernetes/problem';
-import { kindOfResource } from '../../core/kubernetes/references/objectKinds';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
 import { validateInThread } from '../../core/kubernetes/thread';
 import type { Validation } from '../../core/kubernetes/validation';
@@ -21,7 +18,7 @@ import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { firstTexts, shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';
 import { type ObjectSource, readDefinition, readNeighbors } from './clusterObjects';
-import { isKubernetesObject, isListedByApiServer, isObjectKey } from './documentFormat';
+import { breaksList, isKubernetesObject, isObjectKey } from './documentFormat';
 
 export interface Remark {
   readonly level: 'refused' | 'omitted' | 'unusual' | 'warning' | 'unchecked' | 'information';
@@ -65,10 +62,7 @@ export async function reviewWrite(
   const isObject = isKubernetesObject(edited);
   const stored = values.stored && objectOf(decodeValue(key, values.stored));
   const described = describeRegistryKey(key, etcdPrefixes);
-  if (
-    isListedByApiServer(key, etcdPrefixes) &&
-    (!isObject || corruptedObjectAt(described, edited) !== undefined || hasWrongType(described, edited))
-  ) {
+  if (breaksList(key, edited, etcdPrefixes)) {
     return { objection: 'undecodable', remarks: [], isKubernetes: true };
   }
   // Only an API server writes this protobuf, even if its prefix was not recognized.
@@ -125,12 +119,6 @@ function formatSentence(change: FormatChange, exists: boolean): string {
   return exists
     ? l10n.t('The value ends with a line break, but the current one does not.')
     : l10n.t('The value ends with a line break, but those of the neighboring keys do not.');
-}
-
-/** Returns true for an object of a built-in resource that has a different kind, or a field that its kind cannot hold. */
-function hasWrongType(described: RegistryKey | undefined, edited: DecodedValue): boolean {
-  const kind = described?.what === 'customResource' ? undefined : kindOfResource(described?.resource ?? '');
-  return kind !== undefined && (kind !== edited.kind || hasWrongFieldType(edited));
 }
 
 /** Returns the refusals of a name or a namespace that is not that of the key. Bytes that are written as they are had no such check. */

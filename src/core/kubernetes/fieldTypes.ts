@@ -1,6 +1,8 @@
 import type { DecodedValue } from './decodedValue';
-import { fieldsByName } from './encode/readObject';
+import { fieldsByName, isGoBase64 } from './encode/readObject';
+import { parseInstant } from './encode/readTime';
 import { isJsonObject, type JsonValue } from './json';
+import { canonicalQuantity } from './protobuf/quantity';
 import { type FieldType, findKind, type MessageType } from './schema/schema';
 
 /**
@@ -34,14 +36,25 @@ function fitsField(field: FieldType | undefined, value: JsonValue | undefined, s
     case 'bool':
       return typeof value === 'boolean';
     case 'int32':
+      return typeof value === 'number' && (value | 0) === value;
     case 'int64':
       return isNumber && Number.isInteger(Number(value));
     case 'double':
       return isNumber;
     case 'Quantity':
+      return isNumber || (typeof value === 'string' && canonicalQuantity(value.trim()) !== undefined);
     case 'IntOrString':
       return isNumber || typeof value === 'string';
+    case 'bytes':
+      return typeof value === 'string' ? isGoBase64(value) : Array.isArray(value);
+    case 'Time':
+    case 'MicroTime':
+      return (
+        typeof value === 'string' &&
+        parseInstant(value) !== undefined &&
+        (field.type === 'Time' || /[.,]\d{6}\D/.test(value))
+      );
     default:
-      return typeof value === 'string' || (field.type === 'bytes' && Array.isArray(value));
+      return typeof value === 'string';
   }
 }

@@ -190,12 +190,8 @@ class ObjectReader {
   /** Reads the types that are strings in JSON. */
   private parsedText(type: FieldType['type'], node: TextNode, text: string): JsonValue | undefined {
     switch (type) {
-      case 'bytes': {
-        // Go's encoding/base64 ignores line breaks and requires the padding.
-        const digits = text.replace(/[\r\n]/g, '');
-        const isBase64 = digits.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(digits);
-        return isBase64 ? Buffer.from(digits, 'base64').toString('base64') : this.refuse('badBase64', node);
-      }
+      case 'bytes':
+        return isGoBase64(text) ? Buffer.from(text, 'base64').toString('base64') : this.refuse('badBase64', node);
       case 'Time':
         return orElse(canonicalTime(text), () => this.refuse('badTime', node));
       case 'MicroTime':
@@ -212,6 +208,12 @@ class ObjectReader {
   private refuse(code: EditProblemCode, node: TextNode): undefined {
     this.problems.add(code, node);
   }
+}
+
+/** Go's encoding/base64 ignores line breaks and requires the padding. */
+export function isGoBase64(text: string): boolean {
+  const digits = text.replace(/[\r\n]/g, '');
+  return digits.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(digits);
 }
 
 const expectedOf: Readonly<Record<FieldType['type'], ExpectedType>> = {
