@@ -14,7 +14,7 @@ import type { QuestionParts } from '../clusterChange';
 
 /** Returns the line of a question that names the cluster. */
 export function connectionLine({ name, endpoints, production }: ConnectionConfiguration): string {
-  const where = `${shortened(name)} (${shortened(endpoints.join(', '))})`;
+  const where = name === endpoints.join() ? shortened(name) : `${shortened(name)} (${shortened(endpoints.join(', '))})`;
   return production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
 

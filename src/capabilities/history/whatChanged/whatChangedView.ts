@@ -151,7 +151,8 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
-    ...(focus === undefined
+    // These numbers are from before the filters.
+    ...(focus === undefined && story.filters.length === 0
       ? [
           earlier
             ? l10n.t('Keys that differ: {0}.', numberText(writes))

@@ -58,7 +58,7 @@ export function writeOrigin({ before, after, isNew }: WrittenValue): WriteOrigin
   const entries = fieldsEntries(object);
   const earlier = wholeObject(before);
   const writer = isNew || earlier ? newest(entriesOfWrite(entries, earlier ? fieldsEntries(earlier) : [])) : undefined;
-  if (writer && !(isNew && isRestored(object, writer))) {
+  if (writer && !(isNew && (isRestored(object, writer) || entries.some(({ manager }) => manager.subresource)))) {
     const time = timeOf(writer);
     return { kind: 'writer', manager: writer.manager, ...(time !== undefined && { time }) };
   }
