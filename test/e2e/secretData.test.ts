@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { openEtcd } from '../../src/core/etcd';
+import { lastApplied } from '../../src/core/kubernetes/secrets/shownValue';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
+import { eventually } from '../support/eventually';
 import { storedKeys } from '../support/kubernetesA';
 import { assertAccessible } from './support/accessibility';
 import { activeEditor, waitForActiveTab, waitForEditorText } from './support/editor';
@@ -153,5 +155,19 @@ describe('the data of a Secret beside the chat', function () {
     await waitForActiveTab(page, 'plain-opaque › password');
     await waitForEditorText(page, password);
     await screenshot('entry of a secret');
+  });
+
+  it('covers the plaintext that kubectl apply leaves in an annotation', async () => {
+    const annotations = { [lastApplied]: '{"kind":"Secret","stringData":{"a":"madeup"}}\n' };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'applied', namespace: 'shop', annotations } };
+    await etcd.etcdctl(['put', '/registry/secrets/shop/applied', JSON.stringify(secret)]);
+    await openSecret('applied');
+    const text = workbench().page.locator('.view-line').getByText('madeup');
+    await eventually('the cover', async () =>
+      assert.equal(
+        await text.evaluate(node => node.ownerDocument.defaultView.getComputedStyle(node).color),
+        'rgba(0, 0, 0, 0)',
+      ),
+    );
   });
 });

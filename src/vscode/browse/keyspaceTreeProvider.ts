@@ -78,7 +78,10 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       }
       return this.model.roots().filter(row => this.getParent(row) === node);
     }
-    return isParentNode(node) ? [...(await this.model.children(node))] : [];
+    const rows = isParentNode(node) ? [...(await this.model.children(node))] : [];
+    return node.kind === 'prefix'
+      ? (await load()).sortedByLabel(rows, etcdPrefixesOf(this.connections, node.connectionId))
+      : rows;
   }
 
   getParent(node: TreeNode): TreeNode | undefined {

@@ -14,7 +14,7 @@ import {
 } from '../shared/targets/keyAppearance';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { decorationUri } from './rowDecorations';
-import { type KeyNode, nodeId, type PrefixNode } from './treeNode';
+import { type KeyNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
 /** What the connection of a row supports. */
 export interface RowTraits {
@@ -133,4 +133,12 @@ function tokens(kind: string, { isWritable, isLive, isKine, isFormer }: RowTrait
 /** Returns plain text, not Markdown, so that no part of a key becomes a link or an image. */
 function tooltipOf(key: Uint8Array, ...notes: readonly (string | undefined)[]): string {
   return [shortened(keyText(key)), ...notes].filter(line => line !== undefined).join('\n');
+}
+
+/** Sorts a complete level of directories in which some have a different label than their name, such as `nodes` for `minions`. */
+export function sortedByLabel(rows: TreeNode[], etcdPrefixes: EtcdPrefixes): TreeNode[] {
+  const noteOf = (row: PrefixNode) => appearanceOfDirectory(row.prefix, etcdPrefixes).note;
+  return rows.every(row => row.kind === 'prefix') && rows.some(noteOf)
+    ? rows.sort((a, b) => ((noteOf(a) ?? a.name) < (noteOf(b) ?? b.name) ? -1 : 1))
+    : rows;
 }

@@ -3,7 +3,7 @@ export { AllClustersRow } from './allClustersItem';
 export { connectionTooltip } from './connectionTooltip';
 export { drop } from './drop';
 export { expiryNote } from './expiryNote';
-export { keyItem, keyTooltip, prefixItem } from './levelItem';
+export { keyItem, keyTooltip, prefixItem, sortedByLabel } from './levelItem';
 export { locateRow, notFoundText } from './locateRow';
 export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
 export { rowsOfScope } from './otherRows';

@@ -36,6 +36,7 @@ import { createSaver } from './saving/createSaver';
 import { EditPermissions } from './saving/editPermissions';
 import { explainMissingPermission } from './saving/missingPermission';
 import { resumeEdits } from './saving/resumeEdits';
+import { coverStringData } from './secrets/coverStringData';
 
 /** The file system for keys, and everything that its open documents require. */
 export interface Documents extends Disposable {
@@ -108,6 +109,7 @@ export function createDocuments(
     explainBackups(notice),
     explainChat(new OnceNotice(memory, 'knowsChat'), error => log.error('Turning off the context of the chat', error)),
     showStoredProblems(bases),
+    coverStringData(),
     provideReferences(services),
     assistEditing(services, bases),
     checkEdits({ atRest, connections, log, bases, problems }),

@@ -18,13 +18,6 @@ import { connectSoon, setConnections, untilConnected } from '../testConnections'
 const viewItems: Readonly<Record<string, readonly string[]>> = {
   'etcdscope.keyspace': ['key live writable', 'prefix live writable', 'key former', 'prefix former'],
   'etcdscope.search': ['found key', 'found line'],
-  'etcdscope.differences': [
-    'directory restorable',
-    'directory toRight toLeft',
-    'difference changed existing restorable',
-    'difference created existing removable',
-    'difference changed existing toRight toLeft',
-  ],
 };
 
 /** The tests that show that a command of a context menu uses all selected rows, by the name of the command. */

@@ -168,7 +168,12 @@ export class EditCheck implements Disposable {
 /** Returns why a text cannot be encoded. */
 function problemsOf(error: unknown): readonly vscode.Diagnostic[] {
   if (isEditError(error)) {
-    return editDiagnostics(error.problems);
+    const found = editDiagnostics(error.problems);
+    const note = l10n.t('The rules of the API server are checked after you correct this.');
+    return [
+      ...found,
+      ...found.slice(0, 1).map(({ range }) => new vscode.Diagnostic(range, note, vscode.DiagnosticSeverity.Hint)),
+    ];
   }
   throwUnless(error, 'edit.invalid', 'key.notFound');
   return error.facts.line === undefined ? [] : [entryDiagnostic(error.facts)];
