@@ -198,11 +198,13 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
   });
   const conflicts = new Set(conflicting.map(keyText));
   const free = wanted.filter(({ key }) => !conflicts.has(keyText(key)));
+  const count = numberText(wanted.length);
+  const [one, several] =
+    deleted.length === 0
+      ? [l10n.t('Overwrite 1 Key'), l10n.t('Overwrite {0} Keys', count)]
+      : [l10n.t('Restore 1 Key'), l10n.t('Restore {0} Keys', count)];
   return {
-    ...restoring(
-      wanted.length === 1 ? l10n.t('Restore 1 Key') : l10n.t('Restore {0} Keys', numberText(wanted.length)),
-      wanted,
-    ),
+    ...restoring(wanted.length === 1 ? one : several, wanted),
     alternatives: [
       ...(free.length > 0 && free.length < wanted.length
         ? [restoring(l10n.t('Restore Without Conflicts ({0})', numberText(free.length)), free)]
@@ -254,7 +256,7 @@ async function planLines(
     ...leftOutTexts(plan).map(([keys, text]) => (keys.length > 0 ? text : undefined)),
     isKubernetes
       ? l10n.t(
-          'This writes directly to etcd, bypassing the API server: objects return with new uids and their old status.',
+          'This writes directly to etcd, bypassing the API server: deleted objects return with new uids and their old status.',
         )
       : undefined,
     isApplySafer

@@ -4,6 +4,7 @@ import type { ComparedConnection, ComparisonRequest, Side } from '../../../capab
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import { delimitersFrom, endingLike } from '../../../core/keyspace/delimiters';
 import { keyText } from '../../../core/keyspace/keyText';
+import { commands } from '../../../manifest/commands';
 import { isFile, placeOf } from '../../../report/connectionConfiguration';
 import { prefixFromInput, prefixProblem, quoted } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
@@ -72,11 +73,16 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
     item(own, false),
     ...others.map(other => item(other, true)),
   ];
-  const chosen = await showQuickPick(items, {
+  const file = { ...item(own, false), label: l10n.t('Open Snapshot File…'), description: '' };
+  const chosen = await showQuickPick([...items, file], {
     title,
     placeHolder: l10n.t('Choose what to compare it with'),
     matchOnDescription: true,
   });
+  if (chosen === file) {
+    await vscode.commands.executeCommand(commands.openSnapshot);
+    return askSides(connections, own);
+  }
   if (!chosen) {
     return undefined;
   }

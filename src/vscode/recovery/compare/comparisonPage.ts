@@ -9,7 +9,7 @@ import {
 } from '../../../capabilities/recovery';
 import { compareBytes } from '../../../core/base/bytes';
 import { keyText } from '../../../core/keyspace/keyText';
-import { isInNamespace, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import { isInNamespace, isShortLived, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { commands } from '../../../manifest/commands';
 import { keysText } from '../../../report/messageText';
 import { shownKey } from '../../../report/shownKey';
@@ -38,8 +38,14 @@ import { openDifference } from './openDifference';
 
 let editions = 0;
 
-function showing(compared: Compared, shown: Part = { name: '', keys: compared.listed }): ShownComparison {
+function showing(compared: Compared, shown = withoutRoutine(compared)): ShownComparison {
   return { ...compared, shown, edition: ++editions };
+}
+
+/** Events and Leases differ between any two states, and would hide the rest. */
+function withoutRoutine({ listed, etcdPrefixes }: Compared): Part {
+  const keys = listed.filter(({ key }) => !isShortLived(key, etcdPrefixes));
+  return { name: keys.length < listed.length ? l10n.t('without Events and Leases') : '', keys };
 }
 
 /** The page of What Changed between two states: every key that differs, to compare, restore or copy. */
@@ -48,7 +54,7 @@ export function comparisonPage(services: Services): ReportKind<ShownComparison> 
   return {
     icon: 'eye',
     title: l10n.t('What Changed'),
-    tabTitle: name => l10n.t('What Changed: {0}', name),
+    tabTitle: name => l10n.t('Between Two States: {0}', name),
     closesWithConnection: true,
     view: ({ content }) => comparisonView(connections, content),
     run: async target => {
@@ -76,7 +82,7 @@ async function act(services: Services, action: string, page: ShownComparison): P
     part && showing(page, { ...part, name: [shown.name, part.name].filter(Boolean).join(' · ') });
   switch (name) {
     case 'all':
-      return showing(page);
+      return showing(page, { name: '', keys: page.listed });
     case 'kind':
       return narrowed(byKind(connections, page, shown.keys)[index]);
     case 'directory':

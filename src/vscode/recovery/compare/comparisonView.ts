@@ -64,7 +64,7 @@ export function comparisonView(connections: Connections, content: ShownCompariso
   ];
   const sections: readonly ReportSection[] = [
     {
-      title: l10n.t('Directories'),
+      title: directories.length < maxDirectories ? l10n.t('Directories') : l10n.t('Largest Directories'),
       table: {
         rows: directories.map(({ name, keys }) => [[name], [countsOf(keys)]]),
         rowLinks: numbered(
@@ -98,7 +98,7 @@ export function comparisonView(connections: Connections, content: ShownCompariso
   ];
   const none =
     listed.length > 0
-      ? l10n.t('Nothing matches.')
+      ? l10n.t('No differences with this filter.')
       : l10n.t('No differences in {0} keys.', numberText(progress?.compared ?? 0));
   const forAll = keyActions(connections, content, shown.keys).filter(({ id }) => /^(restore|copy)/.test(id));
   return {
@@ -129,7 +129,7 @@ export function comparisonView(connections: Connections, content: ShownCompariso
 /** Returns what can be done with some keys. */
 export function keyActions(
   connections: Connections,
-  { request, etcdPrefixes }: Compared,
+  { request, listed, etcdPrefixes }: Compared,
   keys: readonly ListedDifference[],
 ): readonly ReportAction[] {
   const arePlaces = areTwoPlaces(connections, request);
@@ -143,9 +143,10 @@ export function keyActions(
   const nameOf = (side: Side) => placeName(connections, request, side);
   const [first] = keys;
   const isNamespace = first?.kind === 'deleted' && namespaceOfKey(first.key, etcdPrefixes);
+  const several = keys.length < listed.length ? l10n.t('Restore These Keys…') : l10n.t('Restore All…');
   const restore =
     keys.length > 1
-      ? l10n.t('Restore All…')
+      ? several
       : isNamespace
         ? l10n.t('Restore Namespace and Its Objects…')
         : l10n.t('Restore This Key…');
@@ -199,7 +200,7 @@ export function byDirectory(connections: Connections, { request, shown: { keys }
   const directoryOf = ({ key }: ListedDifference) =>
     keyText(key.subarray(0, nextDelimiter(key, delimiters, shared < 0 ? first.length : shared)?.end ?? 0));
   return Array.from(groupBy(keys, directoryOf), ([name, own]) => ({ name: shortened(name), keys: own }))
-    .filter(part => part.name !== '' && part.keys.length > 1)
+    .filter(part => part.name !== '')
     .sort((a, b) => b.keys.length - a.keys.length)
     .slice(0, maxDirectories);
 }
