@@ -12,10 +12,8 @@ import {
   revisionRows,
   unusedFileNotes,
 } from '../../capabilities/history';
-import { equalBytes } from '../../core/base/bytes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
-import type { EtcdStore } from '../../core/etcd';
 import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
 import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
@@ -30,7 +28,7 @@ import { connectedSource, otherFiles, readableReader } from '../shared/connectio
 import { etcdPrefixesOf } from '../shared/connections/connection';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
-import { followKey } from '../shared/targets/followKey';
+import { KeyFollower } from '../shared/targets/followKey';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { loadDescribeChange } from '../shared/values/messageTypes';
 import { revisionItem } from './revisionItem';
@@ -49,7 +47,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
   private details: Promise<void> | undefined;
   private target: KeyTarget | undefined;
   private loading = new AbortController();
-  private readonly follower: HistoryFollower;
+  private readonly follower: KeyFollower;
 
   readonly onDidChangeTreeData = this.changes.event;
 
@@ -64,7 +62,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
       }),
     );
     this.follower = this.disposables.add(
-      new HistoryFollower(services, () => {
+      new KeyFollower(services, () => {
         this.refreshIfChanged().catch(error => {
           if (!hasCode(error, 'cancelled')) {
             this.services.log.error('Reading a history after a change', error);
@@ -263,42 +261,5 @@ function messageOf({ revisions, end }: KeyHistory): string | undefined {
       return revisions[0]?.version === 1n ? undefined : l10n.t('Older revisions were compacted.');
     case 'limit':
       return l10n.t('Older revisions were not searched.');
-  }
-}
-
-interface Watched extends KeyTarget {
-  readonly store: EtcdStore;
-}
-
-/** Watches the key whose history is shown, because other clients write it too. */
-class HistoryFollower implements Disposable {
-  private watched: Watched | undefined;
-  private controller = new AbortController();
-
-  /** @param didChange Called after a change, and whenever there may have been one. */
-  constructor(
-    private readonly services: Pick<Services, 'connections' | 'log'>,
-    private readonly didChange: () => void,
-  ) {}
-
-  /** Watches this key, and no other. Call it again when the connection has a new state. */
-  follow(target: KeyTarget | undefined): void {
-    const store = target && this.services.connections.find(target.connectionId)?.source?.store;
-    const { watched } = this;
-    if (watched && target && watched.store === store && equalBytes(watched.key, target.key)) {
-      return;
-    }
-    this.controller.abort();
-    this.watched = target && store && { ...target, store };
-    if (this.watched) {
-      this.controller = new AbortController();
-      followKey(this.watched, this.controller.signal, this.didChange).catch(error =>
-        this.services.log.error('Watching the key of a history', error),
-      );
-    }
-  }
-
-  dispose(): void {
-    this.follow(undefined);
   }
 }

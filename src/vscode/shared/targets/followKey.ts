@@ -1,6 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { equalBytes } from '../../../core/base/bytes';
 import { hasCode, throwUnless } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd';
+import type { Services } from '../services';
+import type { KeyTarget } from './keyTarget';
 
 /** Milliseconds between a change and the next read, so that a key that changes constantly is not read constantly. */
 const restTime = 300;
@@ -8,12 +11,41 @@ const restTime = 300;
 /** Milliseconds before a failed watch is retried, because a server can refuse every attempt. */
 const retryTime = 1000;
 
-/**
- * Watches one key until `signal` aborts or the connection ends.
- * @param didChange Called after a change, and whenever there may have been one: also when the watch begins.
- * @throws {EtcdscopeError} as `EtcdStore.watch`.
- */
-export async function followKey(
+/** Watches the key that a view shows, because other clients write it too. */
+export class KeyFollower implements Disposable {
+  private watched: { readonly store: EtcdStore; readonly key: Uint8Array } | undefined;
+  private controller = new AbortController();
+
+  /** @param didChange Called after a change, and whenever there may have been one: also when the watch begins. */
+  constructor(
+    private readonly services: Pick<Services, 'connections' | 'log'>,
+    private readonly didChange: () => void,
+  ) {}
+
+  /** Watches this key, and no other. Call it again when the connection has a new state. */
+  follow(target: KeyTarget | undefined): void {
+    const store = target && this.services.connections.find(target.connectionId)?.source?.store;
+    const { watched } = this;
+    if (watched && target && watched.store === store && equalBytes(watched.key, target.key)) {
+      return;
+    }
+    this.controller.abort();
+    this.watched = target && store && { key: target.key, store };
+    if (this.watched) {
+      this.controller = new AbortController();
+      followKey(this.watched, this.controller.signal, this.didChange).catch(error =>
+        this.services.log.error('Watching a key', error),
+      );
+    }
+  }
+
+  dispose(): void {
+    this.follow(undefined);
+  }
+}
+
+/** Watches one key until `signal` aborts or the connection ends. */
+async function followKey(
   { store, key }: { readonly store: EtcdStore; readonly key: Uint8Array },
   signal: AbortSignal,
   didChange: () => void,

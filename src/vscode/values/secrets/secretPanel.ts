@@ -3,7 +3,6 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { EtcdStore } from '../../../core/etcd';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isInRange } from '../../../core/keyspace/partition';
 import { entriesOf } from '../../../core/kubernetes/dataEntries';
@@ -18,7 +17,7 @@ import { setStatusBarMessage } from '../../shared/dialogs/dialogs';
 import { Panel } from '../../shared/panels/panel';
 import type { Services } from '../../shared/services';
 import { nameOfDocument } from '../../shared/targets/documentTitle';
-import { followKey } from '../../shared/targets/followKey';
+import { KeyFollower } from '../../shared/targets/followKey';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { readDecoded } from '../opening/readDecoded';
@@ -52,7 +51,7 @@ export class SecretPanel implements Disposable {
   /** What the page shows. The same view is not sent again, because a new one masks all values. */
   private shown: SecretView | undefined;
   /** The watch of the Secret, while the page is visible. */
-  private watch: { readonly store: EtcdStore; readonly controller: AbortController } | undefined;
+  private readonly follower: KeyFollower;
 
   readonly onDidDispose: (listener: () => void) => Disposable;
 
@@ -62,6 +61,7 @@ export class SecretPanel implements Disposable {
     restoredTab?: vscode.WebviewPanel,
   ) {
     const { connections, keyChanges } = services;
+    this.follower = this.disposables.add(new KeyFollower(services, () => this.refreshIfVisible()));
     const uri = uriFromKey(target, { revision: target.revision }).toString();
     this.panel = this.disposables.add(
       new Panel(services, {
@@ -110,7 +110,6 @@ export class SecretPanel implements Disposable {
   dispose(): void {
     this.entries = [];
     this.refreshes.shown = Number.POSITIVE_INFINITY;
-    this.watch?.controller.abort();
     this.disposables.dispose();
   }
 
@@ -123,19 +122,7 @@ export class SecretPanel implements Disposable {
 
   /** Other clients can change the Secret too. One of a past revision never changes. */
   private followIfVisible(): void {
-    const { services, target, watch } = this;
-    const isFollowed = this.panel.isVisible && target.revision === undefined;
-    const store = isFollowed ? services.connections.find(target.connectionId)?.source?.store : undefined;
-    if (store === watch?.store) {
-      return;
-    }
-    watch?.controller.abort();
-    this.watch = store && { store, controller: new AbortController() };
-    if (store && this.watch) {
-      followKey({ store, key: target.key }, this.watch.controller.signal, () => this.refreshIfVisible()).catch(error =>
-        services.log.error('Watching a Secret', error),
-      );
-    }
+    this.follower.follow(this.panel.isVisible && this.target.revision === undefined ? this.target : undefined);
   }
 
   /** Fills a new page. */
