@@ -480,7 +480,7 @@ export const commandList = {
     menus: [history.row('3_restore@1', is('put'))],
   },
   showDashboard: {
-    title: 'Show Member Dashboard',
+    title: 'Show Members',
     icon: 'dashboard',
     menus: [
       keyspace.row('inline@2', is('connected'), is('live'), notKine),

@@ -41,6 +41,7 @@ export const inPalette: readonly CommandName[] = [
   'browseAtRevision',
   'browseNow',
   'showOverview',
+  'deleteKey',
 ];
 
 /**

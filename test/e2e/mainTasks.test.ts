@@ -102,7 +102,7 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     const { page } = workbench();
     await runCommand(page, 'etcd: Run Health Check');
     await panel().getByRole('heading', { name: 'Needs Attention' }).waitFor();
-    await runCommand(page, 'etcd: Show Member Dashboard');
+    await runCommand(page, 'etcd: Show Members');
     await panel().locator('.member[data-reach="reachable"]', { hasText: 'member1' }).waitFor();
   });
 

@@ -114,7 +114,7 @@ describe('a reload of the window', function () {
 
   it('brings back the dashboard', async () => {
     const { page, screenshot } = workbench();
-    await runCommand(page, 'etcd: Show Member Dashboard');
+    await runCommand(page, 'etcd: Show Members');
     await panel().locator('.member[data-reach="reachable"]').waitFor();
     const tabs = await reload();
     await panel().locator('.member[data-reach="reachable"]').waitFor();

@@ -12,7 +12,7 @@ import { nameText, numberText, shortened, textLanguage } from '../../report/mess
 import { quantityText } from '../../report/quantityText';
 
 /**
- * Returns the row of a revision: what it changed, then when and by whom. Clicking it shows the change. Kubernetes objects record a time.
+ * Returns the row of a revision: who wrote it, what it changed, and when. Clicking it shows the change. Kubernetes objects record a time.
  * That of other rows is known if the extension was connected.
  * @param statusWrites The number of rows that are folded into it.
  * @param source The name of the file that has the revision; undefined if it is from the connection of the key.
@@ -25,14 +25,17 @@ export function revisionItem(row: RevisionRow, source?: string, statusWrites = 0
   const seen = time === undefined ? row.time : undefined;
   const when = time === undefined ? seen && estimateText(seen) : timeText(time);
   const what = changeOf(row, details?.change);
-  const notes = [...writerNotes(row), ...sourceNotes(row.written, source)];
+  const writer = writerOf(row);
+  const notes = sourceNotes(row.written, source);
   // A description is dimmed, so that the few writes that are more than a status are easy to find.
   const isStatus = isStatusRow(row);
-  const item = new vscode.TreeItem(isStatus ? '' : changeOf(row, details?.change && withPathEnds(details.change)));
+  const brief = changeOf(row, details?.change && withPathEnds(details.change));
+  // The side bar cuts off the end of a row, so the writer comes first.
+  const item = new vscode.TreeItem(isStatus ? '' : [...writer, brief].join(': '));
   item.id = `${modRevision}`;
   item.collapsibleState =
     statusWrites > 0 ? vscode.TreeItemCollapsibleState.Collapsed : vscode.TreeItemCollapsibleState.None;
-  item.description = [...(isStatus ? [what] : []), when ?? revision, ...notes].join(' · ');
+  item.description = [...(isStatus ? [what, ...writer] : []), when ?? revision, ...notes].join(' · ');
   item.iconPath = new vscode.ThemeIcon(isStatus ? 'circle-small' : iconOf(row));
   item.tooltip = [
     what,
@@ -48,7 +51,7 @@ export function revisionItem(row: RevisionRow, source?: string, statusWrites = 0
   item.command = isComparable
     ? { command: commands.compareWithPrevious, title: l10n.t('Compare with Previous'), arguments: [row] }
     : { command: commands.openRevision, title: l10n.t('Open This Revision'), arguments: [row] };
-  item.accessibilityInformation = { label: [revision, ...(when ? [when] : []), what, ...notes].join(', ') };
+  item.accessibilityInformation = { label: [revision, ...(when ? [when] : []), what, ...writer, ...notes].join(', ') };
   return item;
 }
 
@@ -73,15 +76,15 @@ function changeOf(row: RevisionRow, change: ValueChange | undefined): string {
 }
 
 /** Returns who wrote it, if that is certain. The tooltip has the other details. */
-function writerNotes({ details, user }: RevisionRow): string[] {
+function writerOf({ details, user }: RevisionRow): string[] {
   const { origin } = details ?? {};
   if (user) {
     return [userWords(user)];
   }
   if (origin?.kind === 'writer') {
-    return [l10n.t('by {0}', nameText(origin.manager.name))];
+    return [nameText(origin.manager.name)];
   }
-  return origin?.kind === 'thisWindow' ? [l10n.t('by etcdscope')] : [];
+  return origin?.kind === 'thisWindow' ? ['etcdscope'] : [];
 }
 
 /** etcd does not record whether a key with a lease was deleted or has expired. */

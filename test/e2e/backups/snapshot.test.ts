@@ -110,7 +110,7 @@ describe('a snapshot file without a cluster', () => {
     await goToDirectory(page, '/registry/deployments/shop/');
     await chooseFromContextMenu(treeRow(page, 'web'), 'Show History…');
     await historyRow(page, '911')
-      .filter({ hasText: /image nginx:1\.29 → nginx:1\.29\.1.* by kubectl-set/ })
+      .filter({ hasText: /kubectl-set: …image nginx:1\.29 → nginx:1\.29\.1/ })
       .waitFor();
     await historyRow(page, '1,198').and(page.locator('.selected')).waitFor();
     await clickRow(historyRow(page, '911'));
@@ -120,7 +120,7 @@ describe('a snapshot file without a cluster', () => {
     // Written within the second of the write before it, so that nothing proves when, and by whom.
     const newest = historyRow(page, '1,314');
     await newest.filter({ hasText: /status\.availableReplicas \d → 3/ }).waitFor();
-    const times = treeRows(page).filter({ hasText: /Nov 2\d, \d\d:13:16.+ by kube-controller-manager/ });
+    const times = treeRows(page).filter({ hasText: /kube-controller-manager.+Nov 2\d, \d\d:13:16/ });
     await times.first().waitFor();
     await clickRow(newest);
     await page.locator('.monaco-diff-editor .view-line').filter({ hasText: 'availableReplicas: 3' }).waitFor();
@@ -141,6 +141,7 @@ describe('a snapshot file without a cluster', () => {
     const { page, pictures } = workbench();
     await chooseFromContextMenu(treeRow(page, 'snapshot.db'), 'Snapshot Status');
     const preview = panelPage(page);
+    await preview.locator('details', { hasText: '2782951412' }).locator('summary').click();
     await preview.getByText('2782951412').waitFor();
     await pictures('snapshot status', () => assertAccessible(page));
   });

@@ -9,7 +9,7 @@ import { closeAllEditors, waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
-import { expandRow, openViewContainer, treeRow, treeTexts } from '../support/tree';
+import { chooseFromContextMenu, expandRow, openViewContainer, treeRow, treeTexts } from '../support/tree';
 
 describe('a tree that follows what others write', () => {
   const workbench = useWorkbench({ theme: 'dark', settings: { 'workbench.tree.enableStickyScroll': false } });
@@ -110,6 +110,8 @@ describe('a tree that follows what others write', () => {
     await somebodyElse.put(bytesFromText('/beside'), bytesFromText('1'));
     await treeRow(page, 'web-3', { level: 6 }).waitFor();
     await somebodyElse.delete(bytesFromText('/beside'));
+    // A watch only updates the levels that have changed, so the top row is combined again by a refresh.
+    await chooseFromContextMenu(treeRow(page, 'shop', { level: 1 }), 'Refresh');
     await treeRow(page, 'web-3', { level: 5 }).waitFor();
   });
 

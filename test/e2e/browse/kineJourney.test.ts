@@ -32,7 +32,7 @@ describe('browsing a k3s without an etcd', () => {
       titles.filter(title => /New Key|Dashboard|Snapshot|Free Space/.test(title)),
       [],
     );
-    await runCommand(page, 'etcd: Show Member Dashboard');
+    await runCommand(page, 'etcd: Show Members');
     await page.getByText('is kine, which emulates only a part of etcd').first().waitFor();
     await runCommand(page, 'etcd: Run Health Check');
     await panelPage(page).getByText('kine answers a read').first().waitFor({ state: 'attached' });

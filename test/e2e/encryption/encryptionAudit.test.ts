@@ -143,7 +143,7 @@ describe('proving encryption at rest', () => {
       await quickInput(page).getByText('widgets.lab.example.com').click();
       await quickInput(page).getByRole('button', { name: 'OK' }).click();
       await panel().locator('.share').getByRole('heading', { name: 'configmaps' }).waitFor();
-      await panel().getByRole('button', { name: 'Configuration…', exact: true }).click();
+      await panel().getByRole('button', { name: 'Set Configuration…' }).click();
       await pick(page, 'Choose a File…');
       await pick(page, 'encryption.yaml');
       await panel()

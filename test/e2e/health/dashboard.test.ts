@@ -47,7 +47,7 @@ describe('watching the members of a cluster', function () {
     const { page, pictures } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'production').waitFor();
-    await runCommand(page, 'etcd: Show Member Dashboard');
+    await runCommand(page, 'etcd: Show Members');
     await rows('reachable').nth(2).waitFor();
     await sentence('All 3 voting members reachable; one can fail').waitFor();
     await members().filter({ hasText: 'Leader' }).waitFor();
@@ -140,7 +140,7 @@ describe('watching a single member with a hostile name', function () {
     await openViewContainer(page, 'etcd');
     const row = treeRow(page, 'single');
     await row.hover();
-    await row.getByRole('button', { name: 'Show Member Dashboard' }).click();
+    await row.getByRole('button', { name: 'Show Members' }).click();
     const panel = panelPage(page);
     await panel
       .getByRole('row')

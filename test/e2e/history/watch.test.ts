@@ -151,7 +151,9 @@ describe('watching keys', () => {
   it('says that it has ended where its beginning was compacted, and goes on behind the gap', async () => {
     const { page, screenshot } = workbench();
     await compact();
-    await page.getByRole('tab', { name: /^Watch/ }).click();
+    await runCommand(page, 'etcd: Watch…');
+    await quickInput(page).getByText('Use What Was Typed').waitFor();
+    await enterText(page, '/registry/');
     await panel().getByRole('button', { name: 'Show Earlier Events…' }).click();
     // With "or Time", if times are known.
     const start = /From a Revision.*…/;

@@ -35,7 +35,7 @@ describe('freeing space', () => {
     const { page, pictures, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'production').waitFor();
-    await runCommand(page, 'etcd: Show Member Dashboard');
+    await runCommand(page, 'etcd: Show Members');
     await verdict('NOSPACE alarm: keys cannot be created or updated').waitFor();
     await screenshot('dashboard out of space');
     await panel().getByRole('button', { name: 'Free Space…' }).click();

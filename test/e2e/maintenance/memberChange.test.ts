@@ -34,7 +34,7 @@ describe('replacing a dead member', () => {
     const { page, pictures, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'production').waitFor();
-    await runCommand(page, 'etcd: Show Member Dashboard');
+    await runCommand(page, 'etcd: Show Members');
     await panel().getByRole('button', { name: 'Actions for member3' }).click();
     await page.locator('.monaco-menu').getByText('Replace Member…').waitFor();
     await screenshot('member menu');

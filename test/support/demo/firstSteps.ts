@@ -9,7 +9,7 @@ From the command palette (F1):
 
 - **etcd: Search Keys…** and a part of a name. Or expand \`/registry\`, then \`secrets\` and a namespace, and click a Secret.
 - **etcd: Watch…** and a prefix. Then change a ConfigMap and save it: the list shows what changed.
-- **etcd: Show Member Dashboard** and **etcd: Run Health Check**.
+- **etcd: Show Members** and **etcd: Run Health Check**.
 - **etcd: Audit Encryption at Rest…**: which Secrets are stored as plaintext, and which are encrypted with what key.
 - **etcd: Search Keys…** and \`/registry/secrets/shop/gcm-opaque\`: a Secret that is encrypted at rest, with its provider and key.
 - **etcd: New Key…**, type \`hello\`, write something and save.

@@ -52,7 +52,7 @@ describe('the command palette', () => {
       restore: 'Restore Plan…',
       undelete: 'Show Deleted Keys',
       'who changed': 'Show History…',
-      member: 'Show Member Dashboard',
+      members: 'Show Members',
       quota: 'Free Space…',
       'disk full': 'Free Space…',
       secret: 'Audit Encryption at Rest…',

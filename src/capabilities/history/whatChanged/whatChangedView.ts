@@ -92,7 +92,11 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
     facts: [
       ...(earlier
         ? [`${atRevision(earlier.name, since)} → ${atRevision(source.name, until)}`]
-        : [source.name, l10n.t('from revision {0} to {1}', numberText(since), numberText(until))]),
+        : [
+            source.name,
+            ...(story.sinceTime ? [l10n.t('since {0}', timeText(story.sinceTime))] : []),
+            l10n.t('from revision {0} to {1}', numberText(since), numberText(until)),
+          ]),
       ...filters.map(filter => l10n.t('only {0}', nameText(filter))),
       ...(day !== undefined && otherDays.length === 0 ? [`${day} UTC`] : []),
     ],

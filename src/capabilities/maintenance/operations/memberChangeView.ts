@@ -47,7 +47,7 @@ export function memberChangeView(state: OperationState<MemberPlan> | undefined, 
       after: isAwaited ? [] : start,
       next: [
         { id: memberActions.editConnection, label: l10n.t('Edit Connection…') },
-        { id: memberActions.showMembers, label: l10n.t('Show Member Dashboard') },
+        { id: memberActions.showMembers, label: l10n.t('Show Members') },
       ],
       actions:
         plan.steps.length === 0

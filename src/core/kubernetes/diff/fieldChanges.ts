@@ -102,6 +102,10 @@ function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: J
   const only = (before === undefined) === (after === undefined) ? undefined : (before ?? after);
   if (isJsonObject(only) && Object.keys(only).length > 0 && smallMaps.has(path.at(-1)) && path.length < maxDepth) {
     compareMembers(walk, path, before === undefined ? {} : only, after === undefined ? {} : only);
+  } else if (before === undefined && Array.isArray(only) && only.length > 0 && path.at(-1) === 'env') {
+    compareElements(walk, path, [], only);
+  } else if (before === undefined && isJsonObject(only) && typeof only.value === 'string' && path.at(-2) === 'env') {
+    compareChild(walk, path, undefined, only.value, () => isSecretField(only, 'value', true));
   } else if (before === undefined || after === undefined) {
     report(walk, path, before, after);
   } else if (isManagedFields(path)) {

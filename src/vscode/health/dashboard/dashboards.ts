@@ -97,7 +97,7 @@ export class Dashboards extends DisposableOwner {
       return target.connectionId;
     }
     const connection = await chooseConnection(this.services, undefined, {
-      title: l10n.t('Show Member Dashboard'),
+      title: l10n.t('Show Members'),
       applies: isCluster,
       none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
