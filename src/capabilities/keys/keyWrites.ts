@@ -81,7 +81,8 @@ export async function keyWrites(
     : undefined;
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
-  for (const { key, value = emptyBytes } of keepsUids ? exact.changes : []) {
+  const isRead = keepsUids || (await hasApiServer(store, exact.changes, { signal }, 'leases/kube-system/apiserver-'));
+  for (const { key, value = emptyBytes } of isRead ? exact.changes : []) {
     await yieldIfDue();
     if (!isEncryptedAtRest(value) && breaksList(key, decodeValue(key, value), store.etcdPrefixes)) {
       return refusedChange(

@@ -10,6 +10,7 @@ const maxPrefixes = 16;
 /**
  * Returns true if an API server runs that reads one of these keys. Each one renews a key below `masterleases`, whose lease ends after 15
  * seconds (k8s.io/kubernetes, pkg/controlplane/reconcilers/lease.go, and pkg/controlplane/instance.go, DefaultEndpointReconcilerTTL).
+ * @param mark The Lease objects also exist with `--endpoint-reconciler-type=none`, but remain after the last API server has stopped.
  * @returns false also if the user may not read those keys.
  * @throws {EtcdscopeError} whatever else the reader throws.
  */
@@ -17,6 +18,7 @@ export async function hasApiServer(
   target: KeyspaceReader,
   keys: readonly Pick<KeyValue, 'key'>[],
   options: CallOptions = {},
+  mark: 'masterleases/' | 'leases/kube-system/apiserver-' = 'masterleases/',
 ): Promise<boolean> {
   const prefixes = new Set<string>();
   for (const { key } of keys) {
@@ -28,7 +30,7 @@ export async function hasApiServer(
   if (prefixes.size === 0) {
     return false;
   }
-  const ranges = [...prefixes].map(prefix => prefixRange(bytesFromText(`${prefix}/masterleases/`)));
+  const ranges = [...prefixes].map(prefix => prefixRange(bytesFromText(`${prefix}/${mark}`)));
   try {
     const results = await target.ranges(
       ranges.map(range => ({ ...range, countOnly: true })),
