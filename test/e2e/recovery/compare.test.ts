@@ -40,6 +40,7 @@ async function confirmAndApply(store: EtcdStore): Promise<void> {
   await edit('/registry/deployments/payments/api', '  replicas: ', '  replicas: 1');
   await store.delete(secretKey);
   await store.delete(bytesFromText('/registry/secrets/shop/regcred'));
+  await store.put(bytesFromText('/registry/events/shop/noise'), bytesFromText('{}'));
   const flags = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'flags', namespace: 'shop' }, data: {} };
   await store.put(bytesFromText('/registry/configmaps/shop/flags'), bytesFromText(JSON.stringify(flags)));
 }
@@ -94,6 +95,7 @@ describe('comparing a snapshot with its cluster', () => {
     await button('/registry/configmaps/shop/flags').waitFor();
     await screenshot('compare differences');
     await panelPage(page).getByText('1 created, 2 changed, 2 deleted').first().waitFor();
+    await panelPage(page).getByText('Filter: without Events and Leases').first().waitFor();
     await assertAccessible(page);
   });
 

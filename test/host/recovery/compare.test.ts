@@ -94,9 +94,10 @@ describe('comparing and restoring', function () {
   it('offers every other side, and the past of each', async function () {
     const [offered = []] = await compare(this, 'Writable');
     assert.deepEqual(
-      offered.filter(label => label.endsWith('…')).length,
+      offered.filter(label => label.endsWith('Revision…')).length,
       offered.filter(label => !label.endsWith('…')).length,
     );
+    assert.equal(offered.at(-1), 'Open Snapshot File…');
     assert.ok(offered.includes('Frozen') && offered.includes('before.db at a Revision…'));
   });
 

@@ -54,7 +54,9 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   const isAuditBetter =
     encryption && (plaintext === 0 || encryption.level === 'bad' || encryption.at > (facts?.takenAt ?? 0));
   if (!facts || sampled === 0 || isAuditBetter) {
-    return savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
+    const saved = savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
+    // The sentence about plaintext only repeats the figure.
+    return encryption?.summary && saved.level === 'bad' && plaintext > 0 ? { ...saved, detail: '' } : saved;
   }
   const counts = numberTexts({ count, sampled, plaintext });
   return {

@@ -79,7 +79,8 @@ function languageOf(facts: DocumentFacts, document: vscode.TextDocument): GivenL
 
 /**
  * Returns one of our languages, whose defaults turn Auto Save off; undefined if it is off already. VS Code has no such setting for a file
- * system, and shows every refused save as an error.
+ * system, and shows every refused save as an error. It restores unsaved text before the extension runs, so package.json also gives the
+ * paths of Kubernetes objects such a language.
  */
 function languageWithoutAutoSave(uri: vscode.Uri, languageId: string): GivenLanguage | undefined {
   if (languageId.startsWith('etcd-') || !hasAutoSave({ uri, languageId })) {

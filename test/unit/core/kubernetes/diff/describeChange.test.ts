@@ -32,6 +32,14 @@ describe('describing a change', () => {
     assert.deepEqual(lines(described), ['spec.replicas 2 → 3', 'status.readyReplicas 2 → 3']);
   });
 
+  it('shows an added variable with its value, unless that is a credential', () => {
+    const env = [
+      { name: 'FEATURE_X', value: 'on' },
+      { name: 'DB_PASSWORD', value: 'hunter2' },
+    ];
+    assert.deepEqual(lines(changed({}, { env })), ['env[FEATURE_X] added on', 'env[DB_PASSWORD] added']);
+  });
+
   it('reports a list whose order has changed', () => {
     const [backup, migrate] = [{ name: 'backup' }, { name: 'migrate' }];
     assert.deepEqual(lines(changed({ steps: [backup, migrate] }, { steps: [migrate, backup] })), ['steps changed']);
