@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { shownKey } from './keyInput';
 import { andMore, numberText } from './messageText';
 import type { Prose } from './reportView';
-import { shownKey } from './shownKey';
 
 /** Objects that a finding is about, with the first of their keys. */
 export interface FoundObjects {

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { emptyBytes } from '../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
 import { bytesFromKeyText, keyText } from '../core/keyspace/keyText';
-import { shortened } from './messageText';
+import { firstNames, shortened } from './messageText';
 
 /**
  * Returns the key for a text that the user typed, in the notation in which keys are shown (`keyText`): `\xff` for a
@@ -40,15 +40,36 @@ export function prefixProblem(text: string): string | undefined {
 
 /** Returns a key or a prefix in quotes, shortened to what a dialog can show. */
 export function quoted(bytes: Uint8Array): string {
-  return `'${shortened(keyText(bytes))}'`;
+  return `'${shortenedKey(bytes)}'`;
 }
 
 /** Returns the part of a key after its last slash, for titles. If that part is empty, returns the whole key. */
 export function lastSegment(key: Uint8Array): string {
-  const text = shortened(keyText(key));
+  const text = shortenedKey(key);
   return text.split('/').at(-1) || text;
 }
 
 export function noKeysText(prefix: Uint8Array): string {
   return l10n.t('No key matches {0}.', quoted(prefix));
+}
+
+/** Bytes. Reports list many keys, and one can have more than a megabyte. */
+const maxShown = 300;
+
+/** Returns a key for a report, without its end if it is very long. */
+export function shownKey(key: Uint8Array): string {
+  return key.length > maxShown ? `${keyText(key.subarray(0, maxShown))}…` : keyText(key);
+}
+
+/** Maximum number of keys that a message names. */
+const maxNamed = 3;
+
+/** Returns the first keys, and how many there are besides. */
+export function namesOf(keys: readonly Uint8Array[]): string {
+  return firstNames(keys, maxNamed, quoted);
+}
+
+/** Returns a key for a message or a title. */
+export function shortenedKey(key: Uint8Array): string {
+  return shortened(keyText(key));
 }

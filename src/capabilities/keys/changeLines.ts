@@ -6,9 +6,8 @@ import type { DescribedChange } from '../../core/kubernetes/diff/describeChange'
 import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import { quoted } from '../../report/keyInput';
+import { namesOf, quoted } from '../../report/keyInput';
 import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
-import { namesOf } from '../../report/namesOf';
 import { quantityText } from '../../report/quantityText';
 import type { QuestionParts } from '../clusterChange';
 

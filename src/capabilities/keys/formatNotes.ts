@@ -12,8 +12,8 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { dependsOnNeighbors, formatChanges } from '../../core/kubernetes/diff/formatChanges';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import type { PlannedChange } from '../../core/writes/changePlan';
+import { namesOf } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
-import { namesOf } from '../../report/namesOf';
 import { readNeighbors } from '../values/clusterObjects';
 
 /** Each takes up to three requests. */

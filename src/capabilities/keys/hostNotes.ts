@@ -10,8 +10,8 @@ import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
 import { namesSecret } from '../../core/kubernetes/secrets/shownValue';
 import { textOfMessageInThread } from '../../core/kubernetes/thread';
 import type { PlannedChange } from '../../core/writes/changePlan';
+import { namesOf } from '../../report/keyInput';
 import { firstNames, shortened } from '../../report/messageText';
-import { namesOf } from '../../report/namesOf';
 
 /** The maximum number of changes whose values are read. */
 const maxRead = 5000;

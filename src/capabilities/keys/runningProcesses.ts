@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { locksHeldBy } from '../../core/keyspace/locks';
-import { namesOf } from '../../report/namesOf';
+import { namesOf } from '../../report/keyInput';
 import { field } from '../capability';
 import type { ChangeOutcome, ChangeOverride } from '../clusterChange';
 import { optionName } from '../commandText';

@@ -22,6 +22,11 @@ export function textFromBytes(bytes: Uint8Array): string | undefined {
   }
 }
 
+/** Returns one character for each byte, for the keys of a Map and for regular expressions. */
+export function latin1FromBytes(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+}
+
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   return Buffer.compare(a, b);
 }

@@ -116,3 +116,23 @@ export function groupBy<T, Key>(items: readonly T[], keyOf: (item: T) => Key): M
   }
   return groups;
 }
+
+/** Returns `to`, after copying the used part of `from` to its start. */
+export function copiedInto<T extends Uint32Array | Uint16Array | Uint8Array>(from: T, to: T, used = from.length): T {
+  to.set(from.subarray(0, used));
+  return to;
+}
+
+/** Returns the value of a key, after adding one if it has none. */
+export function getOrCreate<Key, Value>(
+  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  key: Key,
+  create: () => NoInfer<Value>,
+): Value {
+  let value = map.get(key);
+  if (value === undefined) {
+    value = create();
+    map.set(key, value);
+  }
+  return value;
+}

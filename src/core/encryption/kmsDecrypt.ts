@@ -48,7 +48,11 @@ async function openFirst(body: KmsBody, kmsDecrypt: KmsDecrypt, signal?: AbortSi
   const length = (value[start] ?? 0) * 256 + (value[start + 1] ?? 0);
   const dataStart = start + 2 + length;
   if (dataStart > value.length) {
-    throw new EtcdscopeError('encryption.malformed', { ...factsOf(provider), reason: 'badLength', offset: start });
+    throw new EtcdscopeError('encryption.malformed', {
+      ...factsOfPlugin(provider),
+      reason: 'badLength',
+      offset: start,
+    });
   }
   const ciphertext = value.subarray(start + 2, dataStart);
   const key = await askPlugin(kmsDecrypt, { plugin: provider, ciphertext, signal });
@@ -65,7 +69,7 @@ async function openSecond(body: KmsBody, kmsDecrypt: KmsDecrypt, signal?: AbortS
   const { object, problem } = readEncryptedObject(value, start);
   if (problem) {
     const { code: reason, offset } = problem;
-    throw new EtcdscopeError('encryption.malformed', { ...factsOf(provider), reason, offset });
+    throw new EtcdscopeError('encryption.malformed', { ...factsOfPlugin(provider), reason, offset });
   }
   const { encryptedDekSource: ciphertext, keyId, annotations, encryptedData, dekSourceType } = object;
   const key = await askPlugin(kmsDecrypt, { plugin: provider, ciphertext, keyId, annotations, signal });
@@ -84,20 +88,24 @@ async function askPlugin(kmsDecrypt: KmsDecrypt, request: KmsDecryptRequest): Pr
     if (isEtcdscopeError(error)) {
       throw error;
     }
-    throw new EtcdscopeError('encryption.kmsFailed', { ...factsOf(request.plugin), reason: 'call' }, { cause: error });
+    throw new EtcdscopeError(
+      'encryption.kmsFailed',
+      { ...factsOfPlugin(request.plugin), reason: 'call' },
+      { cause: error },
+    );
   }
 }
 
 function checkKeyLength(provider: KmsProvider, key: Uint8Array, isRight: boolean): void {
   if (!isRight) {
     throw new EtcdscopeError('encryption.kmsFailed', {
-      ...factsOf(provider),
+      ...factsOfPlugin(provider),
       reason: 'badKeyLength',
       bytes: key.length,
     });
   }
 }
 
-function factsOf({ version, name, endpoint }: KmsProvider) {
+export function factsOfPlugin({ version, name, endpoint }: KmsProvider) {
   return { provider: 'kms', version, keyName: name, socket: endpoint };
 }

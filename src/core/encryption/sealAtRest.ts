@@ -11,6 +11,7 @@ import {
 import { minSeedLength } from './envelope/atRestEnvelope';
 import { dekSourceTypes, readEncryptedObject, writeEncryptedObject } from './envelope/encryptedObject';
 import { keysOfResource } from './keyCandidates';
+import { factsOfPlugin } from './kmsDecrypt';
 import { localProviders } from './localProviders';
 
 /** A seed that a KMS plugin has encrypted, with the fields of `EncryptResponse` (k8s.io/kms, apis/v2). */
@@ -65,7 +66,7 @@ export async function sealAtRest(
   });
   const { problem } = readEncryptedObject(body, 0);
   if (problem || ![...annotations.keys()].every(isDomainName)) {
-    throw new EtcdscopeError('encryption.kmsFailed', { ...factsOf(provider), reason: 'badAnswer' });
+    throw new EtcdscopeError('encryption.kmsFailed', { ...factsOfPlugin(provider), reason: 'badAnswer' });
   }
   return { value: concatBytes(prefix, body), provider: 'kms', version: 'v2', keyName };
 }
@@ -82,12 +83,8 @@ async function askPlugin(
     if (isEtcdscopeError(error)) {
       throw error;
     }
-    throw new EtcdscopeError('encryption.kmsFailed', { ...factsOf(plugin), reason: 'call' }, { cause: error });
+    throw new EtcdscopeError('encryption.kmsFailed', { ...factsOfPlugin(plugin), reason: 'call' }, { cause: error });
   }
-}
-
-function factsOf({ version, name, endpoint }: KmsProvider) {
-  return { provider: 'kms', version, keyName: name, socket: endpoint };
 }
 
 /** The maximum length of a domain name in characters, and the format of its labels (RFC 1123). */

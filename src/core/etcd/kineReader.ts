@@ -6,7 +6,7 @@
  * - Keys are in the order of the database's collation.
  * Therefore this lists the smallest directory around a range, and answers from that list. Keys that do not begin with a slash are kine's own.
  */
-import { bytesFromText, compareBytes, emptyBytes, equalBytes, startsWithBytes } from '../base/bytes';
+import { bytesFromText, compareBytes, emptyBytes, equalBytes, latin1FromBytes, startsWithBytes } from '../base/bytes';
 import { firstNotBefore, RecentMap } from '../base/collections';
 import { EtcdscopeError, hasCode } from '../base/errors';
 import {
@@ -126,7 +126,7 @@ export class KineReader implements KeyspaceReader {
       const found = new Map<string, KeyValue>();
       for await (const page of this.pages(directory, directory, undefined, reading)) {
         for (const each of page.filter(({ key }) => startsWithBytes(key, directory))) {
-          found.set(idOf(each), withoutValue(each));
+          found.set(latin1FromBytes(each.key), withoutValue(each));
         }
       }
       return { directory, revision, keyValues: [...found.values()].sort((a, b) => compareBytes(a.key, b.key)) };
@@ -147,13 +147,13 @@ export class KineReader implements KeyspaceReader {
     if (!first || !last) {
       return [];
     }
-    const found = new Map<string, KeyValue | undefined>(wanted.map(each => [idOf(each), undefined]));
+    const found = new Map<string, KeyValue | undefined>(wanted.map(each => [latin1FromBytes(each.key), undefined]));
     const directory = directoryAround({ key: first.key, rangeEnd: last.key });
     let left = wanted.length;
     const pages = left > 1 ? this.pages(directory, first.key, Math.min(left, valuesPerPage), reading) : [];
     for await (const page of pages) {
-      for (const each of page.filter(keyValue => found.has(idOf(keyValue)))) {
-        found.set(idOf(each), each);
+      for (const each of page.filter(keyValue => found.has(latin1FromBytes(keyValue.key)))) {
+        found.set(latin1FromBytes(each.key), each);
       }
       // Pages can overlap by one key.
       left -= Math.max(1, page.length - 1);
@@ -164,7 +164,7 @@ export class KineReader implements KeyspaceReader {
     const keyValues: KeyValue[] = [];
     for (const each of wanted) {
       // A key that the pages have missed is read separately: the first key before kine 0.14, and keys that the collation sorts elsewhere.
-      const read = found.get(idOf(each));
+      const read = found.get(latin1FromBytes(each.key));
       keyValues.push(...(read ? [read] : await this.get(each.key, reading)));
     }
     return keyValues;
@@ -233,10 +233,6 @@ export function asInEtcd<State extends Pick<KeyValue, 'createRevision' | 'modRev
 
 function withoutValue(keyValue: KeyValue): KeyValue {
   return { ...keyValue, value: emptyBytes };
-}
-
-function idOf({ key }: KeyValue): string {
-  return Buffer.from(key).toString('latin1');
 }
 
 function indexOf(keyValues: readonly KeyValue[], key: Uint8Array): number {

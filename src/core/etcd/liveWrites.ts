@@ -1,7 +1,7 @@
-import { emptyBytes } from '../base/bytes';
+import { emptyBytes, latin1FromBytes } from '../base/bytes';
 import { prefixRange } from '../base/keyValue';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
-import { idOfKey, type ReadWrites, type Write, type WriteSpan } from '../keyspace/history/writeHistory';
+import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
 import { maxPastRevisions, type PastEvent, type PastSource, readEvents } from './pastEvents';
 
 /** Reads the history of a cluster with a watch. If the span is too long, only its end is read. */
@@ -19,7 +19,7 @@ export async function liveWrites(
   const takeEvent = ({ type, key, value, modRevision, createRevision, lease, previous }: PastEvent): void => {
     take({
       key,
-      id: idOfKey(key),
+      id: latin1FromBytes(key),
       revision: modRevision,
       action: type === 'delete' ? 'deleted' : createRevision === modRevision ? 'created' : 'changed',
       lease: () => (type === 'delete' ? previous?.lease : lease) ?? 0n,

@@ -1,6 +1,6 @@
 /** Displays keys as text: readable characters are unchanged, every other byte is escaped, and no two keys have the same text. */
 
-import { byteFromHex, bytesFromText } from '../base/bytes';
+import { byteFromHex, bytesFromText, latin1FromBytes } from '../base/bytes';
 
 /**
  * Characters that are well-formed UTF-8 but would hide, reorder or imitate others on a screen: controls, white space
@@ -48,7 +48,7 @@ export function spellBytes(spell: (byte: number) => string): ByteSpellings {
  * a single ASCII character, the one that the escape sequences begin with.
  */
 export function escapedText(bytes: Uint8Array, escaped: string, spellings: ByteSpellings): string {
-  const simple = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
+  const simple = latin1FromBytes(bytes);
   if (plainText.test(simple) && !simple.includes(escaped)) {
     return simple;
   }

@@ -1,4 +1,4 @@
-import { equalBytes } from '../base/bytes';
+import { equalBytes, latin1FromBytes } from '../base/bytes';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { addLeases } from './addLeases';
 import type { KeyspaceReader } from './keyspaceReader';
@@ -127,7 +127,7 @@ export function isHeldByOther(current: Pick<KeyValue, 'lease'> | undefined, leas
 }
 
 function hasLockName({ key }: KeyValue): boolean {
-  return leaseEnding.test(textOf(key.subarray(-maxEndingLength))) || isSingle(key);
+  return leaseEnding.test(latin1FromBytes(key.subarray(-maxEndingLength))) || isSingle(key);
 }
 
 /** Returns the name of the lock of a key. That of a queue ends with its slash, so that it differs from a single key of the same name. */
@@ -135,7 +135,7 @@ function lockOf(keyValue: KeyValue): string | undefined {
   if (keyValue.lease === 0n) {
     return undefined;
   }
-  const text = textOf(keyValue.key);
+  const text = latin1FromBytes(keyValue.key);
   const id = `/${keyValue.lease.toString(text.endsWith(decimalEndingOf(keyValue)) ? 10 : 16)}`;
   if (text.endsWith(id) && text.length > id.length) {
     return text.slice(0, 1 - id.length);
@@ -144,7 +144,7 @@ function lockOf(keyValue: KeyValue): string | undefined {
 }
 
 function isSingle(key: Uint8Array): boolean {
-  const name = textOf(key.subarray(-maxNameLength));
+  const name = latin1FromBytes(key.subarray(-maxNameLength));
   return singleElection.test(name) || singleLock.test(name);
 }
 
@@ -153,12 +153,8 @@ function isSingle(key: Uint8Array): boolean {
  * @param value The value of the holder's key.
  */
 export function isElection({ name, keys: [holder] }: Lock, value: Uint8Array): boolean {
-  const text = textOf(name.subarray(-maxNameLength));
+  const text = latin1FromBytes(name.subarray(-maxNameLength));
   return holder?.key.length === name.length
     ? singleElection.test(text)
     : value.length > 0 && !/(?:^|\/)locks?(?:\/|$)/i.test(text);
-}
-
-function textOf(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
 }

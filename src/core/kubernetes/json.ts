@@ -121,3 +121,7 @@ export function withValueAt(
   const { [name]: _, ...others } = objectAt(value);
   return child === undefined ? others : { ...objectAt(value), [name]: child };
 }
+
+export function isJsonList(value: JsonValue): value is readonly JsonValue[] {
+  return Array.isArray(value);
+}

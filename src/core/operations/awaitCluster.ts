@@ -1,5 +1,6 @@
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd';
+import { pause } from '../etcd/abort';
 import type { ClusterFacts } from '../health/healthFacts';
 import { collectMembers } from '../health/members/collectMembers';
 import { conditionOfStep, type Surprise } from './conditions';
@@ -50,7 +51,7 @@ export async function awaitCluster(
       throw stopped(progress, surprise);
     }
     onWait?.(surprise);
-    await pause();
+    await pause(checkInterval, undefined);
   }
 }
 
@@ -110,7 +111,7 @@ export async function onceConnected<Result>(
       throw stopped(progress, { reason: 'notConnected' });
     }
     onWait?.({ reason: 'notConnected' });
-    await pause();
+    await pause(checkInterval, undefined);
     await awaitCluster(progress, facts => surpriseAt(step, progress.plan, facts), {
       patienceMilliseconds,
       signal,
@@ -137,7 +138,7 @@ export async function untilSnapshotSent(
       throw stopped(progress, surprise);
     }
     onWait?.(surprise);
-    await pause();
+    await pause(checkInterval, undefined);
     await awaitCluster(progress, facts => surpriseAt(step, progress.plan, facts), {
       patienceMilliseconds,
       signal,
@@ -155,8 +156,4 @@ function surpriseAt(step: PlanStep, plan: Plan, facts: ClusterFacts): Surprise |
 export function stopped({ store, plan }: PlanInProgress, { reason, member }: Surprise): EtcdscopeError {
   const name = plan.members.find(({ id }) => id === member)?.name || member?.toString(16);
   return new EtcdscopeError('operation.stopped', { endpoint: store.endpoints[0], reason, member: name });
-}
-
-function pause(): Promise<void> {
-  return new Promise(resolve => setTimeout(resolve, checkInterval));
 }

@@ -1,6 +1,6 @@
-import { emptyBytes, startsWithBytes } from '../base/bytes';
+import { emptyBytes, latin1FromBytes, startsWithBytes } from '../base/bytes';
 import { yieldIfDue } from '../base/yieldIfDue';
-import { idOfKey, type ReadWrites, type Write, type WriteSpan } from '../keyspace/history/writeHistory';
+import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
 import type { KeyIndex } from './keyIndex/keyIndex';
 
 interface RowSource {
@@ -50,7 +50,7 @@ export async function fileWrites(
     let named = kept[slot];
     if (named?.place !== place) {
       const key = index.keys.ofRow(row);
-      named = { place, key, id: idOfKey(key), isWanted: prefix.length === 0 || startsWithBytes(key, prefix) };
+      named = { place, key, id: latin1FromBytes(key), isWanted: prefix.length === 0 || startsWithBytes(key, prefix) };
       kept[slot] = key.length > maxKeptKey ? undefined : named;
     }
     if (named.isWanted) {

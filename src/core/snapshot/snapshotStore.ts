@@ -1,5 +1,5 @@
 import type { FileHandle } from 'node:fs/promises';
-import { compareBytes, startsWithBytes } from '../base/bytes';
+import { compareBytes, latin1FromBytes, startsWithBytes } from '../base/bytes';
 import { crc32c } from '../base/crc32c';
 import { EtcdscopeError } from '../base/errors';
 import { type CallOptions, type KeyValue, noValue, type RangeRequest, type RangeResult } from '../base/keyValue';
@@ -140,7 +140,7 @@ export class SnapshotStore extends IndexedStore {
     this.check(options.signal);
     if (!this.found) {
       const { remnants, isPartial } = await namingPath(this.path, () => runJob('remnants', this.jobFile, options));
-      this.found = { isPartial, byKey: new Map(remnants.map(remnant => [nameOf(remnant.key), remnant])) };
+      this.found = { isPartial, byKey: new Map(remnants.map(remnant => [latin1FromBytes(remnant.key), remnant])) };
     }
     const deletions = [...this.found.byKey.values()]
       .filter(({ key }) => startsWithBytes(key, prefix))
@@ -158,7 +158,7 @@ export class SnapshotStore extends IndexedStore {
   ): RangeResult | Promise<RangeResult> {
     const { key, rangeEnd, revision = 0n } = request;
     const isCompacted = revision > 0n && revision < this.compactRevision;
-    const remnant = isCompacted && !rangeEnd?.length ? this.found?.byKey.get(nameOf(key)) : undefined;
+    const remnant = isCompacted && !rangeEnd?.length ? this.found?.byKey.get(latin1FromBytes(key)) : undefined;
     const value = remnant?.values.findLast(({ modRevision }) => modRevision <= revision);
     return value ? this.readRemnant(request, value) : super.answer(request, signal);
   }
@@ -214,8 +214,4 @@ export class SnapshotStore extends IndexedStore {
       ...(this.kine && { includesFreePages: false }),
     };
   }
-}
-
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

@@ -2,7 +2,7 @@
  * Changes any number of keys: what was read, planned and written of a page is released before the next one, so that only two pages are in
  * memory.
  */
-import { equalBytes } from '../base/bytes';
+import { equalBytes, latin1FromBytes } from '../base/bytes';
 import { batchesOf } from '../base/collections';
 import { type EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
@@ -100,14 +100,15 @@ export async function changePages(
     });
     try {
       for await (const keyValues of pages()) {
-        const names = new Set(keyValues.map(({ key }) => nameOf(key)));
+        const names = new Set(keyValues.map(({ key }) => latin1FromBytes(key)));
         const planned: { readonly source: KeyValue; readonly change: PlannedChange }[] = [];
         for (const source of keyValues) {
           await yieldIfDue();
           // What was already written can be among the keys, too.
           const change = revisions.has(source.modRevision) ? undefined : await plan(source);
           // etcd refuses a transaction that writes a key twice.
-          const isTaken = typeof change === 'object' && change.movedFrom !== undefined && names.has(nameOf(change.key));
+          const isTaken =
+            typeof change === 'object' && change.movedFrom !== undefined && names.has(latin1FromBytes(change.key));
           isWaiting ||= isTaken;
           if (typeof change === 'string' || isTaken) {
             leave(typeof change === 'string' ? change : 'exists', isTaken ? change : source);
@@ -151,10 +152,6 @@ export async function changePages(
       return report('done');
     }
   }
-}
-
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 }
 
 interface ReadOptions extends CallOptions {

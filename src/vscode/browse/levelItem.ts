@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
-import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { shortenedKey } from '../../report/keyInput';
 import { atRevision, keysText, numberText, shortened } from '../../report/messageText';
 import { withoutLinks } from '../shared/dialogs/inertText';
 import {
@@ -132,7 +132,7 @@ function tokens(kind: string, { isWritable, isLive, isKine, isFormer }: RowTrait
 
 /** Returns plain text, not Markdown, so that no part of a key becomes a link or an image. */
 function tooltipOf(key: Uint8Array, ...notes: readonly (string | undefined)[]): string {
-  return [shortened(keyText(key)), ...notes].filter(line => line !== undefined).join('\n');
+  return [shortenedKey(key), ...notes].filter(line => line !== undefined).join('\n');
 }
 
 /** Sorts a complete level of directories in which some have a different label than their name, such as `nodes` for `minions`. */

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes, startsWithBytes } from '../../core/base/bytes';
-import { keyText } from '../../core/keyspace/keyText';
-import { shortened } from '../../report/messageText';
+import { shortenedKey } from '../../report/keyInput';
 import { pageTowards } from './adjacentPages';
 import type { ConnectionTree } from './connectionTree';
 import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode } from './treeNode';
@@ -97,7 +96,7 @@ function leadsTo(row: LevelNode, target: RowTarget): boolean {
 
 /** Returns the sentence that says why a different row than that of the target is selected. */
 export function notFoundText(outcome: Exclude<RowLocation['outcome'], 'found'>, { bytes }: RowTarget): string {
-  const text = shortened(keyText(bytes));
+  const text = shortenedKey(bytes);
   switch (outcome) {
     case 'missing':
       return l10n.t("'{0}' does not exist. The nearest row is selected.", text);

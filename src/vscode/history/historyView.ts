@@ -15,13 +15,11 @@ import {
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
-import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
 import { readKey } from '../../core/keyspace/readKey';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { contextKeys, views } from '../../manifest/ids';
-import { lastSegment } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
+import { lastSegment, shortenedKey } from '../../report/keyInput';
 import { setContext } from '../shared/commandRegistry';
 import { auditLogOf } from '../shared/connections/auditLogs';
 import { connectedSource, otherFiles, readableReader } from '../shared/connections/connectedSource';
@@ -171,7 +169,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     this.loading.abort();
     this.loading = new AbortController();
     const { signal } = this.loading;
-    const title = l10n.t("Reading the history of '{0}'", shortened(keyText(key)));
+    const title = l10n.t("Reading the history of '{0}'", shortenedKey(key));
     try {
       const history = await withCancellableProgress(title, signal, async (_report, either) => {
         const source = await connectedSource(connections, connectionId);

@@ -9,9 +9,8 @@ import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../.
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { renamedCopies } from '../../core/writes/renamedCopies';
-import { quoted } from '../../report/keyInput';
+import { namesOf, quoted } from '../../report/keyInput';
 import { keysText, shortened } from '../../report/messageText';
-import { namesOf } from '../../report/namesOf';
 import { connectedSource, shownSource } from '../shared/connections/connectedSource';
 import { writerOf } from '../shared/connections/writePermissions';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';

@@ -9,7 +9,7 @@ import { definedType, newObjectText } from '../../core/kubernetes/create/newObje
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
-import { keyFromInput } from '../../report/keyInput';
+import { keyFromInput, shortenedKey } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { writerOf } from '../shared/connections/writePermissions';
 import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
@@ -74,7 +74,7 @@ async function lookUp(reader: KeyspaceReader, key: Uint8Array, parent: Uint8Arra
   }
   if (parent.length > 0 && below?.count === 0) {
     return {
-      message: l10n.t("There are no keys with the prefix '{0}' yet.", shortened(keyText(parent))),
+      message: l10n.t("There are no keys with the prefix '{0}' yet.", shortenedKey(parent)),
       severity: vscode.InputBoxValidationSeverity.Warning,
     };
   }

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type CommandId, commands } from '../../manifest/commands';
 import type { FoundObjects } from '../../report/foundObjects';
+import { shownKey } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
-import { shownKey } from '../../report/shownKey';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 
 /** Lets the user choose one of the objects of a finding, and opens it or runs a different command about it. */

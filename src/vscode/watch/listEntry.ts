@@ -1,4 +1,5 @@
 import { bytesFromText } from '../../core/base/bytes';
+import { getOrCreate } from '../../core/base/collections';
 import type { WatchEvent } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
 import { isLeaseRenewal } from '../../core/kubernetes/diff/leaseRenewal';
@@ -120,20 +121,16 @@ const names = new WeakMap<Uint8Array, EventName>();
 
 /** Returns the name of a key in the list. It is determined on first use, and then cached. */
 export function nameOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): EventName {
-  let name = names.get(key);
-  if (name === undefined) {
+  return getOrCreate(names, key, () => {
     const described = describeRegistryKey(key, etcdPrefixes);
-    name =
-      described?.name === undefined
-        ? { resource: '', namespace: '', name: readable(key) }
-        : {
-            resource: readable(bytesFromText(described.resource)),
-            namespace: readable(bytesFromText(described.namespace ?? '')),
-            name: readable(bytesFromText(described.name)),
-          };
-    names.set(key, name);
-  }
-  return name;
+    return described?.name === undefined
+      ? { resource: '', namespace: '', name: readable(key) }
+      : {
+          resource: readable(bytesFromText(described.resource)),
+          namespace: readable(bytesFromText(described.namespace ?? '')),
+          name: readable(bytesFromText(described.name)),
+        };
+  });
 }
 
 /**

@@ -1,3 +1,4 @@
+import { latin1FromBytes } from '../../core/base/bytes';
 import type { WatchEvent } from '../../core/etcd';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import {
@@ -172,12 +173,12 @@ export class WatchModel {
   }
 
   isPinned(key: Uint8Array): boolean {
-    return this.pinned.has(latinText(key));
+    return this.pinned.has(latin1FromBytes(key));
   }
 
   /** Pins a key. Returns false if there are too many pins. */
   pin(key: Uint8Array): boolean {
-    const name = latinText(key);
+    const name = latin1FromBytes(key);
     if (this.pinned.has(name)) {
       return true;
     }
@@ -185,7 +186,7 @@ export class WatchModel {
       return false;
     }
     const events = [...this.ring.entries()].filter(
-      (entry): entry is EventEntry => entry.kind === 'event' && latinText(entry.key) === name,
+      (entry): entry is EventEntry => entry.kind === 'event' && latin1FromBytes(entry.key) === name,
     );
     const latest = events.at(-1);
     this.pinned.set(name, { id: this.nextPinId++, key, count: events.length, ...(latest && { latest }) });
@@ -193,7 +194,7 @@ export class WatchModel {
   }
 
   unpin(key: Uint8Array): void {
-    this.pinned.delete(latinText(key));
+    this.pinned.delete(latin1FromBytes(key));
   }
 
   /** Returns all stored events that match the filter, oldest first. */
@@ -253,17 +254,13 @@ export class WatchModel {
 
   private notePin(entry: EventEntry): void {
     if (this.pinned.size > 0) {
-      const name = latinText(entry.key);
+      const name = latin1FromBytes(entry.key);
       const pin = this.pinned.get(name);
       if (pin) {
         this.pinned.set(name, { ...pin, count: pin.count + 1, latest: entry });
       }
     }
   }
-}
-
-function latinText(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 }
 
 /** Finds an entry by its id. The ids in the list are consecutive. */

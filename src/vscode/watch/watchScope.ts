@@ -1,5 +1,6 @@
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
+import { shortenedKey } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { isKeyTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 
@@ -12,7 +13,7 @@ export function rangeOfScope(scope: WatchScope): KeyRange {
 
 /** Returns the key, or the prefix followed by an asterisk. */
 export function scopeText(scope: WatchScope): string {
-  return isKeyTarget(scope) ? shortened(keyText(scope.key)) : `${shortened(keyText(scope.prefix))}*`;
+  return isKeyTarget(scope) ? shortenedKey(scope.key) : `${shortenedKey(scope.prefix)}*`;
 }
 
 /** Returns the last part of the key or prefix, for the title of a tab. */

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
@@ -144,18 +145,15 @@ export class ConnectionVault implements Disposable {
     if (socket === undefined || version === 'v1' || this.isDisposed) {
       throw notCalled(provider);
     }
-    let plugin = this.plugins.get(name);
-    if (!plugin) {
-      plugin = import('../../../core/etcd').then(({ openKmsPlugin }) =>
+    return getOrCreate(this.plugins, name, () =>
+      import('../../../core/etcd').then(({ openKmsPlugin }) =>
         openKmsPlugin({
           name,
           socket: fullPath(socket.replace(/^unix:\/\//, '')),
           timeoutMilliseconds: Math.min(maxTimeout, timeoutMilliseconds),
         }),
-      );
-      this.plugins.set(name, plugin);
-    }
-    return plugin;
+      ),
+    );
   }
 
   private forgetKeys(): void {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { getOrCreate } from '../../../core/base/collections';
 import type { AuditedObject } from '../../../core/encryption/audit/auditReport';
 import {
   type EncryptionConfiguration,
@@ -17,13 +18,10 @@ export type IsExpected = (resource: string) => boolean;
 export function expectationOf(configuration: EncryptionConfiguration | undefined): IsExpected {
   const known = new Map<string, boolean>();
   return resource => {
-    let isExpected = known.get(resource);
-    if (isExpected === undefined) {
+    return getOrCreate(known, resource, () => {
       const [first] = (configuration && providersOf(configuration, groupResourceFrom(resource))?.providers) ?? [];
-      isExpected = resource === 'secrets' || (first !== undefined && first.kind !== 'identity');
-      known.set(resource, isExpected);
-    }
-    return isExpected;
+      return resource === 'secrets' || (first !== undefined && first.kind !== 'identity');
+    });
   };
 }
 

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { KeyUse } from '../../../core/encryption/rollout/keyUseTally';
 import { keyText } from '../../../core/keyspace/keyText';
+import { shortenedKey } from '../../../report/keyInput';
 import { andMore, nameText, numberText, shortened } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
 import {
@@ -270,7 +271,7 @@ function serverSections(facts: RolloutFacts): readonly ReportSection[] {
       ? {
           text: [
             l10n.t('An API server has written {key} without the new key, at revision {revision}.', {
-              key: shortened(keyText(earlierWrite.key)),
+              key: shortenedKey(earlierWrite.key),
               revision: String(earlierWrite.revision),
             }),
           ],

@@ -3,10 +3,10 @@ import type { Problem } from '../../../core/health/healthFacts';
 import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/members/measureLoad';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { problemText } from '../../../report/errors/problemText';
+import { shownKey } from '../../../report/keyInput';
 import { nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
-import { shownKey } from '../../../report/shownKey';
 import type { Verdict } from '../../../report/verdict';
 import { memberName } from '../members/memberFacts';
 

@@ -32,14 +32,14 @@ type Place = Pick<ConnectionConfiguration, 'id' | 'endpoints'>;
 
 /** Returns the results of a connection. It has none after its endpoints have changed. */
 export function resultsOf(stored: unknown, place: Place): ResultsOfCluster {
-  const own = storedResults(stored) ? stored.filter(({ connection }) => connection === nameOf(place)) : [];
+  const own = storedResults(stored) ? stored.filter(({ connection }) => connection === storageNameOf(place)) : [];
   return Object.fromEntries(own.map(result => [result.subject, result]));
 }
 
 /** Returns the saved results with a new one, which replaces the earlier result of its connection and subject. */
 export function withResult(stored: unknown, place: Place, subject: SavedSubject, result: SavedCheck): unknown {
   const { level, sentence, summary, at } = result;
-  const connection = nameOf(place);
+  const connection = storageNameOf(place);
   const others = storedResults(stored)
     ? stored.filter(other => other.connection !== connection || other.subject !== subject)
     : [];
@@ -47,6 +47,6 @@ export function withResult(stored: unknown, place: Place, subject: SavedSubject,
   return [{ connection, subject, level, at, ...texts }, ...others].slice(0, maxKept);
 }
 
-function nameOf({ id, endpoints }: Place): string {
+export function storageNameOf({ id, endpoints }: Place): string {
   return [id, ...endpoints].join(' ');
 }

@@ -4,10 +4,10 @@ import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
+import { shownKey } from '../../../report/keyInput';
 import { andMore, numberText } from '../../../report/messageText';
 import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
 import { rewriteCommands } from '../../../report/rewriteCommands';
-import { shownKey } from '../../../report/shownKey';
 import { type Removed, together, type UpgradeCheck, type VersionGroup } from './upgradeConcerns';
 
 type Finding = Omit<ReportFinding, 'action'>;

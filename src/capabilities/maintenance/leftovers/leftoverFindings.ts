@@ -12,8 +12,8 @@ import {
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
+import { namesOf } from '../../../report/keyInput';
 import { nameText, numberText, quotedText } from '../../../report/messageText';
-import { namesOf } from '../../../report/namesOf';
 import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
 import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
 import type { Level } from '../../../report/verdict';

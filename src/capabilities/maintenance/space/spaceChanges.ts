@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
 import type { PrefixTotals, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
+import { shownKey } from '../../../report/keyInput';
 import { nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import type { Prose, ReportSection } from '../../../report/reportView';
-import { shownKey } from '../../../report/shownKey';
 import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './spaceAnalysis';
 
 const maxRows = 20;

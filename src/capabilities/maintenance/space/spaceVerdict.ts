@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import type { Area } from '../../../core/inspection/space/spaceTree';
 import { roomyQuotaUse } from '../../../core/operations/plan';
+import { shownKey } from '../../../report/keyInput';
 import { durationText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
-import { shownKey } from '../../../report/shownKey';
 import { goodIfSeen } from '../../../report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import { type SpaceAnalysis, timeLeft } from './spaceAnalysis';

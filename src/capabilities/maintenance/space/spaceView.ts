@@ -5,6 +5,7 @@ import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { counted, gapText } from '../../../report/foundObjects';
+import { shownKey } from '../../../report/keyInput';
 import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import {
@@ -15,7 +16,6 @@ import {
   type ReportTable,
   type ReportView,
 } from '../../../report/reportView';
-import { shownKey } from '../../../report/shownKey';
 import type { SpaceAnalysis } from './spaceAnalysis';
 import { changesSection, grownPrefixes } from './spaceChanges';
 import { spaceVerdict } from './spaceVerdict';

@@ -11,8 +11,8 @@ import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kub
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
 import { usableStates } from '../../../core/writes/restoration/usableStates';
+import { shownKey } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
-import { shownKey } from '../../../report/shownKey';
 import { objectText } from '../../../report/whatChangedTexts';
 import { isInternal } from '../restore/keyRestorePlan';
 import type { FoundDeletion } from './findDeleted';

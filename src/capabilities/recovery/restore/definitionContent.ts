@@ -6,7 +6,7 @@ import { objectsAt, textAt } from '../../../core/kubernetes/json';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { formerFacts } from '../../../core/writes/restoration/readObjects';
-import { namesOf } from '../../../report/namesOf';
+import { namesOf } from '../../../report/keyInput';
 import { gapSentence } from '../../completeness';
 import type { ChangedCluster } from '../../keys/changedCluster';
 import { type Source, sourceAt } from '../../source';

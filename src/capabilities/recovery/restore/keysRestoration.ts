@@ -17,9 +17,8 @@ import {
 } from '../../../core/writes/restoration/restoration';
 import { settleChanges } from '../../../core/writes/settleChanges';
 import { changeWords, unreadText } from '../../../report/changeWords';
-import { quoted } from '../../../report/keyInput';
+import { namesOf, quoted } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
-import { namesOf } from '../../../report/namesOf';
 import type { RunContext } from '../../capability';
 import {
   type ChangeOutcome,

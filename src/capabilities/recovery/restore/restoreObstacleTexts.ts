@@ -4,8 +4,8 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AddressConflict } from '../../../core/writes/restoration/addresses';
 import type { VolumeState } from '../../../core/writes/restoration/claimedVolumes';
 import type { Obstacles } from '../../../core/writes/restoration/obstacles';
+import { namesOf } from '../../../report/keyInput';
 import { keysText, nameText } from '../../../report/messageText';
-import { namesOf } from '../../../report/namesOf';
 
 export interface RestoreObstacleTexts {
   /** For the question before a restoration, the most serious first. */

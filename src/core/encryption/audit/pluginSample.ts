@@ -1,4 +1,4 @@
-import { bytesFromText } from '../../base/bytes';
+import { bytesFromText, latin1FromBytes } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
 import type { KeyValue } from '../../base/keyValue';
 import { hasAt } from '../../kubernetes/atRest/atRestLabel';
@@ -140,16 +140,12 @@ function dataKeyOf({ name, version, prefix }: KmsCandidate, value: Uint8Array): 
   if (version === 'v1') {
     const length = (value[prefix.length] ?? 0) * 256 + (value[prefix.length + 1] ?? 0);
     const start = prefix.length + 2;
-    return { keyId: '', source: `${name} ${textOf(value.subarray(start, start + length))}` };
+    return { keyId: '', source: `${name} ${latin1FromBytes(value.subarray(start, start + length))}` };
   }
   const { keyId, encryptedDekSource, annotations } = readEncryptedObject(value, prefix.length).object;
   // Plugins can use the annotations to decrypt.
-  const notes = [...annotations].map(([note, content]) => `${note}=${textOf(content)}`).join(' ');
-  return { keyId, source: `${name} ${keyId} ${textOf(encryptedDekSource)} ${notes}` };
-}
-
-function textOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
+  const notes = [...annotations].map(([note, content]) => `${note}=${latin1FromBytes(content)}`).join(' ');
+  return { keyId, source: `${name} ${keyId} ${latin1FromBytes(encryptedDekSource)} ${notes}` };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { latin1FromBytes } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import type { WatchEvent } from '../../etcd/watch/watchUpdate';
 import { isReadableAtRest, looksStored } from '../../kubernetes/atRest/atRestLabel';
@@ -126,7 +127,7 @@ export class KeyUseTally {
     const after = value && this.useOf(key, value, described);
     if (before) {
       before.count--;
-      this.left.delete(nameOf(key));
+      this.left.delete(latin1FromBytes(key));
       this.replacedAt = before === after ? this.replacedAt : modRevision;
     }
     if (after) {
@@ -150,7 +151,7 @@ export class KeyUseTally {
     use.newestRevision = modRevision > use.newestRevision ? modRevision : use.newestRevision;
     if (use.isRotated && !use.isNew && this.left.size < maxLeft) {
       // The page that it came from can be dropped.
-      this.left.set(nameOf(key), new Uint8Array(key));
+      this.left.set(latin1FromBytes(key), new Uint8Array(key));
     }
   }
 
@@ -244,8 +245,4 @@ function opens(candidate: Candidate, key: Uint8Array, value: Uint8Array): boolea
   }
   const result = openLocally(candidate, key, value.subarray(candidate.prefix.length));
   return 'plaintext' in result && (result.authenticated || looksStored(result.plaintext));
-}
-
-function nameOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
 }

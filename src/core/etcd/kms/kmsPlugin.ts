@@ -2,7 +2,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { Client, credentials, type ServiceError, status } from '@grpc/grpc-js';
-import { RecentMap } from '../../base/collections';
+import { getOrCreate, RecentMap } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import { Limiter } from '../../base/limiter';
 import { onAbort, withSignal } from '../abort';
@@ -80,11 +80,9 @@ class SocketPlugin implements KmsPlugin {
       this.answers.set(id, known);
       return Promise.resolve(known);
     }
-    let run = this.running.get(id);
-    if (!run) {
-      run = this.decryptAnew(id, request).finally(() => this.running.delete(id));
-      this.running.set(id, run);
-    }
+    const run = getOrCreate(this.running, id, () =>
+      this.decryptAnew(id, request).finally(() => this.running.delete(id)),
+    );
     return withSignal(run, signal);
   }
 

@@ -1,4 +1,5 @@
 import { emptyBytes } from '../../base/bytes';
+import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError, hasCode } from '../../base/errors';
 import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../base/keyValue';
 import { type MemberCallOptions, pause, withinDeadline, withSignal } from '../abort';
@@ -342,12 +343,7 @@ export class MemberAccess {
       return own;
     }
     const target = this.endpointOf(endpoint);
-    let channel = this.found.get(target.url);
-    if (!channel) {
-      channel = this.newChannel(target);
-      this.found.set(target.url, channel);
-    }
-    return channel;
+    return getOrCreate(this.found, target.url, () => this.newChannel(target));
   }
 
   private newChannel(target: Endpoint): MemberChannel {

@@ -43,22 +43,10 @@ export interface MemberMetrics {
   readonly proposalsFailed?: number;
   /** etcd_server_proposals_pending */
   readonly proposalsPending?: number;
-  /** etcd_server_proposals_committed_total, equal to the raft index. */
-  readonly proposalsCommitted?: number;
-  /** etcd_server_proposals_applied_total */
-  readonly proposalsApplied?: number;
   /** etcd_server_slow_apply_total */
   readonly slowApplies?: number;
-  /** etcd_server_slow_read_indexes_total */
-  readonly slowReadIndexes?: number;
-  /** etcd_server_heartbeat_send_failures_total */
-  readonly heartbeatFailures?: number;
   /** etcd_debugging_mvcc_watcher_total */
   readonly watchers?: number;
-  /** etcd_debugging_mvcc_slow_watcher_total */
-  readonly slowWatchers?: number;
-  /** etcd_debugging_mvcc_watch_stream_total */
-  readonly watchStreams?: number;
   /** etcd_debugging_mvcc_keys_total */
   readonly keys?: number;
   /** Bytes, etcd_server_quota_backend_bytes */
@@ -76,8 +64,6 @@ export interface MemberMetrics {
    * compaction by this process.
    */
   readonly lastCompactionAt?: number;
-  /** Bytes, process_resident_memory_bytes */
-  readonly residentMemory?: number;
   readonly openFiles?: number;
   readonly maxOpenFiles?: number;
 }

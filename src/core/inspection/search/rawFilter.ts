@@ -1,3 +1,4 @@
+import { latin1FromBytes } from '../../base/bytes';
 import { isPacked } from '../../kubernetes/layers/unpackValue';
 import { hasEnvelope } from '../../kubernetes/protobuf/envelope';
 import { apiTable } from '../../kubernetes/schema/schema';
@@ -34,7 +35,7 @@ export class RawFilter {
 
   /** Returns false if the value cannot match. */
   mayMatch(value: Uint8Array): boolean {
-    const text = Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1');
+    const text = latin1FromBytes(value);
     return (
       ((this.word === undefined || includesAny(text.toLowerCase(), this.word)) &&
         (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||

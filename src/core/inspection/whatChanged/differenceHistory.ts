@@ -1,8 +1,9 @@
+import { latin1FromBytes } from '../../base/bytes';
 import { batchesOf } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import { compareKeyspaces, type KeyDifference } from '../../keyspace/compare/compareKeyspaces';
 import { currentRevision } from '../../keyspace/countKeys';
-import { idOfKey, type WriteHistory } from '../../keyspace/history/writeHistory';
+import type { WriteHistory } from '../../keyspace/history/writeHistory';
 import { type KeyspaceReader, maxKeyBytesTogether } from '../../keyspace/keyspaceReader';
 import { readPastKeys } from '../../keyspace/readKey';
 import { prefixesOfBoth } from '../../kubernetes/registryObjects';
@@ -61,7 +62,7 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
         for (const [at, { key, kind, revision }] of batch.entries()) {
           const lease = () => (right[at] ?? left[at])?.lease ?? 0n;
           const [before, value] = [() => left[at]?.value, () => right[at]?.value];
-          take({ key, id: idOfKey(key), revision, action: kind, lease, value, before });
+          take({ key, id: latin1FromBytes(key), revision, action: kind, lease, value, before });
         }
         await yieldIfDue();
       }

@@ -1,9 +1,8 @@
-import { bytesFromText } from '../../base/bytes';
+import { bytesFromText, latin1FromBytes } from '../../base/bytes';
 import { RecentMap } from '../../base/collections';
 import { hasCode } from '../../base/errors';
 import { prefixRange, type RangeRequest } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
-import { idOfKey } from '../../keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import type { JsonObject } from '../../kubernetes/json';
 import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
@@ -30,7 +29,7 @@ export class ObjectReader {
   /** Returns the first 500 objects with a prefix. */
   async list(prefix: string, revision: bigint): Promise<readonly JsonObject[]> {
     const range = prefixRange(bytesFromText(prefix));
-    const id = `${revision} ${idOfKey(range.key)}`;
+    const id = `${revision} ${latin1FromBytes(range.key)}`;
     const objects =
       this.lists.get(id) ??
       ((await this.values({ ...range, revision, limit: maxListed })) ?? [])

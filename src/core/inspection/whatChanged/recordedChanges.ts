@@ -3,10 +3,10 @@
  * compacts every five minutes, and people are paged after ten.
  */
 
-import { bytesFromText } from '../../base/bytes';
+import { bytesFromText, latin1FromBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
-import { idOfKey, type Write } from '../../keyspace/history/writeHistory';
+import type { Write } from '../../keyspace/history/writeHistory';
 import { walkValues } from '../../keyspace/walkValues';
 import { type AuditEntry, keyPathOf } from '../../kubernetes/audit/auditLog';
 import { type FieldChange, isCompanion } from '../../kubernetes/diff';
@@ -174,7 +174,7 @@ function takeState(
   scalings: Map<string, Scaling[]>,
   pending: (() => void)[],
 ): number | undefined {
-  const id = idOfKey(key);
+  const id = latin1FromBytes(key);
   const write: Write = {
     key,
     id,
@@ -406,7 +406,7 @@ export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], fr
       time >= entry.from - tolerance &&
       time <= entry.to + tolerance;
     const sameKind = facts.changes.find(
-      ({ cause }) => place.what === 'customResource' && idOfKey(cause.key) === idOfKey(key),
+      ({ cause }) => place.what === 'customResource' && latin1FromBytes(cause.key) === latin1FromBytes(key),
     );
     const id = sameKind?.id ?? idOf(registry, { ...place, kind: kindOf(place) });
     if (place.what !== 'pod' && !byId.get(id)?.some(isSame)) {

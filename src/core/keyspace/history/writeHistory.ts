@@ -48,7 +48,3 @@ export interface WriteHistory extends KeyspaceReader {
 export function hasWriteHistory<Reader extends object>(reader: Reader): reader is Reader & WriteHistory {
   return 'readWrites' in reader;
 }
-
-export function idOfKey(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
-}

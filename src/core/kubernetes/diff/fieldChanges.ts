@@ -1,5 +1,5 @@
 import { identityOf, matchElements } from '../encode/matchElements';
-import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { equalJson, isJsonList, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { credentialsIn } from '../secrets/credentials';
 import { isSecretObject } from '../secrets/secretContent';
 import { SecretCopies } from '../secrets/secretCopies';
@@ -112,7 +112,7 @@ function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: J
     return;
   } else if (path.length < maxDepth && isJsonObject(before) && isJsonObject(after)) {
     compareMembers(walk, path, before, after);
-  } else if (path.length < maxDepth && isList(before) && isList(after)) {
+  } else if (path.length < maxDepth && isJsonList(before) && isJsonList(after)) {
     compareElements(walk, path, before, after);
   } else {
     report(walk, path, before, after);
@@ -243,10 +243,6 @@ function collect(walk: Walk, parts: Path, describe: () => Omit<FieldChange, 'pat
 
 function isManagedFields(path: Path): boolean {
   return path.length === 2 && path[0] === 'metadata' && path[1] === 'managedFields';
-}
-
-function isList(value: JsonValue): value is readonly JsonValue[] {
-  return Array.isArray(value);
 }
 
 /** Timestamps and counters that change whenever something else changes. */

@@ -3,6 +3,7 @@ import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import type { DecodedValue, ValueFormat } from '../decodedValue';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
+import { groupOf } from '../manifests/storedObject';
 import { corruptions } from '../problem';
 import { describeStoredKey } from '../registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
@@ -156,10 +157,6 @@ function checkType(
   if (given && !isSame) {
     problems.add('apiVersionChanged', entryOf(node, 'apiVersion')?.value ?? node, { name: 'apiVersion' });
   }
-}
-
-function groupOf(apiVersion: string | undefined): string {
-  return apiVersion?.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
 }
 
 function checkPlaces(

@@ -2,6 +2,8 @@
  * Reads the object of a text as the API server would read it into the Go struct of its kind, and returns it in the form
  * in which `decodeMessage` returns a stored object. The two are equal exactly if they have the same content.
  */
+
+import { getOrCreate } from '../../base/collections';
 import { childOf, type JsonObject, type JsonValue, setProperty } from '../json';
 import { emptyList, isZero, onlyField, printAbsent, zeroOf } from '../protobuf/goTime';
 import { canonicalQuantity } from '../protobuf/quantity';
@@ -250,8 +252,7 @@ const fieldsOf = new WeakMap<MessageType, ReadonlyMap<string, FieldType>>();
 
 /** Returns every field of a message by its JSON name, including those of inline messages. */
 export function fieldsByName(type: MessageType): ReadonlyMap<string, FieldType> {
-  let fields = fieldsOf.get(type);
-  if (fields === undefined) {
+  return getOrCreate(fieldsOf, type, () => {
     const found = new Map<string, FieldType>();
     for (const field of type.fields) {
       if (field?.isInline && field.message) {
@@ -262,8 +263,6 @@ export function fieldsByName(type: MessageType): ReadonlyMap<string, FieldType> 
         found.set(field.name, field);
       }
     }
-    fields = found;
-    fieldsOf.set(type, fields);
-  }
-  return fields;
+    return found;
+  });
 }

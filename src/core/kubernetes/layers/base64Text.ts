@@ -1,4 +1,4 @@
-import { equalBytes } from '../../base/bytes';
+import { equalBytes, latin1FromBytes } from '../../base/bytes';
 import type { LayerFormat } from './layer';
 
 /** Shorter texts are usually words. */
@@ -21,7 +21,7 @@ export const base64: LayerFormat = {
     if (!hasOnlyBase64(bytes)) {
       return undefined;
     }
-    const text = latin1(bytes);
+    const text = latin1FromBytes(bytes);
     const firstBreak = text.slice(0, endOfDigits(text)).search(/[\r\n]/);
     if (firstBreak >= 0 && firstBreak < minLine) {
       return undefined;
@@ -29,7 +29,7 @@ export const base64: LayerFormat = {
     const content = Buffer.from(text, 'base64');
     return equalBytes(packLike(text, content), bytes) ? content : undefined;
   },
-  pack: (content, before) => packLike(latin1(before), Buffer.from(content)),
+  pack: (content, before) => packLike(latin1FromBytes(before), Buffer.from(content)),
 };
 
 function hasOnlyBase64(bytes: Uint8Array, most = bytes.length): boolean {
@@ -69,8 +69,4 @@ function inLines(text: string, width: number, lineBreak: string): string {
     lines.push(text.slice(start, start + width));
   }
   return lines.join(lineBreak);
-}
-
-function latin1(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }

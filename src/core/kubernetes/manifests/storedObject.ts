@@ -17,6 +17,6 @@ export function withField(object: JsonObject, name: string, value: JsonValue): J
 }
 
 /** Returns the API group; empty for the core group. */
-export function groupOf(apiVersion: string): string {
+export function groupOf(apiVersion = ''): string {
   return apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
 }

@@ -4,6 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { type DescField, type DescMessage, type Registry, ScalarType } from '@bufbuild/protobuf';
+import { getOrCreate } from '../../base/collections';
 import { readSpans, type WireSpan } from '../encode/byteWriter';
 import { ProblemError, pathText, problemOf } from '../problem';
 import { WireReader, wireType } from '../protobuf/wireReader';
@@ -102,8 +103,7 @@ const knownFields = new WeakMap<DescMessage, Fields>();
 
 /** Omits fields that the library confuses, such as `user_id` and `userId`: it has one property for both, or reads a name as that of the other. */
 function fieldsOf(type: DescMessage): Fields {
-  let fields = knownFields.get(type);
-  if (!fields) {
+  return getOrCreate(knownFields, type, () => {
     const namesOf = ({ name, jsonName, localName }: DescField) => [...new Set([name, jsonName, localName])];
     const uses = new Map<string, number>();
     for (const name of [...type.fields.flatMap(namesOf), ...type.oneofs.map(({ localName }) => localName)]) {
@@ -112,13 +112,11 @@ function fieldsOf(type: DescMessage): Fields {
     const distinct = type.fields.filter(field =>
       namesOf(field).every(name => uses.get(name) === 1 && name !== '__proto__'),
     );
-    fields = {
+    return {
       byNumber: new Map(distinct.map(field => [field.number, contentOf(field)])),
       namesLength: type.fields.reduce((sum, { name }) => sum + `${name}: 0\n`.length, 0),
     };
-    knownFields.set(type, fields);
-  }
-  return fields;
+  });
 }
 
 /** Returns false for what the text of a well-known type omits or changes. */

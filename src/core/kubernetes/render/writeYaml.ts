@@ -5,7 +5,7 @@
  * of 2 KB a second, while listing and comparing need 10,000. The tests read the output of this writer with that
  * package.
  */
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { isJsonList, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { sortedKeys, topLevelKeys } from './fieldOrder';
 import { doubleQuoted, fitsBlock, yamlBlock, yamlText } from './yamlScalar';
 
@@ -53,7 +53,7 @@ function behindKey(value: JsonValue, indent: number): string {
     if (!fitsIndented(value, indent)) {
       return ` ${flow(value)}\n`;
     }
-    if (isList(value)) {
+    if (isJsonList(value)) {
       return value.length === 0 ? ' []\n' : `\n${sequence(value, indent, ' '.repeat(indent))}`;
     }
     const keys = sortedKeys(value);
@@ -79,7 +79,7 @@ function behindIndicator(value: JsonValue, indent: number): string {
     if (!fitsIndented(value, indent)) {
       return `${flow(value)}\n`;
     }
-    if (isList(value)) {
+    if (isJsonList(value)) {
       return value.length === 0 ? '[]\n' : sequence(value, indent + 2, '');
     }
     const keys = sortedKeys(value);
@@ -97,7 +97,7 @@ function inline(value: JsonValue, blockIndent: number): string {
     case 'number':
       return `${Number.isFinite(value) ? numberText(value) : Number.isNaN(value) ? '.nan' : value > 0 ? '.inf' : '-.inf'}\n`;
     case 'object':
-      return value === null ? 'null\n' : isList(value) ? '[]\n' : '{}\n';
+      return value === null ? 'null\n' : isJsonList(value) ? '[]\n' : '{}\n';
     default:
       return `${value}\n`;
   }
@@ -113,7 +113,7 @@ function numberText(value: number): string {
 }
 
 function fitsIndented(value: JsonObject | readonly JsonValue[], indent: number): boolean {
-  const lines = isList(value) ? value.length : Object.keys(value).length;
+  const lines = isJsonList(value) ? value.length : Object.keys(value).length;
   return indent < maxIndent && takeIndentation(lines, indent);
 }
 
@@ -129,11 +129,7 @@ function flow(value: JsonValue): string {
     });
     return `{${items.join(', ')}}`;
   }
-  return isList(value) ? `[${value.map(flow).join(', ')}]` : inline(value, 0).trimEnd();
-}
-
-function isList(value: JsonValue): value is readonly JsonValue[] {
-  return Array.isArray(value);
+  return isJsonList(value) ? `[${value.map(flow).join(', ')}]` : inline(value, 0).trimEnd();
 }
 
 /**

@@ -1,3 +1,4 @@
+import { latin1FromBytes } from '../../base/bytes';
 import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { isSecretPath } from './secretNames';
 
@@ -28,5 +29,5 @@ const secretObject =
 
 /** Returns true if a text in a value defines a Secret, or the keys that encrypt them. */
 export function containsSecretObject(value: Uint8Array): boolean {
-  return secretObject.test(Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1'));
+  return secretObject.test(latin1FromBytes(value));
 }

@@ -1,5 +1,7 @@
 /** Judges by a name whether its value is secret: the name of a field, a variable, an option or a key. */
 
+import { latin1FromBytes } from '../../base/bytes';
+
 /** Words that mean a secret wherever they are in a name. */
 const strongWords =
   /pass(?:word|wd|phrase|code)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
@@ -69,7 +71,7 @@ export function refersToSecret(name: string, value: string): boolean {
 
 /** Returns true if the name of a key says that its value is secret: `/shop/db/pass`, `/dex/auth_code/ID`, but not `/auth/replicas`. */
 export function isSecretPath(key: Uint8Array): boolean {
-  const path = Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
+  const path = latin1FromBytes(key);
   const [last = '', ...parents] = path
     .slice(-maxName)
     .split('/')

@@ -1,4 +1,6 @@
 /** Finds the rules of the messages of built-in kinds, and applies them to an object. */
+
+import { getOrCreate } from '../../base/collections';
 import { fieldsByName } from '../encode/readObject';
 import type { MessageType } from '../schema/schema';
 import type { Field } from './checkedField';
@@ -54,18 +56,15 @@ const byType = new Map<MessageType, readonly Entry[]>();
 
 /** Returns the rules of a message and of those that are inline in it, for the fields that its version has. */
 function rulesOf(type: MessageType): readonly Entry[] {
-  let entries = byType.get(type);
-  if (!entries) {
+  return getOrCreate(byType, type, () => {
     const known = fieldsByName(type);
-    entries = [
+    return [
       ...(byName.get(tableName(type.name)) ?? []).filter(
         ([path]) => path === '.' || known.has(path.split('.')[0] ?? ''),
       ),
       ...type.fields.flatMap(field => (field?.isInline && field.message ? rulesOf(field.message) : [])),
     ];
-    byType.set(type, entries);
-  }
-  return entries;
+  });
 }
 
 function applyEntries(entries: readonly Entry[], object: Field): void {

@@ -1,3 +1,4 @@
+import { copiedInto } from '../../base/collections';
 import type { DamagedPage, DamageReport } from '../pages/damage';
 import type { ReachedShare } from '../pages/reachedPages';
 
@@ -139,13 +140,13 @@ export class EntryColumns {
     if (rows <= this.page.length) {
       return;
     }
-    this.main = enlarged(this.main, new Uint32Array(rows * 2), this.count * 2);
-    this.createRevision = enlarged(this.createRevision, new Uint32Array(rows * 2), this.count * 2);
-    this.version = enlarged(this.version, new Uint32Array(rows * 2), this.count * 2);
-    this.lease = enlarged(this.lease, new Uint32Array(rows * 2), this.count * 2);
-    this.page = enlarged(this.page, new Uint32Array(rows), this.count);
-    this.element = enlarged(this.element, new Uint16Array(rows), this.count);
-    this.isDeletion = enlarged(this.isDeletion, sharedBytes(rows), this.count);
+    this.main = copiedInto(this.main, new Uint32Array(rows * 2), this.count * 2);
+    this.createRevision = copiedInto(this.createRevision, new Uint32Array(rows * 2), this.count * 2);
+    this.version = copiedInto(this.version, new Uint32Array(rows * 2), this.count * 2);
+    this.lease = copiedInto(this.lease, new Uint32Array(rows * 2), this.count * 2);
+    this.page = copiedInto(this.page, new Uint32Array(rows), this.count);
+    this.element = copiedInto(this.element, new Uint16Array(rows), this.count);
+    this.isDeletion = copiedInto(this.isDeletion, sharedBytes(rows), this.count);
   }
 
   /** Returns the columns for reading. */
@@ -162,11 +163,6 @@ export class EntryColumns {
       isDeletion: this.isDeletion.subarray(0, count),
     };
   }
-}
-
-function enlarged<T extends Uint32Array | Uint16Array | Uint8Array>(from: T, to: T, used: number): T {
-  to.set(from.subarray(0, used));
-  return to;
 }
 
 function whole(halves: Uint32Array, count: number): BigInt64Array {

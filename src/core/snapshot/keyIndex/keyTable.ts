@@ -1,4 +1,5 @@
 import { randomFillSync } from 'node:crypto';
+import { copiedInto } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import type { Page } from '../pages/boltPage';
 
@@ -46,10 +47,10 @@ export class KeyTable {
   /** Reserves space for the given number of keys with the given total size. */
   reserve(keys: number, bytes: number): void {
     if (keys > this.room) {
-      this.starts = enlarged(this.starts, new Uint32Array(keys + 1));
+      this.starts = copiedInto(this.starts, new Uint32Array(keys + 1));
     }
     if (bytes > this.bytes.length) {
-      this.bytes = enlarged(this.bytes, new Uint8Array(Math.min(maxKeyBytes, bytes)));
+      this.bytes = copiedInto(this.bytes, new Uint8Array(Math.min(maxKeyBytes, bytes)));
       this.view = new DataView(this.bytes.buffer);
     }
     if (keys > (this.slots.length / 2) * fullest) {
@@ -151,11 +152,6 @@ export class KeyTable {
 
 function slotsFor(keys: number): number {
   return 2 ** Math.ceil(Math.log2(Math.max(16, keys / fullest)));
-}
-
-function enlarged<T extends Uint32Array | Uint8Array>(from: T, to: T): T {
-  to.set(from);
-  return to;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { copiedInto } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import type { Page } from '../pages/boltPage';
 import { type KeyList, sharedBytes, sharedWords } from './keyIndexData';
@@ -50,11 +51,11 @@ export class RowKeysBuilder {
    */
   reserve(rows: number): void {
     if (rows > this.directory.length) {
-      this.directory = enlarged(this.directory, sharedWords(rows), this.count);
-      this.nameStarts = enlarged(this.nameStarts, new Uint32Array(rows + 1), this.count + 1);
+      this.directory = copiedInto(this.directory, sharedWords(rows), this.count);
+      this.nameStarts = copiedInto(this.nameStarts, new Uint32Array(rows + 1), this.count + 1);
       const length = Math.ceil((this.nameBytes / Math.max(1, this.count)) * rows);
       if (length > this.names.length) {
-        this.names = enlarged(this.names, new Uint8Array(Math.min(maxNameBytes, length)), this.nameBytes);
+        this.names = copiedInto(this.names, new Uint8Array(Math.min(maxNameBytes, length)), this.nameBytes);
       }
     }
   }
@@ -96,7 +97,7 @@ export class RowKeysBuilder {
     }
     if (after > this.names.length) {
       const length = Math.min(maxNameBytes, Math.ceil(after * 1.3) + firstNameBytes);
-      this.names = enlarged(this.names, new Uint8Array(length), at);
+      this.names = copiedInto(this.names, new Uint8Array(length), at);
     }
     const { names } = this;
     for (let from = start, to = at; from < end; from++, to++) {
@@ -115,8 +116,8 @@ export class RowKeysBuilder {
     const { directories, count } = this;
     return {
       directories: {
-        bytes: shared(directories.bytes.subarray(0, directories.bytesUsed), sharedBytes(directories.bytesUsed)),
-        starts: shared(directories.starts.subarray(0, directories.count + 1), sharedWords(directories.count + 1)),
+        bytes: copiedInto(directories.bytes.subarray(0, directories.bytesUsed), sharedBytes(directories.bytesUsed)),
+        starts: copiedInto(directories.starts.subarray(0, directories.count + 1), sharedWords(directories.count + 1)),
       },
       directory: this.directory.subarray(0, count),
       names: { bytes: this.names.subarray(0, this.nameBytes), starts: this.nameStarts.subarray(0, count + 1) },
@@ -139,14 +140,4 @@ function quickHash(view: DataView, start: number, end: number): number {
     hash = Math.imul(hash ^ view.getUint32(last, true), 0x9e3779b1);
   }
   return hash ^ (hash >>> 15);
-}
-
-function enlarged<T extends Uint32Array | Uint8Array>(from: T, to: T, used: number): T {
-  to.set(from.subarray(0, used));
-  return to;
-}
-
-function shared<T extends Uint32Array | Uint8Array>(from: T, to: T): T {
-  to.set(from);
-  return to;
 }

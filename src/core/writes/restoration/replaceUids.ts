@@ -1,10 +1,12 @@
+import { latin1FromBytes } from '../../base/bytes';
+
 const uidLength = 36;
 /** Not as a part of a name, such as `pvc-…` or `snapcontent-…`: the object with that name keeps it, as its key does. */
 const uids = /(?<![\w.-])[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}(?![_.-])/g;
 
 /** Returns the uids in a value by their positions. */
 export function uidsIn(value: Uint8Array): ReadonlyMap<number, string> {
-  const text = Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1');
+  const text = latin1FromBytes(value);
   return new Map([...text.matchAll(uids)].map(({ 0: uid, index }) => [index, uid]));
 }
 
@@ -19,7 +21,7 @@ export function replaceUids(value: Uint8Array, replacements: ReadonlyMap<string,
   if (replacements.size === 0 || value.length < uidLength) {
     return value;
   }
-  const text = Buffer.from(value.buffer, value.byteOffset, value.byteLength).toString('latin1');
+  const text = latin1FromBytes(value);
   let replaced: Buffer | undefined;
   for (const { 0: uid, index } of text.matchAll(uids)) {
     const replacement = replacements.get(uid);

@@ -1,4 +1,5 @@
 import { hexFromBytes } from '../../../core/base/bytes';
+import { getOrCreate } from '../../../core/base/collections';
 import { pageTowards } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
 import { type KeyNode, type LoadedLevel, type ParentNode, type PrefixNode, rowOfKey } from '../treeNode';
@@ -35,19 +36,19 @@ export function takeChanges(tree: ConnectionTree, changes: readonly TreeChange[]
       continue;
     }
     if ((change.isNew || change.isDelete) && tree.layout?.changesGroups(change)) {
-      groupOf(outdated, tree.root, () => new Set<string>());
+      getOrCreate(outdated, tree.root, () => new Set<string>());
     }
     let parent: ParentNode = tree.root;
     for (let level = tree.loadedLevel(parent); level; level = tree.loadedLevel(parent)) {
       if (level.loading !== undefined) {
         // A listing in progress may be older than the change, and replaces what is changed here.
-        groupOf(outdated, parent, () => new Set<string>());
+        getOrCreate(outdated, parent, () => new Set<string>());
       }
       const row = rowOfKey(level.rows, change.key);
       if (row?.kind === 'prefix') {
         count(row, change, counted);
         if (row.count === 0) {
-          groupOf(outdated, parent, () => new Set<string>());
+          getOrCreate(outdated, parent, () => new Set<string>());
         }
         parent = row;
         continue;
@@ -69,11 +70,11 @@ function takeInto(
   outdated: Map<ParentNode, Set<string>>,
 ): void {
   if (row && !isDelete) {
-    groupOf(written, level.parent, () => new Set<KeyNode>()).add(row);
+    getOrCreate(written, level.parent, () => new Set<KeyNode>()).add(row);
   } else if (!row && pageTowards(level, key)) {
     level.hasChangedBeyond = true;
   } else if (row || !isDelete) {
-    const fresh = groupOf(outdated, level.parent, () => new Set<string>());
+    const fresh = getOrCreate(outdated, level.parent, () => new Set<string>());
     if (!isDelete) {
       fresh.add(hexFromBytes(key));
     }
@@ -85,10 +86,4 @@ function count(row: PrefixNode, change: TreeChange, counted: Set<PrefixNode>): v
     row.count = Math.max(0, row.count + (change.isDelete ? -1 : 1));
     counted.add(row);
   }
-}
-
-function groupOf<Key, Value>(groups: Map<Key, Value>, key: Key, make: () => Value): Value {
-  const group = groups.get(key) ?? make();
-  groups.set(key, group);
-  return group;
 }

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, indexOfBytes } from '../../../core/base/bytes';
+import { isRecord } from '../../../core/base/isRecord';
 import type {
   AtRestEnvelope,
   EnvelopePartName,
@@ -164,8 +165,8 @@ export function labelledPlaintext(value: Uint8Array, decoded: DecodedValue): rea
 
 /** Returns the data of a Secret as it is stored: protobuf contains the bytes, JSON and YAML their base64 encoding. */
 function secretEntries({ object, kind, format }: DecodedValue): readonly { name: string; stored: Uint8Array }[] {
-  const data = kind === 'Secret' && isObject(object) ? object.data : undefined;
-  if (!isObject(data)) {
+  const data = kind === 'Secret' && isRecord(object) ? object.data : undefined;
+  if (!isRecord(data)) {
     return [];
   }
   return Object.entries(data)
@@ -175,8 +176,4 @@ function secretEntries({ object, kind, format }: DecodedValue): readonly { name:
         ? [{ name, stored: format === 'kubernetes-protobuf' ? Buffer.from(text, 'base64') : bytesFromText(text) }]
         : [],
     );
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

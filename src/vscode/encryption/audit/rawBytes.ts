@@ -3,9 +3,9 @@ import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
-import { keyText } from '../../../core/keyspace/keyText';
 import { binaryLanguage, keyScheme, rawBytesScheme } from '../../../manifest/ids';
-import { atRevision, shortened } from '../../../report/messageText';
+import { shortenedKey } from '../../../report/keyInput';
+import { atRevision } from '../../../report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutLinks } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';
@@ -64,9 +64,7 @@ export class RawBytes extends DisposableOwner {
 
 /** Returns the URI of a document. Its tab title is `NAME (raw bytes)` or `NAME @ REVISION (raw bytes)`. The query contains the complete key. */
 export function rawBytesUri({ connectionId, key, revision }: KeyTarget): vscode.Uri {
-  const name = withoutLinks(shortened(keyText(key)))
-    .split('/')
-    .at(-1);
+  const name = withoutLinks(shortenedKey(key)).split('/').at(-1);
   const title = revision === undefined ? name || '/' : atRevision(name || '/', revision);
   const path = `/${l10n.t('{0} (raw bytes)', title)}`;
   return vscode.Uri.from({

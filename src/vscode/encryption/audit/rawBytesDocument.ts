@@ -8,6 +8,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { isReadableAtRest } from '../../../core/kubernetes/atRest/atRestLabel';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortenedKey } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import { signalOf } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -45,7 +46,7 @@ export async function provideRawBytes(
     }
     const name = connections.find(target.connectionId)?.configuration.name ?? target.connectionId;
     const head = [
-      shortened(keyText(target.key)),
+      shortenedKey(target.key),
       l10n.t('{connection} · revision {revision} · {size}', {
         connection: shortened(name),
         revision: numberText(keyValue.modRevision),

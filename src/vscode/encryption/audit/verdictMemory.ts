@@ -1,4 +1,5 @@
 import type { SavedVerdict } from '../../../capabilities/encryption';
+import { storageNameOf } from '../../../capabilities/health/overview/savedResults';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';
@@ -16,7 +17,7 @@ export class VerdictMemory {
   constructor(private readonly memory: Memory) {}
 
   get(connection: ConnectionConfiguration): SavedVerdict | undefined {
-    const kept = this.all().find(([name]) => name === nameOf(connection))?.[1];
+    const kept = this.all().find(([name]) => name === storageNameOf(connection))?.[1];
     return isVerdict(kept) ? kept : undefined;
   }
 
@@ -24,7 +25,7 @@ export class VerdictMemory {
     connection: ConnectionConfiguration,
     { level, sentence, summary, at, plaintextSecrets, figures, configurationDigest }: SavedVerdict,
   ): Promise<void> {
-    const name = nameOf(connection);
+    const name = storageNameOf(connection);
     const others = this.all().filter(([other]) => other !== name);
     const verdict = {
       level,
@@ -44,10 +45,6 @@ export class VerdictMemory {
       ? kept.filter((entry): entry is [unknown, unknown] => Array.isArray(entry) && entry.length === 2)
       : [];
   }
-}
-
-function nameOf({ id, endpoints }: ConnectionConfiguration): string {
-  return [id, ...endpoints].join(' ');
 }
 
 /** Checks a stored verdict, which may come from an earlier version of the extension. */

@@ -1,4 +1,5 @@
 import type * as vscode from 'vscode';
+import { storageNameOf } from '../../../capabilities/health/overview/savedResults';
 import { list, optional, record, text } from '../../../core/base/shape';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
@@ -38,12 +39,12 @@ export class RolloutMemory {
   constructor(private readonly memory: Pick<vscode.Memento, 'get' | 'update'>) {}
 
   get(connection: ConnectionConfiguration): Rollout | undefined {
-    return this.all().find(each => each.connection === nameOf(connection));
+    return this.all().find(each => each.connection === storageNameOf(connection));
   }
 
   /** @param rollout undefined to forget it. */
   async set(connection: ConnectionConfiguration, rollout: Rollout | undefined): Promise<void> {
-    const name = nameOf(connection);
+    const name = storageNameOf(connection);
     const others = this.all().filter(each => each.connection !== name);
     const own = rollout ? [{ ...rollout, connection: name }] : [];
     await this.memory.update(memoryKeys.keyRollouts, [...own, ...others].slice(0, maxKept));
@@ -68,8 +69,4 @@ export class RolloutMemory {
     const stored = this.memory.get<unknown>(memoryKeys.keyRollouts);
     return kept(stored) ? stored : [];
   }
-}
-
-function nameOf({ id, endpoints }: ConnectionConfiguration): string {
-  return [id, ...endpoints].join(' ');
 }

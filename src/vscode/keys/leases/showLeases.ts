@@ -6,6 +6,7 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { keyText } from '../../../core/keyspace/keyText';
+import { shortenedKey } from '../../../report/keyInput';
 import { durationText, keysText, numberText, shortened } from '../../../report/messageText';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -63,7 +64,7 @@ function leaseItem({ id, remaining, granted, keys: [first, ...others] }: Lease):
       ? l10n.t('{0} and {1} more', shortened(keyText(first as Uint8Array)), numberText(others.length))
       : '';
   return {
-    label: first === undefined ? l10n.t('No keys') : more || shortened(keyText(first)),
+    label: first === undefined ? l10n.t('No keys') : more || shortenedKey(first),
     description: l10n.t('expires in {0}', durationText(remaining * 1000)),
     detail: l10n.t('Lease {0}, granted for {1}', leaseText(id), durationText(granted * 1000)),
   };
@@ -81,7 +82,7 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
     iconPath: new vscode.ThemeIcon('trash'),
   };
   const { length: count } = lease.keys;
-  const keys = lease.keys.slice(0, maxListed).map((key): KeyChoice => ({ label: shortened(keyText(key)), key }));
+  const keys = lease.keys.slice(0, maxListed).map((key): KeyChoice => ({ label: shortenedKey(key), key }));
   const title = l10n.t('Lease {0}', leaseText(lease.id));
   const chosen = await showQuickPick([...keys, ...(store.isReadOnly ? [] : [revoke])], {
     title,

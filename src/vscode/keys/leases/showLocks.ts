@@ -13,7 +13,7 @@ import {
 import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { leaseText } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
-import { quoted } from '../../../report/keyInput';
+import { quoted, shortenedKey } from '../../../report/keyInput';
 import { durationText, numberText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
@@ -34,7 +34,7 @@ export async function showLocks(services: Services, target: unknown): Promise<vo
     return;
   }
   const prefix = isPrefixTarget(target) ? target.prefix : new Uint8Array(0);
-  const name = prefix.length > 0 ? shortened(keyText(prefix)) : shortened(cluster.configuration.name);
+  const name = prefix.length > 0 ? shortenedKey(prefix) : shortened(cluster.configuration.name);
   const reader = await readableReader(services.connections, cluster.configuration.id);
   const { locks, isPartial } = await withCancellableProgress(l10n.t('Looking for locks'), undefined, (report, signal) =>
     readLocks({ ...cluster, reader }, { prefix, signal, onProgress: share => report({ share }) }),
@@ -61,7 +61,7 @@ function lockItem({ lock, holder, isElection }: HeldLock): vscode.QuickPickItem 
   const waiting = lock.keys.length - 1;
   const { lease, keyValue } = holder;
   return {
-    label: shortened(keyText(lock.name)),
+    label: shortenedKey(lock.name),
     iconPath: new vscode.ThemeIcon(isElection ? 'star' : 'lock'),
     description: waiting === 0 ? l10n.t('nobody waits') : l10n.t('{0} waiting', numberText(waiting)),
     detail: [
@@ -111,7 +111,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     iconPath: new vscode.ThemeIcon('unlock'),
   };
   const chosen = await showQuickPick([...items, ...(cluster.store.isReadOnly ? [] : [release])], {
-    title: shortened(keyText(lock.name)),
+    title: shortenedKey(lock.name),
     placeHolder: l10n.t('Choose a client to open its key'),
     matchOnDetail: true,
   });
@@ -132,7 +132,7 @@ function clientDetail(client: LockClient): string {
   const more = otherKeys.length - maxNamed;
   return [
     ...holderTexts(client).slice(1),
-    ...otherKeys.slice(0, maxNamed).map(key => shortened(keyText(key))),
+    ...otherKeys.slice(0, maxNamed).map(key => shortenedKey(key)),
     ...(more > 0 ? [l10n.t('and {0} more', numberText(more))] : []),
   ].join(' · ');
 }

@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { keyText } from '../../../core/keyspace/keyText';
-import { lastSegment } from '../../../report/keyInput';
-import { shortened } from '../../../report/messageText';
+import { lastSegment, shortenedKey } from '../../../report/keyInput';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -27,7 +25,7 @@ export async function compareSelected(services: Services, row: unknown, selected
 function titleOf({ connections }: Services, left: KeyTarget, right: KeyTarget): string {
   const namings = [
     ({ key }: KeyTarget) => lastSegment(key),
-    ({ key }: KeyTarget) => shortened(keyText(key)),
+    ({ key }: KeyTarget) => shortenedKey(key),
     ({ key, connectionId }: KeyTarget) => `${lastSegment(key)} (${nameOf(connections, connectionId)})`,
   ];
   const naming = namings.find(name => name(left) !== name(right)) ?? (({ key }) => lastSegment(key));

@@ -10,10 +10,9 @@ import { delimitersFrom, nextDelimiter } from '../../../core/keyspace/delimiters
 import { keyText } from '../../../core/keyspace/keyText';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { isFile } from '../../../report/connectionConfiguration';
-import { quoted } from '../../../report/keyInput';
+import { quoted, shownKey } from '../../../report/keyInput';
 import { keysText, numberText, shortened } from '../../../report/messageText';
 import { offeredActions, type ReportAction, type ReportSection, type ReportView } from '../../../report/reportView';
-import { shownKey } from '../../../report/shownKey';
 import { type Connections, isReadOnly } from '../../shared/connections/connection';
 import { delimiterOf } from '../../shared/settings';
 import type { Compared } from './compare';

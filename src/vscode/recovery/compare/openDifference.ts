@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ComparisonRequest, ListedDifference, Side } from '../../../capabilities/recovery';
 import { hasCode } from '../../../core/base/errors';
-import { keyText } from '../../../core/keyspace/keyText';
-import { lastSegment } from '../../../report/keyInput';
+import { lastSegment, shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { revisionIn } from '../../shared/connections/revisionIn';
@@ -118,7 +117,7 @@ async function explainHiddenFields(key: Uint8Array, left: SideDocument, right: S
   const compareBytes = l10n.t('Compare Bytes');
   const message = l10n.t(
     "The values of '{0}' differ only in parts that their documents do not show, such as managedFields or their encryption.",
-    shortened(keyText(key)),
+    shortenedKey(key),
   );
   // Not awaited, because the diff is already open.
   void showInformationMessage(message, compareBytes).then(async choice => {

@@ -8,6 +8,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { userWords } from '../../../report/changeWords';
 import { counted } from '../../../report/foundObjects';
+import { shortenedKey } from '../../../report/keyInput';
 import { durationText, keysText, nameText, numberText, shortened } from '../../../report/messageText';
 import { offeredActions, type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
@@ -226,7 +227,7 @@ function nothingFound(
       level: 'information',
       sentence:
         count === 1
-          ? l10n.t("'{key}' exists", { key: shortened(keyText(first)) })
+          ? l10n.t("'{key}' exists", { key: shortenedKey(first) })
           : isMore
             ? l10n.t("More than {count} existing keys contain '{name}'", { count: numberText(count), name })
             : l10n.t("{count} existing keys contain '{name}'", { count: numberText(count), name }),

@@ -10,15 +10,16 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { FoundLine } from '../../../core/kubernetes/search/lineMatcher';
 import { contextKeys, views } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortenedKey } from '../../../report/keyInput';
 import { keysText, numberText, shortened } from '../../../report/messageText';
 import { visible } from '../../../report/writers/markdownText';
 import { setContext } from '../../shared/commandRegistry';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { titleOfDocument } from '../../shared/targets/documentTitle';
 import type { Selection } from '../../shared/targets/focusedRow';
-import { keepsFocus } from '../../shared/targets/keepsFocus';
 import { appearanceOfKey } from '../../shared/targets/keyAppearance';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
+import { keepsFocus } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { maxFound, type ValueSearch } from './valueSearch';
 
@@ -122,7 +123,7 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
         : []),
       shortened(text),
       shortened(name),
-      ...(prefix.length > 0 ? [shortened(keyText(prefix))] : []),
+      ...(prefix.length > 0 ? [shortenedKey(prefix)] : []),
     ].join(' · ');
   }
 

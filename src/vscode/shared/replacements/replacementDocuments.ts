@@ -2,9 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../core/base/disposable';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { keyText } from '../../../core/keyspace/keyText';
 import { keyScheme, replacementScheme } from '../../../manifest/ids';
-import { shortened } from '../../../report/messageText';
+import { shortenedKey } from '../../../report/keyInput';
 import type { Services } from '../services';
 import { targetFromUri, uriFromKey } from '../targets/keyUri';
 import { type LeftOut, type PlannedReplacements, wantedIn } from './planReplacements';
@@ -42,7 +41,7 @@ export class ReplacementDocuments extends DisposableOwner implements vscode.Text
 
   /** Returns the command that compares the value of a key with what it is to become. */
   comparisonOf(key: Uint8Array): vscode.Command {
-    const title = l10n.t('{0} (planned changes)', shortened(keyText(key)));
+    const title = l10n.t('{0} (planned changes)', shortenedKey(key));
     const options = { preview: true, preserveFocus: true };
     const documents = [this.uriOf(key, 'before'), this.uriOf(key, 'after')];
     return { command: 'vscode.diff', title: l10n.t('Compare'), arguments: [...documents, title, options] };

@@ -12,7 +12,7 @@ const restTime = 300;
 const retryTime = 1000;
 
 /** Watches the key that a view shows, because other clients write it too. */
-export class KeyFollower implements Disposable {
+export class KeyFollower {
   private watched: { readonly store: EtcdStore; readonly key: Uint8Array } | undefined;
   private controller = new AbortController();
 

@@ -1,3 +1,4 @@
+import { latin1FromBytes } from '../../../core/base/bytes';
 import { RecentMap } from '../../../core/base/collections';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { KeyTarget } from '../targets/keyTarget';
@@ -41,5 +42,5 @@ export class HeldValues {
 }
 
 function nameOf({ connectionId, key }: KeyTarget, revision: bigint): string {
-  return `${connectionId} ${revision} ${Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1')}`;
+  return `${connectionId} ${revision} ${latin1FromBytes(key)}`;
 }

@@ -2,10 +2,9 @@ import * as l10n from '@vscode/l10n';
 import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { objectionLines, type WriteReview } from '../../../capabilities/values/reviewWrite';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { shortened } from '../../../report/messageText';
+import { shortenedKey } from '../../../report/keyInput';
 import { showWarningMessage } from '../dialogs/dialogs';
 
 /**
@@ -21,7 +20,7 @@ export async function confirmObjection(
   if (review.objection === undefined) {
     return;
   }
-  const name = shortened(keyText(key));
+  const name = shortenedKey(key);
   const message = {
     undecodable: l10n.t("'{0}' would not be a Kubernetes object. Save it?", name),
     refused: l10n.t("The API server would refuse '{0}'. Write it directly to etcd?", name),

@@ -9,8 +9,8 @@ import { type KeyValue, prefixRange } from '../../../core/base/keyValue';
 import { prefixFromFolder } from '../../../core/keyspace/keyPath';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readKey } from '../../../core/keyspace/readKey';
-import { quoted } from '../../../report/keyInput';
-import { numberText, shortened } from '../../../report/messageText';
+import { quoted, shortenedKey } from '../../../report/keyInput';
+import { numberText } from '../../../report/messageText';
 import type { Services } from '../../shared/services';
 import { exactKey } from '../../shared/writes/askAndDelete';
 import { askToMove } from '../../shared/writes/askToMove';
@@ -53,7 +53,7 @@ export async function deleteFile(
     throw vscode.FileSystemError.Unavailable(
       l10n.t(
         "'{0}' was not deleted: it was changed at revision {1} after its value was copied. To get the latest value, move the key again.",
-        shortened(keyText(target.key)),
+        shortenedKey(target.key),
         numberText(current.modRevision),
       ),
     );
@@ -62,7 +62,7 @@ export async function deleteFile(
     throw vscode.FileSystemError.NoPermissions(
       l10n.t(
         "'{0}' was not deleted: a copy of its text does not contain everything that is stored. To delete the key, run Delete Key in the etcd view.",
-        shortened(keyText(target.key)),
+        shortenedKey(target.key),
       ),
     );
   }

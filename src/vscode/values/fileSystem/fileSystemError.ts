@@ -2,10 +2,10 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
 import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
-import { keyText } from '../../../core/keyspace/keyText';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';
 import { commands } from '../../../manifest/commands';
 import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';
@@ -138,7 +138,7 @@ export async function explainUnreadable(
 async function offerHistory(uri: vscode.Uri): Promise<void> {
   const target = uri.query === '' && findTarget(uri);
   if (target) {
-    const message = l10n.t("'{key}' does not exist", { key: shortened(keyText(target.key)) });
+    const message = l10n.t("'{key}' does not exist", { key: shortenedKey(target.key) });
     if (await showInformationMessage(message, l10n.t('Show History'))) {
       await vscode.commands.executeCommand(commands.showHistory, target);
     }

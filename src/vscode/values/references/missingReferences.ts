@@ -4,8 +4,8 @@ import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { isEtcdscopeError } from '../../../core/base/errors';
-import { keyText } from '../../../core/keyspace/keyText';
 import { kubernetesSource } from '../../../manifest/ids';
+import { shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
@@ -74,7 +74,7 @@ async function missingIn(services: Services, document: vscode.TextDocument): Pro
     if (!key || !found[index] || found[index].key) {
       return [];
     }
-    const names = { kind: shortened(kind), name: shortened(name), key: shortened(keyText(key)) };
+    const names = { kind: shortened(kind), name: shortened(name), key: shortenedKey(key) };
     const diagnostic = new vscode.Diagnostic(
       new vscode.Range(document.positionAt(start), document.positionAt(end)),
       l10n.t("{kind} '{name}' does not exist: there is no key {key}.", names),

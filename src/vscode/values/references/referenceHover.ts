@@ -4,6 +4,7 @@ import type { ObjectDetails } from '../../../capabilities/keys/objectDetails';
 import { detailSentences } from '../../../capabilities/keys/objectDetailTexts';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Reference } from '../../../core/kubernetes/references/referencesOf';
+import { shortenedKey } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import { appendPlainText } from '../../shared/dialogs/inertText';
 
@@ -29,7 +30,7 @@ export function referenceHover(states: readonly ReferenceState[], now: number): 
     }
     const key = state.kind === 'exists' ? state.key : keys[0];
     if (key) {
-      text.appendCodeblock(shortened(keyText(key)), 'text');
+      text.appendCodeblock(shortenedKey(key), 'text');
     }
     for (const [index, sentence] of sentencesOf(state, now).entries()) {
       appendPlainText(text.appendMarkdown(index === 0 ? `$(${iconOf(state)}) ` : ' · '), sentence);

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { keyText } from '../../../core/keyspace/keyText';
+import { shortenedKey } from '../../../report/keyInput';
 import { firstNames, numberText, shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
@@ -57,7 +57,7 @@ async function ask(message: string, detail: string, ...choices: readonly string[
 }
 
 function sentenceOfMissing({ target, expectedRevision, isClusterReplaced }: SaveConflict): string {
-  const key = shortened(keyText(target.key));
+  const key = shortenedKey(target.key);
   if (isClusterReplaced) {
     return l10n.t(
       "The cluster was restored from a backup or replaced since you opened '{0}', and the key no longer exists. Nothing was written.",
@@ -86,7 +86,7 @@ function sentenceOfChanged(
   { target, expectedRevision, isClusterReplaced }: SaveConflict,
   currentRevision: bigint,
 ): string {
-  const key = shortened(keyText(target.key));
+  const key = shortenedKey(target.key);
   const current = numberText(currentRevision);
   if (isClusterReplaced) {
     return l10n.t(
@@ -145,7 +145,7 @@ function namesOf(fields: readonly string[]): string {
 async function compareTexts({ target, entry, current, readAt }: SaveConflict): Promise<void> {
   const title = l10n.t(
     '{0}: revision {1} ↔ your text',
-    shortened(keyText(target.key)),
+    shortenedKey(target.key),
     numberText(current?.modRevision ?? readAt),
   );
   // Read at the store's revision, because the revision of the key itself may have been compacted.

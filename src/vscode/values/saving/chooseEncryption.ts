@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Encryption } from '../../../capabilities/encryption/atRest/atRestValues';
 import { isEncryptionInUse, unusedKeyText } from '../../../capabilities/encryption/atRest/encryptionInUse';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { keyText } from '../../../core/keyspace/keyText';
+import { shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
@@ -34,7 +34,7 @@ export class EncryptionChooser {
     if (next && (this.confirmed.has(id) || (await isInUse()))) {
       return 'next';
     }
-    const object = shortened(keyText(target.key));
+    const object = shortenedKey(target.key);
     const choice = next
       ? await this.ask(target, {
           message: l10n.t("Encrypt '{0}' with the key '{1}'?", object, shortened(next.keyName)),

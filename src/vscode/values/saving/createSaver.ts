@@ -3,11 +3,10 @@ import { brokenSentence } from '../../../capabilities/values';
 import type { DocumentText } from '../../../capabilities/values/encodeDocument';
 import { reviewWrite } from '../../../capabilities/values/reviewWrite';
 import type { EtcdscopeError } from '../../../core/base/errors';
-import { keyText } from '../../../core/keyspace/keyText';
 import { decodeContent } from '../../../core/kubernetes/layers/decodeContent';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { textOfMessageInThread } from '../../../core/kubernetes/thread';
-import { shortened } from '../../../report/messageText';
+import { shortenedKey } from '../../../report/keyInput';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import type { Connections } from '../../shared/connections/connection';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
@@ -54,7 +53,7 @@ async function confirmBrokenText(
   const save = l10n.t('Save Anyway');
   const detail = [
     connectionLineOf(connections, connectionId),
-    l10n.t("Programs that read '{0}' can fail. Nothing was written yet.", shortened(keyText(key))),
+    l10n.t("Programs that read '{0}' can fail. Nothing was written yet.", shortenedKey(key)),
   ].join('\n');
   // The first button, because Enter must not write.
   const keep = l10n.t('Keep Editing');

@@ -3,13 +3,13 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { keyText } from '../../../core/keyspace/keyText';
 import { isInRange } from '../../../core/keyspace/partition';
 import { entriesOf } from '../../../core/kubernetes/dataEntries';
 import { commands } from '../../../manifest/commands';
 import type { StartData } from '../../../protocol/contract';
 import { type SecretEntryView, type SecretView, secretData } from '../../../protocol/secretData';
 import { errorSentence } from '../../../report/errors/errorSentences';
+import { shortenedKey } from '../../../report/keyInput';
 import { numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { resumeConnection } from '../../shared/connections/resumeConnection';
@@ -176,7 +176,7 @@ export class SecretPanel implements Disposable {
       title: nameOfDocument(target),
       facts: [
         name,
-        shortened(keyText(target.key)),
+        shortenedKey(target.key),
         ...(revision === undefined ? [] : [l10n.t('revision {0}', numberText(revision))]),
       ],
       ...(problem !== undefined && { problem }),
