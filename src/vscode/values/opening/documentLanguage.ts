@@ -94,7 +94,7 @@ function languageWithoutAutoSave(uri: vscode.Uri, languageId: string): GivenLang
  * value with a single line is not a file, regardless of its name.
  */
 function languageOfText(document: vscode.TextDocument): GuessedLanguage | typeof valueLanguage | undefined {
-  if (document.languageId !== 'plaintext' && document.lineCount > 1) {
+  if (!['plaintext', valueLanguage].includes(document.languageId) && document.lineCount > 1) {
     return undefined;
   }
   return (document.lineCount > 1 && guessLanguage(document.getText())) || valueLanguage;
