@@ -80,10 +80,9 @@ const maxLevels = 16;
 export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: EtcdPrefixes): readonly DeletionGroup[] {
   const byKey = new Map(keys.map(each => [keyText(each.key), each]));
   const byUid = new Map(keys.map(each => [each.links?.uid, each]));
-  const parentOf = ({ key, links, leftRevision }: LinkedDeletion) => {
-    // A Secret that was revoked an hour earlier must not return with its namespace.
-    const isBefore = (parent?: LinkedDeletion) =>
-      parent && !parent.recreatedBy && (parent.intactAt ?? 0n) <= leftRevision;
+  const parentOf = ({ key, links, leftRevision, intactAt = leftRevision }: LinkedDeletion) => {
+    // A Secret that was revoked an hour earlier must not return with its namespace, even if a finalizer has kept it until then.
+    const isBefore = (parent?: LinkedDeletion) => parent && !parent.recreatedBy && (parent.intactAt ?? 0n) <= intactAt;
     // Without a mark, it was deleted directly in etcd, in any order.
     const isUnmarked = (parent?: LinkedDeletion) =>
       parent && !parent.recreatedBy && parent.intactAt === parent.leftRevision;

@@ -163,7 +163,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   report: change => changeReport(restoreCapability.title, change),
 };
 
-/** Returns the keys that the deletion of a namespace has taken along, as in its row of the page Deleted, and those deleted since. */
+/** Returns the keys that the deletion of a namespace has taken along, as in its row of the page Deleted. */
 async function deletedWith(
   namespace: Uint8Array,
   found: readonly FoundDeletion[],
@@ -177,9 +177,10 @@ async function deletedWith(
     found.length === 0 || found.some(isNamespace)
       ? undefined
       : (await reader.deletions(namespace, { signal })).deletions.findLast(isNamespace);
+  const isLater = ({ leftRevision }: FoundDeletion) => former !== undefined && leftRevision >= former.revision;
   const all: readonly FoundDeletion[] = former
     ? [
-        ...found,
+        ...found.filter(each => !isLater(each)),
         { kind: 'deleted', key: namespace, leftRevision: former.revision - 1n, rightRevision: 0n, isExpired: false },
       ]
     : found;
@@ -188,16 +189,19 @@ async function deletedWith(
   if (!own) {
     return { keys: found };
   }
-  const earlier = groups.flatMap(group => (group === own || group.isRoutine ? [] : group.keys));
-  const revision = await revisionBeforeDeletions(source, earlier, { signal });
+  const separate = [
+    ...groups.flatMap(group => (group === own || group.isRoutine ? [] : group.keys)),
+    ...found.filter(each => isLater(each) && !each.isExpired),
+  ];
+  const revision = await revisionBeforeDeletions(source, separate, { signal });
   return {
     // The plan says why it omits expired keys.
     keys: [...own.keys.filter(each => !former || !isNamespace(each)), ...found.filter(({ isExpired }) => isExpired)],
-    ...(earlier.length > 0 && {
+    ...(separate.length > 0 && {
       note: l10n.t(
-        'Not restored, because they were deleted before the namespace: {0}. To get them too, restore them by name, or restore revision {1} of the namespace.',
-        namesOf(earlier.map(({ key }) => key)),
-        String(revision ?? earlier.at(-1)?.leftRevision),
+        'Not restored, because they were not deleted with the namespace: {0}. To get them too, restore them by name, or restore revision {1} of the namespace.',
+        namesOf(separate.map(({ key }) => key)),
+        String(revision ?? separate.at(-1)?.leftRevision),
       ),
     }),
   };
