@@ -105,7 +105,9 @@ function compare(walk: Walk, path: Path, before: JsonValue | undefined, after: J
   } else if (before === undefined && Array.isArray(only) && only.length > 0 && path.at(-1) === 'env') {
     compareElements(walk, path, [], only);
   } else if (before === undefined && isJsonObject(only) && typeof only.value === 'string' && path.at(-2) === 'env') {
-    compareChild(walk, path, undefined, only.value, () => isSecretField(only, 'value', true));
+    // Programs have too many ways to join a user and a password, so only a single word is shown.
+    const isSecret = () => /[^\w.-]/.test(`${only.value}`) || isSecretField(only, 'value', true);
+    compareChild(walk, path, undefined, only.value, isSecret);
   } else if (before === undefined || after === undefined) {
     report(walk, path, before, after);
   } else if (isManagedFields(path)) {

@@ -4,7 +4,7 @@ import { latin1FromBytes } from '../../base/bytes';
 
 /** Words that mean a secret wherever they are in a name. */
 const strongWords =
-  /pass(?:word|wd|phrase|code)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
+  /pass(?:wor[dt]|wd|phrase|code)|secret|token|credential|(?:private|api|access).?key|requirepass|masterauth|basic.?auth|htpasswd|hmac|sshpass|pgpass|secureJson/i;
 
 /** Words that mean a secret at the end of a name: `DB_PASS`, but not `passCount`. */
 const lastWords =
@@ -41,7 +41,7 @@ export function isSecretName(name: string): boolean {
   const end = words.findLastIndex(word => !forms.test(word));
   const [last = '', before] = [words[end], words[end - 1]];
   // In the name of a variable, the environment can follow: `DB_PASS_PROD`.
-  if (lastWords.test(last) || /(?:^|_)(?:PASS|PWD)_/.test(name)) {
+  if (lastWords.test(last) || /(?:^|_)(?:PASS|PWD)_|_(?:PAT|PIN|SK)$/.test(name)) {
     return true;
   }
   const singular = last.replace(/s$/, '');

@@ -35,9 +35,14 @@ describe('describing a change', () => {
   it('shows an added variable with its value, unless that is a credential', () => {
     const env = [
       { name: 'FEATURE_X', value: 'on' },
-      { name: 'DB_PASSWORD', value: 'hunter2' },
+      { name: 'GITHUB_PAT', value: 'hunter2' },
+      { name: 'LOGIN', value: 'admin:hunter3' },
     ];
-    assert.deepEqual(lines(changed({}, { env })), ['env[FEATURE_X] added on', 'env[DB_PASSWORD] added']);
+    assert.deepEqual(lines(changed({}, { env })), [
+      'env[FEATURE_X] added on',
+      'env[GITHUB_PAT] added',
+      'env[LOGIN] added',
+    ]);
   });
 
   it('reports a list whose order has changed', () => {
