@@ -140,7 +140,7 @@ const questions: readonly (readonly [
     'When did the namespace payments disappear?',
     'changes',
     { connection: 'namespace-deleted-tar-gz', what: 'wal' },
-    /'payments' was deleted between 08:53/,
+    /'payments' was deleted \(2026-12-22 08:53/,
   ],
   [
     'Why is the shop down?',

@@ -304,7 +304,7 @@ describe('the command line @anyEtcd', function () {
   it('finds a namespace that disappeared, and prints its objects as they were @slow', async () => {
     const log = ['--wal', incident('namespace-deleted')];
     const { stdout } = await run(['wal', ...log]);
-    assert.match(stdout, /Namespace 'payments' was deleted between 08:53:\d\d and 08:53:\d\d/);
+    assert.match(stdout, /Namespace 'payments' was deleted \(2026-12-22 08:53:\d\d–08:53:\d\d/);
     assert.match(stdout, /was requested at 2026-12-22 08:53:14 UTC/);
     assert.match(
       (await run(['manifests', '--namespace', 'payments', '--at', '560', ...log])).stderr,

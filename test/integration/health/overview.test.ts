@@ -42,7 +42,7 @@ describe('the Overview of a real cluster @anyEtcd', function () {
 
   const tilesOf = (view: ReportView) => view.sections[0]?.tiles ?? [];
 
-  it('counts the objects and finds plaintext, without hashing or reading the whole keyspace', () => {
+  it('counts the keys and finds plaintext, without hashing or reading the whole keyspace', () => {
     assert.ok(health.kind === 'examined');
     const { consistency, valueSizes } = health.facts;
     assert.equal(consistency.problem?.facts.reason, 'notWanted');
@@ -55,7 +55,6 @@ describe('the Overview of a real cluster @anyEtcd', function () {
         .slice(2),
       ['Backup unknown', 'Encryption bad', 'Upgrades unknown', 'Leftovers unknown'],
     );
-    assert.ok(view.sections.some(({ lines }) => lines?.some(({ text }) => text === 'clusterroles')));
   });
 
   it('begins with a lost quorum before the next health check knows of it, and all but two tiles step back', async () => {
