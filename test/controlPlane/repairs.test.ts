@@ -139,10 +139,17 @@ describe('findings and restores, with a real API server', function () {
     await api.create('/api/v1/namespaces', { metadata: { name: 'billing' } });
     await Promise.all(['revoked', 'current'].map(name => api.create(`${namespace}/secrets`, { metadata: { name } })));
     await api.delete(`${namespace}/secrets/revoked`);
+    await api.create(`${namespace}/secrets`, { metadata: { name: 'held', finalizers: ['example.com/a'] } });
+    await api.delete(`${namespace}/secrets/held`);
     await api.delete(namespace);
+    await plane.etcd.etcdctl(['del', '/registry/secrets/billing/held']);
     await eventually('the deletion', async () => !(await api.get(namespace)));
-    assert.match(await run('restore', 'ns/billing', '--yes', '--wait=0'), /before the namespace:\s'\S+revoked'/);
+    assert.match(
+      await run('restore', 'ns/billing', '--yes', '--wait=0'),
+      /with the namespace:\s'\S+held',\s'\S+revoked'/,
+    );
     assert.ok(await api.get(`${namespace}/secrets/current`));
+    await api.delete(`${namespace}/secrets/current`);
     assert.match(await run('restore', 'ns/billing', '--yes', '--wait=0'), /nothing to restore/);
     assert.equal(await api.get(`${namespace}/secrets/revoked`), undefined);
   });
@@ -150,11 +157,19 @@ describe('findings and restores, with a real API server', function () {
   it('refuse an import that would break a list', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'import-'));
     const file = join(folder, 'keys.jsonl');
-    await writeFile(file, JSON.stringify({ key: '/registry/serviceaccounts/default/a', value: 'hello' }));
-    assert.match(
-      await run('import', file, '--yes').finally(() => rm(folder, { recursive: true })),
-      /Nothing was written: the API server could not decode/,
-    );
+    const metadata = { name: 'a', namespace: 'default' };
+    const values = {
+      'serviceaccounts/default/a': 'hello',
+      'podtemplates/a': 'hello',
+      'configmaps/default/b': { apiVersion: 'v1', kind: 'ConfigMap', metadata },
+      'cronjobs/default/a': { apiVersion: 'batch/v2alpha1', kind: 'CronJob', metadata },
+      'example.com/widgets/default/a': { ...type, apiVersion: 'example.com/v9', metadata },
+    };
+    for (const [path, value] of Object.entries(values)) {
+      await writeFile(file, JSON.stringify({ key: `/registry/${path}`, value: JSON.stringify(value) }));
+      assert.match(await run('import', file, '--yes'), /Nothing was written: \S+ is not an object/, path);
+    }
+    await rm(folder, { recursive: true });
   });
 
   it('show in the health check what makes the API server fail', async () => {

@@ -10,11 +10,15 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { dependsOnNeighbors, formatChanges } from '../../core/kubernetes/diff/formatChanges';
-import { registryOfKey } from '../../core/kubernetes/registryPath';
+import { objectAt } from '../../core/kubernetes/json';
+import { describeRegistryKey, registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import type { PlannedChange } from '../../core/writes/changePlan';
 import { namesOf } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
-import { readNeighbors } from '../values/clusterObjects';
+import { readDefinition, readNeighbors } from '../values/clusterObjects';
+import { breaksList } from '../values/documentFormat';
+import { lacksVersion, misplaced, successorOf } from '../values/reviewWrite';
+import type { ChangedCluster } from './changedCluster';
 
 /** Each takes up to three requests. */
 const maxDirectories = 50;
@@ -53,4 +57,40 @@ export async function formatNotes(
       ),
     unchecked > 0 && l10n.t('Not compared with the format of their neighbors: {0}.', keysText(unchecked)),
   ].filter(line => line !== false);
+}
+
+/** Returns the first key whose new plaintext value an API server may be unable to read, or would not find by its name. */
+export async function firstUnreadable(
+  { store: reader, atRest, configuration }: ChangedCluster,
+  changes: readonly PlannedChange[],
+): Promise<Uint8Array | undefined> {
+  const written = changes.map(({ key }) => describeRegistryKey(key, reader.etcdPrefixes));
+  const defined = new Set(written.map(each => each?.resource === 'customresourcedefinitions' && each.name));
+  const knownTypes = new Set<string>();
+  for (const [index, { key, before, value = emptyBytes }] of changes.entries()) {
+    await yieldIfDue();
+    const described = written[index];
+    const decoded = decodeValue(key, value);
+    if (!described || decoded.format === 'encrypted') {
+      continue;
+    }
+    const { apiVersion = '', kind = '', object } = decoded;
+    if (breaksList(key, decoded, reader.etcdPrefixes) || misplaced(described, objectAt(object)).length > 0) {
+      return key;
+    }
+    const resource = resourceNameOf(described);
+    if (!defined.has(resource) && !knownTypes.has(`${resource} ${apiVersion}`)) {
+      const definition = await readDefinition({ reader, atRest }, { connectionId: configuration.id, key });
+      // The release of the cluster is unknown, but it can read a removed version if it still stores it.
+      const isStored = async () =>
+        [before?.value ?? emptyBytes, ...(await readNeighbors({ reader }, key))].some(
+          each => decodeValue(key, each).apiVersion === apiVersion,
+        );
+      if (lacksVersion(definition, apiVersion) || (successorOf({ apiVersion, kind }) && !(await isStored()))) {
+        return key;
+      }
+      knownTypes.add(`${resource} ${apiVersion}`);
+    }
+  }
+  return undefined;
 }

@@ -1,10 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { emptyBytes } from '../../core/base/bytes';
-import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { keyText } from '../../core/keyspace/keyText';
 import { isHeldByOther } from '../../core/keyspace/locks';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
-import { decodeValue } from '../../core/kubernetes/decodeValue';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '../../core/writes/changePlan';
@@ -18,11 +15,10 @@ import type { RunContext } from '../capability';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { valueCodec } from '../encryption/atRest/connectionCodec';
 import { describeWrite } from '../keyContent';
-import { breaksList } from '../values/documentFormat';
 import { applyingPlan, type PlanTexts } from './applyPlan';
 import { type ChangedCluster, undoLine } from './changedCluster';
 import { bypassLine, connectionLine, maxListedKeys } from './changeLines';
-import { formatNotes } from './formatNotes';
+import { firstUnreadable, formatNotes } from './formatNotes';
 import { hostNotes } from './hostNotes';
 import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leaseNotes';
 import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
@@ -82,16 +78,14 @@ export async function keyWrites(
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
   const isRead = keepsUids || (await hasApiServer(store, exact.changes, { signal }, 'leases/kube-system/apiserver-'));
-  for (const { key, value = emptyBytes } of isRead ? exact.changes : []) {
-    await yieldIfDue();
-    if (!isEncryptedAtRest(value) && breaksList(key, decodeValue(key, value), store.etcdPrefixes)) {
-      return refusedChange(
-        l10n.t(
-          'Nothing was written: the API server could not decode this value, and could not list its resource while {0} exists.',
-          quoted(key),
-        ),
-      );
-    }
+  const unreadable = isRead ? await firstUnreadable(cluster, exact.changes) : undefined;
+  if (unreadable) {
+    return refusedChange(
+      l10n.t(
+        'Nothing was written: {0} is not an object of this name in a version that the API server is known to read. Such a value can break the list of its resource.',
+        quoted(unreadable),
+      ),
+    );
   }
   const different = await withIdentities(exact.changes, store.etcdPrefixes, { codec, keepsUids });
   const unchanged = exact.unchanged + exact.changes.length - different.length;
@@ -119,7 +113,10 @@ export async function keyWrites(
     overwritten.length > 0 ? l10n.t('Overwritten: {0}.', examplesOf(overwritten)) : undefined,
     unchanged > 0 ? l10n.t('Already the same: {0}.', keysText(unchanged)) : undefined,
     encrypted > 0
-      ? l10n.t('Encrypted, and unreadable for a cluster with other keys: {0}.', keysText(encrypted))
+      ? l10n.t(
+          'Encrypted: {0}. An API server without their encryption key can no longer list their resources.',
+          keysText(encrypted),
+        )
       : undefined,
     held.length > 0 && overwriteLeased ? takenOverText(held) : undefined,
     ...leaseNotes(changes, leases),

@@ -8,7 +8,7 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../core/kubernetes/diff/formatChanges';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
 import { placeOfKey } from '../../core/kubernetes/encode/checkIdentity';
-import { type FieldPath, isJsonObject, type JsonObject, textAt } from '../../core/kubernetes/json';
+import { type FieldPath, isJsonObject, type JsonObject, objectsAt, textAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { pathText } from '../../core/kubernetes/problem';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
@@ -62,22 +62,28 @@ export async function reviewWrite(
   const isObject = isKubernetesObject(edited);
   const stored = values.stored && objectOf(decodeValue(key, values.stored));
   const described = describeRegistryKey(key, etcdPrefixes);
-  if (breaksList(key, edited, etcdPrefixes)) {
+  const definition = await readDefinition(source, target);
+  if (breaksList(key, edited, etcdPrefixes) || lacksVersion(definition, edited.apiVersion)) {
     return { objection: 'undecodable', remarks: [], isKubernetes: true };
   }
   // Only an API server writes this protobuf, even if its prefix was not recognized.
   const object =
     isObjectKey(key, etcdPrefixes) || edited.format === 'kubernetes-protobuf' ? objectOf(edited) : undefined;
   const remarks = object
-    ? [
-        ...misplaced(described, object, stored),
-        ...(await remarksAbout(object, stored, await readDefinition(source, target))),
-      ]
+    ? [...misplaced(described, object, stored), ...(await remarksAbout(object, stored, definition))]
     : await formatRemarks(source, key, values, etcdPrefixes);
   const objection = (['refused', 'omitted', 'unusual'] as const).find(level =>
     remarks.some(remark => remark.level === level),
   );
   return { objection, remarks, isKubernetes: isObject };
+}
+
+/** Returns true if a CustomResourceDefinition does not have a version, so that the API server cannot convert its objects. */
+export function lacksVersion(definition: JsonObject | undefined, apiVersion: string | undefined): boolean {
+  const versions = objectsAt(definition, 'spec', 'versions');
+  return (
+    versions.length > 0 && !versions.some(({ name }) => typeof name === 'string' && apiVersion?.endsWith(`/${name}`))
+  );
 }
 
 async function formatRemarks(
@@ -122,7 +128,11 @@ function formatSentence(change: FormatChange, exists: boolean): string {
 }
 
 /** Returns the refusals of a name or a namespace that is not that of the key. Bytes that are written as they are had no such check. */
-function misplaced(described: RegistryKey | undefined, object: JsonObject, stored?: JsonObject): readonly Remark[] {
+export function misplaced(
+  described: RegistryKey | undefined,
+  object: JsonObject,
+  stored?: JsonObject,
+): readonly Remark[] {
   // The key of an unknown resource may have a different structure.
   const place = described?.what === 'other' ? undefined : placeOfKey(described);
   return (['name', 'namespace'] as const).flatMap(name => {

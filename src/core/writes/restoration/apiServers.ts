@@ -2,7 +2,7 @@ import { bytesFromText } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
 import { type CallOptions, type KeyValue, prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
-import { placeOfStoredKey } from '../../kubernetes/registryObjects';
+import { registryOfKey } from '../../kubernetes/registryPath';
 
 /** Maximum number of prefixes to check. One etcd rarely serves more than two API servers. */
 const maxPrefixes = 16;
@@ -22,7 +22,7 @@ export async function hasApiServer(
 ): Promise<boolean> {
   const prefixes = new Set<string>();
   for (const { key } of keys) {
-    const prefix = prefixes.size < maxPrefixes ? placeOfStoredKey(key, target.etcdPrefixes)?.prefix : undefined;
+    const prefix = prefixes.size < maxPrefixes ? registryOfKey(key, target.etcdPrefixes) : undefined;
     if (prefix !== undefined) {
       prefixes.add(prefix);
     }
