@@ -39,6 +39,16 @@ describe('blame in documents', function () {
     await cluster?.stop();
   });
 
+  it('skips the writes of a status in its lens', async () => {
+    const key = '/blame/status';
+    const object = (level: string, manager: string, at: number, ready: number) =>
+      JSON.stringify({ ...JSON.parse(config(level, manager, at)), status: { ready } });
+    await cluster.put(key, object('info', 'helm', 0, 0));
+    await cluster.put(key, object('debug', 'kubectl-set', 1, 0));
+    await cluster.put(key, object('debug', 'controller', 2, 1));
+    await untilLens((await openEditor(uriOf(key))).uri, /^Changed .* by kubectl-set · History$/);
+  });
+
   it('names the last writer, has no links but its own, and restores a field only in the text', async () => {
     const key = '/blame/a)%20b';
     const document = await openEditor(await write(key));

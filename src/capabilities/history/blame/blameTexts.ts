@@ -159,6 +159,9 @@ export function lastWriteText(state: WrittenState): string {
   const when = state.time
     ? agoText(state.time)
     : l10n.t('at revision {0}', revisionText(state.keyValue.modRevision, state.isEstimate));
+  if (state.isStatus) {
+    return l10n.t('Status changed {when}', { when });
+  }
   if (state.replaced === 'nothing') {
     return writer ? l10n.t('Created {when} by {writer}', { when, writer }) : l10n.t('Created {when}', { when });
   }

@@ -9,6 +9,9 @@ import type { FieldManager } from '../../../core/kubernetes';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import { type ObjectState, objectState, recordedWrite } from '../../../core/kubernetes/blame/objectState';
+import { compareObjects } from '../../../core/kubernetes/diff/fieldChanges';
+import { isCompanion } from '../../../core/kubernetes/diff/fieldNames';
+import { isJsonObject } from '../../../core/kubernetes/json';
 import type { Source } from '../../source';
 import { type AuditContext, usersOf } from '../auditUsers';
 import { joinFiles, type RecordedWrite, type UnusedFiles } from '../joinFiles';
@@ -29,6 +32,8 @@ export interface WrittenState extends ObjectState, FoundValue {
   readonly writer?: FieldManager | 'thisWindow' | undefined;
   readonly time?: TimeSpan | undefined;
   readonly user?: FoundUser | undefined;
+  /** True if its write has changed only the status of a Kubernetes object. */
+  readonly isStatus?: boolean;
 }
 
 export interface KeyStates extends UnusedFiles {
@@ -45,7 +50,7 @@ export interface StateOptions extends AuditContext {
   readonly files?: readonly Source[];
   /** Returns the plaintext of a value that is encrypted at rest, if its source can decrypt it. */
   readonly decrypt?: (source: Source, keyValue: KeyValue) => Promise<Uint8Array | undefined>;
-  /** Reads only the last write and what it replaced. */
+  /** Reads only back to the last write that was more than a status, and what it replaced. */
   readonly isBrief?: boolean;
   /** The result of an earlier call. Its states are reused, so that a key that changes every second costs one read each time. */
   readonly earlier?: readonly WrittenState[] | undefined;
@@ -53,6 +58,8 @@ export interface StateOptions extends AuditContext {
 
 /** The maximum number of states to read from each source. Each state of a cluster takes one request. */
 const maxStates = 50;
+/** A rollout writes the status of its Deployment about ten times. */
+const maxBrief = 16;
 const maxBytes = 4 * 1024 * 1024;
 /** The maximum number of states whose times are searched, which can take several reads of Leases each. */
 const maxTimes = 10;
@@ -114,6 +121,7 @@ async function ownValues(
   const values: FoundValue[] = [];
   let [keyValue]: readonly (KeyValue | undefined | 'compacted')[] = first.keyValues;
   let [at, bytes] = [revision ?? first.revision, 0];
+  let state: ObjectState | undefined;
   while (keyValue && keyValue !== 'compacted') {
     const { modRevision, version, value }: KeyValue = keyValue;
     values.push({ source, keyValue, readRevision: at, isEstimate: estimates.has(modRevision) });
@@ -121,7 +129,13 @@ async function ownValues(
     if (version === 1n || modRevision <= 1n) {
       break;
     }
-    if (values.length >= (isBrief ? 2 : maxStates) || bytes > maxBytes) {
+    const later = state;
+    state = isBrief ? objectState(key, value, false, source.etcdPrefixes) : undefined;
+    if (
+      values.length >= (isBrief ? maxBrief : maxStates) ||
+      (later && !isStatusWrite(state, later)) ||
+      bytes > maxBytes
+    ) {
       return { values, isCut: true };
     }
     throwIfAborted(signal);
@@ -183,16 +197,38 @@ async function statesOf(
         ? undefined
         : recordedWrite(replaced === 'next' ? objects[index + 1] : undefined, object);
     const known = earlier.find(each => each.keyValue.modRevision === keyValue.modRevision)?.time;
-    const isSearched = !known && (isBrief ? index === 0 : recorded?.time === undefined && searches++ < maxTimes);
+    const isStatus = replaced === 'next' && isStatusWrite(objects[index + 1], object);
+    const isShown = index === 0 || (!isStatus && replaced !== 'unknown' && states.every(each => each.isStatus));
+    const isSearched = !known && (isBrief ? isShown : recorded?.time === undefined && searches++ < maxTimes);
     const time =
       recorded?.time !== undefined
         ? { from: recorded.time, to: recorded.time }
         : isSearched
           ? await timeOfRevision(source.reader, keyValue.modRevision, { signal, isExact: true })
           : known;
-    states.push({ ...found, ...object, replaced, writer: isOwn ? 'thisWindow' : recorded?.manager, time });
+    states.push({ ...found, ...object, replaced, isStatus, writer: isOwn ? 'thisWindow' : recorded?.manager, time });
   }
   return states;
+}
+
+function isStatusWrite(earlier: ObjectState | undefined, { decoded, fields: after }: ObjectState): boolean {
+  const before = earlier?.fields;
+  if (!decoded?.kind || !isJsonObject(before) || !isJsonObject(after) || !after.status) {
+    return false;
+  }
+  const { fields } = compareObjects({
+    before,
+    after: { ...after, status: before.status ?? null },
+    isSecret: false,
+    most: 10,
+  });
+  return fields.every(({ path }) => isCompanion(path));
+}
+
+/** Returns the last known write that was more than a status, or else the last write. */
+export function lastChangeOf(states: readonly WrittenState[] = []): WrittenState | undefined {
+  const change = states.find(({ isStatus }) => !isStatus);
+  return change && change.replaced !== 'unknown' ? change : states[0];
 }
 
 function replacedBy({ keyValue, source }: FoundValue, next: FoundValue | undefined): WrittenState['replaced'] {

@@ -3,6 +3,7 @@ import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { BlameHistory } from '../../../capabilities/history/blame/blameTexts';
 import {
   type KeyStates,
+  lastChangeOf,
   readKeyStates,
   type StateOptions,
   type WrittenState,
@@ -104,7 +105,7 @@ export class BlamedDocuments implements Disposable {
     const reading = this.readingOf(uri);
     if (reading) {
       reading.brief ??= this.read(uri, reading, true).then(found => {
-        reading.last = found?.states[0];
+        reading.last = lastChangeOf(found?.states);
         this.reads.fire();
         return found;
       });
