@@ -62,8 +62,10 @@ export function quorumText(facts: Omit<QuorumFacts, 'learners' | 'tolerance'>): 
 }
 
 /** Returns what to do if the only endpoint of a connection is not reachable, which says nothing about the other members. */
-export function onlyEndpointAdvice(): string {
-  return l10n.t('If the cluster has other members, they may be healthy: add their endpoints to this connection.');
+export function onlyEndpointAdvice(isOnlyMember = false): string {
+  return isOnlyMember
+    ? l10n.t('If it is down, so is the cluster. Check its process, its log and its disk.')
+    : l10n.t('If the cluster has other members, they may be healthy: add their endpoints to this connection.');
 }
 
 /** Returns the remedy for a single member that has lost its quorum to a second member that was added but never started. Backticks mark code. */

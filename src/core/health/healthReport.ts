@@ -82,6 +82,8 @@ export interface CheckMeasures {
   readonly endpointHealth: {
     readonly healthy: number;
     readonly members: number;
+    /** The name of the only member, if nobody answers now. */
+    readonly onlyMember?: string;
     /** Set behind a gRPC proxy, which does not show how many members there are. */
     readonly isThroughProxy?: true;
   };

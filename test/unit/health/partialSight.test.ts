@@ -71,6 +71,8 @@ describe('the health report of a connection that reaches only a part of the clus
     const { quorum, leader, clusterId, ...rest } = healthFacts({ members: [], memberList: { problem: timeout } });
     const endpoint = { url, isConfigured: true, isAdvertised: false, answeredBy: { problem: timeout } };
     const { text, summary } = reportOf({ ...rest, configuredEndpoints: [url], unmatchedEndpoints: [endpoint] });
+    const single = { ...rest, unmatchedEndpoints: [endpoint], lastMemberList: [memberFacts(1n)] };
+    assert.match(reportOf(single).text, /the only member, is not reachable$[\s\S]*If it is down, so is the cluster/m);
     assert.match(text, /^### .*The only endpoint of this connection is not reachable$/m);
     assert.match(text, /^- `http:\/\/10\.0\.0\.1:2379`/m);
     assert.match(summary, /is not reachable \(http:\/\/10\.0\.0\.1:2379\)$/m);

@@ -7,7 +7,7 @@ import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { proxyReadsText } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
-import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';
@@ -81,7 +81,8 @@ export function proxyView(facts: ClusterFacts): QuorumView | undefined {
 
 /** Returns the view of a cluster without any reachable member. Not even its members are known. */
 function unreachableView(facts: ClusterFacts, known: readonly MemberFacts[]): QuorumView {
-  const [only] = known.length === 1 ? known : [];
+  const names = facts.lastMemberList?.map(({ name }) => nameText(name)) ?? known.map(memberName);
+  const [only] = names.length === 1 ? names : [];
   const hasOneEndpoint = facts.configuredEndpoints.length === 1;
   const problems = facts.unmatchedEndpoints.map(({ answeredBy }) => answeredBy?.problem?.code);
   const headline =
@@ -91,10 +92,7 @@ function unreachableView(facts: ClusterFacts, known: readonly MemberFacts[]): Qu
           detail: l10n.t('The servers respond, but a certificate has expired or is not accepted.'),
         }
       : only
-        ? {
-            sentence: l10n.t('{0}, the only member, is not reachable.', memberName(only)),
-            detail: l10n.t('If it is down, so is the cluster.'),
-          }
+        ? { sentence: l10n.t('{0}, the only member, is not reachable.', only), detail: onlyEndpointAdvice(true) }
         : hasOneEndpoint
           ? { sentence: l10n.t('The only endpoint of this connection is not reachable.'), detail: onlyEndpointAdvice() }
           : {

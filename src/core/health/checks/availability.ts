@@ -33,6 +33,7 @@ export const endpointHealth: Check<'endpointHealth'> = facts => {
       .filter(endpoint => !unused.includes(endpoint))
       .map(endpoint => unmatched(endpoint, failed)),
   ];
+  const [only, ...others] = facts.lastMemberList ?? [];
   const statuses = findings.map(({ status }) => status);
   return {
     id: 'endpointHealth',
@@ -41,6 +42,7 @@ export const endpointHealth: Check<'endpointHealth'> = facts => {
     measured: {
       healthy: statuses.filter(status => status === 'ok').length,
       members: findings.length,
+      ...(only && others.length === 0 && { onlyMember: only.name }),
       ...(!facts.quorum && hasSharedEndpoint(facts) && { isThroughProxy: true }),
     },
     members: findings,

@@ -2,8 +2,9 @@ import * as l10n from '@vscode/l10n';
 import type { UnusableAddress } from '../../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
 import { proxyReadsText } from '../../../../report/intermediaryText';
-import { numberText, numberTexts } from '../../../../report/messageText';
+import { nameText, numberText, numberTexts } from '../../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../../report/quorumText';
+import { withoutPeriod } from '../../../../report/sentences';
 import type { TextsOf } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
 
@@ -22,7 +23,7 @@ export const availabilityTexts: TextsOf<
 > = () => ({
   endpointHealth: {
     name: l10n.t('Member health'),
-    found: ({ healthy, members, isThroughProxy }, check) => {
+    found: ({ healthy, members, isThroughProxy, onlyMember }, check) => {
       if (isThroughProxy) {
         return proxyReadsText(healthy > 0);
       }
@@ -30,6 +31,9 @@ export const availabilityTexts: TextsOf<
       const unhealthy = members - healthy - unknown.length;
       if (members === 0) {
         return l10n.t('No member is reachable');
+      }
+      if (isNobodyReached(check) && onlyMember) {
+        return withoutPeriod(l10n.t('{0}, the only member, is not reachable.', nameText(onlyMember)));
       }
       if (isNobodyReached(check)) {
         return members === 1
@@ -71,7 +75,7 @@ export const availabilityTexts: TextsOf<
     advice: (check, cluster) => ({
       text:
         check.measured?.members === 1 && isNobodyReached(check)
-          ? onlyEndpointAdvice()
+          ? onlyEndpointAdvice(check.measured.onlyMember !== undefined)
           : !cluster.hasQuorum && failing(check).every(({ endpoint }) => endpoint !== undefined)
             ? l10n.t(
                 'These members answer, and only wait for a quorum. Leave them running, and solve that problem first.',
