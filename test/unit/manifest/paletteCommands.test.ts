@@ -50,6 +50,7 @@ describe('the command palette', () => {
     const meant = {
       backup: 'Save Snapshot…',
       restore: 'Restore Plan…',
+      rebuild: 'Rebuild Snapshot…',
       undelete: 'Show Deleted Keys',
       'who changed': 'Show History…',
       members: 'Show Members',

@@ -10,6 +10,7 @@ import { kindOfResource } from '../../../core/kubernetes/references/objectKinds'
 import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
+import { publishedNames } from '../../../core/writes/restoration/planReturn';
 import { usableStates } from '../../../core/writes/restoration/usableStates';
 import { shownKey } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
@@ -105,11 +106,14 @@ export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: Et
   const groups = new Set(
     keys.flatMap(({ key }) => /\/customresourcedefinitions\/[^./]+\.(.+)$/.exec(shownKey(key))?.[1] ?? []),
   );
-  const isRoutine = ({ key, links, isExpired }: LinkedDeletion) => {
+  const isRoutine = ({ key, links, isExpired, recreatedBy }: LinkedDeletion) => {
     const { resource = '', name = '' } = describeRegistryKey(key, etcdPrefixes) ?? {};
     const isReplaced = replaced.has(resource) && links?.owners.some(({ isController }) => isController);
     const isRegistered = resource === 'apiservices' && groups.has(name.slice(name.indexOf('.') + 1));
-    return Boolean(isExpired || isRegistered || isReplaced || links?.isManaged || isInternal(key, etcdPrefixes));
+    const isPublished = recreatedBy && resource === 'configmaps' && publishedNames.has(name);
+    return Boolean(
+      isExpired || isPublished || isRegistered || isReplaced || links?.isManaged || isInternal(key, etcdPrefixes),
+    );
   };
   const caused = [...groupBy(keys, causeOf)].map(([cause, own]) => groupOf(own, cause, isRoutine(cause)));
   // The keys that are missing since the end of a file have one revision, but no common cause.

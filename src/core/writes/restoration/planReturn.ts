@@ -45,7 +45,7 @@ const replaceable: ReadonlySet<string> = new Set(['pods', 'endpointslices']);
 const limited: ReadonlySet<string> = new Set(['jobs', 'replicasets', 'controllerrevisions']);
 
 /** Written by kube-controller-manager into every namespace (its root-ca-cert-publisher). */
-const publishedNames: ReadonlySet<string> = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
+export const publishedNames: ReadonlySet<string> = new Set(['kube-root-ca.crt', 'openshift-service-ca.crt']);
 
 /** By resource, the directory of the objects that its controller creates, with names that begin with that of their owner. */
 const dependents: ReadonlyMap<string, string> = new Map([

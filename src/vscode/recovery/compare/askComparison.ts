@@ -74,14 +74,19 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
     ...others.map(other => item(other, true)),
   ];
   const file = { ...item(own, false), label: l10n.t('Open Snapshot File…'), description: '' };
-  const chosen = await showQuickPick([...items, file], {
+  let chosen = await showQuickPick([...items, file], {
     title,
     placeHolder: l10n.t('Choose what to compare it with'),
     matchOnDescription: true,
   });
   if (chosen === file) {
     await vscode.commands.executeCommand(commands.openSnapshot);
-    return askSides(connections, own);
+    const known = new Set([own, ...others].map(({ configuration }) => configuration.id));
+    const opened = connections.all.find(({ configuration }) => !known.has(configuration.id));
+    if (!opened) {
+      return askSides(connections, own);
+    }
+    chosen = item(opened, false);
   }
   if (!chosen) {
     return undefined;

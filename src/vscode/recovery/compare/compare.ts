@@ -9,6 +9,7 @@ import {
   type Side,
   unlistedText,
 } from '../../../capabilities/recovery';
+import { areDifferentClusters } from '../../../capabilities/sameCluster';
 import { connectedSource } from '../../shared/connections/connectedSource';
 import { withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -18,6 +19,8 @@ export interface Compared extends ListedComparison {
   readonly request: ComparisonRequest;
   /** That of the right side: see `Connection.generation`. */
   readonly generation: number | undefined;
+  /** True if the sides are known to be of different clusters. */
+  readonly areOthers: boolean;
   /** In milliseconds since 1970. */
   readonly takenAt: number;
 }
@@ -34,7 +37,8 @@ export function compare(services: Services, request: ComparisonRequest): Promise
   return withCancellableProgress(l10n.t('Comparing keys'), undefined, async (report, signal) => {
     const sides = { left: await open('left'), right: await open('right') };
     const comparison = await listComparison(sides, request, { signal, progress: share => report({ share }) });
-    return { ...comparison, request, generation: sides.right.source.generation, takenAt: Date.now() };
+    const areOthers = await areDifferentClusters(sides.left.source, sides.right.source);
+    return { ...comparison, request, areOthers, generation: sides.right.source.generation, takenAt: Date.now() };
   });
 }
 

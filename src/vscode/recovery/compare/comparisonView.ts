@@ -205,11 +205,16 @@ export function byDirectory(connections: Connections, { request, shown: { keys }
 }
 
 /** Keys that a corrupted file or a log without its beginning lacks look the same as deleted keys. */
-function gapsOf(connections: Connections, { request, isLimited }: Compared): readonly string[] {
+function gapsOf(connections: Connections, { request, isLimited, areOthers }: Compared): readonly string[] {
   const ofFiles = [request.left, request.right].flatMap(({ connectionId, revision }) => {
     const source = connections.find(connectionId)?.source;
     const gaps = source?.file ? sourceGaps(source, revision) : [];
     return gaps.map(gap => `${nameOf(connections, connectionId)}: ${gapSentence(gap)}`);
   });
-  return [...new Set(ofFiles), ...(isLimited ? [gapSentence('permissions')] : [])];
+  const isMixedUp = areOthers && !areTwoPlaces(connections, request);
+  return [
+    ...(isMixedUp ? [l10n.t('⚠ THESE KEYS ARE FROM A DIFFERENT CLUSTER.')] : []),
+    ...new Set(ofFiles),
+    ...(isLimited ? [gapSentence('permissions')] : []),
+  ];
 }

@@ -149,7 +149,9 @@ function countOf(rows: readonly DeletedRow[], isValueMissing = false): number {
 function verdictOf(content: DeletedContent): ReportView['verdict'] {
   const { rows, sources, isPartlyHeld } = content;
   const [own] = sources;
-  const since = own?.since === undefined ? l10n.t('the last compaction') : momentText(own.since);
+  // Rounded up, because the seconds are not shown.
+  const since =
+    own?.since === undefined ? l10n.t('the last compaction') : momentText(Math.ceil(own.since / 60_000) * 60_000);
   const found = countOf(rows.filter(({ source }) => isOfCluster(source)));
   if (found > 0) {
     const isHeld = !isPartlyHeld && rows.some(({ source }) => source.kind === 'cluster');

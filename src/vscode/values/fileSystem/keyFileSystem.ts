@@ -237,7 +237,11 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     task: () => Promise<T>,
     didFail?: (failure: vscode.FileSystemError, error: unknown) => void,
   ): Promise<T> {
-    if (!vscode.workspace.isTrusted && hasEditor(uri.toString()) && !findOpenDocument(uri.toString())) {
+    if (
+      !vscode.workspace.isTrusted &&
+      hasEditor(uri.toString()) &&
+      findOpenDocument(uri.toString())?.isDirty !== false
+    ) {
       await offerToConnect(this.services.connections, uri.authority);
     }
     requireConsent(this.services.connections, uri);
