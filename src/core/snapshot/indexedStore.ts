@@ -7,6 +7,7 @@ import {
   type RangeRequest,
   type RangeResult,
 } from '../base/keyValue';
+import { yieldIfDue } from '../base/yieldIfDue';
 import type { Deletion, Deletions } from '../keyspace/history/deletedKeys';
 import type { HistoryReader, KeyHistory, KeyRevision } from '../keyspace/history/liveHistory';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
@@ -33,15 +34,15 @@ export interface EventOptions extends CallOptions {
 /** The maximum size of the values in one result, which must fit into memory. */
 const maxAnswerBytes = 256 * 1024 * 1024;
 
-/** The number of records to read concurrently. */
-const recordsABatch = 64;
+/** The number of records that are held together, and of those after which the event loop can run. */
+export const [recordsABatch, recordsATurn] = [64, 16];
 
 /** Reads the records of a {@link KeyIndex}. */
 export interface RowReader {
-  /** Returns the record of a row; that of a deletion contains only the key. */
-  record(row: number, signal?: AbortSignal): Promise<KeyValue>;
-  /** Blocks the thread, which is ten times faster for scattered rows. Undefined if no file has the value. */
-  valueNow(row: number): Uint8Array | undefined;
+  /** See `RecordReader.record`. */
+  record(row: number, sharesMemory?: boolean): KeyValue;
+  /** Returns only the value; undefined if no file has it. */
+  value(row: number): Uint8Array | undefined;
 }
 
 /** A keyspace with its history, in files that are only read. */
@@ -109,15 +110,7 @@ export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
   }
 
   protected answer(request: RangeRequest, signal: AbortSignal | undefined): RangeResult | Promise<RangeResult> {
-    const {
-      key,
-      rangeEnd,
-      limit = 0,
-      revision = 0n,
-      keysOnly = false,
-      countOnly = false,
-      allowsMissingValues,
-    } = request;
+    const { key, rangeEnd, limit = 0, revision = 0n, keysOnly = false, countOnly = false } = request;
     if (key.length === 0) {
       throw new EtcdscopeError('key.invalid', { reason: 'empty' });
     }
@@ -142,32 +135,34 @@ export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
       return { ...result, more, keyValues };
     }
     const rows = wanted.map(({ row }) => row);
-    return this.read(rows, { signal, allowsMissingValues }).then(keyValues => ({ ...result, more, keyValues }));
+    return this.read(rows, { ...request, signal }).then(keyValues => ({ ...result, more, keyValues }));
   }
 
-  private async read(
-    rows: readonly number[],
-    { signal, allowsMissingValues = false }: CallOptions & Pick<RangeRequest, 'allowsMissingValues'>,
+  protected async read(
+    rows: Iterable<number>,
+    {
+      signal,
+      allowsMissingValues,
+      sharesMemory,
+    }: CallOptions & Pick<RangeRequest, 'allowsMissingValues' | 'sharesMemory'>,
   ): Promise<readonly KeyValue[]> {
-    const recordOf = (row: number) =>
-      allowsMissingValues && this.lacksValue(row) ? this.withoutValue(row) : this.records.record(row, signal);
     const keyValues: KeyValue[] = [];
     let bytes = 0;
-    for (let at = 0; at < rows.length; at += recordsABatch) {
-      const batch = rows.slice(at, at + recordsABatch);
-      const records = namingPath(this.path, () => Promise.all(batch.map(recordOf)));
-      const found = await records.catch((error: unknown) => {
-        // If the file was closed during the call, reports that instead of the resulting read error.
-        this.check(signal);
-        throw error;
-      });
-      this.check(signal);
-      bytes = found.reduce((sum, { key, value }) => sum + key.length + value.length, bytes);
-      if (bytes > maxAnswerBytes) {
-        throw new EtcdscopeError('message.tooLarge', { limit: maxAnswerBytes });
+    await namingPath(this.path, async () => {
+      for (const row of rows) {
+        if (keyValues.length % recordsATurn === 0) {
+          await yieldIfDue();
+          this.check(signal);
+        }
+        const isMissing = allowsMissingValues && this.lacksValue(row);
+        const keyValue = isMissing ? this.withoutValue(row) : this.records.record(row, sharesMemory);
+        bytes += keyValue.key.length + keyValue.value.length;
+        if (bytes > maxAnswerBytes) {
+          throw new EtcdscopeError('message.tooLarge', { limit: maxAnswerBytes });
+        }
+        keyValues.push(keyValue);
       }
-      keyValues.push(...found);
-    }
+    });
     return keyValues;
   }
 
@@ -287,7 +282,7 @@ export abstract class IndexedStore implements KeyspaceReader, HistoryReader {
   readWrites(span: WriteSpan, take: (write: Write) => void): Promise<ReadWrites> {
     const source = {
       index: this.index,
-      valueOf: (row: number) => this.records.valueNow(row),
+      valueOf: (row: number) => this.records.value(row),
       check: () => this.check(span.signal),
     };
     return namingPath(this.path, () => fileWrites(source, span, take));

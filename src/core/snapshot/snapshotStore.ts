@@ -6,14 +6,14 @@ import { type CallOptions, type KeyValue, noValue, type RangeRequest, type Range
 import type { Deletion, Deletions } from '../keyspace/history/deletedKeys';
 import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValues';
 import type { KeySize, ScannedPage } from '../keyspace/keyspaceReader';
-import { IndexedStore, namingPath } from './indexedStore';
+import { IndexedStore, recordsATurn, namingPath } from './indexedStore';
 import type { DigestCheck } from './jobs/digest';
 import { type JobOptions, runJob } from './jobs/runJob';
 import type { KeyIndex } from './keyIndex/keyIndex';
 import type { KineOrigin } from './kine/convertKine';
 import type { DamageReport } from './pages/damage';
 import { type DatabaseLayout, hasNewTransaction } from './pages/databaseLayout';
-import { type JobFile, loadExactly } from './pages/fileReads';
+import { type JobFile, readExactly } from './pages/fileReads';
 import { RecordReader } from './recordReader';
 import type { Remnant, RemnantValue } from './survey/remnants';
 
@@ -78,18 +78,8 @@ export class SnapshotStore extends IndexedStore {
     rows: Uint32Array,
     signal?: AbortSignal,
   ): AsyncGenerator<readonly KeyValue[], void, undefined> {
-    const records = this.records.recordsInOrder(rows, signal);
-    for (;;) {
-      const { value: keyValues } = await namingPath(this.path, () => records.next()).catch((error: unknown) => {
-        // If the file was closed during the read, reports that instead of the resulting read error.
-        this.check(signal);
-        throw error;
-      });
-      this.check(signal);
-      if (!keyValues) {
-        return;
-      }
-      yield keyValues;
+    for (let from = 0; from < rows.length; from += recordsATurn) {
+      yield await this.read(rows.subarray(from, from + recordsATurn), { signal, sharesMemory: true });
     }
   }
 
@@ -167,7 +157,7 @@ export class SnapshotStore extends IndexedStore {
     { key, keysOnly, countOnly }: RangeRequest,
     { position, length, checksum, ...numbers }: RemnantValue,
   ): Promise<RangeResult> {
-    const value = keysOnly || countOnly ? noValue : await loadExactly(this.file, position, length);
+    const value = keysOnly || countOnly ? noValue : readExactly(this.file.fd, position, length);
     if (!value) {
       throw new EtcdscopeError('snapshot.changed', { path: this.path, change: 'shorter' });
     }

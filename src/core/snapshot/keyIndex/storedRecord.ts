@@ -188,7 +188,7 @@ export function keyValueFrom(
   }
   const part = (from: number, to: number) => (sharesMemory ? bytes.subarray(from, to) : bytes.slice(from, to));
   return {
-    key: part(record.keyStart, record.keyEnd),
+    key: bytes.slice(record.keyStart, record.keyEnd),
     value: part(record.valueStart, record.valueEnd),
     createRevision: signed64(record.createLow, record.createHigh),
     modRevision: signed64(record.modLow, record.modHigh),
@@ -198,5 +198,5 @@ export function keyValueFrom(
 }
 
 export function signed64(lowHalf: number, highHalf: number): bigint {
-  return BigInt.asIntN(64, (BigInt(highHalf) << 32n) | BigInt(lowHalf));
+  return highHalf === 0 ? BigInt(lowHalf) : BigInt.asIntN(64, (BigInt(highHalf) << 32n) | BigInt(lowHalf));
 }

@@ -1,5 +1,4 @@
 import { readSync } from 'node:fs';
-import type { FileHandle } from 'node:fs/promises';
 import { EtcdscopeError } from '../../base/errors';
 
 export interface JobFile {
@@ -43,21 +42,6 @@ export function readUpTo(file: number, position: number, length: number): Uint8A
 export function readExactly(file: number, position: number, length: number): Uint8Array | undefined {
   const bytes = readUpTo(file, position, length);
   return bytes.length === length ? bytes : undefined;
-}
-
-/** Reads like {@link readExactly}, without blocking the thread. */
-export async function loadExactly(file: FileHandle, position: number, length: number): Promise<Uint8Array | undefined> {
-  const target = new Uint8Array(length);
-  for (let done = 0; done < length; ) {
-    const { bytesRead } = await file.read(target, done, length - done, position + done).catch((cause: unknown) => {
-      throw unreadable(cause);
-    });
-    if (bytesRead === 0) {
-      return undefined;
-    }
-    done += bytesRead;
-  }
-  return target;
 }
 
 /** Converts an error of the operating system to a typed error. */
