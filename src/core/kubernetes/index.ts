@@ -22,7 +22,6 @@ export { isJsonObject, type JsonObject, type JsonValue } from './json';
 export { decodeContent, isTooLargeToUnpack } from './layers/decodeContent';
 export { type LayerKind, layersText } from './layers/layer';
 export { packLike, packValue, unpackValue } from './layers/unpackValue';
-export { textOfValue } from './layers/valueText';
 export * from './manifests';
 export type { Problem, ProblemCode } from './problem';
 export type { UnknownField } from './protobuf/decodeMessage';

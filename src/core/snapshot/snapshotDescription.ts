@@ -54,9 +54,10 @@ export interface FileStatus {
 export async function readStatus(file: number, fileSize: number, options: JobOptions): Promise<FileStatus> {
   const countsKeys = options.isSequential === true;
   const surveying = runJob('survey', { file, fileSize, countsKeys }, options);
+  // Only one of the parallel jobs reports its progress.
   const counting = countsKeys
     ? surveying.then(({ liveKeys }) => liveKeys as LiveKeys)
-    : runJob('liveKeys', { file, fileSize }, silent(options));
+    : runJob('liveKeys', { file, fileSize }, { signal: options.signal });
   const [survey, liveKeys] = await allEnded([surveying, counting]);
   // Two jobs both walk the tree of the keys, and report the damage there.
   const damage = new Damage();
@@ -75,7 +76,7 @@ export async function readStatus(file: number, fileSize: number, options: JobOpt
 export async function describeFile(file: number, fileSize: number, options: JobOptions): Promise<SnapshotDescription> {
   const [{ survey, status, damage }, digestCheck] = await allEnded([
     readStatus(file, fileSize, options),
-    runJob('digest', { file, fileSize }, silent(options)),
+    runJob('digest', { file, fileSize }, { signal: options.signal }),
   ]);
   const { facts, buckets, pageSize, pages, freePages, validMetaPages } = survey;
   return {
@@ -90,14 +91,6 @@ export async function describeFile(file: number, fileSize: number, options: JobO
     buckets: buckets.map(({ name, entries, bytes }) => ({ name: textFromBytes(name) ?? '', entries, bytes })),
     damage,
   };
-}
-
-/**
- * Returns the options without the progress callback. Only one of several parallel jobs reports progress, but all can be
- * cancelled.
- */
-function silent({ signal }: JobOptions): JobOptions {
-  return signal ? { signal } : {};
 }
 
 /** Waits for both jobs even if one fails, because the file must not be closed before. Throws the first failure. */

@@ -6,7 +6,7 @@ import { type CallOptions, type KeyValue, noValue, type RangeRequest, type Range
 import type { Deletion, Deletions } from '../keyspace/history/deletedKeys';
 import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValues';
 import type { KeySize, ScannedPage } from '../keyspace/keyspaceReader';
-import { IndexedStore, recordsATurn, namingPath } from './indexedStore';
+import { IndexedStore, namingPath, recordsATurn } from './indexedStore';
 import type { DigestCheck } from './jobs/digest';
 import { type JobOptions, runJob } from './jobs/runJob';
 import type { KeyIndex } from './keyIndex/keyIndex';

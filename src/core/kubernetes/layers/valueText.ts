@@ -1,8 +1,6 @@
 import type { DecodedValue } from '../decodedValue';
-import type { EtcdPrefixes } from '../registryPath';
 import { renderYaml } from '../render/renderValue';
 import { mayBeEncodedText } from '../text/encodedText';
-import { decodeContent } from './decodeContent';
 
 /**
  * Returns the text that the document of a key shows, which is also what a search finds: stored text as it is, Kubernetes objects as YAML
@@ -11,11 +9,6 @@ import { decodeContent } from './decodeContent';
  *
  * `packLike` returns the bytes to store for an edited text.
  */
-export function textOfValue(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes): string {
-  return textOfContent(decodeContent(key, value, etcdPrefixes));
-}
-
-/** Like {@link textOfValue}, for a value that is already decoded. */
 export function textOfContent(decoded: DecodedValue): string {
   if (decoded.format === 'protobuf') {
     // The first line of the document describes the value, and the second one is empty.

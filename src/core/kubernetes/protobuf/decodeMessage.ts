@@ -13,7 +13,7 @@
  * same table, so everything that it does not change, including unknown fields, stays in place.
  */
 
-import { type JsonValue, setProperty } from '../json';
+import { isJsonObject, type JsonValue, setProperty } from '../json';
 import { parseJson } from '../parseJson';
 import { corruptions, maxNesting, type Problem, ProblemError, pathText } from '../problem';
 import { type FieldType, findMessage, type MessageType } from '../schema/schema';
@@ -204,7 +204,7 @@ class Decoder {
    * read before.
    */
   private message(type: MessageType, before: JsonValue | undefined): JsonValue {
-    const object = type.json === 'object' && isMutableObject(before) ? before : {};
+    const object = type.json === 'object' && isJsonObject(before) ? (before as MutableObject) : {};
     this.readMessage(type, object);
     printAbsent(type, object);
     return type.json === 'object' ? object : onlyField(type, object);
@@ -276,7 +276,7 @@ class Decoder {
     if (wire === wireType.bytes && isNumeric(field.type)) {
       const outerEnd = this.enter(wire);
       while (this.reader.hasMore) {
-        list.push(this.readValue(field, numericWireType(field.type), undefined));
+        list.push(this.readValue(field, field.type === 'double' ? wireType.fixed64 : wireType.varint, undefined));
       }
       this.reader.end = outerEnd;
     } else {
@@ -446,12 +446,4 @@ function expectWireType(wire: number, expected: number, reader: WireReader): voi
 
 function isNumeric(type: FieldType['type']): boolean {
   return type === 'int32' || type === 'int64' || type === 'bool' || type === 'double';
-}
-
-function numericWireType(type: FieldType['type']): number {
-  return type === 'double' ? wireType.fixed64 : wireType.varint;
-}
-
-function isMutableObject(value: JsonValue | undefined): value is MutableObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -25,7 +25,7 @@ export interface MatchLimits {
 }
 
 /**
- * Searches the text that a document shows for each value, see `textOfValue`. Also searches the decoded data of Secrets, which can be packed
+ * Searches the text that a document shows for each value, see `textOfContent`. Also searches the decoded data of Secrets, which can be packed
  * again. Returns no lines of values that contain a Secret.
  * @returns a result for each value; undefined if it takes too long to search it, or one of those before it.
  * @throws EtcdscopeError `search.badPattern`.

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { gzipSync } from 'node:zlib';
 import { bytesFromText } from '../../../../../src/core/base/bytes';
-import { decodeContent, describeChange, textOfValue } from '../../../../../src/core/kubernetes';
+import { decodeContent, describeChange } from '../../../../../src/core/kubernetes';
+import { textOfContent } from '../../../../../src/core/kubernetes/layers/valueText';
 import { registryPrefixes } from '../../../../../src/core/kubernetes/registryPath';
 import { renderEntry } from '../../../../../src/core/kubernetes/render/renderEntry';
 
@@ -11,7 +12,7 @@ const packed = (text: string) => bytesFromText(gzipSync(text).toString('base64')
 describe('the content of packed values', () => {
   it('is what the text, the changes and an export show', () => {
     const [before, after] = [packed('{"mode":"blue"}'), packed('{"mode":"green"}')];
-    assert.equal(textOfValue(key, after, registryPrefixes), '{"mode":"green"}');
+    assert.equal(textOfContent(decodeContent(key, after, registryPrefixes)), '{"mode":"green"}');
     assert.deepEqual(describeChange({ key, before, after }, registryPrefixes).change, {
       what: 'fields',
       fields: [{ path: 'mode', what: 'changed', before: 'blue', after: 'green' }],
@@ -34,7 +35,7 @@ describe('the content of packed values', () => {
 
   it('is not looked for in words, identifiers and hashes', () => {
     for (const text of ['production', 'true', '5432', '7f3c2a9e-4b1d-4c55-9a0e-2f6b8c1d3e4a', 'aGVsbG8gd29ybGQ=']) {
-      assert.equal(textOfValue(key, bytesFromText(text), registryPrefixes), text);
+      assert.equal(textOfContent(decodeContent(key, bytesFromText(text), registryPrefixes)), text);
     }
   });
 });
