@@ -25,7 +25,7 @@ export function revisionItem(row: RevisionRow, source?: string, statusWrites = 0
   const seen = time === undefined ? row.time : undefined;
   const when = time === undefined ? seen && estimateText(seen) : timeText(time);
   const what = changeOf(row, details?.change);
-  const writer = writerOf(row);
+  const writer = writerNotes(row);
   const notes = sourceNotes(row.written, source);
   // A description is dimmed, so that the few writes that are more than a status are easy to find.
   const isStatus = isStatusRow(row);
@@ -76,7 +76,7 @@ function changeOf(row: RevisionRow, change: ValueChange | undefined): string {
 }
 
 /** Returns who wrote it, if that is certain. The tooltip has the other details. */
-function writerOf({ details, user }: RevisionRow): string[] {
+function writerNotes({ details, user }: RevisionRow): string[] {
   const { origin } = details ?? {};
   if (user) {
     return [userWords(user)];

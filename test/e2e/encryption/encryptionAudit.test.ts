@@ -133,7 +133,7 @@ describe('proving encryption at rest', () => {
   });
 
   describe('against its configuration', () => {
-    it('takes a file and tells what is stale', async () => {
+    it('takes a file, and decrypts with its keys', async () => {
       const { page, screenshot } = workbench();
       await closeAllEditors(page);
       await runCommand(page, 'etcd: Audit Encryption at Rest…');
@@ -146,10 +146,7 @@ describe('proving encryption at rest', () => {
       await panel().getByRole('button', { name: 'Set Configuration…' }).click();
       await pick(page, 'Choose a File…');
       await pick(page, 'encryption.yaml');
-      await panel()
-        .getByText(/not encrypted with the current key/)
-        .first()
-        .waitFor();
+      await panel().getByText('18 of 21 encrypted objects were decrypted').first().waitFor();
       await screenshot('encryption audit configuration');
       const resources = await panel().locator('.share').getByRole('heading').allTextContents();
       assert.deepEqual(resources, ['configmaps', 'widgets.lab.example.com', 'secrets']);

@@ -103,6 +103,8 @@ describe('environments of an application', () => {
     await clickRow(row('wishlist').first());
     await waitForActiveTab(page, /^wishlist/);
     await chooseFromContextMenu(row('wishlist').first(), 'Show History…');
+    // History takes the focus when it selects its newest row, which closes a menu.
+    await page.getByRole('treeitem', { name: /^Revision /, selected: true }).waitFor();
     await chooseFromContextMenu(historyRow(page, '7'), 'Restore This Revision…');
     await pressDialogButton(page, 'Restore Key');
     // The diff behind the question has replaced the editor of the key, which was a preview.

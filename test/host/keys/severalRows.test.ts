@@ -299,7 +299,7 @@ describe('several selected rows', function () {
     Object.assign(vscode.window, { showInputBox: async () => typed.shift() ?? '/' });
     await showComparison({ connectionId: 'writable' });
     await filter('/b/');
-    await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore All…'));
+    await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore These Keys…'));
     assert.deepEqual(await names(), ['/b/1', '/b/2']);
   });
 

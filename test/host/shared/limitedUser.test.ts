@@ -216,10 +216,9 @@ describe('a user with limited permissions', function () {
   it('reads which keys were searched', async function () {
     const pick = await quickPickOf(this, commands.searchKeys, { connectionId });
     pick.value = 'port';
-    await eventually('the rows of the list', () => pick.items.length > 0 && !pick.busy);
-    assert.deepEqual(
-      pick.items.map(({ label }) => label),
-      ['/team/web/port'],
+    // The first rows are those for the empty input.
+    await eventually('the rows for the input', () =>
+      assert.deepEqual([pick.busy, ...pick.items.map(({ label }) => label)], [false, '/team/web/port']),
     );
     assert.equal(pick.title, 'Search Keys · Limited · only the keys that you can read: /notices/*, /team/*');
     pick.hide();

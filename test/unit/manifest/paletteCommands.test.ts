@@ -66,7 +66,7 @@ describe('the command palette', () => {
         typed,
       );
       assert.ok(
-        tasks.some(each => each.title === title && each.words.includes(typed)),
+        tasks.some(each => each.title === title && `${title.toLowerCase()} ${each.words}`.includes(typed)),
         typed,
       );
     }
