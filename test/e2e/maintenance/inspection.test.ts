@@ -105,6 +105,8 @@ describe('what a keyspace contains', () => {
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'configmaps').waitFor();
+    // The keys can be drawn before their connection is, whose menu is shorter until then.
+    await treeRow(page, 'production').filter({ hasText: 'etcd 3.' }).waitFor();
   });
 
   it('names the objects that the next release of Kubernetes cannot read', async () => {
