@@ -3,7 +3,7 @@ import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type AuditContext, usersOf } from './auditUsers';
-import { changedFields, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
+import { changedFields, followsGap, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
 import { timeOfRevision } from './revisionTimes';
 
 /** The maximum number of rows whose times are searched, beginning with the newest. In a Kubernetes cluster, each search can read its Leases. */
@@ -71,7 +71,7 @@ export async function readUsers(
   });
   for (const [index, user] of (await usersOf(writes, etcdPrefixes, context)).entries()) {
     const row = rows[index] as RevisionRow;
-    row.user = row.details?.origin?.kind === 'thisWindow' ? undefined : user;
+    row.user = row.details?.origin?.kind === 'thisWindow' || followsGap(row) ? undefined : user;
   }
 }
 

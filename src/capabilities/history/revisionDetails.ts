@@ -8,6 +8,7 @@ import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';
 import type { RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
+import { followsGap } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */
 const maxRows = 500;
@@ -64,7 +65,8 @@ export async function readRevisionDetails(
     const before = after && previous && bytes <= maxBytes ? await read(row, previous) : undefined;
     known = previous && before && { of: previous, value: before };
     if (after) {
-      row.details = detailsOf(row, before, after, describe, etcdPrefixes);
+      const { origin, ...details } = detailsOf(row, before, after, describe, etcdPrefixes);
+      row.details = { ...details, ...(origin && !followsGap(row) && { origin }) };
     }
     if (bytes > maxBytes) {
       return;

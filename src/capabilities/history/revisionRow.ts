@@ -56,6 +56,17 @@ export function revisionRows(
   return rows.reverse();
 }
 
+/** Returns true if writes are missing before a row, as after a backup. Its change is then the sum of several, and has no single writer. */
+export function followsGap({ written, previous }: RevisionRow): boolean {
+  // The version is 0 if a write-ahead log begins after the key was created.
+  return (
+    previous !== undefined &&
+    previous.version > 0n &&
+    written.version > 1n &&
+    (written.version > previous.version + 1n || written.createRevision !== previous.createRevision)
+  );
+}
+
 /** Returns the time of a write if its value has recorded it. */
 export function recordedTime({ details }: RevisionRow): number | undefined {
   return details?.origin?.kind === 'writer' ? details.origin.time : undefined;
@@ -69,7 +80,12 @@ export function changedFields({ details }: RevisionRow): readonly FieldChange[] 
 /** Returns true if a write has changed only the status of a Kubernetes object, which controllers write after each real change. */
 export function isStatusRow(row: RevisionRow): boolean {
   const { kind, change } = row.details ?? {};
-  return kind !== undefined && change?.what === 'fields' && change.fields.every(({ path }) => isCompanion(path));
+  return (
+    kind !== undefined &&
+    !followsGap(row) &&
+    change?.what === 'fields' &&
+    change.fields.every(({ path }) => isCompanion(path))
+  );
 }
 
 /** Returns the rows that are more than a status, each with the writes of a status that followed it. All are newest first. */
@@ -88,11 +104,8 @@ export function foldStatus(rows: readonly RevisionRow[]): ReadonlyMap<RevisionRo
 }
 
 /** Returns what a write has changed, in one line: its value, and its lease. Empty if its value is unknown. */
-export function rowWords(
-  { written, previous, details }: RevisionRow,
-  change = details?.change,
-  isShort = false,
-): string {
+export function rowWords(row: RevisionRow, change = row.details?.change, isShort = false): string {
+  const { written, previous, details } = row;
   const [had, has] = [previous?.lease ?? written.lease, written.lease];
   const lease =
     had === has || written.type === 'delete'
@@ -105,7 +118,8 @@ export function rowWords(
   const shown = change && withoutCompanions(change);
   const value =
     shown && !(lease && shown.what === 'same') ? changeWords({ change: shown, kind: details?.kind }, isShort) : '';
-  return [lease, value].filter(Boolean).join(' · ');
+  const words = [lease, value].filter(Boolean).join(' · ');
+  return words && followsGap(row) ? l10n.t('in several writes: {0}', words) : words;
 }
 
 export function isRevisionRow(value: unknown): value is RevisionRow {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { keyHistory } from '../../../src/capabilities/history/keyHistory';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openWriteAheadLog } from '../../../src/core/snapshot';
+import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 import { sourceOver } from '../../support/sources';
 
@@ -15,6 +16,36 @@ const namespace = (uid: string) =>
 
 describe('the history of a key in several sources @anyEtcd', function () {
   this.timeout(60_000);
+
+  it('names no writer for the sum of the writes since a backup', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      const name = '/registry/configmaps/shop/web';
+      const write = (manager: string, color: string) => {
+        const metadata = {
+          name: 'web',
+          namespace: 'shop',
+          managedFields: [{ manager, time: new Date().toISOString() }],
+        };
+        return store.put(
+          bytesFromText(name),
+          bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { color } })),
+        );
+      };
+      const folder = await mkdtemp(join(tmpdir(), 'etcdscope-joined-'));
+      const backup = join(folder, 'backup.db');
+      await store.put(kubeSystem, namespace('one'));
+      await write('helm', 'red');
+      await etcd.etcdctl(['snapshot', 'save', backup]);
+      await write('kubectl', 'blue');
+      await write('bystander', 'blue');
+      await etcd.etcdctl(['compact', '5']);
+      await write('argocd', 'green');
+      const { stdout } = await runCommandLine(['history', name, '--from', backup, `--endpoints=${etcd.endpoints}`]);
+      await rm(folder, { recursive: true, force: true });
+      assert.match(stdout, /argocd +data.color.*green\n.*in several writes: data.color.*red.*blue/);
+      assert.doesNotMatch(stdout, /bystander/);
+    }));
 
   it('continues in the log of a member where the cluster was compacted, but not in that of a different cluster', () =>
     withEtcd({}, async ({ etcd, open }) => {
