@@ -52,7 +52,11 @@ export async function compare({ bench, rival, works, rounds = 3 }: Comparison): 
   }
   for (const { work, build, measured } of rows.filter(row => row.measured.length > 0)) {
     const name = build === repositoryRoot ? 'this' : 'beside';
-    console.log(JSON.stringify({ bench, work: work.name, build: name, ...summary(measured), aim: work.aim }));
+    const other = name === 'this' ? rows.find(row => row.work === work && row.build !== build)?.measured : undefined;
+    const figures = measured.map((each, round) =>
+      other?.[round] ? { ...each, toBeside: each.milliseconds / other[round].milliseconds } : each,
+    );
+    console.log(JSON.stringify({ bench, work: work.name, build: name, ...summary(figures), aim: work.aim }));
   }
 }
 

@@ -1,0 +1,101 @@
+/**
+ * The command line on 200,000 real objects and on their snapshot, beside etcdctl and etcdutl. See docs/performance.md.
+ *
+ *   npm run bench -- large [--objects N] [--rounds N] [--only PATTERN] [--yaml] [--window] [--beside FOLDER]
+ */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { startEtcd } from '../../support/etcd/startEtcd';
+import { compare, type Figures, type Work } from '../../support/sideBySide';
+import { fillLargeCluster } from './largeCluster';
+
+const key = '/registry/deployments/shop/web';
+/** Few objects match, so that both searches read all of them. */
+const [inValues, inFields] = ['search postgres --in values', 'search spec.replicas>50 --in fields'];
+
+export async function run(args: string[]): Promise<void> {
+  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+  const { values } = parseArgs({
+    args,
+    options: { objects: text, rounds: text, only: text, yaml: flag, window: flag },
+  });
+  const { objects = 200_000, rounds = 3, only = '', yaml = false } = values;
+  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-large-'));
+  const etcd = await startEtcd({ quota: 16e9 });
+  const [endpoint = ''] = etcd.endpoints;
+  const [file, saved] = [join(folder, 'large.db'), join(folder, 'saved.db')];
+  const cluster = [`--endpoints=${endpoint}`, '--command-timeout=600s'];
+  const etcdctl = (...words: string[]) => measure(etcd.binaries.etcdctl, ...cluster, ...words);
+  const own = (name: string, aim: Work['aim'], source = cluster): Work => ({
+    name,
+    aim,
+    run: build => node(join(build, 'dist/etcdscope.mjs'), ...name.split(' '), ...source),
+  });
+  const ofFile = (name: string, aim: Work['aim']) => own(`${name} --snapshot`, aim, [file]);
+  const beside = async (name: string, run: () => Promise<unknown>, all: readonly Work[], times = Number(rounds)) => {
+    const works = all.filter(work => new RegExp(only).test(work.name));
+    await (works.length > 0 && compare({ bench: 'large', rounds: times, rival: { name, run }, works }));
+  };
+  try {
+    await fillLargeCluster(endpoint, Number(objects), yaml);
+    await etcdctl('snapshot', 'save', file);
+    if (values.window) {
+      const env = { ...process.env, ETCDSCOPE_LARGE: JSON.stringify({ endpoint, file, saved }) };
+      const host = join(__dirname, '../../support/vscode/runHostTests.js');
+      await once(spawn(process.execPath, [host, 'largeClusterBench.js'], { env, stdio: 'inherit' }), 'close');
+      return;
+    }
+    await beside(
+      'etcdutl snapshot status',
+      () => measure(etcd.binaries.etcdutl ?? 'etcdutl', 'snapshot', 'status', file),
+      [
+        ...[`get ${key}`, 'list /registry/'].map(name => ofFile(name, { ratio: 3 })),
+        ...[inValues, 'space', 'leftovers', 'export'].map(name => ofFile(name, { toBeside: 0.35 })),
+      ],
+    );
+    await beside('etcdctl get --prefix', () => etcdctl('get', '--prefix', '/'), [
+      own('leftovers', { ratio: 1.2 }),
+      ...[inFields, 'export'].map(name => own(name, { ratio: 1 })),
+      ...['space', inValues, 'upgrade-check kubernetes 1.37'].map(name => own(name, { ratio: 0.8 })),
+      own('changes --since 1', { toBeside: 0.3 }),
+    ]);
+    await beside('etcdctl snapshot save', () => etcdctl('snapshot', 'save', saved), [
+      own('snapshot save', { ratio: 1.1 }, [saved, '--overwrite', ...cluster]),
+    ]);
+    const short = [
+      own('--version', { ratio: 2 }, []),
+      own('--help', { ratio: 2 }, []),
+      own(`get ${key}`, { ratio: 3.5 }),
+    ];
+    await beside('an empty Node.js', () => node('-e', ''), short, 11);
+  } finally {
+    await etcd.stop();
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+function node(...args: string[]): Promise<Figures> {
+  return measure(process.execPath, '--require', join(__dirname, 'peakMemory.js'), ...args);
+}
+
+async function measure(program: string, ...args: string[]): Promise<Figures> {
+  const start = performance.now();
+  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
+  const [errors, peaks]: [string[], string[]] = [[], []];
+  child.stderr?.on('data', part => errors.push(part));
+  child.stdio[3]?.on('data', part => peaks.push(part));
+  const [code] = await once(child, 'close');
+  // A check that finds something ends with 1. So does Node.js after an exception, which it follows with its version.
+  if (code !== 0 && (code !== 1 || program !== process.execPath || errors.join('').includes(process.version))) {
+    throw new Error(`${args.join(' ')} ended with ${code}: ${errors.join('')}`);
+  }
+  return {
+    milliseconds: performance.now() - start,
+    megabytes: Math.max(...peaks.join('').split('\n').map(Number)) / 1024,
+  };
+}
