@@ -1,7 +1,9 @@
 /** Byte strings, compared as in etcd: lexicographically by unsigned bytes, independent of any encoding. */
 
+import { isUtf8 } from 'node:buffer';
+
 const textEncoder = new TextEncoder();
-const strictDecoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
+const textDecoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** Up to this many bytes, a loop is faster than a view of them and a call to the runtime. */
 const maxLooped = 100;
@@ -15,11 +17,8 @@ export function bytesFromText(text: string): Uint8Array {
 
 /** Decodes UTF-8, or returns undefined if the bytes are not well-formed. A byte order mark is kept as a character. */
 export function textFromBytes(bytes: Uint8Array): string | undefined {
-  try {
-    return strictDecoder.decode(bytes);
-  } catch {
-    return undefined;
-  }
+  // A decoder that throws would take longer for its error than for the text.
+  return isUtf8(bytes) ? textDecoder.decode(bytes) : undefined;
 }
 
 /** Returns one character for each byte, for the keys of a Map and for regular expressions. */

@@ -32,7 +32,7 @@ export async function* exportKeys(
   if (format === 'script') {
     yield bytesFromText(scriptHeader);
   }
-  const pages = readPages(reader, { ...options, takesAnyOrder: false });
+  const pages = readPages(reader, { ...options, takesAnyOrder: false, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue, moves } of pages) {
     const texts: string[] = [];
     for (const keyValue of keyValues) {

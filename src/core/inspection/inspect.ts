@@ -61,7 +61,7 @@ export async function inspect(reader: KeyspaceReader, options: InspectOptions): 
   const { collectors, revision, decrypt, onProgress } = options;
   let [last, keys, moves, withoutValue] = [revision ?? 0n, 0, 0, 0];
   const takesAnyOrder = collectors.every(collector => collector.takesAnyOrder);
-  for await (const page of readPages(reader, { ...options, takesAnyOrder })) {
+  for await (const page of readPages(reader, { ...options, takesAnyOrder, freesValues: true })) {
     for (const keyValue of page.keyValues) {
       const { value } = keyValue;
       const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : value;

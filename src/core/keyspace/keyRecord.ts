@@ -11,7 +11,12 @@ export type RecordedKey = Pick<KeyValue, 'key' | 'value' | 'lease'>;
  * a hexadecimal number, as etcdctl writes it.
  */
 export function keyRecord(recorded: RecordedKey): string {
-  return JSON.stringify(recordFields(recorded));
+  let line = '';
+  for (const [name, text] of Object.entries(recordFields(recorded))) {
+    // Base64 has nothing to escape, and searching it for that would take longer than the rest of an export.
+    line += `${line ? ',' : '{'}"${name}":${name.endsWith('Base64') ? `"${text}"` : JSON.stringify(text)}`;
+  }
+  return `${line}}`;
 }
 
 /** Returns the fields of a {@link keyRecord}. */
@@ -25,7 +30,9 @@ export function recordFields({ key, value, lease }: RecordedKey): Readonly<Recor
 
 function textOrBase64(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {
   const text = textFromBytes(bytes);
-  return text === undefined ? { [`${name}Base64`]: Buffer.from(bytes).toString('base64') } : { [name]: text };
+  return text === undefined
+    ? { [`${name}Base64`]: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64') }
+    : { [name]: text };
 }
 
 /**

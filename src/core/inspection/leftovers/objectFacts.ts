@@ -1,10 +1,11 @@
 /** What a search for leftovers learns from a single value, which anybody may have written. */
+
 import type { KeyValue } from '../../base/keyValue';
 import { nearRequestLimit } from '../../health/thresholds';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
-import { decodeValue } from '../../kubernetes/decodeValue';
+import { decodeChecked, decodeValue } from '../../kubernetes/decodeValue';
 import { hasWrongFieldType } from '../../kubernetes/fieldTypes';
 import {
   childOf,
@@ -18,6 +19,7 @@ import {
 } from '../../kubernetes/json';
 import { largestField } from '../../kubernetes/largestField';
 import { pathText } from '../../kubernetes/problem';
+import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
 
 const maxTexts = 10;
 /** Characters of what the API server reports about a namespace. */
@@ -55,12 +57,23 @@ export interface ObjectDetails {
   readonly isClusterScoped?: true;
 }
 
-/** Decodes the whole value, because only that shows whether it is corrupted. */
-export function summarizeObject({ key, lease }: KeyValue, plaintext: Uint8Array | undefined): Summary {
+const usedMetadata = new Set(['uid', 'creationTimestamp', 'ownerReferences', 'finalizers', 'deletionTimestamp']);
+const isUnused: OmitsField = (name, depth) =>
+  depth === 1 ? name !== 'metadata' : depth === 2 && !usedMetadata.has(name);
+
+/** Checks the whole value, but decodes only the metadata of most objects. @param decode is replaced by the test that compares the two. */
+export function summarizeObject(
+  { key, lease }: KeyValue,
+  plaintext: Uint8Array | undefined,
+  decode = decodeChecked,
+): Summary {
   if (!plaintext) {
     return { numbers: [traits.locked, 0, 0], text: '' };
   }
-  const decoded = decodeValue(key, plaintext);
+  const part = decode(plaintext, isUnused);
+  const needsAll =
+    plaintext.length >= nearRequestLimit || part.kind === 'Namespace' || part.kind === 'CustomResourceDefinition';
+  const decoded = needsAll && part.envelope ? decodeValue(key, plaintext) : part;
   const found = childOf(decoded.object, 'metadata');
   const metadata = isJsonObject(found) ? found : undefined;
   const uid = typeof metadata?.uid === 'string' ? shortUid(metadata.uid) : undefined;

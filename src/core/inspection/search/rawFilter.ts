@@ -16,8 +16,8 @@ const escapedWord = /\\u00(?:3\d|[4-7])/i;
  * Most other encodings of text have the same bytes for such words. Values that have them in UTF-16 pass, too, so that they are reported.
  */
 export class RawFilter {
-  /** The spellings of a word: lower case, ASCII. Undefined if every value has to be decoded. */
-  private readonly word: readonly string[] | undefined;
+  /** The spellings of a word. Undefined if every value has to be decoded. */
+  private readonly word: RegExp | undefined;
   /** The spellings of each name. */
   private readonly names: readonly (readonly string[])[];
 
@@ -28,21 +28,24 @@ export class RawFilter {
     const word = /[^\x20-\x7e]|[\w+/]{16}/.test(text)
       ? undefined
       : words.filter(word => !isGenerated(word)).sort((a, b) => b.length - a.length)[0];
-    this.word = word === undefined ? undefined : spellingsOf(word);
+    this.word = word === undefined ? undefined : new RegExp(spellingsOf(word).join('|'), 'i');
     // JSON and YAML can escape other characters.
     this.names = query.kind === 'field' ? query.path.filter(name => /^[\w/-]+$/.test(name)).map(spellingsOf) : [];
   }
 
   /** Returns false if the value cannot match. */
   mayMatch(value: Uint8Array): boolean {
+    if (this.word === undefined && hasEnvelope(value)) {
+      return true;
+    }
     const text = latin1FromBytes(value);
     return (
-      ((this.word === undefined || includesAny(text.toLowerCase(), this.word)) &&
+      ((this.word === undefined || this.word.test(text)) &&
         (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||
       escapedWord.test(text) ||
       text.includes(packedReleaseStart) ||
       // JSON in base64.
-      text.includes('"eyJ') ||
+      (!hasEnvelope(value) && text.includes('"eyJ')) ||
       isPacked(value)
     );
   }

@@ -28,7 +28,7 @@ export interface ValuesProgress extends InspectionProgress {
   readonly skipped: number;
   /** The first keys of these values. */
   readonly skippedKeys: readonly Uint8Array[];
-  /** The number of values that can have a match, but were not searched, because they are binary or text in a different encoding than UTF-8. */
+  /** The number of values that can have a match, but were not searched, because they are corrupted, binary or text in a different encoding than UTF-8. */
   readonly notText: number;
   /** The first keys of these values. */
   readonly notTextKeys: readonly Uint8Array[];
@@ -85,12 +85,7 @@ export async function* searchValues(
       const searched = message ? bytesFromText(message.text) : plaintext;
       const mayHideMatch = message?.lostField !== undefined && filter.mayMatch(plaintext);
       if (isSecret || mayHideMatch || filter.mayMatch(searched)) {
-        candidates.push({
-          keyValue,
-          searched,
-          mayHideMatch,
-          isSecret: isSecret || isSecretByName(key, reader.etcdPrefixes, plaintext) || plaintext !== value,
-        });
+        candidates.push({ keyValue, searched, mayHideMatch, isSecret: isSecret || plaintext !== value });
       }
     }
     const results = await matchInThread(
@@ -111,8 +106,9 @@ export async function* searchValues(
           notTextKeys.push(keyValue.key.slice());
         }
       } else if (found.count > 0) {
-        const { key, modRevision } = keyValue;
-        yield { key: key.slice(), modRevision, lines: isSecret ? [] : found.lines, count: found.count };
+        const { key, value, modRevision } = keyValue;
+        const isHidden = isSecret || isSecretByName(key, reader.etcdPrefixes, value);
+        yield { key: key.slice(), modRevision, lines: isHidden ? [] : found.lines, count: found.count };
       }
     }
     onProgress?.({ inspected: walked, total, withoutValue, locked, skipped, skippedKeys, notText, notTextKeys });
@@ -125,6 +121,6 @@ interface Candidate {
   readonly searched: Uint8Array;
   /** True for a message whose type lacks a field, which can have a match. */
   readonly mayHideMatch: boolean;
-  /** True if its lines are not to be shown in a list: a Secret, a key whose name says so, and what somebody found worth encrypting. */
+  /** True if its lines are not to be shown in a list: a Secret, and what somebody found worth encrypting. */
   readonly isSecret: boolean;
 }

@@ -46,7 +46,7 @@ export interface UnknownField {
  * Maximum number of messages in one object. Two bytes can encode a message that prints many fields, so the result could
  * grow without limit.
  */
-const maxMessages = 0x10000;
+export const maxMessages = 0x10000;
 
 /**
  * Maximum number of malformed JSON texts in one object. A failed parse takes ten times as long as a successful one, so
@@ -67,7 +67,7 @@ export interface DecodedMessage {
   readonly problem: Problem | undefined;
 }
 
-/** Returns true for a field that the caller does not need. Those of the object itself have depth 1. */
+/** Returns true for a field that the caller does not need. Those of the object itself have depth 1. Fields without a name in JSON are always read. */
 export type OmitsField = (name: string, depth: number) => boolean;
 
 /**
@@ -225,7 +225,7 @@ class Decoder {
       if (field === undefined) {
         reader.skip(tag);
         this.addUnknown(tag >>> 3, start);
-      } else if (this.omits?.(field.name, this.depth)) {
+      } else if (this.omits?.(field.name, this.depth) && type.json === 'object' && !field.isInline) {
         reader.skip(tag);
       } else {
         this.readField(field, tag & 7, object);

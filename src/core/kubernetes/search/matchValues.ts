@@ -1,9 +1,12 @@
 import { emptyBytes, textFromBytes } from '../../base/bytes';
+import { corruptedAt } from '../corruption';
 import type { DecodedValue } from '../decodedValue';
+import { decodeChecked } from '../decodeValue';
 import { isJsonObject, withValueAt } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
 import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
+import { hasEnvelope } from '../protobuf/envelope';
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import { writeYaml } from '../render/writeYaml';
 import { isSecretKind, isSecretObject, secretDataOf } from '../secrets/secretContent';
@@ -35,7 +38,7 @@ export function matchValues(
   query: ValueQuery,
   { maxMilliseconds, maxParsed, maxUnpacked }: MatchLimits,
 ): readonly (FoundLines | undefined)[] {
-  const decoded = decodeAll(values, maxUnpacked);
+  const decoded = decodeAll(values, query, maxUnpacked);
   let parsed = 0;
   const mayParse = (text: string) => {
     parsed += text.length;
@@ -48,20 +51,31 @@ export function matchValues(
   return decoded.map((content, index) => {
     const each = isTooLargeToUnpack(content) ? undefined : found?.[index];
     if (each?.count === 0) {
-      return mayHideText(content) ? { ...each, isNotText: true } : each;
+      // The fields after a corrupted part are unknown.
+      const isCorrupted = content.envelope !== undefined && corruptedAt(content) !== undefined;
+      return isCorrupted || mayHideText(content) ? { ...each, isNotText: true } : each;
     }
     return each && (isSecretObject(content) || containsSecretObject(content.value)) ? { ...each, lines: [] } : each;
   });
 }
 
 /** Together, the contents of packed values are not larger than the limit: a hundred bytes can be the most that is searched at once. */
-function decodeAll(values: readonly Uint8Array[], maxUnpacked: number): readonly DecodedValue[] {
+function decodeAll(values: readonly Uint8Array[], query: ValueQuery, maxUnpacked: number): readonly DecodedValue[] {
   let left = maxUnpacked;
   return values.map(value => {
-    const decoded = decodeContent(emptyBytes, value, undefined, Math.max(1, left));
+    const decoded = withoutMatch(value, query) ?? decodeContent(emptyBytes, value, undefined, Math.max(1, left));
     left -= decoded.layers ? decoded.value.length : 0;
     return decoded;
   });
+}
+
+/** Returns the path of a query in an object, if that shows that it does not match. Only a match requires the whole object, for its lines. */
+function withoutMatch(value: Uint8Array, query: ValueQuery): DecodedValue | undefined {
+  if (query.kind !== 'field' || !hasEnvelope(value)) {
+    return undefined;
+  }
+  const part = decodeChecked(value, name => !query.path.includes(name));
+  return isSecretKind(part.kind) || fieldsThatMatch(part.object ?? null, query).length > 0 ? undefined : part;
 }
 
 /** One call for all texts, because an expression of the user needs a context of its own. */

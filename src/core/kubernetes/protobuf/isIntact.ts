@@ -1,0 +1,141 @@
+/**
+ * Checks a message without building its object. It accepts only what an API server writes. For anything else, the decoder decides, so the two
+ * need to agree only about what is intact.
+ */
+import { maxNesting, problemOf } from '../problem';
+import type { FieldType, MessageType } from '../schema/schema';
+import { maxMessages } from './decodeMessage';
+import { canonicalQuantity } from './quantity';
+import { WireReader, wireType } from './wireReader';
+
+/** Well below the limit of the decoder. */
+const maxDepth = maxNesting / 2;
+
+/** Returns true if `decodeMessage` certainly finds no problem in a range of bytes. */
+export function isIntact(type: MessageType, bytes: Uint8Array, start: number, end: number): boolean {
+  try {
+    return new Walk(new WireReader(bytes, start, end)).message(type, end, 0);
+  } catch (error) {
+    problemOf(error);
+    return false;
+  }
+}
+
+/** Each method reads up to `end`, and returns false if a field crosses it. */
+class Walk {
+  private messages = 0;
+
+  constructor(private readonly reader: WireReader) {}
+
+  message({ fields }: MessageType, end: number, depth: number): boolean {
+    const { reader } = this;
+    let isGood = depth < maxDepth && ++this.messages < maxMessages;
+    while (isGood && reader.position < end) {
+      const tag = reader.tag();
+      const field = fields[tag >>> 3];
+      if (field === undefined) {
+        reader.skip(tag);
+      } else {
+        isGood = field.shape === 'map' ? this.entry(field, tag & 7, depth) : this.value(field, tag & 7, depth);
+      }
+    }
+    return isGood && reader.position === end;
+  }
+
+  private entry(field: FieldType, wire: number, depth: number): boolean {
+    const { reader } = this;
+    const end = reader.uint32() + reader.position;
+    if (wire !== wireType.bytes || reader.tag() !== (1 << 3) + wireType.bytes) {
+      return false;
+    }
+    reader.lengthDelimited();
+    const tag = reader.tag();
+    return tag >>> 3 === 2 && this.value(field, tag & 7, depth) && reader.position === end;
+  }
+
+  private value({ type, message }: FieldType, wire: number, depth: number): boolean {
+    const { reader } = this;
+    if (wire !== wireType.bytes) {
+      reader.uint32();
+      return wire === wireType.varint && (type === 'bool' || type === 'int32' || type === 'int64');
+    }
+    const start = reader.lengthDelimited();
+    if (type === 'string' || type === 'bytes') {
+      return true;
+    }
+    const end = reader.position;
+    reader.position = start;
+    return message ? this.message(message, end, depth + 1) : this.special(type, end);
+  }
+
+  private special(type: FieldType['type'], end: number): boolean {
+    const { reader } = this;
+    if (type === 'RawJson' || type === 'Quantity') {
+      const isText = reader.tag() === (1 << 3) + wireType.bytes;
+      const start = reader.lengthDelimited();
+      return (
+        isText &&
+        reader.position === end &&
+        (type === 'RawJson'
+          ? endOfFieldSet(reader.bytes, start, end, 0) === end
+          : canonicalQuantity(shortText(reader.bytes, start, end)) !== undefined)
+      );
+    }
+    const isTime = type === 'Time' || type === 'MicroTime';
+    while (reader.position < end) {
+      const start = reader.position;
+      reader.skip(reader.tag());
+      // A tag and five bytes reach until the year 3058.
+      if (isTime && reader.position - start > 6) {
+        return false;
+      }
+    }
+    return reader.position === end && (isTime || type === 'Duration' || type === 'IntOrString');
+  }
+}
+
+/** Returns a few bytes as text; empty for more. The reader would convert the whole message for this. */
+function shortText(bytes: Uint8Array, start: number, end: number): string {
+  let text = '';
+  for (let at = start; at < end && end - start < 20; at++) {
+    text += String.fromCharCode(bytes[at] as number);
+  }
+  return text;
+}
+
+const quote = 0x22;
+const comma = 0x2c;
+const colon = 0x3a;
+const backslash = 0x5c;
+const openingBrace = 0x7b;
+const closingBrace = 0x7d;
+
+/** Returns the offset after JSON of only nested objects, as in managedFields (metav1.FieldsV1); -1 for any other text. */
+function endOfFieldSet(bytes: Uint8Array, start: number, end: number, depth: number): number {
+  let at = start;
+  if (depth > maxDepth || bytes[at] !== openingBrace) {
+    return -1;
+  }
+  if (bytes[at + 1] === closingBrace) {
+    return at + 2;
+  }
+  do {
+    at = bytes[at + 1] === quote ? endOfName(bytes, at + 2, end) : -1;
+    at = at >= 0 && bytes[at] === colon ? endOfFieldSet(bytes, at + 1, end, depth + 1) : -1;
+  } while (at >= 0 && bytes[at] === comma);
+  return at >= 0 && bytes[at] === closingBrace ? at + 1 : -1;
+}
+
+/** Returns the offset after the closing quote; -1 for any escape but that of a quote. */
+function endOfName(bytes: Uint8Array, start: number, end: number): number {
+  for (let at = start; at < end; at++) {
+    const byte = bytes[at] as number;
+    if (byte === quote) {
+      return at + 1;
+    }
+    if (byte < 0x20 || (byte === backslash && bytes[++at] !== quote)) {
+      break;
+    }
+  }
+  return -1;
+}

@@ -1,0 +1,114 @@
+/** Each way of reading less is compared with the complete decoding. `ETCDSCOPE_MUTATIONS` makes the run longer. */
+
+import assert from 'node:assert/strict';
+import { stringify } from 'yaml';
+import { emptyBytes } from '../../../../src/core/base/bytes';
+import { summarizeObject } from '../../../../src/core/inspection/leftovers/objectFacts';
+import { corruptedAt } from '../../../../src/core/kubernetes/corruption';
+import { decodeChecked, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { ProblemList } from '../../../../src/core/kubernetes/encode/editError';
+import { readPlainScalar } from '../../../../src/core/kubernetes/encode/plainScalar';
+import { readText } from '../../../../src/core/kubernetes/encode/readYamlText';
+import { readSimpleYaml } from '../../../../src/core/kubernetes/encode/simpleYaml';
+import { parseStoredYaml } from '../../../../src/core/kubernetes/parseStoredYaml';
+import { hasEnvelope } from '../../../../src/core/kubernetes/protobuf/envelope';
+import { renderYaml } from '../../../../src/core/kubernetes/render/renderValue';
+import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
+import { fieldsThatMatch, parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
+import { storedKeys } from '../../../support/kubernetesA';
+import { seededRandom } from '../../../support/seededRandom';
+
+const mutations = Number(process.env.ETCDSCOPE_MUTATIONS ?? 3000);
+
+describe('reading less of a value', function () {
+  this.timeout(20 * mutations);
+  const real = storedKeys()
+    .map(({ value }) => value)
+    .filter(value => hasEnvelope(value) && value.length < 12_000);
+  const whole = (value: Uint8Array) => decodeValue(value, value);
+
+  function* values(): Generator<Uint8Array> {
+    yield* real;
+    const random = seededRandom(59);
+    for (let count = 0; count < mutations; count++) {
+      const value = random.pick(real).slice();
+      const at = 4 + random.below(value.length - 4);
+      value[at] = count % 2 === 0 ? random.below(256) : (value[at] as number) ^ (1 << random.below(8));
+      yield count % 50 === 0 ? value.subarray(0, at) : value;
+    }
+  }
+
+  it('builds no object for what is only checked, in any real Pod', () => {
+    const pods = real.map(value => decodeChecked(value, () => true)).filter(({ kind }) => kind === 'Pod');
+    assert.deepEqual(
+      [...new Set(pods.map(({ object }) => JSON.stringify(object)))],
+      ['{"apiVersion":"v1","kind":"Pod"}'],
+    );
+  });
+
+  it('finds the same problems and the same facts for leftovers', () => {
+    for (const value of values()) {
+      const keyValue = { key: emptyBytes, value, lease: 0n, version: 1n, modRevision: 1n, createRevision: 1n };
+      assert.deepEqual(decodeChecked(value, () => true).problem, whole(value).problem);
+      assert.deepEqual(summarizeObject(keyValue, value), summarizeObject(keyValue, value, whole));
+    }
+  });
+
+  it('finds the same fields, and reports corrupted objects as not searched', () => {
+    const queries = [
+      'spec.replicas > 1',
+      'spec.volumes.configMap.name ~ a',
+      'metadata.labels.app.kubernetes.io/name = web',
+      'spec.extra.scopes ~ a',
+      'status.replicas = 0',
+    ].map(text => parseFieldQuery(text) ?? assert.fail());
+    for (const value of values()) {
+      const decoded = whole(value);
+      for (const query of queries) {
+        const [found] = matchValues([value], query, { maxMilliseconds: 1000, maxParsed: 0, maxUnpacked: 1e6 });
+        assert.equal(found?.count, fieldsThatMatch(decoded.object ?? null, query).length);
+        assert.ok(found.count > 0 || found.isNotText || corruptedAt(decoded) === undefined);
+      }
+    }
+  });
+
+  it('reads simple YAML as the package does, with the same positions', () => {
+    const small = real.filter(({ length }) => length < 2000).map(whole);
+    const texts = small.flatMap(each => [
+      renderYaml(each),
+      stringify(each.object, { lineWidth: 40, singleQuote: true, blockQuote: 'literal' }),
+    ]);
+    assert.ok(texts.filter(text => readSimpleYaml(text, readPlainScalar)).length > 0.95 * texts.length);
+    const random = seededRandom(60);
+    const pieces = [
+      ...' \n\t:-#\'"\\|>{}[]&*!?,%@`~.0é\u00a0',
+      '',
+      '  ',
+      '- ',
+      ': ',
+      ' #',
+      '\n  ',
+      '|\n',
+      '...',
+      '---',
+      'on',
+      '1e3',
+      '0x',
+    ];
+    for (let count = 0; count < mutations; count++) {
+      const original = random.pick(texts);
+      const near = original.indexOf(random.pick(['', '\n', ': ', '- ', '|']), random.below(original.length));
+      const at = Math.max(0, near + random.below(3));
+      const text = original.slice(0, at) + random.pick(pieces) + original.slice(at + random.below(3));
+      const simple = readSimpleYaml(text, readPlainScalar);
+      if (simple) {
+        // Only the package reads the marker for the end of a document.
+        const marked = `${text}...\n`;
+        const problems = new ProblemList(marked);
+        assert.deepEqual(simple, readText(marked, 'yaml', problems), text);
+        problems.throwIfAny();
+        assert.deepEqual(parseStoredYaml(text), parseStoredYaml(marked), text);
+      }
+    }
+  });
+});
