@@ -80,8 +80,7 @@ const bundle = {
   ...forNode,
   bundle: true,
   minify: production,
-  // etcd3 and gRPC find their own classes by name.
-  keepNames: true,
+
   plugins: [grpcForClients, compressedSqlite],
   // Its main file is a UMD module, which loads its parts in a way that no bundler can follow.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
@@ -137,7 +136,6 @@ const core = {
 const snapshotThread = {
   ...bundle,
   entryPoints: { snapshot: 'src/core/snapshot/jobs/snapshotWorker.ts' },
-  keepNames: false,
   format: 'cjs',
   outdir: 'dist',
   metafile: production,
@@ -159,7 +157,6 @@ const panels = {
   target: 'chrome132',
   format: 'iife',
   loader: { '.svg': 'text' },
-  keepNames: false,
   outdir: 'dist/media',
   metafile: production,
 };

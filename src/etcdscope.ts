@@ -1,5 +1,17 @@
 /** The command line. `dist/etcdscope.mjs` needs Node.js 20 and nothing else. */
-import { runProgram } from './cli/program';
-import { Session } from './cli/session';
+import { version } from '../package.json';
+import { programHelp } from './cli/help';
 
-void runProgram(process.argv.slice(2), new Session());
+const words = process.argv.slice(2);
+const [only] = words.length > 1 ? [] : [words[0] ?? 'help'];
+
+const print = (text: string) => process.stdout.on('error', () => undefined).write(text);
+
+// These two answers do not wait for the rest of the program to load.
+if (only === '--version' || only === '-V') {
+  print(`${version}\n`);
+} else if (only === '--help' || only === '-h' || only === 'help') {
+  print(programHelp());
+} else {
+  void import('./cli/program').then(({ runProgram }) => runProgram(words));
+}

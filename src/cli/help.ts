@@ -1,5 +1,5 @@
 /** The help of the program. A test runs all examples, in this order. */
-import { type Command, Help } from 'commander';
+import type { Command, Help } from 'commander';
 
 /** The groups of the commands, with the arguments of two examples for each. */
 const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, string]>>>> = {
@@ -93,19 +93,20 @@ const sources = `Sources: --endpoints URLS (with --cacert, --cert, --key), --ssh
   --kube-context NAME, --connection NAME, --snapshot FILE or --wal FOLDER.
 For these and the other options of all commands, run: etcdscope options`;
 
-/** Returns the help of a command. That of the program fits 24 lines of 80 columns, and loads no capability. */
-export function formatHelp(command: Command, help: Help): string {
+/** Returns what follows the options in the help of a command. */
+export function examplesHelp(command: Command): string {
   const { parent } = command;
-  if (parent) {
-    const own = examples.get(parent.parent ? `${parent.name()} ${command.name()}` : command.name());
-    const ending = own ? `\nExamples:\n  ${own.join('\n  ')}\n\n${sources}\n` : '';
-    return Help.prototype.formatHelp.call(help, command, help) + ending;
-  }
+  const own = examples.get(parent?.parent ? `${parent.name()} ${command.name()}` : command.name());
+  return own ? `\nExamples:\n  ${own.join('\n  ')}\n\n${sources}\n` : '';
+}
+
+/** Returns the help of the program, which fits 24 lines of 80 columns. */
+export function programHelp(): string {
   const rows = Object.entries(groups).map(([title, group]) => {
     const names = new Set(Object.keys(group).map(name => name.split(' ')[0]));
     return `  ${title.padEnd(15)}${[...names].join(', ')}`;
   });
-  return `${command.description()}
+  return `Reads, checks and repairs etcd, also from a snapshot or a write-ahead log.
 
 Usage: etcdscope COMMAND [options]. For a command's options, add --help.
 
@@ -120,7 +121,7 @@ ${sources}
 
 /** Returns the options that all commands take, and the exit codes. */
 export function optionsHelp(program: Command, columns: number): string {
-  const help = Object.assign(new Help(), { helpWidth: columns });
+  const help: Help = Object.assign(program.createHelp(), { helpWidth: columns });
   const width = help.longestOptionTermLength(program, help);
   return `Options of all commands:
 ${program.options.map(({ flags, description }) => help.formatItem(flags, width, description, help)).join('\n')}

@@ -1,6 +1,6 @@
 /** The commands of `etcdscope`: one for each capability, and those about the program itself. */
 
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, Help } from 'commander';
 import { version } from '../../package.json';
 import { agentsMayUse } from '../agents/agentAccess';
 import { capabilities, capabilityNames } from '../capabilities';
@@ -8,8 +8,8 @@ import type { ConnectionConfiguration } from '../report/connectionConfiguration'
 import { textOfReport } from '../report/writers/reportText';
 import { auditLogOption, collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
-import { formatHelp, optionsHelp } from './help';
-import { exitCodes, type Session } from './session';
+import { examplesHelp, optionsHelp, programHelp } from './help';
+import { exitCodes, Session } from './session';
 import { settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
@@ -36,10 +36,14 @@ const habits: readonly (readonly [RegExp, string])[] = [
   [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
 ];
 
-export function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
+function formatHelp(command: Command, help: Help): string {
+  return command.parent ? Help.prototype.formatHelp.call(help, command, help) + examplesHelp(command) : programHelp();
+}
+
+function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
   const { terminal } = session;
   const program = new Command('etcdscope')
-    .description('Reads, checks and repairs etcd, also from a snapshot or a write-ahead log.')
+
     .version(version)
     .exitOverride()
     .helpCommand(false)
@@ -118,7 +122,8 @@ export function createProgram(session: Session): { readonly program: Command; re
 }
 
 /** Runs a command line, and sets the exit code of the process. Never rejects. */
-export async function runProgram(given: readonly string[], session: Session): Promise<void> {
+export async function runProgram(given: readonly string[]): Promise<void> {
+  const session = new Session();
   const { program, definitions } = createProgram(session);
   const words = given[0] === 'help' || given.length === 0 ? [...given.slice(1), '--help'] : given;
   // The format is detected before the options are parsed, so that an error in them is printed as JSON too.
@@ -153,7 +158,7 @@ export async function runProgram(given: readonly string[], session: Session): Pr
   }
 }
 
-export async function listConnections({ options, terminal }: Session): Promise<void> {
+async function listConnections({ options, terminal }: Session): Promise<void> {
   const { connections, path, agentAccess } = await settingsOf(options);
   const notesOf = (each: ConnectionConfiguration) =>
     [

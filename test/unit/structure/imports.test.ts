@@ -129,6 +129,7 @@ const loadedOnFirstUse = {
     'src/sources/tunnels',
     'src/vscode/shared/connections/snapshot/openFileConnection',
   ],
+  'the time of --help': ['src/cli/program'],
   'the size of activation': [
     'src/report/errors/errorSentences',
     'src/vscode/browse/levelPages',
