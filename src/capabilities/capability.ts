@@ -96,6 +96,8 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
   fails?(result: Result): boolean;
   /** The gaps of a source that cannot affect its answer. With any other, the command line ends with 1. */
   readonly ignoredGaps?: readonly SourceGap[];
+  /** True if the command line does not compare a large snapshot with its digest for it, and says so. */
+  readonly skipsDigest?: boolean;
   /** True if its key can also be a type of objects, such as `svc`. */
   readonly takesDirectory?: boolean;
   /** True if it can work on a whole namespace, without a name. */

@@ -75,6 +75,8 @@ export interface SnapshotIntegrity {
   /** Resolves when `corruption` is known. Never rejects. */
   readonly checked?: Promise<void>;
   readonly corruption?: Corruption | undefined;
+  /** True if the file was not compared with its digest, so that `corruption` can be missing. */
+  readonly isDigestSkipped?: boolean;
   readonly change?: FileChange | undefined;
 }
 

@@ -238,9 +238,14 @@ async function run(
     const material = await materialOf(files, session);
     return answer(await capabilities.diagnose(), material, input, { signal }, invocation);
   }
-  const opened = await (files.length > 0 ? sources.files(files) : sources.main(capability.effect !== 'changes'));
+  const opened = await (files.length > 0
+    ? sources.files(files)
+    : sources.main(capability.effect !== 'changes', capability.skipsDigest));
   const source = neededSource(capability.needs, opened);
   const completeness = completenessOf(capability, opened, input);
+  if (opened.kind === 'snapshot' && opened.integrity.isDigestSkipped) {
+    terminal.warn('The digest of the snapshot was not checked. To check it, run: etcdscope snapshot status FILE');
+  }
   if (!completeness && isCorruptedSnapshot(opened)) {
     terminal.warn(corruptionSentence());
   }

@@ -42,14 +42,14 @@ export class OpenedSources {
   ) {}
 
   /** Opens what the options name: files, a connection of VS Code, or the cluster that etcdctl would use. */
-  async main(isReadOnly: boolean): Promise<Source> {
+  async main(isReadOnly: boolean, skipsDigest = false): Promise<Source> {
     const { connection = [], snapshot = [], wal = [] } = this.options;
     const files = [...wal, ...snapshot];
     if (connection.length + Math.min(1, files.length) + Number(namesCluster(this.options)) > 1) {
       throw new UsageError('Give only one source: the options of a cluster, --connection, or --snapshot and --wal.');
     }
     if (files.length > 0) {
-      return this.files(files);
+      return this.files(files, skipsDigest);
     }
     const [name] = connection;
     const given = await (name === undefined
@@ -65,7 +65,7 @@ export class OpenedSources {
       : this.cluster(await settingsConnection(name, this.options), { isReadOnly: true, isMain: false });
   }
 
-  async files(paths: readonly string[]): Promise<OpenedSource> {
+  async files(paths: readonly string[], skipsDigest = false): Promise<OpenedSource> {
     const { openFileSource, looksLikeLog } = await import('../sources/openFileSource');
     const { wal = [] } = this.options;
     const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
@@ -85,6 +85,7 @@ export class OpenedSources {
     const name = logs.shift() ?? databases.shift() ?? '';
     const opened = await openFileSource(resolve(name), {
       signal: this.signal,
+      skipsDigest,
       logs: logs.map(path => resolve(path)),
       databases: databases.map(path => resolve(path)),
     });

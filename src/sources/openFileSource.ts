@@ -1,5 +1,6 @@
 /** Opens files with the code that VS Code uses, for front ends that ask no questions. */
 
+import type { Capability } from '../capabilities/capability';
 import { type FileSource, snapshotSource, walSource } from '../capabilities/source';
 import type { LogSources } from '../report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
@@ -10,6 +11,9 @@ import { temporaryParent } from './files/temporaryFolder';
 
 export { looksLikeLog };
 
+/** Bytes. Nobody notices the time for the digest of such a file. */
+const maxAlwaysChecked = 32 * 1024 * 1024;
+
 /** `close` also deletes what was unpacked. */
 export type OpenedFileSource = FileSource & { close(): Promise<void> };
 
@@ -19,7 +23,12 @@ export type OpenedFileSource = FileSource & { close(): Promise<void> };
  */
 export async function openFileSource(
   path: string,
-  { databases = [], logs = [], ...options }: Partial<FileOpening & LogSources> = {},
+  {
+    databases = [],
+    logs = [],
+    skipsDigest,
+    ...options
+  }: Partial<FileOpening & LogSources> & Pick<Capability, 'skipsDigest'> = {},
 ): Promise<OpenedFileSource> {
   const opening = {
     ...options,
@@ -37,9 +46,10 @@ export async function openFileSource(
     const opened = await openSnapshotFile(path, opening);
     const close = () => closeFile(opened);
     try {
-      const corruption = await findCorruption(opened.store, opening.signal);
+      const isDigestSkipped = skipsDigest && opened.store.fileSize > maxAlwaysChecked && !opened.store.isIncomplete;
+      const corruption = isDigestSkipped ? undefined : await findCorruption(opened.store, opening.signal);
       const configuration = { ...common, file: { kind: 'snapshot', path } } as const;
-      return { ...snapshotSource(configuration, opened.store, { corruption }), close };
+      return { ...snapshotSource(configuration, opened.store, { corruption, isDigestSkipped }), close };
     } catch (error) {
       await close();
       throw error;

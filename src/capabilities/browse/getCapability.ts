@@ -112,6 +112,7 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | Listing> =
   description: l10n.t('Prints the value of a key. Kubernetes objects are decoded, as kubectl shows them.'),
   needs: 'keyspace',
   effect: 'reads',
+  skipsDigest: true,
   // A key that the log has is current, and a missing one is an error.
   ignoredGaps: ['startsLate'],
   input,

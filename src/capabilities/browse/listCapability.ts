@@ -60,6 +60,7 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
   description: l10n.t('Lists the keys and directories below a prefix, with the number of keys in each.'),
   needs: 'keyspace',
   effect: 'reads',
+  skipsDigest: true,
   input,
   run: async (source, input, context) => {
     const { prefix, ...level } = levelOf(source, input, context);

@@ -62,6 +62,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
   description: l10n.t('Lists who changed a key, when, and from what to what.'),
   needs: 'keyspace',
   effect: 'reads',
+  skipsDigest: true,
   // The answer is about the writes of a span, which it names.
   ignoredGaps: ['startsLate'],
   usesAuditLog: true,
