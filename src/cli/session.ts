@@ -30,6 +30,7 @@ const hints: { readonly [Code in ErrorCode]?: string } = {
   'tls.unknownAuthority': 'Give the CA certificate of this cluster with --cacert.',
   'tls.clientCertificateRequired': 'Give a client certificate with --cert and --key.',
   'tls.badPassphrase': 'Without a terminal, set ETCDSCOPE_KEY_PASSPHRASE.',
+  'file.noTemporaryFolder': 'Set TMPDIR to a folder that you can write to.',
   'auth.required': 'Give one with --user.',
   'auth.notEnabled': 'Omit --user and ETCDCTL_USER.',
   'call.timeout': 'To wait longer, use --command-timeout.',

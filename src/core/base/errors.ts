@@ -91,6 +91,7 @@ export type ErrorCode =
   | 'configuration.invalid'
   | 'file.unreadable'
   | 'file.notAnExport'
+  | 'file.noTemporaryFolder'
   | 'edit.invalid'
   | 'search.badPattern'
   | 'input.badTime'

@@ -2,10 +2,12 @@
  * Names of files and folders that say which process they belong to. What a killed process has left is recognized by its name, and what
  * another window still uses is never touched.
  */
+
 import { randomBytes } from 'node:crypto';
 import { mkdir, readdir, readlink, rm, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { EtcdscopeError } from './errors';
 import { endProcessOf } from './folderProcess';
 import { readRegularFile } from './regularFile';
 
@@ -24,11 +26,22 @@ export async function ownPath(folder: string): Promise<string> {
   return join(folder, `${await machine()}-${process.pid}.${start}-${randomBytes(3).toString('hex')}`);
 }
 
-/** Creates a folder that only its owner can access. {@link removeLeftFolders} deletes it if this process cannot. */
+/**
+ * Creates a folder that only its owner can access. {@link removeLeftFolders} deletes it if this process cannot.
+ * @throws EtcdscopeError `file.noTemporaryFolder`.
+ */
 export async function makeOwnFolder(parent: string): Promise<string> {
-  await mkdir(parent, { recursive: true, mode: 0o700 });
   const path = await ownPath(parent);
-  await mkdir(path, { mode: 0o700 });
+  try {
+    await mkdir(parent, { recursive: true, mode: 0o700 });
+    await mkdir(path, { mode: 0o700 });
+  } catch (cause) {
+    throw new EtcdscopeError(
+      'file.noTemporaryFolder',
+      { folder: parent, reason: (cause as NodeJS.ErrnoException).code },
+      { cause },
+    );
+  }
   return path;
 }
 

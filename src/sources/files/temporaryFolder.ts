@@ -36,8 +36,12 @@ export async function makeTemporaryFolder(): Promise<string> {
 export async function temporaryParent(): Promise<string> {
   const user = process.getuid?.();
   const path = join(tmpdir(), `etcdscope-${user ?? 'snapshots'}`);
-  await mkdir(path, { recursive: true, mode: 0o700 });
-  return user === undefined || (await lstat(path)).uid === user ? path : sharedFolder('temporary');
+  // A container can have no writable folder at all, and most commands need none.
+  const found = await mkdir(path, { recursive: true, mode: 0o700 }).then(
+    () => lstat(path),
+    () => undefined,
+  );
+  return found && (user === undefined || found.uid === user) ? path : sharedFolder('temporary');
 }
 
 /**

@@ -84,6 +84,7 @@ const withoutCluster: readonly ErrorCode[] = [
   'key.invalid',
   'edit.invalid',
   'file.notAnExport',
+  'file.noTemporaryFolder',
   'operation.badInput',
   'encryption.locked',
   ...codes.filter(code => code.startsWith('input.')),

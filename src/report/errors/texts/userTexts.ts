@@ -41,6 +41,11 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
         }
       },
     },
+    'file.noTemporaryFolder': {
+      summary: l10n.t('no temporary folder'),
+      sentence: ({ fact }) =>
+        l10n.t('Could not create a temporary folder in {0} ({1}).', fact('folder') ?? '?', fact('reason') ?? '?'),
+    },
     'file.notAnExport': {
       summary: l10n.t('not an exported file'),
       sentence: ({ fact }) =>
