@@ -1,6 +1,10 @@
 /** The help of the program. A test runs all examples, in this order. */
 import type { Command, Help } from 'commander';
 
+/** kubectl runs the file `kubectl-etcdscope` for `kubectl etcdscope`. */
+export const isKubectlPlugin = /(^|[\\/])kubectl-etcdscope(\.exe)?$/.test(process.argv0);
+export const programName = isKubectlPlugin ? 'kubectl etcdscope' : 'etcdscope';
+
 /** The groups of the commands, with the arguments of two examples for each. */
 const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, string]>>>> = {
   Troubleshoot: {
@@ -86,12 +90,12 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
 export const examples: ReadonlyMap<string, readonly string[]> = new Map(
   Object.values(groups)
     .flatMap(group => Object.entries(group))
-    .map(([name, list]) => [name, list.map(words => `etcdscope ${name} ${words}`.trim())]),
+    .map(([name, list]) => [name, list.map(words => `${programName} ${name} ${words}`.trim())]),
 );
 
 const sources = `Sources: --endpoints URLS (with --cacert, --cert, --key), --ssh HOST,
   --kube-context NAME, --connection NAME, --snapshot FILE or --wal FOLDER.
-For these and the other options of all commands, run: etcdscope options`;
+For these and the other options of all commands, run: ${programName} options`;
 
 /** Returns what follows the options in the help of a command. */
 export function examplesHelp(command: Command): string {
@@ -108,7 +112,7 @@ export function programHelp(): string {
   });
   return `Reads, checks and repairs etcd, also from a snapshot or a write-ahead log.
 
-Usage: etcdscope COMMAND [options]. For a command's options, add --help.
+Usage: ${programName} COMMAND [options]. For a command's options, add --help.
 
 ${rows.join('\n')}
 

@@ -1,8 +1,9 @@
 /** Turns the arguments and options of a command into the material of a diagnosis. */
+
 import { addAbortSignal } from 'node:stream';
 import type { RunContext, Sources } from '../capabilities/capability';
 import type { Session } from './session';
-import { flagConnection, settingsConnection } from './sourceOptions';
+import { contextOf, flagConnection, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
 
 const load = () => import('../sources/material');
@@ -25,13 +26,13 @@ export async function materialOf(paths: readonly string[], { options, signal }: 
     snapshot = [],
     wal = [],
     ssh: hosts = [],
-    kubeContext: context,
+
     kubeNamespace: namespace,
   } = options;
   const { gatherMaterial, sourcesOfConnection } = await load();
-  const isEmpty =
-    [paths, connection, snapshot, wal, hosts].every(list => list.length === 0) &&
-    (context ?? options.endpoints) === undefined;
+  const hasNoFiles = [paths, connection, snapshot, wal, hosts].every(list => list.length === 0);
+  const context = hasNoFiles ? await contextOf(options, signal) : options.kubeContext;
+  const isEmpty = hasNoFiles && (context ?? options.endpoints) === undefined;
   const readsPipe = paths.includes('-') || (isEmpty && !process.stdin.isTTY && !process.env.ETCDCTL_ENDPOINTS);
   if (isEmpty && !readsPipe && !process.env.ETCDCTL_ENDPOINTS) {
     throw new UsageError('Name the logs and files of the members, or a node with --ssh. For examples, add --help.');

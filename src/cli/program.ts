@@ -1,5 +1,6 @@
 /** The commands of `etcdscope`: one for each capability, and those about the program itself. */
 
+import { resolve } from 'node:path';
 import { Command, CommanderError, Help } from 'commander';
 import { version } from '../../package.json';
 import { agentsMayUse } from '../agents/agentAccess';
@@ -8,7 +9,7 @@ import type { ConnectionConfiguration } from '../report/connectionConfiguration'
 import { textOfReport } from '../report/writers/reportText';
 import { auditLogOption, collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
-import { examplesHelp, optionsHelp, programHelp } from './help';
+import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } from './help';
 import { exitCodes, Session } from './session';
 import { settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
@@ -42,7 +43,7 @@ function formatHelp(command: Command, help: Help): string {
 
 function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
   const { terminal } = session;
-  const program = new Command('etcdscope')
+  const program = new Command(programName)
 
     .version(version)
     .exitOverride()
@@ -62,6 +63,11 @@ function createProgram(session: Session): { readonly program: Command; readonly 
       collect,
     )
     .option('--kube-context <name>', 'A context of kubectl, for an etcd that runs in pods.')
+    .option(
+      '--context <name>',
+      'The same as --kube-context. As a plugin of kubectl, the default is its current context.',
+    )
+    .option('--kubeconfig <file>', 'The kubeconfig that kubectl uses.')
     .option('--kube-namespace <name>', 'The namespace of those pods, if several have some.')
     .option('-c, --connection <name>', 'A connection in the settings of VS Code.', collect)
     .option('--snapshot <file>', 'A snapshot or a data directory, instead of a cluster.', collect)
@@ -75,7 +81,17 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--settings <file>', 'The settings.json of VS Code, if it is not in its usual place.')
     .option('--dry-run', 'Changes nothing, and writes no file.')
     .hook('preAction', () => {
-      session.options = program.opts();
+      const { context, kubeconfig, kubeContext = context, ...options } = program.opts();
+      if (context !== undefined && context !== kubeContext) {
+        throw new UsageError('Give only one of --context and --kube-context.');
+      }
+      if (kubeconfig === '' || kubeContext === '') {
+        throw new UsageError('The context or the kubeconfig is empty. Check the variables in the command.');
+      }
+      if (kubeconfig !== undefined) {
+        process.env.KUBECONFIG = resolve(kubeconfig);
+      }
+      session.options = { ...options, kubeContext, usesKubectl: isKubectlPlugin || kubeconfig !== undefined };
     });
   const definitions = new Map<Command, () => Promise<void>>();
   const defineUsed = async (_: Command, command: Command) => definitions.get(command)?.();

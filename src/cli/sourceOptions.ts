@@ -15,6 +15,8 @@ export interface SourceOptions {
   readonly ssh?: readonly string[];
   readonly kubeContext?: string;
   readonly kubeNamespace?: string;
+  /** True if the current context of kubectl is the default source, instead of the variables of etcdctl. */
+  readonly usesKubectl?: boolean;
   readonly endpoints?: string;
   readonly metricsEndpoints?: string;
   readonly cacert?: string;
@@ -45,9 +47,23 @@ export function namesCluster({ endpoints, ssh, kubeContext }: SourceOptions): bo
   return (endpoints ?? ssh ?? kubeContext) !== undefined;
 }
 
+/** Returns the context of kubectl to connect through, if any. @throws UsageError if one is required, and none is set. */
+export async function contextOf(options: SourceOptions, signal: AbortSignal): Promise<string | undefined> {
+  if (!options.usesKubectl || namesCluster(options)) {
+    return options.kubeContext;
+  }
+  const { currentContext } = await import('../sources/tunnels');
+  const current = await currentContext({}, signal);
+  if (!current) {
+    throw new UsageError('kubectl has no current context. Name one with --context.');
+  }
+  return current;
+}
+
 /** Returns the cluster that etcdctl would use, or the one behind `--ssh` or `--kube-context`. */
 export async function flagConnection(options: SourceOptions, signal: AbortSignal): Promise<ConnectionConfiguration> {
-  const { ssh: [ssh, ...otherHosts] = [], kubeContext: context, kubeNamespace: namespace } = options;
+  const { ssh: [ssh, ...otherHosts] = [], kubeNamespace: namespace } = options;
+  const context = await contextOf(options, signal);
   if (otherHosts.length > 0) {
     throw new UsageError('Give --ssh only once. One node leads to all members.');
   }

@@ -51,6 +51,12 @@ export async function listContexts(tools: ProgramTools, signal: AbortSignal): Pr
   return output.split(/\r?\n/, maxItems).filter(name => contextGrammar.test(name));
 }
 
+/** Returns the current context of the user's kubeconfig; empty if it has none. */
+export async function currentContext(tools: ProgramTools, signal: AbortSignal): Promise<string> {
+  const args = () => ['config', 'view', '--output=jsonpath={.current-context}'];
+  return (await outputOf({ program: 'kubectl', target: 'kubeconfig', reasons, args }, tools, signal)).trim();
+}
+
 /** Returns objects by their names, as JSON of any shape. */
 export async function getObjects(
   scope: Scope,
