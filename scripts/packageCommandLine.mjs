@@ -29,16 +29,19 @@ for (const name of [
 ]) {
   cpSync(join(root, name), join(target, name), { recursive: true });
 }
-cpSync(join(root, 'docs/command-line.md'), join(target, 'README.md'));
+cpSync(join(root, 'docs/npm-package.md'), join(target, 'README.md'));
 mkdirSync(join(target, 'bin'));
 writeFileSync(join(target, 'bin/etcdscope.mjs'), "#!/usr/bin/env node\nimport '../dist/etcdscope.mjs';\n", {
   mode: 0o755,
 });
-const { name, version, license, repository, engines } = read('package.json');
+const { name, version, license, repository } = read('package.json');
 const manifest = {
   ...{ name, version, license, repository },
   description: 'Reads, checks and repairs etcd, also from a snapshot or a write-ahead log.',
   bin: { etcdscope: 'bin/etcdscope.mjs' },
-  engines: { node: engines.node },
+  // The bundles use import.meta.dirname.
+  engines: { node: '>=20.11' },
+  // The MCP registry accepts only a package that names its entry.
+  mcpName: 'io.github.etcdscope/etcdscope',
 };
 writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);

@@ -1,8 +1,9 @@
-# From the root of a checkout:
-#   npm run package:command-line
-#   docker build -f docs/pipeline/Dockerfile -t etcdscope dist/command-line
-FROM node:22-slim
-COPY . /opt/etcdscope
-RUN ln -s /opt/etcdscope/bin/etcdscope.mjs /usr/local/bin/etcdscope
-USER node
+# In the folder of a release:
+#   docker build -t etcdscope .
+# For Arm, add --build-arg ARCH=arm64.
+FROM debian:13-slim
+ARG ARCH=x64
+ADD etcdscope-linux-${ARCH}.tar.gz /opt/etcdscope/
+ENV PATH=/opt/etcdscope:$PATH
+USER 65534:65534
 ENTRYPOINT ["etcdscope"]

@@ -40,8 +40,9 @@ const suites = [
   check('package', npm('run', '--silent', 'package')),
   check('types', node('node_modules/typescript/bin/tsc')),
   check('types-media', node('node_modules/typescript/bin/tsc', '-p', 'media')),
+  { ...check('release-files', node('scripts/release.mjs')), needs: ['package'], quick: undefined },
   // It leaves the readable form of the extension for the suites that load the checkout.
-  { ...check('build', node('scripts/build.mjs', '--tests')), after: ['package'] },
+  { ...check('build', node('scripts/build.mjs', '--tests')), after: ['package', 'release-files'] },
   check('lint', node('node_modules/@biomejs/biome/bin/biome', 'check')),
   ...['etcd-3.5', 'vscode', 'etcd-3.4', 'vscode-minimum', 'kubernetes'].map(name => preparation(name, loads.servers)),
   ...compiled.map(name => preparation(name, loads.all)),
@@ -56,6 +57,7 @@ const suites = [
   integration('3.7', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
   integration('3.6', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
   mocha('kine', { needs: ['build'], load: loads.servers }, 120_000),
+  mocha('release', { needs: ['package', 'release-files', 'build', 'etcd-3.5'], load: loads.servers }, 300_000),
   // These short ones fill the room beside the last journeys.
   host('host-packaged', ['--packaged'], { load: loads.secondWindow, quick: true, selection: { only: '@packaged' } }),
   // The same on the oldest VS Code that the manifest allows.

@@ -10,13 +10,10 @@ export async function withMcpServer<Result>(
   args: readonly string[],
   work: (ask: AskAgent) => Promise<Result>,
   environment?: Environment,
+  [command, ...first]: readonly [string, ...string[]] = [process.execPath, commandLinePath],
 ): Promise<Result> {
   const client = new Client({ name: 'test', version: '1' });
-  const server = {
-    command: process.execPath,
-    args: [commandLinePath, 'mcp', ...args],
-    env: plainEnvironment(environment),
-  };
+  const server = { command, args: [...first, 'mcp', ...args], env: plainEnvironment(environment) };
   await client.connect(new StdioClientTransport(server));
   try {
     return await work(async (tool, input = {}) => {

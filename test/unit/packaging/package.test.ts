@@ -109,7 +109,7 @@ describe('the package that users install', () => {
       for (const name of [
         'scripts/packageCommandLine.mjs',
         'dist/extension.meta.json',
-        'docs/command-line.md',
+        'docs/npm-package.md',
         'LICENSE',
       ]) {
         cpSync(join(repositoryRoot, name), join(unpacked, name));
@@ -138,6 +138,14 @@ describe('the package that users install', () => {
     assert.ok(size < 100 * kilobyte, `${size} bytes in ${loaded.join(', ')}`);
   });
 
+  it('loads none of the commands for --version and --help', () => {
+    assert.deepEqual(inputsLoadedWith(readOutputs(), 'dist/etcdscope.mjs').toSorted(), [
+      'package.json',
+      'src/cli/help.ts',
+      'src/etcdscope.ts',
+    ]);
+  });
+
   it('has at most 100 JavaScript files', () => {
     const count = files.filter(({ name }) => /\.[cm]?js$/.test(name)).length;
     assert.ok(count <= 100, `${count} files`);
@@ -150,7 +158,7 @@ describe('the package that users install', () => {
         inputsLoadedWith(outputs, file).some(input => input.includes(part)),
       );
     assert.deepEqual(heavyParts('dist/extension.mjs'), []);
-    assert.deepEqual(heavyParts('dist/etcdscope.mjs'), []);
+    assert.deepEqual(heavyParts(fileOfPart(outputs, 'program')), []);
     for (const part of ['afterActivation', 'levelPages', 'rows']) {
       assert.deepEqual(heavyParts(fileOfPart(outputs, part)), [], part);
     }

@@ -1,0 +1,144 @@
+/** Installs the files of `npm run release` as their users do. */
+
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { Database } from 'node-sqlite3-wasm';
+import { parse } from 'yaml';
+import { type Environment, ended, plainEnvironment } from '../support/commandLine';
+import { type RunningEtcd, startEtcd } from '../support/etcd/startEtcd';
+import { assertIncludes } from '../support/eventually';
+import { withMcpServer } from '../support/mcpClient';
+import { orSkip } from '../support/reach/debianPrograms';
+import { startKubeApi } from '../support/reach/kubeApi';
+import { repositoryRoot } from '../support/repositoryRoot';
+import { skip } from '../support/skip';
+import { troubleSample } from '../support/troubleCases';
+
+const release = join(repositoryRoot, 'dist/release');
+const nodeVersions = ['20.11.0', '26.15.1'];
+const execute = promisify(execFile);
+
+type Program = readonly [string, ...string[]];
+
+describe('the files of a release', () => {
+  let folder: string;
+  let etcd: RunningEtcd;
+  const read = (name: string) => readFile(join(release, name), 'utf8');
+  const run = ([program, ...first]: Program, line: string, environment?: Environment) =>
+    ended(spawn(program, [...first, ...line.split(' ')], { cwd: folder, env: plainEnvironment(environment) }));
+
+  before(async function () {
+    if (process.platform !== 'linux') {
+      skip(this, 'the executables of a local release are for Linux');
+    }
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-installed-'));
+    await execute('tar', ['-xzf', join(release, `etcdscope-linux-${process.arch}.tar.gz`)], { cwd: folder });
+    await cp(troubleSample, join(folder, 'logs.tgz'));
+    await cp(join(repositoryRoot, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(folder, 'member.tgz'));
+    await mkdir(join(folder, 'tmp'));
+    const kine = new Database(join(folder, 'state.db'));
+    kine.exec(`CREATE TABLE kine (id INTEGER PRIMARY KEY AUTOINCREMENT, name INTEGER, created INTEGER, deleted INTEGER,
+      create_revision INTEGER, prev_revision INTEGER, lease INTEGER, value BLOB, old_value BLOB);
+      INSERT INTO kine VALUES (2, '/app/mode', 1, 0, 0, 0, 0, CAST('from kine' AS BLOB), NULL)`);
+    kine.close();
+    etcd = await startEtcd();
+    await etcd.etcdctl(['put', '/app/long', 'needle '.repeat(10_000)]);
+    await etcd.etcdctl(['snapshot', 'save', join(folder, 'backup.db')]);
+    await execute('chmod', ['-R', 'a+rX', folder]);
+    await chmod(join(folder, 'tmp'), 0o1777);
+  });
+  after(async () => {
+    await etcd?.stop();
+    await (folder && rm(folder, { recursive: true, force: true }));
+  });
+
+  /** Together, these use both kinds of thread, WebAssembly and `proto/`. */
+  async function assertWorks(program: Program, name: string): Promise<void> {
+    const cluster = `--endpoints=${etcd.endpoints}`;
+    for (const [line, expected] of [
+      [`health ${cluster}`, /passed/],
+      [`access add-user ${name} --certificate-only --yes ${cluster}`, new RegExp(`✓.*${name}`)],
+      [`search needle --in values -o name ${cluster}`, /^\/app\/long\n$/],
+      ['diagnose logs.tgz', /cp-2 was removed from the cluster/],
+      [`snapshot rebuild tmp/${name}.db --from member.tgz`, /revision/],
+      [`get ns/kube-system --snapshot tmp/${name}.db`, /^kind: Namespace$/m],
+      ['get /app/mode --snapshot state.db', /^from kine/],
+    ] as const) {
+      const { stdout, stderr } = await run(program, line);
+      assert.equal(stderr, '', line);
+      assert.match(stdout, expected);
+    }
+    assert.match(
+      await withMcpServer([cluster], ask => ask('read', { what: 'list', prefix: '/app/' }), {}, program),
+      /long/,
+    );
+  }
+
+  it('have checksums, and manifests that agree with them', async () => {
+    const { stdout } = await execute('sha256sum', ['--check', 'SHA256SUMS'], { cwd: release });
+    assert.equal(stdout.match(/: OK$/gm)?.length, (await readdir(release)).length - 1);
+    const { platforms, version } = parse(await read('krew.yaml')).spec;
+    assert.equal(platforms.length, 2);
+    for (const { uri, sha256 } of platforms) {
+      assertIncludes(await read('SHA256SUMS'), `${sha256}  ${uri.split('/').at(-1)}`);
+    }
+    assert.equal(`v${JSON.parse(await read('server.json')).packages[0].version}`, version);
+    assert.match(await read('sbom.cdx.json'), /pkg:npm\/%40bufbuild\/protobuf@.*pkg:npm\/etcd3@.*pkg:generic\/node@/s);
+  });
+
+  it('run with only the C libraries, as a user without a home', async function () {
+    if (process.getuid?.() !== 0) {
+      skip(this, 'chroot requires root');
+    }
+    for (const library of (await execute('ldd', [join(folder, 'etcdscope')])).stdout.match(/\/\S+/g) ?? []) {
+      await cp(library, join(folder, library), { dereference: true });
+    }
+    const program = ['chroot', '--userspec=65534:65534', folder, '/etcdscope'] as const;
+    await assertWorks(program, 'bare');
+    const readOnly = { TMPDIR: '/lib' };
+    assert.match((await run(program, 'list /app/ --snapshot backup.db', readOnly)).stdout, /long/);
+    assert.match((await run(program, 'wal member.tgz', readOnly)).stderr, /Set TMPDIR/);
+  });
+
+  it('run as a plugin of kubectl, with its context', async function () {
+    const api = await orSkip(this, startKubeApi());
+    try {
+      const spec = { containers: [{ name: 'etcd', image: 'etcd' }] };
+      const metadata = { name: 'etcd-0', namespace: 'db', labels: { app: 'etcd' } };
+      api.objects.push({
+        kind: 'Pod',
+        metadata,
+        spec,
+        status: { phase: 'Running', podIP: '10.0.0.1' },
+        localPort: etcd.members[0]?.port,
+      });
+      await symlink('etcdscope', join(folder, 'kubectl-etcdscope'));
+      const { PATH, KUBECONFIG } = api.environment;
+      const kubectl = (line: string) =>
+        run(['kubectl'], `${line} --kubeconfig ${KUBECONFIG}`, { PATH: `${folder}:${PATH}`, HOME: folder });
+      assert.match((await kubectl('etcdscope get --help')).stdout, /^Usage: kubectl etcdscope get/);
+      await kubectl('config unset current-context');
+      assert.match((await kubectl('etcdscope list')).stderr, /no current context/);
+      assert.equal((await kubectl('etcdscope list --recursive --context lab')).stdout, '/app/long\n');
+      await kubectl('config use-context lab');
+      assert.equal((await kubectl('etcdscope list --recursive')).stdout, '/app/long\n');
+    } finally {
+      await api.stop();
+    }
+  });
+
+  for (const version of nodeVersions) {
+    it(`install with npm into an empty folder, and run on Node.js ${version}`, async () => {
+      const archive = (await readdir(release)).find(name => name.endsWith('.tgz')) ?? '';
+      const [prefix, runtime] = [join(folder, version), `node-linux-${process.arch}`];
+      const options = ['--prefix', prefix, '--ignore-scripts', '--prefer-offline', '--no-audit'];
+      await execute('npm', ['install', ...options, join(release, archive), `${runtime}@${version}`]);
+      const installed = join(prefix, 'node_modules');
+      await assertWorks([join(installed, runtime, 'bin/node'), join(installed, '.bin/etcdscope')], `node-${version}`);
+    });
+  }
+});
