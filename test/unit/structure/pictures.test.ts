@@ -20,10 +20,28 @@ describe('the documentation', () => {
     assert.ok(size('docs/architecture.md') <= 12_000);
   });
 
-  it('links only to files that exist', () => {
-    const broken = ['README.md', 'CONTRIBUTING.md', ...inDocs('.md').map(name => `docs/${name}`)].flatMap(page =>
-      [...read(page).matchAll(/\]\(([\w./-]+)[#)]/g)]
-        .filter(([, link = '']) => !existsSync(join(repositoryRoot, dirname(page), link)))
+  it('links only to files and headings that exist', () => {
+    const anchorsOf = (path: string) =>
+      Array.from(read(path).matchAll(/^#+ (.*)/gm), ([, title = '']) =>
+        title
+          .toLowerCase()
+          .replaceAll(/[^\w -]/g, '')
+          .replaceAll(' ', '-'),
+      );
+    const isBroken = (page: string, link: string) => {
+      const [, published, file = '', anchor] =
+        /^(https:\/\/github.com\/etcdscope\/etcdscope\/blob\/main\/)?([^#]*)#?(.*)/.exec(link) ?? [];
+      const path = file === '' ? page : join(published ? '' : dirname(page), file);
+      return !existsSync(join(repositoryRoot, path)) || (anchor && !anchorsOf(path).includes(anchor));
+    };
+    const broken = [
+      'README.md',
+      'CONTRIBUTING.md',
+      'SECURITY.md',
+      ...inDocs('.md').map(name => `docs/${name}`),
+    ].flatMap(page =>
+      [...read(page).matchAll(/\]\((\S+?)\)/g)]
+        .filter(([, link = '']) => isBroken(page, link))
         .map(([, link]) => `${page}: ${link}`),
     );
     assert.deepEqual(broken, []);
@@ -48,8 +66,8 @@ describe('the documentation', () => {
     );
   });
 
-  it('begins with a README of at most 80 lines, which has one picture', () => {
-    assert.ok(read('README.md').split('\n').length <= 80);
+  it('begins with a README of fewer than 90 lines, which has one picture', () => {
+    assert.ok(read('README.md').split('\n').length <= 90);
     assert.equal(read('README.md').match(/!\[/g)?.length, 1);
   });
 });

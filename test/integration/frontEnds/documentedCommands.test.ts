@@ -1,0 +1,109 @@
+/** Runs the commands in README.md and docs/. A page marks the others by a part of their text: `<!-- not run by tests: --ssh, docker -->`. */
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { examples } from '../../../src/cli/help';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { ended, startCommandLine } from '../../support/commandLine';
+import { withEtcd } from '../../support/etcd/withEtcd';
+import { type StoredKey, storedKeys } from '../../support/kubernetesA';
+import { repositoryRoot } from '../../support/repositoryRoot';
+import { troubleSample } from '../../support/troubleCases';
+
+const names = [...examples.keys()];
+const programs = /^(etcdscope|kubectl|etcdctl|etcdutl|npm|npx|docker|code|tar|ln|sha256sum|eval|gh) /;
+const placeholders: Readonly<Record<string, string>> = {
+  KEY: '/registry/deployments/shop/web',
+  PREFIX: '/registry/pods/',
+  NAME: 'shop',
+  WORDS: 'web',
+  TEXT: 'web',
+  BACKUP: 'backup.db',
+  FILE: 'backup.db',
+  'PATH…': 'support-bundle.tar.gz',
+  COMMAND: 'get',
+  SYSTEM: 'systemd',
+  ROLE: 'reader',
+  USER: 'alice', 'ns/NAME': 'ns/payments',
+};
+
+/** Returns the lines of shell blocks, and the commands in sentences and tables. The mere name of a command is none. */
+function commandsOf(page: string): readonly string[] {
+  const text = readFileSync(join(repositoryRoot, page), 'utf8');
+  const marked = /<!-- not run by tests: (.*) -->/.exec(text)?.[1]?.split(', ') ?? [];
+  const lines = [...text.matchAll(/```sh\n([^`]*)/g)].flatMap(([, block = '']) => block.split('\n'));
+  const spans = Array.from(text.replaceAll(/```.*?```/gs, '').matchAll(/`([^`]+)`/g), ([, span = '']) =>
+    page.endsWith('command-line.md') && names.some(name => span.startsWith(`${name} `)) ? `etcdscope ${span}` : span,
+  ).filter(span => programs.test(span) && span.split(' ').length > 2);
+  return [...lines, ...spans]
+    .map(line => line.replace(/(#|\| jq).*/, '').trim())
+    .filter(line => line !== '' && !marked.some(part => line.includes(part)));
+}
+
+describe('the commands in the documentation @anyEtcd', () => {
+  const pages = ['README.md', ...readdirSync(join(repositoryRoot, 'docs')).map(name => `docs/${name}`)].filter(name =>
+    name.endsWith('.md'),
+  );
+  const commands = pages.flatMap(page => commandsOf(page).map(line => ({ page, line })));
+
+  it('are marked as not run if they are of other programs', () => {
+    assert.deepEqual(
+      commands.filter(({ line }) => !line.startsWith('etcdscope ')),
+      [],
+    );
+  });
+
+  it('work @slow', async function () {
+    this.timeout(600_000);
+    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-documented-'));
+    const at = (name: string) => join(folder, name);
+    const failures: string[] = [];
+    await withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      const isDeleted = ({ key }: StoredKey) => keyText(key).includes('/payments');
+      for (const { key, value } of storedKeys().toSorted((a, b) => Number(isDeleted(b)) - Number(isDeleted(a)))) {
+        await store.put(key, value);
+      }
+      for (const name of ['backup', 'yesterday', 'last-backup', 'last-night', 'monday', 'tuesday']) {
+        await etcd.etcdctl(['snapshot', 'save', at(`${name}.db`)]);
+      }
+      await Promise.all(
+        storedKeys()
+          .filter(isDeleted)
+          .map(({ key }) => store.delete(key)),
+      );
+      for (const name of ['member', 'etcd-copy', 'logs']) {
+        await cp(etcd.members[0]?.dataDirectory ?? '', at(name), { recursive: true });
+      }
+      for (const line of ['user add alice:word', 'role add reader', 'role grant-permission reader read /app/ --prefix', 'user grant-role alice reader']) {
+await etcd.etcdctl(line.split(' '));
+}
+await cp(troubleSample, at('support-bundle.tar.gz'));
+      const connections = ['prod', 'production'].map(name => ({ name, endpoints: etcd.endpoints }));
+      await writeFile(at('settings.json'), JSON.stringify({ 'etcdscope.connections': connections }));
+      for (const { page, line } of commands) {
+        const words = Array.from(
+          line.matchAll(/'([^']*)'|\S+/g),
+          ([word, quoted]) => quoted ?? placeholders[word] ?? word,
+        ).slice(1);
+        const isChange = /^etcdscope (put|import|delete|restore|access|snapshot save) /.test(line);
+        const added = isChange ? ['--dry-run'] : words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];
+        const child = startCommandLine(
+          [...words, ...added, '--settings=settings.json'],
+          { ETCDCTL_ENDPOINTS: etcd.endpoints.join() },
+          folder,
+        );
+        child.stdin.end();
+        const { code, stdout, stderr } = await ended(child);
+        // A check that finds something ends with 1, after its report.
+        if (code !== 0 && !(code === 1 && (stdout !== '' || line.includes('--out')))) {
+          failures.push(`${page}: ${line}: ${code} ${stderr}`);
+        }
+      }
+    }).finally(() => rm(folder, { recursive: true }));
+    assert.deepEqual(failures, []);
+  });
+});
