@@ -134,7 +134,7 @@ async function run(
         .map(each => each.id)
         .join(', ');
       throw new ToolError(
-        `There is no such connection, or agents may not use it. The ids from ${connectionsTool} are: ${ids || 'none'}.`,
+        `${id === undefined ? '"connection" is required' : 'There is no such connection, or agents may not use it'}. The ids from ${connectionsTool} are: ${ids || 'none'}.`,
       );
     }
     return found;

@@ -184,8 +184,12 @@ function effectText({ kind, action, count }: StoryEffect): string {
 }
 
 /** Returns what followed from a change, and what was done together with it. */
-export function effectTexts({ effects }: StoryLine): readonly { readonly label: string; readonly text: string }[] {
-  const labels = { alongside: l10n.t('At the same time'), follows: l10n.t('Then') };
+export function effectTexts(
+  { effects }: StoryLine,
+  { isDifference }: ChangeStory,
+): readonly { readonly label: string; readonly text: string }[] {
+  // Two states do not show when anything was deleted.
+  const labels = { alongside: isDifference ? l10n.t('Also') : l10n.t('At the same time'), follows: l10n.t('Then') };
   return Object.entries(labels).flatMap(([link, label]) => {
     const own = effects.filter(effect => effect.link === link);
     return own.length > 0 ? [{ label, text: firstNames(own, maxEffects, effectText) }] : [];

@@ -1,6 +1,7 @@
 import { throwIfAborted } from '../../core/base/errors';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { maxCreationDelay } from '../../core/kubernetes/diff/writeOrigin';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type AuditContext, usersOf } from './auditUsers';
 import { changedFields, followsGap, isStatusRow, type RevisionRow, recordedTime } from './revisionRow';
@@ -19,6 +20,7 @@ export async function readTimes(
   signal: AbortSignal,
   isExact = false,
 ): Promise<void> {
+  await dropRestoredWriters(reader, rows, signal);
   const isOpen = (row: RevisionRow) => row.connectionId === row.subjectId && recordedTime(row) === undefined;
   const open = rows.filter(isOpen).sort((a, b) => Number(isStatusRow(a)) - Number(isStatusRow(b)));
   for (const row of open.slice(0, maxRows)) {
@@ -34,6 +36,22 @@ export async function readTimes(
       times.slice(Math.max(0, index - maxRows), index).findLast(Boolean)?.to,
     ];
     row.time ??= !times[index] && from !== undefined && to !== undefined && from <= to ? { from, to } : undefined;
+  }
+}
+
+/** A restored object has the manager and the time of its first creation, which are not those of the restore. */
+async function dropRestoredWriters(
+  reader: KeyspaceReader,
+  rows: readonly RevisionRow[],
+  signal: AbortSignal,
+): Promise<void> {
+  const creations = rows.filter(row => row.written.version === 1n && row.connectionId === row.subjectId);
+  for (const row of creations.slice(0, maxRows)) {
+    const recorded = recordedTime(row);
+    const seen = recorded && (await timeOfRevision(reader, row.written.modRevision, { signal }));
+    if (row.details && seen && recorded < seen.from - maxCreationDelay) {
+      row.details = { ...row.details, origin: { kind: 'unknown' } };
+    }
   }
 }
 

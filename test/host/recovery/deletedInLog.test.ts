@@ -95,7 +95,7 @@ describe('the write-ahead log of a member', function () {
       await pressButton('Restore /lost/c');
       await eventually('the key', async () => (await cluster.get('/lost/c')) !== undefined);
     });
-    assert.match(dialogs[0]?.detail ?? '', /after the end of the log/);
+    assert.match(dialogs[0]?.detail ?? '', /after the file was saved/);
     assert.equal(valueText(await cluster.get('/lost/c')), 'another');
   });
 

@@ -47,6 +47,30 @@ describe('the history of a key in several sources @anyEtcd', function () {
       assert.doesNotMatch(stdout, /bystander/);
     }));
 
+  it('does not name the first creator of an object for its restore', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      const put = (name: string, object: object) =>
+        store.put(bytesFromText(name), bytesFromText(JSON.stringify(object)));
+      const renew = () =>
+        put('/registry/leases/kube-node-lease/a', {
+          apiVersion: 'coordination.k8s.io/v1',
+          kind: 'Lease',
+          spec: { renewTime: new Date().toISOString() },
+        });
+      for (const [name, seconds, writer] of [
+        ['new', 0, /helm/],
+        ['restored', 120, /not recorded/],
+      ] as const) {
+        const time = new Date(Date.now() - seconds * 1000).toISOString();
+        const metadata = { name, creationTimestamp: time, managedFields: [{ manager: 'helm', time }] };
+        await renew();
+        await put(`/registry/configmaps/shop/${name}`, { apiVersion: 'v1', kind: 'ConfigMap', metadata });
+        await renew();
+        assert.match((await runCommandLine(['history', `cm/${name}`, `--endpoints=${etcd.endpoints}`])).stdout, writer);
+      }
+    }));
+
   it('continues in the log of a member where the cluster was compacted, but not in that of a different cluster', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const store = await open();

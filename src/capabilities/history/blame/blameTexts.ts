@@ -151,10 +151,10 @@ export function lastWriteText(state: WrittenState): string {
   const { lastRecorded } = state;
   if (!writer && (state.replaced === 'unknown' || !state.time) && lastRecorded) {
     const { manager, time } = lastRecorded;
-    return l10n.t('Last recorded change {when} by {writer}', {
-      when: agoText({ from: time, to: time }),
-      writer: nameText(manager.name),
-    });
+    const names = { when: agoText({ from: time, to: time }), writer: nameText(manager.name) };
+    return manager.subresource === 'status'
+      ? l10n.t('Status changed {when}', names)
+      : l10n.t('Last recorded change {when} by {writer}', names);
   }
   const when = state.time
     ? agoText(state.time)

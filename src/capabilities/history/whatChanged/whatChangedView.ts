@@ -270,7 +270,7 @@ function findingOf(
   ];
   const further = [
     ...(isCause && trigger ? [{ label: l10n.t('Trigger'), text: [...when, causeText(trigger)].join(' · ') }] : []),
-    ...effectTexts(line),
+    ...effectTexts(line, story),
     ...(line.time !== undefined && line.isTimeExact && line.time + 1000 <= (story.sinceTime ?? 0)
       ? [
           {

@@ -241,7 +241,7 @@ async function planLines(
         : undefined
       : sourceLine(source, wanted[0]?.leftRevision ?? 0n),
     deletedLater > 0
-      ? l10n.t('Deleted after the end of the log, so that later changes are lost: {0}.', keysText(deletedLater))
+      ? l10n.t('Deleted after the file was saved, so that later changes are lost: {0}.', keysText(deletedLater))
       : undefined,
     deleted.length > 0 ? l10n.t('Created again: {0}.', keysText(deleted.length)) : undefined,
     expiring > 0

@@ -49,7 +49,7 @@ export function restoreNotes(restoration: Restoration): readonly string[] {
     encryptionNote(restoration),
     ...(restoration.isKubernetes ? kubernetesNotes(restoration) : []),
     restoration.isAfterEnd
-      ? l10n.t('The key was deleted after the end of the log: later changes to it are lost.')
+      ? l10n.t('The key was deleted after the file was saved: later changes to it are lost.')
       : undefined,
   ].filter(note => note !== undefined);
 }

@@ -418,6 +418,8 @@ function ordered(
     if (
       isSimilar &&
       (elapsed(earlier.change.last, change.moment) ?? 0) <= maxPause &&
+      // What only the objects record is added last, but is older.
+      (elapsed(change.moment, earlier.change.moment) ?? 0) <= maxPause &&
       isMerged(earlier.change, change) &&
       canShareLine(earlier.change, change)
     ) {

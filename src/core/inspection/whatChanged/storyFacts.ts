@@ -1,4 +1,5 @@
 /** What one pass over the writes has found: changes, harm, and what is known about each key. All of it has a size limit. */
+
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import {
   describeChange,
@@ -8,6 +9,7 @@ import {
   type ValueChange,
   type WriteOrigin,
 } from '../../kubernetes/diff';
+import { maxCreationDelay } from '../../kubernetes/diff/writeOrigin';
 import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../kubernetes/json';
 import { kindOfResource } from '../../kubernetes/references/objectKinds';
 import { describeGroupedKey } from '../../kubernetes/registryObjects';
@@ -279,7 +281,9 @@ export class StoryFacts {
   /** Returns true if the value records an earlier write than this one, as after a restore. */
   private isRewritten(write: Write, { action, time }: Opening): boolean {
     const isRecorded = time !== undefined && !this.isDifference && /^(created|changed|restarted)$/.test(action);
-    return isRecorded && time < (this.clock.notBefore(write) ?? time) - maxBehind;
+    return (
+      isRecorded && time < (this.clock.notBefore(write) ?? time) - (action === 'created' ? maxCreationDelay : maxBehind)
+    );
   }
 
   /** Keeps the half of the changes that are of most concern. */

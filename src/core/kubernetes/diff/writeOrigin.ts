@@ -71,6 +71,9 @@ export function writeOrigin({ before, after, isNew }: WrittenValue): WriteOrigin
 /** Maximum milliseconds between the creation of an object and the entry of its creator: the longest request of an API server. */
 const maxRequest = 60_000;
 
+/** An object that records a creation this many milliseconds before its key was written counts as restored or copied. */
+export const maxCreationDelay = 30_000;
+
 /** Returns true if an object that did not exist before was changed since its creation, and so was restored. */
 function isRestored({ metadata }: JsonObject, entry: FieldsEntry): boolean {
   const created = timeAt(metadata, 'creationTimestamp') ?? Number.NaN;

@@ -296,7 +296,7 @@ function viewOf({ story, opened, input, object }: ShownStory): ReportView {
   if (opened) {
     return {
       ...view,
-      ...writesView(opened),
+      ...writesView(opened, story),
       verdictActions: hasMomentBefore(story, opened) ? [beforeThisAction()] : [],
     };
   }
@@ -316,10 +316,10 @@ function viewOf({ story, opened, input, object }: ShownStory): ReportView {
   };
 }
 
-function writesView(line: StoryLine): Pick<ReportView, 'verdict' | 'sections' | 'actions'> {
+function writesView(line: StoryLine, story: Story): Pick<ReportView, 'verdict' | 'sections' | 'actions'> {
   const { writes, firstWrites } = line;
   const actions = { created: l10n.t('created'), changed: l10n.t('changed'), deleted: l10n.t('deleted') };
-  const detail = effectTexts(line).map(({ label, text }) => `${label}: ${text}.`);
+  const detail = effectTexts(line, story).map(({ label, text }) => `${label}: ${text}.`);
   const table = {
     head: [[l10n.t('Revision')], [l10n.t('Write')]],
     rows: firstWrites.map(({ revision, action, key }) => [

@@ -27,6 +27,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { commands } from '../../../manifest/commands';
 import { sampleFiles } from '../../../manifest/ids';
+import { isFile } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { auditLogOf } from '../../shared/connections/auditLogs';
 import { connectedSource, otherFiles } from '../../shared/connections/connectedSource';
@@ -54,7 +55,8 @@ interface Selection {
   readonly hasRoutine?: boolean;
 }
 
-interface Found extends Pick<DeletedContent, 'name' | 'sources' | 'etcdPrefixes' | 'copy' | 'takenAt' | 'isKine'> {
+interface Found
+  extends Pick<DeletedContent, 'name' | 'sources' | 'etcdPrefixes' | 'copy' | 'takenAt' | 'isKine' | 'unopened'> {
   readonly connectionId: string;
   /** The cluster in which the keys are missing; absent for a file without one. */
   readonly clusterId: string | undefined;
@@ -119,7 +121,7 @@ async function search(
       await locateDeleted(source, cluster ?? source, { ...options, earlier: earlier?.sources[0]?.keys }),
     ];
     // The samples have nothing of any user's cluster.
-    const isSample = ({ configuration: { file } }: Source) =>
+    const isSample = ({ configuration: { file } }: Pick<Source, 'configuration'>) =>
       Object.values(sampleFiles).includes(basename(file?.path ?? ''));
     const files = source.store ? otherFiles(connections, connectionId).filter(file => !isSample(file)) : [];
     for (const file of files) {
@@ -132,12 +134,15 @@ async function search(
       };
       sources.push(await locateDeleted(file, source, options).catch(unreadable));
     }
+    const unopened = connections.all
+      .filter(each => source.store && isFile(each) && !each.source && !isSample(each))
+      .map(each => each.configuration.name);
     const { name, ssh } = source.configuration;
     const copy =
       source.store && !source.store.isKine ? await describeLogCopy(source.store, { signal }, ssh) : undefined;
     const etcdPrefixes = await prefixesOfSources(source, ...files);
     const found = { connectionId, clusterId: configuration?.id, generation, name, sources, etcdPrefixes, copy, held };
-    return select(services, { ...found, takenAt: Date.now(), isKine: isOfKine(source) }, selection, signal);
+    return select(services, { ...found, unopened, takenAt: Date.now(), isKine: isOfKine(source) }, selection, signal);
   });
 }
 

@@ -33,6 +33,8 @@ export interface DeletedContent {
   readonly takenAt?: number;
   /** kine has no write-ahead log, and saves no snapshots. */
   readonly isKine?: boolean;
+  /** The names of the files in the tree that have not been read. */
+  readonly unopened?: readonly string[];
   /** Absent for a file. */
   readonly copy?: LogCopy | undefined;
 }
@@ -43,6 +45,9 @@ export function deletedView(content: DeletedContent): ReportView {
   const { name, filter, sources, rows, copy, existing, routine = 0, isPartlyHeld } = content;
   const notice = [
     ...sources.flatMap(source => source.gaps.map(gap => `${shortened(source.name)}: ${gap} `)),
+    ...(content.unopened ?? []).map(
+      file => `${l10n.t("'{0}' was not searched. Expand it in the tree, and search again.", shortened(file))} `,
+    ),
     ...(isPartlyHeld
       ? [l10n.t('Not all values fit into memory. Make a backup now, before a compaction removes the others.')]
       : []),
@@ -53,7 +58,7 @@ export function deletedView(content: DeletedContent): ReportView {
     facts: [filter ? `${name} · ${shortened(filter)}` : name],
     takenAt: content.takenAt,
     ...(notice.length > 0 && { notice }),
-    verdict: verdictOf(content),
+    verdict: withLimitOfFiles(verdictOf(content), sources),
     verdictActions: offeredActions(
       [isOneSource && rows.filter(({ cause }) => !cause?.recreatedBy).length > 1, 'restore', l10n.t('Restore All…')],
       [existing?.count === 1, 'existing', l10n.t('Open Existing Key')],
@@ -143,6 +148,17 @@ function notesOf({ source, cause, keys, isOutdated }: DeletedRow, namesSource: b
 function countOf(rows: readonly DeletedRow[], isValueMissing = false): number {
   const keys = rows.flatMap(row => row.keys).filter(each => Boolean(each.isValueMissing) === isValueMissing);
   return new Set(keys.map(({ key }) => keyText(key))).size;
+}
+
+/** A key that was created after a backup, and deleted before the history of the cluster begins, is in neither. */
+function withLimitOfFiles(verdict: ReportView['verdict'], sources: readonly SearchedSource[]): ReportView['verdict'] {
+  const limit =
+    sources[0]?.kind === 'cluster'
+      ? l10n.t('Keys that were created after a file was saved, and deleted before the last compaction, are not listed.')
+      : l10n.t('Only this file was searched. For keys that were created later, search its cluster.');
+  return sources.some(({ kind }) => kind !== 'cluster')
+    ? { ...verdict, detail: `${verdict.detail} ${limit}`.trim() }
+    : verdict;
 }
 
 /** The level is never `good`, because no source shows that it has every deletion. */

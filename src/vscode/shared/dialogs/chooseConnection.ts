@@ -7,7 +7,7 @@ import { shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../connections/connection';
 import { connectionOfActiveTab } from '../panels/openTabs';
 import type { Services } from '../services';
-import { selectedTarget } from '../targets/commandTarget';
+import { givenTarget, selectedTarget } from '../targets/commandTarget';
 import { isConnectionTarget } from '../targets/keyTarget';
 import { showInformationMessage, showQuickPick } from './dialogs';
 
@@ -38,8 +38,11 @@ export async function chooseConnection(
   const { applies = () => true } = question;
   const isConnected = (each: Connection) => applies(each) && each.state.kind === 'connected';
   const isOffered = connections.all.some(isConnected) ? isConnected : applies;
-  const selectedId = selectedTarget(services)?.connectionId;
-  const selected = selectedId === undefined ? undefined : connections.find(selectedId);
+  const [inTree, inEditor] = [selectedTarget(services), givenTarget(undefined)].map(
+    each => each && connections.find(each.connectionId),
+  );
+  // Opening a file selects its row, so that selection says less than the editor.
+  const selected = inTree && isFile(inTree) && inEditor && isOffered(inEditor) ? inEditor : inTree;
   return (
     connectionOfRow(connections, target) ??
     connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each)) ??

@@ -22,12 +22,12 @@ import {
   withIncident,
 } from '../../../support/recordedIncidents';
 
-const textsOf = ({ lines }: ChangeStory) =>
-  lines.map(line =>
+const textsOf = (story: ChangeStory) =>
+  story.lines.map(line =>
     [
       causeText(line),
       ...(line.role ? [`${roleText(line.role)}: ${line.harms.map(harmText).join(', ')}`] : []),
-      ...effectTexts(line).map(({ label, text }) => `${label}: ${text}`),
+      ...effectTexts(line, story).map(({ label, text }) => `${label}: ${text}`),
     ].join('. '),
   );
 const firstOf = (story: ChangeStory) => textsOf(story)[0] ?? '';
@@ -311,7 +311,7 @@ describe('the story of an invented incident', () => {
     cluster.write(key);
     cluster.write(key, value);
     assert.deepEqual(await creationOf(key), [[undefined, undefined, false]]);
-    cluster.wait(400);
+    cluster.wait(40);
     cluster.write(other, value);
     assert.deepEqual(await creationOf(other), [[undefined, undefined, false]]);
   });

@@ -69,9 +69,7 @@ export const availabilityTexts: TextsOf<
       status !== 'unknown' && problem?.code === 'notAsked'
         ? l10n.t('no other member is connected to it')
         : details.join(', '),
-    why: l10n.t(
-      'Each member that is down brings the cluster closer to losing quorum. A member is healthy if it answers a linearizable read, which requires a quorum.',
-    ),
+    why: l10n.t('A member is healthy if it answers a linearizable read, which requires a quorum.'),
     advice: (check, cluster) => ({
       text:
         check.measured?.members === 1 && isNobodyReached(check)
