@@ -51,7 +51,11 @@ export function setLanguage(language: string, translations: Readonly<Record<stri
 
 /** Formats a whole number, such as a count or a revision, with separators: `1,469`. */
 export function numberText(value: number | bigint): string {
-  return value.toLocaleString(textLanguage);
+  // The first call of `toLocaleString` loads the data of the locale, which takes a tenth of a short command.
+  const digits = String(value);
+  return textLanguage === 'en' && /^\d{1,20}$/.test(digits)
+    ? digits.replace(/\B(?=(\d{3})+$)/g, ',')
+    : value.toLocaleString(textLanguage);
 }
 
 /** Like {@link numberText}, for all values of a text. */

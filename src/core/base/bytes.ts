@@ -63,10 +63,18 @@ export function joinBytes(parts: readonly Uint8Array[]): Uint8Array {
 
 /** Returns the index of the first occurrence of `wanted` at or after `from`, or -1. */
 export function indexOfBytes(bytes: Uint8Array, wanted: Uint8Array, from = 0): number {
-  // Most delimiters are one byte, which is found faster than a view is made.
-  return wanted.length === 1
-    ? bytes.indexOf(wanted[0] as number, from)
-    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).indexOf(wanted, from);
+  // Keys are short and most delimiters are one byte, so that these are found faster than a view is made.
+  if (wanted.length === 0 || (wanted.length > 1 && bytes.length > maxLooped)) {
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).indexOf(wanted, from);
+  }
+  let at = bytes.indexOf(wanted[0] as number, from);
+  for (let matched = 1; at >= 0 && matched < wanted.length; matched++) {
+    if (bytes[at + matched] !== wanted[matched]) {
+      at = bytes.indexOf(wanted[0] as number, at + 1);
+      matched = 0;
+    }
+  }
+  return at;
 }
 
 /** Returns lowercase hexadecimal digits, two per byte, without separators. */

@@ -10,6 +10,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { plainEnvironment } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
 import { compare, type Figures, type Work } from '../../support/sideBySide';
 import { fillLargeCluster } from './largeCluster';
@@ -85,7 +86,7 @@ function node(...args: string[]): Promise<Figures> {
 
 async function measure(program: string, ...args: string[]): Promise<Figures> {
   const start = performance.now();
-  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
+  const child = spawn(program, args, { env: plainEnvironment(), stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
   const [errors, peaks]: [string[], string[]] = [[], []];
   child.stderr?.on('data', part => errors.push(part));
   child.stdio[3]?.on('data', part => peaks.push(part));

@@ -69,6 +69,7 @@ export class LeftoverCollector {
   private readonly terminating = new Map<string, Terminating>();
   /** The latest time that an object was created. Milliseconds since 1970. */
   private newest = 0;
+  private uidsAtLastSearch = 0;
   private hasForgotten = false;
   /** True if an object was not checked because of a limit. */
   private hasSkipped = false;
@@ -243,7 +244,9 @@ export class LeftoverCollector {
     if (this.hasOwner(owners) || !this.hasRoom(owners.length - 1, maxOwners)) {
       return;
     }
-    if (this.dependents.length === maxWaiting) {
+    // A full list that stays full would otherwise be searched again for each object.
+    if (this.dependents.length === maxWaiting && this.uids.size >= this.uidsAtLastSearch + maxWaiting / 20) {
+      this.uidsAtLastSearch = this.uids.size;
       this.forgetOwned();
     }
     if (this.hasRoom(this.dependents.length)) {

@@ -42,7 +42,7 @@ export class RawFilter {
     return (
       ((this.word === undefined || this.word.test(text)) &&
         (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||
-      escapedWord.test(text) ||
+      (text.includes('\\u00') && escapedWord.test(text)) ||
       text.includes(packedReleaseStart) ||
       // JSON in base64.
       (!hasEnvelope(value) && text.includes('"eyJ')) ||

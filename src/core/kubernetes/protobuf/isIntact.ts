@@ -77,7 +77,7 @@ class Walk {
         isText &&
         reader.position === end &&
         (type === 'RawJson'
-          ? endOfFieldSet(reader.bytes, start, end, 0) === end
+          ? isFieldSet(reader.bytes, start, end)
           : canonicalQuantity(shortText(reader.bytes, start, end)) !== undefined)
       );
     }
@@ -103,39 +103,42 @@ function shortText(bytes: Uint8Array, start: number, end: number): string {
   return text;
 }
 
-const quote = 0x22;
-const comma = 0x2c;
-const colon = 0x3a;
-const backslash = 0x5c;
-const openingBrace = 0x7b;
-const closingBrace = 0x7d;
-
-/** Returns the offset after JSON of only nested objects, as in managedFields (metav1.FieldsV1); -1 for any other text. */
-function endOfFieldSet(bytes: Uint8Array, start: number, end: number, depth: number): number {
+/**
+ * Returns true for JSON of only nested objects, as in managedFields (metav1.FieldsV1), whose names escape nothing but quotes. This loop reads
+ * half of a cluster's bytes. Its characters are numbers, because constants of a module become variables in the bundle.
+ */
+function isFieldSet(bytes: Uint8Array, start: number, end: number): boolean {
   let at = start;
-  if (depth > maxDepth || bytes[at] !== openingBrace) {
-    return -1;
+  let depth = 0;
+  while (bytes[at++] === 0x7b /* { */ && ++depth < maxDepth) {
+    const opened = depth;
+    for (; depth > 0 && bytes[at] === 0x7d /* } */; at++) {
+      depth--;
+    }
+    if (depth === 0) {
+      return at === end;
+    }
+    if ((depth < opened && bytes[at++] !== 0x2c) /* , */ || bytes[at++] !== 0x22 /* " */) {
+      return false;
+    }
+    at = endOfName(bytes, at, end);
+    if (at >= end || bytes[at++] !== 0x3a /* : */) {
+      return false;
+    }
   }
-  if (bytes[at + 1] === closingBrace) {
-    return at + 2;
-  }
-  do {
-    at = bytes[at + 1] === quote ? endOfName(bytes, at + 2, end) : -1;
-    at = at >= 0 && bytes[at] === colon ? endOfFieldSet(bytes, at + 1, end, depth + 1) : -1;
-  } while (at >= 0 && bytes[at] === comma);
-  return at >= 0 && bytes[at] === closingBrace ? at + 1 : -1;
+  return false;
 }
 
-/** Returns the offset after the closing quote; -1 for any escape but that of a quote. */
+/** Returns the offset after the closing quote; `end` if there is none. */
 function endOfName(bytes: Uint8Array, start: number, end: number): number {
   for (let at = start; at < end; at++) {
     const byte = bytes[at] as number;
-    if (byte === quote) {
+    if (byte === 0x22) {
       return at + 1;
     }
-    if (byte < 0x20 || (byte === backslash && bytes[++at] !== quote)) {
+    if (byte < 0x20 || (byte === 0x5c /* \ */ && bytes[++at] !== 0x22)) {
       break;
     }
   }
-  return -1;
+  return end;
 }

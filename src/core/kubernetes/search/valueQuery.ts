@@ -51,11 +51,14 @@ function fieldsAt(value: JsonValue, names: readonly string[], path: FieldPath): 
     return [];
   }
   // Names can contain dots, such as the label `app.kubernetes.io/name`.
-  return names.flatMap((_, index) => {
-    const name = names.slice(0, index + 1).join('.');
+  let found: readonly FoundField[] = [];
+  let name = '';
+  for (const [index, part] of names.entries()) {
+    name = index === 0 ? part : `${name}.${part}`;
     const next = Object.hasOwn(value, name) ? value[name] : undefined;
-    return next === undefined ? [] : fieldsAt(next, names.slice(index + 1), [...path, name]);
-  });
+    found = next === undefined ? found : found.concat(fieldsAt(next, names.slice(index + 1), [...path, name]));
+  }
+  return found;
 }
 
 function matches(field: JsonValue, operator: FieldOperator, value: string): boolean {

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { runCommandLine } from '../../support/commandLine';
+import { withEtcd } from '../../support/etcd/withEtcd';
+
+describe('the digest of a large snapshot @anyEtcd', () => {
+  it('is not checked for one key, which the answer says, but for an export @slow', async () => {
+    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-digest-'));
+    const file = join(folder, 'large.db');
+    await withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      await store.put(bytesFromText('/app/mode'), bytesFromText('on'));
+      for (let count = 0; count < 33; count++) {
+        await store.put(bytesFromText('/filler'), new Uint8Array(1024 * 1024));
+      }
+      await etcd.etcdctl(['snapshot', 'save', file]);
+      const bytes = await readFile(file);
+      await writeFile(file, bytes.fill(0, bytes.length - 32));
+      const read = await runCommandLine(['get', '/app/mode', '--snapshot', file]);
+      assert.match(`${read.code} ${read.stdout} ${read.stderr}`, /^0 on\s+The digest of the snapshot was not checked/);
+      const exported = await runCommandLine(['export', '/app/', '--snapshot', file]);
+      assert.match(`${exported.code} ${exported.stderr}`, /^1 The snapshot is corrupted/);
+    }).finally(() => rm(folder, { recursive: true }));
+  });
+});
