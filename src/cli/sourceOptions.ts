@@ -55,7 +55,7 @@ export async function contextOf(options: SourceOptions, signal: AbortSignal): Pr
   const { currentContext } = await import('../sources/tunnels');
   const current = await currentContext({}, signal);
   if (!current) {
-    throw new UsageError('kubectl has no current context. Name one with --context.');
+    throw new UsageError('kubectl has no current context. Check its kubeconfig, or name one with --context.');
   }
   return current;
 }

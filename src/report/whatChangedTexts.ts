@@ -172,15 +172,16 @@ export function linkText(link: Link): string {
   }[link];
 }
 
-function effectText({ kind, action, count }: StoryEffect): string {
+function effectText({ kind, action, count, names }: StoryEffect): string {
   const name = kind === '*' ? l10n.t('other objects') : kindText(kind, count);
   const objects = kind === '' ? keysText(count) : `${numberText(count)} ${name}`;
-  return {
+  const text = {
     created: l10n.t('{0} created', objects),
     changed: l10n.t('{0} changed', objects),
     deleted: l10n.t('{0} deleted', objects),
     recovered: l10n.t('{0} ready again', objects),
   }[action];
+  return names ? `${text} (${names.map(nameText).join(', ')})` : text;
 }
 
 /** Returns what followed from a change, and what was done together with it. */

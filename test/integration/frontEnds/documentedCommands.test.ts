@@ -27,7 +27,8 @@ const placeholders: Readonly<Record<string, string>> = {
   COMMAND: 'get',
   SYSTEM: 'systemd',
   ROLE: 'reader',
-  USER: 'alice', 'ns/NAME': 'ns/payments',
+  USER: 'alice',
+  'ns/NAME': 'ns/payments',
 };
 
 /** Returns the lines of shell blocks, and the commands in sentences and tables. The mere name of a command is none. */
@@ -78,10 +79,15 @@ describe('the commands in the documentation @anyEtcd', () => {
       for (const name of ['member', 'etcd-copy', 'logs']) {
         await cp(etcd.members[0]?.dataDirectory ?? '', at(name), { recursive: true });
       }
-      for (const line of ['user add alice:word', 'role add reader', 'role grant-permission reader read /app/ --prefix', 'user grant-role alice reader']) {
-await etcd.etcdctl(line.split(' '));
-}
-await cp(troubleSample, at('support-bundle.tar.gz'));
+      for (const line of [
+        'user add alice:word',
+        'role add reader',
+        'role grant-permission reader read /app/ --prefix',
+        'user grant-role alice reader',
+      ]) {
+        await etcd.etcdctl(line.split(' '));
+      }
+      await cp(troubleSample, at('support-bundle.tar.gz'));
       const connections = ['prod', 'production'].map(name => ({ name, endpoints: etcd.endpoints }));
       await writeFile(at('settings.json'), JSON.stringify({ 'etcdscope.connections': connections }));
       for (const { page, line } of commands) {

@@ -41,6 +41,7 @@ export const periodicTimes = 5;
 export const maxTemporary = 60_000;
 const maxWrites = 100;
 const maxEffects = 40;
+const maxNames = 3;
 /** The maximum length of a listed key, in bytes. A longer key is only counted. */
 const maxListedKey = 4096;
 
@@ -117,19 +118,39 @@ export class Change {
   join(change: Change): void {
     const { action, object } = change.cause;
     const done = action === 'created' ? action : /^(deleted|leaseEnded)$/.test(action) ? 'deleted' : 'changed';
-    this.count(object?.kind ?? '', done, 'alongside');
+    this.count(
+      object?.kind ?? '',
+      done,
+      'alongside',
+      1,
+      object && [[object.namespace, object.name].filter(Boolean).join('/')],
+    );
     for (const effect of change.effects.values()) {
-      this.count(effect.kind, effect.action, effect.link, effect.count);
+      this.count(effect.kind, effect.action, effect.link, effect.count, effect.names);
     }
     this.last = change.last;
     this.takeWrites(change);
   }
 
-  count(kind: string, action: StoryEffect['action'], link: StoryEffect['link'] = 'follows', count = 1): void {
+  count(
+    kind: string,
+    action: StoryEffect['action'],
+    link: StoryEffect['link'] = 'follows',
+    count = 1,
+    added: readonly string[] = [],
+  ): void {
     const isFull = this.effects.size >= maxEffects && !this.effects.has(`${kind} ${action} ${link}`);
-    const effect = { kind: isFull ? '*' : kind, action, link };
-    const id = `${effect.kind} ${action} ${link}`;
-    this.effects.set(id, { ...effect, count: count + (this.effects.get(id)?.count ?? 0) });
+    const counted = isFull ? '*' : kind;
+    const id = `${counted} ${action} ${link}`;
+    const earlier = this.effects.get(id);
+    const [total, names] = [count + (earlier?.count ?? 0), earlier?.names?.concat(added) ?? added];
+    this.effects.set(id, {
+      kind: counted,
+      action,
+      link,
+      count: total,
+      ...(names.length === total && total <= maxNames && { names }),
+    });
   }
 
   finish(clock: StoryClock): Omit<StoryLine, 'harms'> {

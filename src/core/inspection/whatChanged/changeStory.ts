@@ -85,6 +85,8 @@ export interface StoryCause {
 }
 
 export interface StoryEffect {
+  /** The objects that share the line of a change, as `namespace/name`; absent if there are many. */
+  readonly names?: readonly string[];
   /** A kind such as `Pod`; empty for keys outside of Kubernetes. */
   readonly kind: string;
   readonly action: Write['action'] | 'recovered';

@@ -316,6 +316,16 @@ describe('the story of an invented incident', () => {
     assert.deepEqual(await creationOf(other), [[undefined, undefined, false]]);
   });
 
+  it('names the few objects that share a line', async () => {
+    cluster.wait(120);
+    cluster.write('/registry/configmaps/shop/settings-1');
+    cluster.write('/registry/configmaps/shop/settings-2');
+    assert.match(
+      textsOf(await whatChanged(cluster, { limit: 200 })).join(),
+      /1 ConfigMap deleted \(shop\/settings-2\)/,
+    );
+  });
+
   it('notices a Lease that is no longer renewed', async () => {
     cluster.wait(30, '/registry/leases/kube-node-lease/worker-2');
     assert.match(
