@@ -1,6 +1,7 @@
 /** The command line. `dist/etcdscope.mjs` needs Node.js 20 and nothing else. */
 
-import { programHelp, version } from './cli/help';
+import { version } from '../package.json';
+import { programHelp } from './cli/help';
 
 const words = process.argv.slice(2);
 const [only] = words.length > 1 ? [] : [words[0] ?? 'help'];

@@ -1,8 +1,6 @@
 /** The help of the program. A test runs all examples, in this order. */
 import type { Command, Help } from 'commander';
 
-export { version } from '../../package.json';
-
 /** kubectl runs the file `kubectl-etcdscope` for `kubectl etcdscope`. */
 export const isKubectlPlugin = /(^|[\\/])kubectl-etcdscope(\.exe)?$/.test(process.argv0);
 export const programName = isKubectlPlugin ? 'kubectl etcdscope' : 'etcdscope';

@@ -73,7 +73,12 @@ describe('the files of a release', () => {
       assert.match(stdout, expected);
     }
     assert.match(
-      await withMcpServer([cluster], ask => ask('read', { what: 'list', prefix: '/app/' }), {}, program),
+      await withMcpServer(
+        [cluster],
+        ask => ask('read', { connection: 'cluster', what: 'list', prefix: '/app/' }),
+        {},
+        program,
+      ),
       /long/,
     );
   }

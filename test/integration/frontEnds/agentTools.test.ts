@@ -231,7 +231,7 @@ describe('the tools for agents @anyEtcd', function () {
     const refused = /^ERROR There is no such connection/;
     assert.match(await list('lab'), /0 keys/);
     assert.match(await list('prod'), refused);
-    assert.match(await list(), refused);
+    assert.match(await list(), /^ERROR "connection" is required/);
     for (const from of ['prod', fixture('kubernetes-a/snapshot.db.gz')]) {
       assert.match(await call(client, 'etcd_changes', { connection: 'lab', what: 'diff', from }), refused);
     }

@@ -41,7 +41,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/vscode/shared': belowVsCode,
   // Subjects do not import each other. They share through `shared`, and run each other's commands.
   'src/vscode/*': [...belowVsCode, 'src/vscode/shared', 'src/agents'],
-  src: ['src'],
+  src: ['src', 'package.json'],
   'media/ui': forPages,
   'media/*': [...forPages, 'media/ui'],
 };
