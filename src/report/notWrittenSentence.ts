@@ -9,7 +9,10 @@ export function notWrittenSentence(path: string, error: unknown): string {
     case 'EACCES':
     case 'EPERM':
     case 'EROFS':
-      return l10n.t('The current user has no permission to write {name}. Choose a different folder.', { name });
+      return withOpenFileHint(
+        l10n.t('The current user has no permission to write {name}. Choose a different folder.', { name }),
+        code,
+      );
     case 'ENOENT':
       return l10n.t(
         '{name} cannot be written, because its folder does not exist. Create the folder, or choose a different one.',
@@ -25,4 +28,11 @@ export function notWrittenSentence(path: string, error: unknown): string {
     default:
       return l10n.t('{name} cannot be written ({code}).', { name, code });
   }
+}
+
+/** Windows also reports a missing permission for the replacement of a file that is open. */
+export function withOpenFileHint(sentence: string, code: string | undefined): string {
+  return process.platform === 'win32' && code === 'EPERM'
+    ? `${sentence} ${l10n.t('If the file is open, close it.')}`
+    : sentence;
 }

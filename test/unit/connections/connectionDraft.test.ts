@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { normalize } from 'node:path';
 import { parseConnections } from '../../../src/sources/settings/parseConnections';
 import { fieldsOf, suggestedName, usualKeyFiles } from '../../../src/vscode/connections/connectionDraft';
 
@@ -64,9 +65,12 @@ describe('suggestedName', () => {
 
 describe('usualKeyFiles', () => {
   it('knows how tools name the two files', () => {
-    assert.equal(usualKeyFiles('/etc/kubernetes/pki/etcd/server.crt')[0], '/etc/kubernetes/pki/etcd/server.key');
-    assert.ok(usualKeyFiles('/pki/client.pem').includes('/pki/client-key.pem'));
-    assert.ok(usualKeyFiles('/pki/cert.pem').includes('/pki/key.pem'));
+    assert.equal(
+      usualKeyFiles('/etc/kubernetes/pki/etcd/server.crt')[0],
+      normalize('/etc/kubernetes/pki/etcd/server.key'),
+    );
+    assert.ok(usualKeyFiles('/pki/client.pem').includes(normalize('/pki/client-key.pem')));
+    assert.ok(usualKeyFiles('/pki/cert.pem').includes(normalize('/pki/key.pem')));
   });
 
   it('never takes the certificate for its own key', () => {

@@ -51,7 +51,7 @@ spec:
     await write('etc/kubernetes/enc/enc.yaml', '');
     const found = await findConfigurations(root);
     assert.deepEqual(
-      found.map(({ file, source }) => [file.slice(root.length), source]),
+      found.map(({ file, source }) => [file.slice(root.length).replaceAll('\\', '/'), source]),
       [
         ['/etc/kubernetes/encryption-config.yaml', 'manifest'],
         ['/etc/kubernetes/enc/enc.yaml', 'folder'],

@@ -208,7 +208,7 @@ describe('error sentences', () => {
   it('say why a file cannot be read', () => {
     const file = (reason: string) => sentenceOf('file.unreadable', { connectionId: 'prod', path: '/ca.crt', reason });
     assert.match(file('ENOENT'), /^\/ca\.crt does not exist/);
-    assert.match(file('EACCES'), /^The user that runs VS Code cannot read/);
+    assert.match(file('EACCES'), /^The user that runs etcdscope cannot read/);
     assert.match(file('tooLarge'), /too large/);
     assert.match(file('EIO'), /^\/ca\.crt cannot be read/);
   });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, normalize } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
@@ -46,7 +46,7 @@ describe('archives of a write-ahead log', () => {
     for (const pack of [gzipSync, (bytes: Buffer) => bytes]) {
       const log = await unpacked(pack(await archive(...names.map(name => ({ name })))));
       const found = (await readdir(log.path, { recursive: true })).sort();
-      assert.deepEqual(found, ['1.db', 'snap', `snap/${saved}`, 'snap/db', 'wal', `wal/${segment}`]);
+      assert.deepEqual(found, ['1.db', 'snap', `snap/${saved}`, 'snap/db', 'wal', `wal/${segment}`].map(normalize));
       assert.equal(await readFile(join(log.path, 'wal', segment), 'utf8'), `member/wal/${segment}`);
       assert.equal((await stat(join(log.path, 'wal', segment))).mtimeMs, written.getTime());
       await log.remove();
@@ -76,7 +76,10 @@ describe('archives of a write-ahead log', () => {
         { name: 'snap/db', type: 'symlink', linkname: '/etc/passwd' },
       ),
     );
-    assert.deepEqual((await readdir(log.path, { recursive: true })).sort(), ['1.db', 'wal', `wal/${segment}`]);
+    assert.deepEqual(
+      (await readdir(log.path, { recursive: true })).sort(),
+      ['1.db', 'wal', `wal/${segment}`].map(normalize),
+    );
     assert.equal(await readFile(join(log.path, 'wal', segment), 'utf8'), `../../../wal/${segment}`);
     assert.deepEqual((await readdir(directory)).sort(), ['member.tgz', 'unpacked']);
   });

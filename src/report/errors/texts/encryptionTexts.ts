@@ -140,7 +140,7 @@ function kmsFailure(key: string, { fact }: ErrorSubject): string {
         key,
       });
     case 'denied':
-      return l10n.t('The user that runs VS Code cannot open {socket}, where {key} listens. Usually only root can.', {
+      return l10n.t('The user that runs etcdscope cannot open {socket}, where {key} listens. Usually only root can.', {
         socket,
         key,
       });

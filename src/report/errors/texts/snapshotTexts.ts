@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { numberText, numberTexts } from '../../messageText';
+import { withOpenFileHint } from '../../notWrittenSentence';
 import { type ErrorSubject, type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about snapshot files. */
@@ -14,7 +15,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
             return l10n.t('{path} does not exist on the machine where the extension runs.', { path });
           case 'EACCES':
           case 'EPERM':
-            return l10n.t('The user that runs VS Code cannot read {path}.', { path });
+            return l10n.t('The user that runs etcdscope cannot read {path}.', { path });
           case 'notAFile':
             return l10n.t('{path} is not a file. Choose a snapshot, or the file member/snap/db in a data directory.', {
               path,
@@ -210,7 +211,10 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
           case 'EACCES':
           case 'EPERM':
           case 'EROFS':
-            return l10n.t('Nothing was saved: the user that runs VS Code cannot write {path}.', { path });
+            return withOpenFileHint(
+              l10n.t('Nothing was saved: the user that runs etcdscope cannot write {path}.', { path }),
+              fact('reason'),
+            );
           default:
             return sentences(
               l10n.t('Nothing was saved: {path} cannot be written.', { path }),

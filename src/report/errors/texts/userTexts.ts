@@ -97,7 +97,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
             return sentences(l10n.t('{path} does not exist on the machine where the extension runs.', { path }), edit);
           case 'EACCES':
           case 'EPERM':
-            return l10n.t('The user that runs VS Code cannot read {path}. Change its permissions, or use a copy.', {
+            return l10n.t('The user that runs etcdscope cannot read {path}. Change its permissions, or use a copy.', {
               path,
             });
           case 'tooLarge':
@@ -158,7 +158,7 @@ function configurationFile(path: string, reason: string | undefined): string {
       return l10n.t('{path} does not exist on the machine where the extension runs.', { path });
     case 'EACCES':
     case 'EPERM':
-      return l10n.t('The user that runs VS Code cannot read {path}. Usually only root can.', { path });
+      return l10n.t('The user that runs etcdscope cannot read {path}. Usually only root can.', { path });
     case 'tooLarge':
       return l10n.t('{path} is too large to be an EncryptionConfiguration.', { path });
     default:

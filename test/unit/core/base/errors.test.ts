@@ -35,7 +35,7 @@ describe('EtcdscopeError', () => {
       }
     });
     assert.match(describeError(syntax), /^call\.failed, caused by SyntaxError \n {4}at errors\.test\.[jt]s:\d+:\d+/);
-    assert.match(describeError(missing), /^call\.failed, caused by Error ENOENT \/no\/such\/file\n/);
+    assert.match(describeError(missing), /^call\.failed, caused by Error ENOENT (\w:)?.no.such.file\n/);
     assert.doesNotMatch(inspect(syntax), /hunter2/);
     const again = new EtcdscopeError('call.timeout', {}, { cause: missing.cause });
     assert.equal(describeError(again.cause), describeError(missing.cause));

@@ -44,7 +44,7 @@ describe('exporting keys as files', () => {
     assert.equal(files.length, keys.length);
     assert.deepEqual(await readdir(parent), ['keys']);
     assert.ok(files.includes('a') && files.includes(join('a%1%', 'b')), files.join('\n'));
-    assert.equal((await stat(join(folder, 'a'))).mode & 0o777, 0o600);
+    assert.equal((await stat(join(folder, 'a'))).mode & 0o777, process.platform === 'win32' ? 0o666 : 0o600);
     await assert.rejects(exportFolder(reader, folder), { code: 'EEXIST' });
   });
 
