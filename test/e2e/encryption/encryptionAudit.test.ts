@@ -162,7 +162,7 @@ describe('proving encryption at rest', () => {
       await assertAccessible(page);
     });
 
-    it('shows the bytes of a Secret at rest, and goes back by the status bar', async () => {
+    it('shows the bytes of a Secret at rest, and the Overview by the status bar', async () => {
       const { page, screenshot } = workbench();
       await filter().fill('gcm-regcred');
       await rowCount(1).waitFor();
@@ -175,7 +175,9 @@ describe('proving encryption at rest', () => {
         .locator('.part.statusbar .statusbar-item')
         .filter({ hasText: /kubernetes-a: .+ plaintext/ })
         .click();
-      await verdict().waitFor();
+      await panel().getByRole('button', { name: 'Copy Summary' }).waitFor();
+      await page.locator('.tabs-container .tab').filter({ hasText: 'Encryption: kubernetes-a' }).click();
+      await rowCount(1).waitFor();
     });
 
     it('shows where the data of a plaintext Secret can be read', async () => {
