@@ -104,7 +104,7 @@ describe('the files of a release', () => {
     }
     const program = ['chroot', '--userspec=65534:65534', folder, '/etcdscope'] as const;
     await assertWorks(program, 'bare');
-    const readOnly = { TMPDIR: '/lib' };
+    const readOnly = { TMPDIR: '/lib', HOME: '/lib' };
     assert.match((await run(program, 'list /app/ --snapshot backup.db', readOnly)).stdout, /long/);
     assert.match((await run(program, 'wal member.tgz', readOnly)).stderr, /Set TMPDIR/);
   });
