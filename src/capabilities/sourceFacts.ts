@@ -13,6 +13,8 @@ export interface SourceFacts {
   readonly gap?: 'file' | 'permissions';
   /** True for kine or its database, which have no write-ahead log and no snapshots. */
   readonly isKine?: true;
+  /** True if the snapshot was read without checking its digest. */
+  readonly isDigestSkipped?: true;
 }
 
 /** Returns the facts of a source for a result. Call it after reading, because only a read reveals missing permissions. */
@@ -23,6 +25,7 @@ export function sourceFacts(source: Source, revision: bigint): SourceFacts {
     revision,
     ...(gap && { gap: gap === 'permissions' ? gap : 'file' }),
     ...(isOfKine(source) && { isKine: true }),
+    ...(source.kind === 'snapshot' && source.integrity.isDigestSkipped && { isDigestSkipped: true }),
   };
 }
 
@@ -31,9 +34,18 @@ export function isOfKine(source: Source): boolean {
 }
 
 /** Returns the parts of a report that name its source. */
-export function sourceHeader({ name, revision, gap }: SourceFacts): Pick<ReportView, 'facts' | 'notice' | 'actions'> {
+export function sourceHeader({
+  name,
+  revision,
+  gap,
+  isDigestSkipped,
+}: SourceFacts): Pick<ReportView, 'facts' | 'notice' | 'actions'> {
   return {
-    facts: [name, l10n.t('revision {0}', numberText(revision))],
+    facts: [
+      name,
+      l10n.t('revision {0}', numberText(revision)),
+      ...(isDigestSkipped ? [l10n.t('digest not checked')] : []),
+    ],
     ...(gap && { notice: [gapText(gap)] }),
     actions: [],
   };

@@ -21,6 +21,8 @@ describe('the digest of a large snapshot @anyEtcd', () => {
       await writeFile(file, bytes.fill(0, bytes.length - 32));
       const read = await runCommandLine(['get', '/app/mode', '--snapshot', file]);
       assert.match(`${read.code} ${read.stdout} ${read.stderr}`, /^0 on\s+The digest of the snapshot was not checked/);
+      const listed = await runCommandLine(['list', '/app/', '--snapshot', file, '-o', 'json']);
+      assert.equal(JSON.parse(listed.stdout).source.isDigestSkipped, true);
       const exported = await runCommandLine(['export', '/app/', '--snapshot', file]);
       assert.match(`${exported.code} ${exported.stderr}`, /^1 The snapshot is corrupted/);
     }).finally(() => rm(folder, { recursive: true }));
