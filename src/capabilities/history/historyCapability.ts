@@ -146,6 +146,9 @@ function historyReport({ source, key, writes, statusWrites, end, isFileUnused, .
         ...(statusWrites > 0
           ? [l10n.t('Not listed, because only the status has changed: {0}.', numberText(statusWrites))]
           : []),
+        ...(writes.total === 0 && end === 'limit'
+          ? [l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.')]
+          : []),
         ends[end],
         ...(isFileUnused && notes.length === 0 ? [unusedFileText()] : notes),
       ]

@@ -83,8 +83,19 @@ export function isStatusRow(row: RevisionRow): boolean {
   return (
     kind !== undefined &&
     !followsGap(row) &&
+    !isRecreated(row) &&
     change?.what === 'fields' &&
     change.fields.every(({ path }) => isCompanion(path))
+  );
+}
+
+/** The deletion itself can be missing between a backup and the history of the cluster. */
+function isRecreated({ written, previous }: RevisionRow): boolean {
+  return (
+    previous !== undefined &&
+    previous.version > 0n &&
+    written.version > 0n &&
+    written.createRevision > previous.modRevision
   );
 }
 
@@ -118,10 +129,7 @@ export function rowWords(row: RevisionRow, change = row.details?.change, isShort
   const shown = change && withoutCompanions(change);
   const value =
     shown && !(lease && shown.what === 'same') ? changeWords({ change: shown, kind: details?.kind }, isShort) : '';
-  // The deletion itself can be missing between a backup and the history of the cluster.
-  const isNew =
-    previous && previous.version > 0n && written.version > 0n && written.createRevision > previous.modRevision;
-  const words = [isNew && l10n.t('deleted and created again'), lease, value].filter(Boolean).join(' · ');
+  const words = [isRecreated(row) && l10n.t('deleted and created again'), lease, value].filter(Boolean).join(' · ');
   return words && followsGap(row) ? l10n.t('in several writes: {0}', words) : words;
 }
 

@@ -17,7 +17,7 @@ const namespace = (uid: string) =>
 describe('the history of a key in several sources @anyEtcd', function () {
   this.timeout(60_000);
 
-  it('names no writer for the sum of the writes since a backup', () =>
+  it('says what a compaction has hidden, and names no writer for the sum of the writes since a backup', () =>
     withEtcd({}, async ({ etcd, open }) => {
       const store = await open();
       const name = '/registry/configmaps/shop/web';
@@ -41,8 +41,18 @@ describe('the history of a key in several sources @anyEtcd', function () {
       await write('bystander', 'blue');
       await etcd.etcdctl(['compact', '5']);
       await write('argocd', 'green');
-      const { stdout } = await runCommandLine(['history', name, '--from', backup, `--endpoints=${etcd.endpoints}`]);
+      const history = async (...options: string[]) =>
+        (await runCommandLine(['history', name, ...options, `--endpoints=${etcd.endpoints}`])).stdout;
+      const stdout = await history('--from', backup);
+      await etcd.etcdctl(['del', name]);
+      await store.put(kubeSystem, namespace('one'));
+      await etcd.etcdctl(['compact', '8']);
+      const deleted = await history();
+      await write('helm', 'red');
+      const recreated = await history('--from', backup);
       await rm(folder, { recursive: true, force: true });
+      assert.match(deleted, /If the key was deleted, a backup/);
+      assert.match(recreated, /deleted and created again/);
       assert.match(stdout, /argocd +data.color.*green\n.*in several writes: data.color.*red.*blue/);
       assert.doesNotMatch(stdout, /bystander/);
     }));
