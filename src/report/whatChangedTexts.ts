@@ -198,9 +198,12 @@ export function effectTexts(
 }
 
 /** Returns a sentence that counts the routine writes; none if there are no such writes. */
-export function routineTexts({ routine, routineKinds: { unread } }: ChangeStory): readonly string[] {
+export function routineTexts({ routine, routineKinds: { unread }, isDifference }: ChangeStory): readonly string[] {
   return [
     ...(routine > 0 ? [l10n.t('Routine, such as Leases, Events and status: {0}.', numberText(routine - unread))] : []),
+    ...(routine > 0 && isDifference
+      ? [l10n.t('An object that was deleted and restored between the two states also counts as routine.')]
+      : []),
     ...(unread > 0 ? [l10n.t('Not classified, because the earlier value is missing: {0}.', numberText(unread))] : []),
   ];
 }

@@ -17,7 +17,8 @@ export function skippedSentences(kept: PlannedReplacements['kept']): readonly st
     refused && l10n.t('Not changed, because the new values would be invalid: {0}.', refused),
     secret && l10n.t('Not changed, because secret values can only be changed one by one: {0}.', secret),
     skipped && l10n.t('Not changed, because the search takes too long in their values: {0}.', skipped),
-    notText && l10n.t('Not searched and not changed, because the values are not UTF-8 text: {0}.', notText),
+    notText &&
+      l10n.t('Not searched and not changed, because the values are corrupted or not UTF-8 text: {0}.', notText),
   ].filter(sentence => sentence !== undefined);
 }
 
