@@ -41,7 +41,7 @@ export interface KeyspaceReader {
 
   /**
    * Yields all current keys with their values, each once, in any order. Only for sources in which that is much faster than reading
-   * ranges. The values of a page share its memory.
+   * ranges. The values of a page are valid until the next one is requested.
    */
   scan?(options?: CallOptions): AsyncIterable<ScannedPage>;
 

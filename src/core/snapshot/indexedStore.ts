@@ -35,7 +35,7 @@ export interface EventOptions extends CallOptions {
 const maxAnswerBytes = 256 * 1024 * 1024;
 
 /** The number of records that are held together, and of those after which the event loop can run. */
-export const [recordsABatch, recordsATurn] = [64, 16];
+const [recordsABatch, recordsATurn] = [64, 16];
 
 /** Reads the records of a {@link KeyIndex}. */
 export interface RowReader {

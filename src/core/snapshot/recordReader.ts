@@ -8,6 +8,10 @@ import { readInto } from './pages/fileReads';
 
 /** The size of the memory that shared records are read into, in bytes. Allocating it for each of them takes longer than the read. */
 const blockBytes = 256 * 1024;
+/** The bytes of the records of a scan that are read together, and of the part of the file in which they must be for a single read. */
+const [batchBytes, windowBytes] = [128 * 1024, 512 * 1024];
+/** About how many bytes a record takes in addition to its key and value. */
+const recordOverhead = 64;
 
 /**
  * Reads single records from the positions in the index. Each read blocks the thread, because handing it to Node's thread pool takes ten
@@ -19,6 +23,9 @@ export class RecordReader {
   private headId = -1;
   private block = new Uint8Array(0);
   private used = 0;
+  /** The part of the file that a scan has read last, and its position. */
+  private window = new Uint8Array(0);
+  private windowStart = 0;
 
   constructor(
     private readonly file: FileHandle,
@@ -27,7 +34,7 @@ export class RecordReader {
     /** The page of a `key` bucket that has no separate page. */
     private readonly inlinePage: Uint8Array | undefined,
   ) {
-    this.head = inlinePage ?? new Uint8Array(pageSize);
+    this.head = new Uint8Array(pageSize);
   }
 
   /**
@@ -36,21 +43,17 @@ export class RecordReader {
    * @throws EtcdscopeError `snapshot.changed` if the record is no longer at this position in the file, `snapshot.unreadable`.
    */
   record(row: number, sharesMemory = false): KeyValue {
-    const { head, inlinePage } = this;
+    const { inlinePage } = this;
     const { page, element: index } = this.rows.placeOf(row);
-    if (!inlinePage && page !== this.headId) {
-      this.headId = -1;
-      this.fill(head, page, 0);
-      this.headId = page;
-    }
+    const head = inlinePage ?? this.inWindow(page, 0, this.pageSize) ?? this.readHead(page);
     const isLeaf = pageKind(head, 0, inlinePage ? 0 : page) === 'leaf' && index < elementCount(head, 0);
     const [from, to] = elementHeaderRange(index);
-    const header = isLeaf && (to <= head.length ? head.subarray(from, to) : this.part(page, from, to));
+    const header = isLeaf && (to <= head.length ? head.subarray(from, to) : this.part(page, head, from, to));
     const element = header && elementRange(header, index);
     if (!element) {
       throw this.changed(page);
     }
-    const bytes = this.part(page, element.keyStart, element.valueEnd);
+    const bytes = this.part(page, head, element.keyStart, element.valueEnd);
     const keyLength = element.keyEnd - element.keyStart;
     const keyValue = this.isRow(bytes, keyLength, row) && keyValueFrom(bytes, keyLength, bytes.length, sharesMemory);
     if (!keyValue) {
@@ -63,8 +66,48 @@ export class RecordReader {
     return this.record(row).value;
   }
 
-  /** Returns a part of the current page, or of its overflow. */
-  private part(page: number, start: number, end: number): Uint8Array {
+  /**
+   * Returns the records of at least one of the first rows, with one read if they are neighbors in the file. Their values are valid until the
+   * next call. Throws as {@link record} does.
+   */
+  firstRecords(rows: Uint32Array): readonly KeyValue[] {
+    let count = 0;
+    for (let bytes = 0; count < rows.length && bytes < batchBytes; count++) {
+      bytes += this.rows.sizeOf(rows[count] as number) + recordOverhead;
+    }
+    const positionOf = (at: number) => this.rows.placeOf(rows[at] as number).page * this.pageSize;
+    const length = positionOf(count - 1) + this.pageSize - positionOf(0);
+    if (!this.inlinePage && length > 0 && length <= windowBytes) {
+      const memory = this.window.length > 0 ? this.window.buffer : new ArrayBuffer(windowBytes);
+      const window = new Uint8Array(memory, 0, length);
+      this.windowStart = positionOf(0);
+      this.window = window.subarray(0, readInto(this.file.fd, this.windowStart, window));
+    }
+    return Array.from(rows.subarray(0, count), row => this.record(row, true));
+  }
+
+  private inWindow(page: number, start: number, end: number): Uint8Array | undefined {
+    const offset = page * this.pageSize - this.windowStart;
+    return offset >= 0 && offset + end <= this.window.length
+      ? this.window.subarray(offset + start, offset + end)
+      : undefined;
+  }
+
+  private readHead(page: number): Uint8Array {
+    if (page !== this.headId) {
+      this.headId = -1;
+      this.fill(this.head, page, 0);
+      this.headId = page;
+    }
+    return this.head;
+  }
+
+  /** Returns a part of a page, or of its overflow. */
+  private part(page: number, head: Uint8Array, start: number, end: number): Uint8Array {
+    const known = this.inWindow(page, start, end);
+    if (known) {
+      return known;
+    }
     const length = end - start;
     if (this.used + length > this.block.length) {
       this.block = new Uint8Array(Math.max(blockBytes, length));
@@ -72,8 +115,8 @@ export class RecordReader {
     }
     const bytes = this.block.subarray(this.used, this.used + length);
     this.used += length;
-    if (end <= this.head.length) {
-      bytes.set(this.head.subarray(start, end));
+    if (end <= head.length) {
+      bytes.set(head.subarray(start, end));
     } else {
       this.fill(bytes, page, start);
     }

@@ -2,11 +2,12 @@ import type { FileHandle } from 'node:fs/promises';
 import { compareBytes, latin1FromBytes, startsWithBytes } from '../base/bytes';
 import { crc32c } from '../base/crc32c';
 import { EtcdscopeError } from '../base/errors';
-import { type CallOptions, type KeyValue, noValue, type RangeRequest, type RangeResult } from '../base/keyValue';
+import { type CallOptions, noValue, type RangeRequest, type RangeResult } from '../base/keyValue';
+import { yieldIfDue } from '../base/yieldIfDue';
 import type { Deletion, Deletions } from '../keyspace/history/deletedKeys';
 import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValues';
 import type { KeySize, ScannedPage } from '../keyspace/keyspaceReader';
-import { IndexedStore, namingPath, recordsATurn } from './indexedStore';
+import { IndexedStore, namingPath } from './indexedStore';
 import type { DigestCheck } from './jobs/digest';
 import { type JobOptions, runJob } from './jobs/runJob';
 import type { KeyIndex } from './keyIndex/keyIndex';
@@ -18,7 +19,7 @@ import { RecordReader } from './recordReader';
 import type { Remnant, RemnantValue } from './survey/remnants';
 
 /** The number of keys whose sizes are yielded together. */
-const sizesAPage = 10_000;
+const sizesAPage = 1000;
 
 /** A snapshot file, or the `db` file of a data directory. It is only read, and never locked. */
 export class SnapshotStore extends IndexedStore {
@@ -68,54 +69,40 @@ export class SnapshotStore extends IndexedStore {
   async *scan({ signal }: CallOptions = {}): AsyncGenerator<ScannedPage, void, undefined> {
     this.check(signal);
     const rows = this.index.viewAt(0n).rowsInOrder();
-    for await (const keyValues of this.pagesOf(rows, signal)) {
+    const records = new RecordReader(this.file, this.layout.pageSize, this.index.rows, this.index.data.inlinePage);
+    for (let from = 0; from < rows.length; ) {
+      await yieldIfDue();
+      this.check(signal);
+      const keyValues = await namingPath(this.path, async () => records.firstRecords(rows.subarray(from)));
+      from += keyValues.length;
       yield { keyValues, revision: this.revision, total: rows.length };
     }
   }
 
-  /** Yields the records of rows in ascending order. */
-  private async *pagesOf(
-    rows: Uint32Array,
-    signal?: AbortSignal,
-  ): AsyncGenerator<readonly KeyValue[], void, undefined> {
-    for (let from = 0; from < rows.length; from += recordsATurn) {
-      yield await this.read(rows.subarray(from, from + recordsATurn), { signal, sharesMemory: true });
-    }
-  }
-
-  /**
-   * Yields what each key takes, in key order. Reads the file in its own order before, which is much faster.
-   * @throws {EtcdscopeError} as {@link range} does.
-   */
+  /** Yields what each key takes, in key order, from the index. @throws {EtcdscopeError} `cancelled`, `snapshot.closed`. */
   async *sizes({ signal }: CallOptions = {}): AsyncGenerator<readonly KeySize[], void, undefined> {
     this.check(signal);
     const { keys, rows } = this.index;
-    const bytes = new Uint32Array(keys.count);
-    let read = 0;
-    for await (const records of this.pagesOf(Uint32Array.from(bytes.keys()), signal)) {
-      for (const { key, value } of records) {
-        bytes[read++] = key.length + value.length;
-      }
-    }
     let page: KeySize[] = [];
     for (let place = 0; place < keys.count; ) {
       const end = keys.endOfKey(place);
       const last = keys.rowAt(end - 1);
       const isDeleted = rows.isDeletion(last);
-      let past = isDeleted ? (bytes[last] ?? 0) : 0;
+      let past = isDeleted ? rows.sizeOf(last) : 0;
       for (let at = place; at < end - 1; at++) {
-        past += bytes[keys.rowAt(at)] ?? 0;
+        past += rows.sizeOf(keys.rowAt(at));
       }
       page.push({
         key: keys.at(place),
         past,
         ...(isDeleted
           ? { bytes: 0, writes: 0, isDeleted }
-          : { bytes: bytes[last] ?? 0, writes: Number(rows.numbersOf(last).version) }),
+          : { bytes: rows.sizeOf(last), writes: Number(rows.numbersOf(last).version) }),
       });
       place = end;
       if (page.length === sizesAPage || place >= keys.count) {
         yield page;
+        await yieldIfDue();
         this.check(signal);
         page = [];
       }

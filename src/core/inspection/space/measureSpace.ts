@@ -54,14 +54,10 @@ const maxWithWriter = 20;
 export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions = {}): Promise<SpaceReport> {
   // Sizes need no plaintext, which a plugin may have to decrypt.
   const { delimiter = '/', decrypt, ...read } = options;
-  const { revision, prefixes = [emptyBytes], onProgress, signal } = read;
+  const { revision, prefixes = [emptyBytes], signal } = read;
   const sizes = revision === undefined ? reader.sizes?.({ signal }) : undefined;
   const collector = new SpaceCollector(delimitersFrom(delimiter || '/'), sizes !== undefined, reader.etcdPrefixes);
-  const inspection = await inspectSummaries(reader, collector, {
-    ...read,
-    // The sizes need a second read.
-    ...(sizes && { onProgress: progress => onProgress?.({ ...progress, total: 2 * progress.total }) }),
-  });
+  const inspection = await inspectSummaries(reader, collector, read);
   for await (const page of sizes ?? []) {
     for (const size of page.filter(({ key }) => prefixes.some(prefix => startsWithBytes(key, prefix)))) {
       collector.tree.add(size);

@@ -168,6 +168,7 @@ export class IndexBuilder implements LeafVisitor {
     }
     columns.page[row] = leaf.id;
     columns.element[row] = element;
+    columns.size[row] = record.keyEnd - record.keyStart + record.valueEnd - record.valueStart;
     columns.count++;
   }
 

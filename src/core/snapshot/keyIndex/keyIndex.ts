@@ -149,12 +149,18 @@ class RevisionView {
     return count;
   }
 
-  /** Returns the rows of all existing keys in ascending order: that of their revisions. */
+  /** Returns the rows of all existing keys in ascending order: that of their revisions. Only for a view of all places. */
   rowsInOrder(): Uint32Array {
-    return this.rows
-      .filter(row => row !== 0)
-      .map(row => row - 1)
-      .sort();
+    const isCurrent = new Uint8Array(this.rows.length + 1);
+    for (const row of this.rows) {
+      isCurrent[row] = 1;
+    }
+    const rows = new Uint32Array(this.before.at(-1) ?? 0);
+    for (let at = 0, row = 0; at < rows.length; at++) {
+      row = isCurrent.indexOf(1, row + 1);
+      rows[at] = row - 1;
+    }
+    return rows;
   }
 
   /** Returns the first `most` existing keys in a range of places, each with its row. */
@@ -209,6 +215,11 @@ export class Rows {
 
   isDeletion(row: number): boolean {
     return this.partOf(row).entries.isDeletion[this.inPart(row)] === 1;
+  }
+
+  /** Returns the bytes of key and value, in a snapshot. */
+  sizeOf(row: number): number {
+    return this.partOf(row).entries.size?.[this.inPart(row)] ?? 0;
   }
 
   placeOf(row: number): RecordPlace {

@@ -107,7 +107,7 @@ export function sharedWords(length: number): Uint32Array {
   return new Uint32Array(new SharedArrayBuffer(length * Uint32Array.BYTES_PER_ELEMENT));
 }
 
-/** One row per record of the `key` bucket, in revision order, and one typed array per column: 39 bytes per row. */
+/** One row per record of the `key` bucket, in revision order, and one typed array per column: 43 bytes per row. */
 interface Entries {
   readonly count: number;
   /** The revision that wrote the record. */
@@ -117,6 +117,8 @@ interface Entries {
   readonly lease: BigInt64Array;
   readonly page: Uint32Array;
   readonly element: Uint16Array;
+  /** The bytes of key and value. Absent for a write-ahead log. */
+  readonly size?: Uint32Array;
   /** 1 if the row deletes its key. Shared between threads. */
   readonly isDeletion: Uint8Array;
 }
@@ -133,6 +135,7 @@ export class EntryColumns {
   lease = new Uint32Array(0);
   page = new Uint32Array(0);
   element = new Uint16Array(0);
+  size = new Uint32Array(0);
   isDeletion = sharedBytes(0);
 
   /** Reserves space for the given number of rows. Memory that is never written is not allocated by the operating system. */
@@ -146,6 +149,7 @@ export class EntryColumns {
     this.lease = copiedInto(this.lease, new Uint32Array(rows * 2), this.count * 2);
     this.page = copiedInto(this.page, new Uint32Array(rows), this.count);
     this.element = copiedInto(this.element, new Uint16Array(rows), this.count);
+    this.size = copiedInto(this.size, new Uint32Array(rows), this.count);
     this.isDeletion = copiedInto(this.isDeletion, sharedBytes(rows), this.count);
   }
 
@@ -160,6 +164,7 @@ export class EntryColumns {
       lease: whole(this.lease, count),
       page: this.page.subarray(0, count),
       element: this.element.subarray(0, count),
+      size: this.size.subarray(0, count),
       isDeletion: this.isDeletion.subarray(0, count),
     };
   }

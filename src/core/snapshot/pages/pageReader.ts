@@ -5,10 +5,12 @@ import type { DatabaseLayout } from './databaseLayout';
 import { readInto } from './fileReads';
 
 /**
- * The number of bytes to read ahead. They stay in a core's cache until they are processed, which is three times as fast as
- * reading a megabyte at once.
+ * The bytes of the pages that are read ahead, without their overflow. They stay in a core's cache until they are processed, which is three
+ * times as fast as reading a megabyte at once.
  */
-const windowBytes = 128 * 1024;
+const aheadBytes = 64 * 1024;
+/** Has room for their overflow: a leaf with Kubernetes objects takes several pages. */
+const windowBytes = 8 * aheadBytes;
 
 /** The maximum size in bytes of a file that is read as a whole. */
 const smallFileBytes = 1024 * 1024;
@@ -80,7 +82,7 @@ export class PageReader {
     const fileBytes = layout.pageCount * layout.pageSize;
     this.isWholeFile = fileBytes <= smallFileBytes;
     this.window = pageBytes(this.isWholeFile ? fileBytes : windowBytes);
-    this.ahead = new PagesAhead(windowBytes / layout.pageSize / 2);
+    this.ahead = new PagesAhead(aheadBytes / layout.pageSize);
     this.run = pageBytes(layout.pageSize);
     if (this.isWholeFile) {
       this.fill(0, this.window.bytes);

@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { mock } from 'node:test';
 import { emptyBytes } from '../../../../src/core/base/bytes';
 import { hasCode } from '../../../../src/core/base/errors';
 import type { KeyValue } from '../../../../src/core/base/keyValue';
+import { prefixRange } from '../../../../src/core/base/keyValue';
 import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { walkValues } from '../../../../src/core/keyspace/walkValues';
@@ -41,6 +44,27 @@ describe('scanning a snapshot file', () => {
     assert.ok(scanned.length > 700);
     assert.deepEqual(Object.fromEntries(scanned), Object.fromEntries(walked));
     assert.equal(scanned.length, walked.length);
+  });
+
+  it('reads neighboring records together, and nothing for their sizes', async () => {
+    const { mock: reads } = mock.method(fs, 'readSync');
+    try {
+      let [indexed, scanned] = [0, 0];
+      for await (const page of store.sizes()) {
+        indexed += page.reduce((sum, { bytes }) => sum + bytes, 0);
+      }
+      assert.equal(reads.callCount(), 0);
+      for await (const { keyValues } of store.scan()) {
+        scanned += keyValues.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+      }
+      assert.equal(indexed, scanned);
+      const together = reads.callCount();
+      reads.resetCalls();
+      await store.range(prefixRange(emptyBytes));
+      assert.ok(together < reads.callCount() / 2, `${together} of ${reads.callCount()}`);
+    } finally {
+      reads.restore();
+    }
   });
 
   it('counts the same API versions as a source that has no scan', async () => {
