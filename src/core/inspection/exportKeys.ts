@@ -32,31 +32,65 @@ export async function* exportKeys(
   if (format === 'script') {
     yield bytesFromText(scriptHeader);
   }
+  const output = new TextBuffer();
   const pages = readPages(reader, { ...options, takesAnyOrder: false, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue, moves } of pages) {
-    const texts: string[] = [];
     for (const keyValue of keyValues) {
       if (format === 'script' && keyValue.key.includes(0)) {
         // The argument would end there, and the command would write another key.
-        texts.push(`# Left out, because no shell can pass a zero byte in a key: ${escaped(keyValue.key)}\n`);
+        output.add(`# Left out, because no shell can pass a zero byte in a key: ${escaped(keyValue.key)}\n`);
         onOmitted?.();
         continue;
       }
-      const plaintext = format === 'yaml' && isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined;
-      texts.push(`${await textOf[format]({ ...keyValue, value: plaintext ?? keyValue.value }, reader.etcdPrefixes)}\n`);
+      output.add(
+        format === 'yaml' ? await documentOf(keyValue, reader.etcdPrefixes, decrypt) : lineOf[format](keyValue),
+      );
+      output.add('\n');
     }
-    if (texts.length > 0) {
-      yield bytesFromText(texts.join(''));
-    }
+    yield* output.full.splice(0);
     onProgress?.({ inspected: walked, total, withoutValue, ...(moves > 0 && { hasMoved: true }) });
+  }
+  yield* output.end();
+}
+
+const chunkBytes = 256 * 1024;
+
+/** Encodes texts directly into large chunks. Joining them first, and writing each page alone, takes longer than reading the keys. */
+class TextBuffer {
+  readonly full: Uint8Array[] = [];
+  private chunk = Buffer.alloc(0);
+  private used = 0;
+
+  add(text: string): void {
+    // A character of UTF-16 takes at most three bytes.
+    if (this.used + 3 * text.length > this.chunk.length) {
+      this.end();
+      this.chunk = Buffer.allocUnsafeSlow(Math.max(chunkBytes, Buffer.byteLength(text)));
+      this.used = 0;
+    }
+    this.used += this.chunk.write(text, this.used);
+  }
+
+  /** Ends the current chunk, and returns those that were not taken yet. */
+  end(): readonly Uint8Array[] {
+    if (this.used > 0) {
+      this.full.push(this.chunk.subarray(0, this.used));
+    }
+    return this.full;
   }
 }
 
-const textOf: Readonly<
-  Record<ExportFormat, (keyValue: KeyValue, etcdPrefixes: EtcdPrefixes) => string | Promise<string>>
-> = {
-  jsonLines: keyValue => keyRecord(keyValue),
-  yaml: ({ key, value }, etcdPrefixes) => renderEntryInThread(keyText(key), value, etcdPrefixes),
+async function documentOf(
+  keyValue: KeyValue,
+  etcdPrefixes: EtcdPrefixes,
+  decrypt: ReadOptions['decrypt'],
+): Promise<string> {
+  const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : undefined;
+  return renderEntryInThread(keyText(keyValue.key), plaintext ?? keyValue.value, etcdPrefixes);
+}
+
+const lineOf: Readonly<Record<'jsonLines' | 'script', (keyValue: KeyValue) => string>> = {
+  jsonLines: keyRecord,
   script: ({ key, value }) => {
     const write = `etcdctl put -- $'${escaped(key)}'`;
     // As an argument, a long value would exceed the limit of the system. etcdctl refuses an empty input.

@@ -10,29 +10,21 @@ export type RecordedKey = Pick<KeyValue, 'key' | 'value' | 'lease'>;
  * Returns a key as one line of JSON: `{"key":"/app/port","value":"8080"}`. What is not UTF-8 is in `keyBase64` and `valueBase64`. `lease` is
  * a hexadecimal number, as etcdctl writes it.
  */
-export function keyRecord(recorded: RecordedKey): string {
-  let line = '';
-  for (const [name, text] of Object.entries(recordFields(recorded))) {
-    // Base64 has nothing to escape, and searching it for that would take longer than the rest of an export.
-    line += `${line ? ',' : '{'}"${name}":${name.endsWith('Base64') ? `"${text}"` : JSON.stringify(text)}`;
-  }
-  return `${line}}`;
+export function keyRecord({ key, value, lease }: RecordedKey): string {
+  return `{${fieldText('key', key)},${fieldText('value', value)}${lease === 0n ? '' : `,"lease":"${lease.toString(16)}"`}}`;
+}
+
+function fieldText(name: string, bytes: Uint8Array): string {
+  const text = textFromBytes(bytes);
+  // Base64 has nothing to escape, and searching it for that would take longer than the rest of an export.
+  return text === undefined
+    ? `"${name}Base64":"${Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64')}"`
+    : `"${name}":${JSON.stringify(text)}`;
 }
 
 /** Returns the fields of a {@link keyRecord}. */
-export function recordFields({ key, value, lease }: RecordedKey): Readonly<Record<string, string>> {
-  return {
-    ...textOrBase64('key', key),
-    ...textOrBase64('value', value),
-    ...(lease !== 0n && { lease: lease.toString(16) }),
-  };
-}
-
-function textOrBase64(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {
-  const text = textFromBytes(bytes);
-  return text === undefined
-    ? { [`${name}Base64`]: Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64') }
-    : { [name]: text };
+export function recordFields(recorded: RecordedKey): Readonly<Record<string, string>> {
+  return JSON.parse(keyRecord(recorded));
 }
 
 /**
