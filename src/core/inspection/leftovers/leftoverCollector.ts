@@ -1,4 +1,4 @@
-import { textFromBytes } from '../../base/bytes';
+import { latin1FromBytes, textFromBytes } from '../../base/bytes';
 import { BoundedMap } from '../../base/collections';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { timeAt } from '../../kubernetes/json';
@@ -35,7 +35,9 @@ interface Candidate extends StoredObject {
 }
 
 /** An object with owners that have not been read yet. */
-interface Dependent extends Candidate {
+interface Dependent extends Omit<Candidate, 'key'> {
+  /** In Latin-1, which takes a third of the memory of an array. */
+  readonly key: string;
   readonly owners: readonly Owner[];
 }
 
@@ -144,8 +146,9 @@ export class LeftoverCollector {
     }
     this.forgetOwned();
     const groups = new Set([...this.definitions.keys()].map(name => name.slice(name.indexOf('.') + 1)));
-    for (const { owners, ...object } of this.dependents.filter(each => this.hasPlace(each))) {
-      if (owners.every(owner => isStoredHere(owner, groups))) {
+    for (const { owners, key, resource, namespace } of this.dependents) {
+      const object = { key: keyFrom(key), resource, namespace };
+      if (this.hasPlace(object) && owners.every(owner => isStoredHere(owner, groups))) {
         this.report('ownerGone', owners[0]?.kind ?? '', object);
       }
     }
@@ -155,9 +158,9 @@ export class LeftoverCollector {
       }
     }
     const byNamespace = this.byNamespace.values();
-    const contents = new Map(byNamespace.map(group => [group.cause, group.found()]));
+    const contents = new Map(byNamespace.map(group => [group.cause, group]));
     // Has objects of all namespaces without a group of their own. Their keys must not pass for those of one of them.
-    const shared = { resource: '', count: contents.get('')?.count ?? 0, keys: [] };
+    const shared = { resource: '', count: contents.get('')?.found().count ?? 0, keys: [] };
     const leftovers = [
       ...leftoversOf(
         'namespaceGone',
@@ -173,7 +176,7 @@ export class LeftoverCollector {
       leftovers: this.hasForgotten ? [] : leftovers,
       terminating: [...this.terminating.values()].map(namespace => ({
         ...namespace,
-        ...(contents.get(namespace.name) ?? shared),
+        ...(contents.get(namespace.name)?.found() ?? shared),
         isStuck: isStuck(timeAt(namespace.since) ?? 0),
         waiting: waiting.get(namespace.name)?.list() ?? [],
       })),
@@ -240,7 +243,7 @@ export class LeftoverCollector {
     }
   }
 
-  private addDependent(object: Candidate, owners: readonly Owner[]): void {
+  private addDependent({ key, resource, namespace }: Candidate, owners: readonly Owner[]): void {
     if (this.hasOwner(owners) || !this.hasRoom(owners.length - 1, maxOwners)) {
       return;
     }
@@ -250,7 +253,7 @@ export class LeftoverCollector {
       this.forgetOwned();
     }
     if (this.hasRoom(this.dependents.length)) {
-      this.dependents.push({ ...object, key: object.key.slice(), owners });
+      this.dependents.push({ key: latin1FromBytes(key), resource, namespace, owners });
     }
   }
 
@@ -283,6 +286,10 @@ export class LeftoverCollector {
   }
 }
 
+function keyFrom(latin1: string): Uint8Array {
+  return new Uint8Array(Buffer.from(latin1, 'latin1'));
+}
+
 function nameOf(key: Uint8Array): string {
   return textFromBytes(key.subarray(key.lastIndexOf(slash) + 1)) ?? '';
 }
@@ -310,7 +317,8 @@ export interface StoredObject {
 export class ObjectGroup {
   private resource = '';
   private count = 0;
-  private readonly keys: Uint8Array[] = [];
+  /** As in {@link Dependent}. */
+  private readonly keys: string[] = [];
 
   constructor(readonly cause: string) {}
 
@@ -318,14 +326,13 @@ export class ObjectGroup {
     this.resource = this.count === 0 || this.resource === resource ? resource : '';
     this.count++;
     if (this.keys.length < maxKeys) {
-      // The key shares the memory of its page.
-      this.keys.push(key.slice());
+      this.keys.push(latin1FromBytes(key));
     }
   }
 
   found(): FoundObjects {
     const { resource, count, keys } = this;
-    return { resource, count, keys };
+    return { resource, count, keys: keys.map(keyFrom) };
   }
 }
 
