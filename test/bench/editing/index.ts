@@ -1,10 +1,11 @@
 /**
  * Times what happens while the user types in a Deployment of 5,000 lines, without VS Code and without the pause before a check. Prints a
- * line of JSON for each: the first time, which loads code and starts the thread, the median and the slowest of the others, and for how
+ * line of JSON for each: the first time, which loads code, the median and the slowest of the others, and for how
  * long the event loop was blocked.
  *
  *   npm run bench -- editing [lines]
  */
+
 import assert from 'node:assert/strict';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,6 +17,7 @@ import { shapeOfKind } from '../../../src/core/kubernetes/editing/fieldShapes';
 import { ObjectText } from '../../../src/core/kubernetes/editing/objectText';
 import { cursorAt, proposalsAt } from '../../../src/core/kubernetes/editing/proposals';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
+import { prepareValidation } from '../../../src/core/kubernetes/thread/index';
 
 const rounds = 15;
 const linesOfContainer = 50;
@@ -51,6 +53,9 @@ export async function run([size = '5000']: readonly string[] = []): Promise<void
     );
   });
   const source = { reader: undefined, atRest: { open: async () => assert.fail() } };
+  // As the editor does at the first key. With the pause of `measure`, these are its 200 ms.
+  void prepareValidation();
+  await sleep(180);
   await measure('problems', lines.length, 300, async round => {
     const typed = text.replace('app: large', `app: not a label ${round}`);
     const form = { language: 'yaml', hideManagedFields: true } as const;

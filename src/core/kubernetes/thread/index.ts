@@ -169,6 +169,11 @@ export async function findBrokenTextInThread(before: string, after: string): Pro
     : unlessTooLarge(callThread('findBrokenText', before, after));
 }
 
+/** Starts the thread and loads its rules, for a check that follows soon. Never rejects: that check reports any error. */
+export async function prepareValidation(): Promise<void> {
+  await callThread('validateObject', { apiVersion: 'v1', kind: 'Pod' }).catch(() => undefined);
+}
+
 /** Like `validateObject`, but always in a thread: a definition can have hostile patterns and expressions. */
 export async function validateInThread(
   object: JsonObject,

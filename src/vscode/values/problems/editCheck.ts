@@ -12,6 +12,7 @@ import { type ErrorFacts, throwUnless } from '../../../core/base/errors';
 import { readKey } from '../../../core/keyspace/readKey';
 import { ObjectText } from '../../../core/kubernetes/editing/objectText';
 import { type EditProblem, isEditError } from '../../../core/kubernetes/encode/editError';
+import { prepareValidation } from '../../../core/kubernetes/thread/index';
 import { keyScheme, kubernetesSource } from '../../../manifest/ids';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
@@ -70,11 +71,16 @@ export class EditCheck implements Disposable {
   /** Schedules a check after a document changed, or cancels it if the document has no unsaved changes. */
   look(document: vscode.TextDocument): void {
     const id = document.uri.toString();
+    const isFirst = !this.timers.has(id) && !this.stored.get(id);
     clearTimeout(this.timers.get(id));
     this.timers.delete(id);
     if (!document.isDirty) {
       this.forget(id);
       return;
+    }
+    if (isFirst && this.parts.bases.baseOf(id)?.facts?.form) {
+      // The thread takes about as long to start as the pause.
+      void prepareValidation();
     }
     const timer = setTimeout(() => {
       this.timers.delete(id);
