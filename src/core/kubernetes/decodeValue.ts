@@ -8,7 +8,7 @@ import { parseStoredYaml } from './parseStoredYaml';
 import { problemOf } from './problem';
 import { decodeMessage, decodeMetadata, type OmitsField } from './protobuf/decodeMessage';
 import { type Envelope, hasEnvelope, readEnvelope, readerOfMessage } from './protobuf/envelope';
-import { isIntact } from './protobuf/isIntact';
+import { type Check, isIntact } from './protobuf/isIntact';
 import { readStructure } from './protobuf/structure';
 import { WireReader } from './protobuf/wireReader';
 import { findKind } from './schema/schema';
@@ -72,13 +72,13 @@ export function decodePartly(value: Uint8Array, omits: OmitsField): DecodedValue
 }
 
 /** Like {@link decodePartly}, but also checks the fields that it skips. A value with a problem is decoded completely. */
-export function decodeChecked(value: Uint8Array, omits: OmitsField): DecodedValue {
+export function decodeChecked(value: Uint8Array, omits: OmitsField, check: Check = 'everything'): DecodedValue {
   return value.length <= maxDecoded && hasEnvelope(value)
-    ? decodeEnveloped(value, omits, true)
+    ? decodeEnveloped(value, omits, check)
     : decodeValue(value, value);
 }
 
-function decodeEnveloped(value: Uint8Array, omits?: OmitsField, isChecked = false): DecodedValue {
+function decodeEnveloped(value: Uint8Array, omits?: OmitsField, check?: Check): DecodedValue {
   const format = 'kubernetes-protobuf';
   let envelope: Envelope | undefined;
   try {
@@ -88,7 +88,7 @@ function decodeEnveloped(value: Uint8Array, omits?: OmitsField, isChecked = fals
     if (type === undefined) {
       return { format, value, envelope, apiVersion, kind, ...decodeUnknownKind(value, envelope) };
     }
-    const skipped = isChecked && !isIntact(type, value, start, end) ? undefined : omits;
+    const skipped = check && !isIntact(type, value, start, end, check) ? undefined : omits;
     const { object, unknownFields, problem = envelope.problem } = decodeMessage(type, value, start, end, skipped);
     return {
       format,

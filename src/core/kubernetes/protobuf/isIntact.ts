@@ -11,10 +11,13 @@ import { WireReader, wireType } from './wireReader';
 /** Well below the limit of the decoder. */
 const maxDepth = maxNesting / 2;
 
+/** `structure` omits embedded JSON, whose errors affect no other field. */
+export type Check = 'structure' | 'everything';
+
 /** Returns true if `decodeMessage` certainly finds no problem in a range of bytes. */
-export function isIntact(type: MessageType, bytes: Uint8Array, start: number, end: number): boolean {
+export function isIntact(type: MessageType, bytes: Uint8Array, start: number, end: number, check: Check): boolean {
   try {
-    return new Walk(new WireReader(bytes, start, end)).message(type, end, 0);
+    return new Walk(new WireReader(bytes, start, end), check).message(type, end, 0);
   } catch (error) {
     problemOf(error);
     return false;
@@ -25,12 +28,15 @@ export function isIntact(type: MessageType, bytes: Uint8Array, start: number, en
 class Walk {
   private messages = 0;
 
-  constructor(private readonly reader: WireReader) {}
+  constructor(
+    private readonly reader: WireReader,
+    private readonly check: Check,
+  ) {}
 
   message({ fields }: MessageType, end: number, depth: number): boolean {
     const { reader } = this;
     let isGood = depth < maxDepth && ++this.messages < maxMessages;
-    while (isGood && reader.position < end) {
+    while (isGood && this.skipShortStrings(fields, end)) {
       const tag = reader.tag();
       const field = fields[tag >>> 3];
       if (field === undefined) {
@@ -40,6 +46,23 @@ class Walk {
       }
     }
     return isGood && reader.position === end;
+  }
+
+  /** Returns true if a different field follows. Most fields are such strings, with one byte each for tag and length. */
+  private skipShortStrings(fields: MessageType['fields'], end: number): boolean {
+    const { bytes } = this.reader;
+    let at = this.reader.position;
+    while (at + 1 < end) {
+      const tag = bytes[at] as number;
+      const length = bytes[at + 1] as number;
+      const field = (tag & 0x87) === 2 && length < 0x80 ? fields[tag >>> 3] : undefined;
+      if (field === undefined || field.type !== 'string' || field.shape === 'map') {
+        break;
+      }
+      at += 2 + length;
+    }
+    this.reader.position = at;
+    return at < end;
   }
 
   private entry(field: FieldType, wire: number, depth: number): boolean {
@@ -77,7 +100,7 @@ class Walk {
         isText &&
         reader.position === end &&
         (type === 'RawJson'
-          ? isFieldSet(reader.bytes, start, end)
+          ? this.check === 'structure' || isFieldSet(reader.bytes, start, end)
           : canonicalQuantity(shortText(reader.bytes, start, end)) !== undefined)
       );
     }

@@ -5,6 +5,8 @@ export const wireType = { varint: 0, fixed64: 1, bytes: 2, startGroup: 3, endGro
 
 /** Maximum length in bytes of strings that are checked byte by byte, which is faster than a call to the runtime. */
 const shortText = 64;
+/** The bytes that are converted to text together. Each short string is a part of such a text, and keeps it in memory. */
+const textWindow = 512;
 const maxGroupNesting = 100;
 
 /**
@@ -18,10 +20,11 @@ export class WireReader {
   position: number;
   /** The end of the message that is being read. */
   end: number;
-  private readonly buffer: Buffer;
-  private start: number;
+  private view: Buffer | undefined;
   private limit: number;
-  private latin1: string | undefined;
+  /** A part of the bytes as text, and its offset. */
+  private latin1 = '';
+  private latin1Start = 0;
 
   constructor(
     readonly bytes: Uint8Array,
@@ -30,18 +33,20 @@ export class WireReader {
   ) {
     this.position = start;
     this.end = end;
-    this.start = start;
     this.limit = end;
-    this.buffer = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  }
+
+  /** Is created on first use, because many readers only skip. */
+  private get buffer(): Buffer {
+    this.view ??= Buffer.from(this.bytes.buffer, this.bytes.byteOffset, this.bytes.length);
+    return this.view;
   }
 
   /** Restricts the reader to a smaller range permanently. */
   narrow(start: number, end: number): void {
     this.position = start;
     this.end = end;
-    this.start = start;
     this.limit = end;
-    this.latin1 = undefined;
   }
 
   get hasMore(): boolean {
@@ -134,9 +139,11 @@ export class WireReader {
         return this.buffer.toString('utf8', start, end);
       }
     }
-    // Converts the whole range once and returns parts of it, instead of converting each string.
-    this.latin1 ??= this.buffer.toString('latin1', this.start, this.limit);
-    return this.latin1.substring(start - this.start, end - this.start);
+    if (start < this.latin1Start || end > this.latin1Start + this.latin1.length) {
+      this.latin1Start = start;
+      this.latin1 = this.buffer.toString('latin1', start, Math.min(this.limit, start + textWindow));
+    }
+    return this.latin1.substring(start - this.latin1Start, end - this.latin1Start);
   }
 
   base64Between(start: number, end: number): string {

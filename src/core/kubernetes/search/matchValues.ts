@@ -74,7 +74,7 @@ function withoutMatch(value: Uint8Array, query: ValueQuery): DecodedValue | unde
   if (query.kind !== 'field' || !hasEnvelope(value)) {
     return undefined;
   }
-  const part = decodeChecked(value, name => !query.path.includes(name));
+  const part = decodeChecked(value, name => !query.path.includes(name), 'structure');
   return isSecretKind(part.kind) || fieldsThatMatch(part.object ?? null, query).length > 0 ? undefined : part;
 }
 

@@ -67,7 +67,12 @@ describe('reading less of a value', function () {
       for (const query of queries) {
         const [found] = matchValues([value], query, { maxMilliseconds: 1000, maxParsed: 0, maxUnpacked: 1e6 });
         assert.equal(found?.count, fieldsThatMatch(decoded.object ?? null, query).length);
-        assert.ok(found.count > 0 || found.isNotText || corruptedAt(decoded) === undefined);
+        assert.ok(
+          found.count > 0 ||
+            found.isNotText ||
+            corruptedAt(decoded) === undefined ||
+            decoded.problem?.code === 'badJson',
+        );
       }
     }
   });
