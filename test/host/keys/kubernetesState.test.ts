@@ -48,8 +48,12 @@ describe("a real cluster's state", () => {
     const encrypted: string[] = [];
     let opened = 0;
     for await (const { keys } of walkKeys(store, bytesFromText('/registry/'))) {
-      // Together, since one after the other they mostly wait.
-      const contents = await Promise.all(keys.map(key => readUnlessGone(uriFromKey({ connectionId: 'state', key }))));
+      const contents: (Uint8Array | undefined)[] = [];
+      // One after the other, they mostly wait. All at once, the deadline of the last call includes the work for all others.
+      for (let at = 0; at < keys.length; at += 16) {
+        const uris = keys.slice(at, at + 16).map(key => uriFromKey({ connectionId: 'state', key }));
+        contents.push(...(await Promise.all(uris.map(readUnlessGone))));
+      }
       for (const content of contents.filter(found => found !== undefined)) {
         const text = Buffer.from(content).toString();
         opened++;
