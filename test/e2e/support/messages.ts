@@ -26,7 +26,8 @@ export function bell(page: Page): Locator {
 export async function notificationTexts(page: Page): Promise<string[]> {
   const center = page.locator('.notifications-center.visible');
   if (!(await center.isVisible())) {
-    await bell(page).click();
+    // A click of the pointer can be lost while VS Code updates its status bar.
+    await bell(page).dispatchEvent('click');
     await center.waitFor();
   }
   return await center.locator('.notification-list-item-message').allTextContents();
