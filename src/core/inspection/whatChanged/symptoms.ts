@@ -1,4 +1,5 @@
 /** Finds harm: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait. */
+import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Write } from '../../keyspace/history/writeHistory';
 import {
   fieldAt,
@@ -342,8 +343,9 @@ export function addMessage({ messages }: Harm, message: string | undefined): voi
 }
 
 /** Adds the harm that only the end of the span shows: what has been pending for too long. */
-export function settle(facts: StoryFacts): void {
+export async function settle(facts: StoryFacts): Promise<void> {
   for (const { subject, write } of facts.unsettled.values()) {
+    await yieldIfDue();
     const object = subject.harm ? undefined : objectIn(write.value(), without.templates);
     const since = subject.terminating ? subject.changedAt : (subject.starting?.created ?? subject.changedAt);
     if (object) {

@@ -52,7 +52,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const lacksHistory = options.since === undefined ? read.since > 1n : read.since > options.since;
   const isSearched = registries.length > 0 && !facts.isDifference && (lacksHistory || options.focus !== undefined);
   const recordedSince = isSearched ? await addRecorded(facts, objects, registries) : undefined;
-  settle(facts);
+  await settle(facts);
   const spanStart = recordedSince ?? facts.clock.first;
   const entries = await options.auditLog?.read(({ to }) => to >= (spanStart ?? 0) - 60_000, options);
   if (entries && recordedSince !== undefined) {
