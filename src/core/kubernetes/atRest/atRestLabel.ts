@@ -1,4 +1,4 @@
-import { bytesFromText } from '../../base/bytes';
+import { bytesFromText, latin1FromBytes } from '../../base/bytes';
 
 /**
  * The prefix reserved for encrypted values. The `identity` provider refuses to read values that begin with it
@@ -43,6 +43,9 @@ export function keyNameEnd(bytes: Uint8Array, start: number, end: number): numbe
     const byte = bytes[at] as number;
     if (byte !== colon) {
       weight += byte > 0x2f && byte < 0x3a ? digitWeight : otherWeight;
+    } else if (at === last + 4 && /^\d\d:\d\d:\d\dZ$/.test(latin1FromBytes(bytes.subarray(at - 9, at)))) {
+      // Such a time ends its name, whatever the ciphertext looks like.
+      return at;
     } else if (weight >= minNamePart) {
       last = at;
       weight = 0;

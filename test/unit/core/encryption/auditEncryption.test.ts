@@ -367,7 +367,11 @@ describe('the audit of encryption at rest', () => {
       ['aescbc', 'aesgcm', 'secretbox'].flatMap(provider =>
         Array.from({ length: 60 }, (_, index) => [
           `/registry/secrets/a/${provider}-${index}`,
-          value(`k8s:enc:${provider}:v1:${names[index % 2]}:`, randomBytes(48 + 16 * index)),
+          // A ciphertext can begin like a part of a name.
+          value(
+            `k8s:enc:${provider}:v1:${names[index % 2]}:`,
+            randomBytes(48 + 16 * index).fill('8Xd:', 0, index === 9 ? 4 : 0),
+          ),
         ]),
       ),
     );
