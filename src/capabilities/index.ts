@@ -4,19 +4,12 @@
  */
 import type { Capability } from './capability';
 
-const access = () => import('./access');
-const backups = () => import('./backups');
 const browse = () => import('./browse');
 const diagnosis = () => import('./diagnosis');
-const encryption = () => import('./encryption');
-const exportSubject = () => import('./export');
 const health = () => import('./health');
 const history = () => import('./history');
-const keys = () => import('./keys');
-const maintenance = () => import('./maintenance');
-const recovery = () => import('./recovery');
+const later = () => import('./laterSubjects');
 const search = () => import('./search');
-const values = () => import('./values');
 const watch = () => import('./watch');
 
 /** @param tool The tool of `src/agents/toolList.ts` that offers the capability. Without one, agents cannot run it. */
@@ -36,50 +29,50 @@ const list = {
   get: entry(browse, 'getCapability', 'etcd_read'),
   list: entry(browse, 'listCapability', 'etcd_read'),
   // Not for agents: the value of a lock can be the token that releases it.
-  locks: entry(keys, 'locksCapability'),
+  locks: entry(later, 'locksCapability'),
   search: entry(search, 'searchCapability', 'etcd_find'),
   changes: entry(history, 'whatChangedCapability', 'etcd_changes'),
   why: entry(history, 'whyCapability', 'etcd_changes'),
   history: entry(history, 'historyCapability', 'etcd_changes'),
   blame: entry(history, 'blameCapability', 'etcd_changes'),
-  deleted: entry(recovery, 'deletedCapability', 'etcd_find'),
-  wal: entry(recovery, 'logActivityCapability', 'etcd_changes'),
-  diff: entry(recovery, 'diffCapability', 'etcd_changes'),
+  deleted: entry(later, 'deletedCapability', 'etcd_find'),
+  wal: entry(later, 'logActivityCapability', 'etcd_changes'),
+  diff: entry(later, 'diffCapability', 'etcd_changes'),
   watch: entry(watch, 'watchCapability', 'etcd_changes'),
-  space: entry(maintenance, 'spaceCapability', 'etcd_check'),
-  leftovers: entry(maintenance, 'leftoversCapability', 'etcd_check'),
-  audit: entry(encryption, 'auditCapability', 'etcd_check'),
-  'upgrade-check kubernetes': entry(maintenance, 'kubernetesUpgradeCapability', 'etcd_check'),
-  'upgrade-check etcd': entry(maintenance, 'etcdUpgradeCapability', 'etcd_check'),
-  export: entry(exportSubject, 'exportCapability'),
-  manifests: entry(exportSubject, 'manifestsCapability'),
-  'snapshot save': entry(backups, 'saveSnapshotCapability'),
-  'snapshot status': entry(backups, 'snapshotStatusCapability', 'etcd_check'),
-  'snapshot rebuild': entry(backups, 'rebuildCapability'),
-  'snapshot restore-plan': entry(backups, 'restoreGuideCapability', 'etcd_check'),
-  'snapshot schedule': entry(backups, 'backupScheduleCapability'),
+  space: entry(later, 'spaceCapability', 'etcd_check'),
+  leftovers: entry(later, 'leftoversCapability', 'etcd_check'),
+  audit: entry(later, 'auditCapability', 'etcd_check'),
+  'upgrade-check kubernetes': entry(later, 'kubernetesUpgradeCapability', 'etcd_check'),
+  'upgrade-check etcd': entry(later, 'etcdUpgradeCapability', 'etcd_check'),
+  export: entry(later, 'exportCapability'),
+  manifests: entry(later, 'manifestsCapability'),
+  'snapshot save': entry(later, 'saveSnapshotCapability'),
+  'snapshot status': entry(later, 'snapshotStatusCapability', 'etcd_check'),
+  'snapshot rebuild': entry(later, 'rebuildCapability'),
+  'snapshot restore-plan': entry(later, 'restoreGuideCapability', 'etcd_check'),
+  'snapshot schedule': entry(later, 'backupScheduleCapability'),
   // Not for agents: the answer "already has this value" would confirm a guessed secret.
-  put: entry(values, 'putCapability'),
-  delete: entry(keys, 'deleteCapability', 'etcd_prepare_change'),
-  import: entry(keys, 'importCapability'),
-  restore: entry(recovery, 'restoreCapability', 'etcd_prepare_change'),
-  'free-space': entry(maintenance, 'freeSpaceCapability', 'etcd_prepare_change'),
-  compact: entry(maintenance, 'compactCapability', 'etcd_prepare_change'),
-  defragment: entry(maintenance, 'defragmentCapability', 'etcd_prepare_change'),
-  disarm: entry(maintenance, 'disarmCapability', 'etcd_prepare_change'),
-  'move-leader': entry(maintenance, 'moveLeaderCapability', 'etcd_prepare_change'),
-  'member add': entry(maintenance, 'addMemberCapability', 'etcd_prepare_change'),
-  'member update': entry(maintenance, 'updateMemberCapability', 'etcd_prepare_change'),
-  'member remove': entry(maintenance, 'removeMemberCapability', 'etcd_prepare_change'),
-  'member promote': entry(maintenance, 'promoteMemberCapability', 'etcd_prepare_change'),
-  'access show': entry(access, 'accessCapability'),
-  'access grant': entry(access, 'grantCapability'),
-  'access revoke': entry(access, 'revokeCapability'),
-  'access grant-role': entry(access, 'grantRoleCapability'),
-  'access revoke-role': entry(access, 'revokeRoleCapability'),
-  'access add-user': entry(access, 'addUserCapability'),
-  'access password': entry(access, 'passwordCapability'),
-  'access enable': entry(access, 'enableCapability'),
+  put: entry(later, 'putCapability'),
+  delete: entry(later, 'deleteCapability', 'etcd_prepare_change'),
+  import: entry(later, 'importCapability'),
+  restore: entry(later, 'restoreCapability', 'etcd_prepare_change'),
+  'free-space': entry(later, 'freeSpaceCapability', 'etcd_prepare_change'),
+  compact: entry(later, 'compactCapability', 'etcd_prepare_change'),
+  defragment: entry(later, 'defragmentCapability', 'etcd_prepare_change'),
+  disarm: entry(later, 'disarmCapability', 'etcd_prepare_change'),
+  'move-leader': entry(later, 'moveLeaderCapability', 'etcd_prepare_change'),
+  'member add': entry(later, 'addMemberCapability', 'etcd_prepare_change'),
+  'member update': entry(later, 'updateMemberCapability', 'etcd_prepare_change'),
+  'member remove': entry(later, 'removeMemberCapability', 'etcd_prepare_change'),
+  'member promote': entry(later, 'promoteMemberCapability', 'etcd_prepare_change'),
+  'access show': entry(later, 'accessCapability'),
+  'access grant': entry(later, 'grantCapability'),
+  'access revoke': entry(later, 'revokeCapability'),
+  'access grant-role': entry(later, 'grantRoleCapability'),
+  'access revoke-role': entry(later, 'revokeRoleCapability'),
+  'access add-user': entry(later, 'addUserCapability'),
+  'access password': entry(later, 'passwordCapability'),
+  'access enable': entry(later, 'enableCapability'),
 };
 
 export type CapabilityName = keyof typeof list;

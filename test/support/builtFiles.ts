@@ -10,7 +10,8 @@ export type Outputs = Readonly<
     string,
     {
       readonly imports: readonly { readonly path: string; readonly kind: string; readonly external?: true }[];
-      readonly inputs: Readonly<Record<string, unknown>>;
+      readonly entryPoint?: string;
+readonly inputs: Readonly<Record<string, unknown>>;
     }
   >
 >;

@@ -1,5 +1,6 @@
-/** What `register.ts` loads on first use. */
+/** What `register.ts` and the tree load on first use. */
 
 export { followClusters } from './autoRefresh/followClusters';
 export { NamespaceLayout } from './byNamespace/namespaceLayout';
 export { copyKeys, copyNames, deleteFocusedRow, followDeletion, renameFocusedRow, rowsInFocus } from './rowCommands';
+export { readRowDetails, runsOfObjects } from './readRowDetails';

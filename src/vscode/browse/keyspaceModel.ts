@@ -163,7 +163,7 @@ export class KeyspaceModel implements Disposable {
         }
       }
     }
-    const { otherRows } = await import('./otherRows');
+    const { otherRows } = await import('./rows');
     return otherRows({
       parent,
       error,

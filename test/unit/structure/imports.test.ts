@@ -109,7 +109,7 @@ const loadedOnFirstUse = {
   ],
   'the schema': [
     'src/capabilities/knownRegistries',
-    'src/vscode/browse/readRowDetails',
+    
     'src/vscode/shared/connections/firstChange',
   ],
   'other large packages': [
@@ -129,11 +129,11 @@ const loadedOnFirstUse = {
     'src/sources/tunnels',
     'src/vscode/shared/connections/snapshot/openFileConnection',
   ],
-  'the time of --help': ['src/cli/program'],
+  'the start of a command': ['src/capabilities/laterSubjects', 'src/cli/program'],
   'the size of activation': [
     'src/report/errors/errorSentences',
     'src/vscode/browse/levelPages',
-    'src/vscode/browse/otherRows',
+    
     'src/vscode/browse/rows',
     'src/vscode/keys/unfinishedChanges',
     'src/vscode/shared/afterActivation',

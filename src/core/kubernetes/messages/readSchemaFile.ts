@@ -54,11 +54,8 @@ async function readDescriptorSet(path: string) {
 }
 
 async function readProtoFiles(first: string) {
-  const [{ default: protobuf }, { descriptorsOf }] = await Promise.all([
-    import('protobufjs'),
-    import('./protoDescriptors'),
-  ]);
-  const root: Root = new protobuf.Root();
+  const { protobuf, descriptorsOf } = await import('./protoDescriptors');
+const root: Root = new protobuf.Root();
   // Both grow while they are read.
   const paths = new Set([first]);
   const missingImports = new Set<string>();
