@@ -88,8 +88,10 @@ const bundle = {
 
 /** With the threads and the panels, the package must have at most 100 JavaScript files. The first connection waits for gRPC. */
 const chunkLimits = {
-  maxFiles: 92,
+  maxFiles: 96,
   lean: ['src/core/etcd/index.ts', 'src/core/etcd/typedClients.ts'],
+  // `etcdscope get` loads these.
+  preferred: ['src/capabilities/browse/index.ts', 'src/capabilities/search/index.ts'],
   heavy: /schema\.generated|@grpc\/grpc-js/,
 };
 

@@ -9,12 +9,13 @@ import { resolve } from 'node:path';
  * Returns the plugin for the second build.
  * @param {import('esbuild').Metafile} metafile The result of the first build.
  * @param {import('esbuild').BuildOptions} options Its options.
- * @param {{ maxFiles: number, lean: string[], heavy: RegExp }} limits The result can have a few files more. `lean` names the targets of `import()` that
+ * @param {{ maxFiles: number, lean: string[], preferred: string[], heavy: RegExp }} limits The result can have a few files more. `lean` names the targets of `import()` that
  * must not grow. The entry points of the options never do. `heavy` matches the files that no entry point gets unless it needs them.
+ * The `preferred` targets grow last.
  * @returns {import('esbuild').Plugin}
  */
-export function mergeChunks({ outputs }, { entryPoints, absWorkingDir }, { maxFiles, lean, heavy }) {
-  const added = planImports(readChunks(outputs, heavy), [...Object.values(entryPoints), ...lean], maxFiles);
+export function mergeChunks({ outputs }, { entryPoints, absWorkingDir }, { maxFiles, lean, preferred, heavy }) {
+  const added = planImports(readChunks(outputs, heavy), [...Object.values(entryPoints), ...lean], preferred, maxFiles);
   const byPath = new Map([...added].map(([entry, files]) => [resolve(absWorkingDir, entry), files]));
   return {
     name: 'merge-chunks',
@@ -41,16 +42,17 @@ const packageWeight = 2;
  * relation to their size.
  * @param {ReturnType<typeof readChunks>} all
  * @param {string[]} lean The entry points that must not grow.
+ * @param {string[]} preferred Growth counts ten times for these.
  * @param {number} maxFiles
  * @returns {Map<string, string[]>}
  */
-function planImports(all, lean, maxFiles) {
+function planImports(all, lean, preferred, maxFiles) {
   const entries = all
     .filter(({ entryPoint }) => entryPoint)
     .map(({ entryPoint, needs }) => ({
       entryPoint,
       loaded: new Set(needs),
-      weight: weightOf(needs),
+      weight: weightOf(needs) / (preferred.includes(entryPoint) ? 10 : 1),
       growth: 0,
       isFixed: lean.includes(entryPoint) || !isOwn(entryPoint),
       hasVsCode: needsVsCode(needs),

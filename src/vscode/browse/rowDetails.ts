@@ -55,7 +55,7 @@ export class RowDetails {
   private async readPages(reader: KeyspaceReader, rows: readonly LevelNode[], signal: AbortSignal): Promise<void> {
     const size = this.options.pageSize();
     for (let start = 0, isRead = true; isRead && start < rows.length; start += size) {
-      const { runsOfObjects } = await import('.');
+      const { runsOfObjects } = await import('./readRowDetails');
       const runs = runsOfObjects(rows.slice(start, start + size), reader.etcdPrefixes);
       isRead = runs.length === 0 || (await this.readPage(reader, runs, signal));
     }
@@ -80,7 +80,7 @@ export class RowDetails {
     let isRead = true;
     try {
       await limiter.run(async () => {
-        const { readRowDetails } = await import('.');
+        const { readRowDetails } = await import('./readRowDetails');
         const changed = (row: KeyNode) => {
           waiting.push(row);
           if (Date.now() - shownAt > longestSilence) {

@@ -109,7 +109,7 @@ const loadedOnFirstUse = {
   ],
   'the schema': [
     'src/capabilities/knownRegistries',
-    
+    'src/vscode/browse/readRowDetails',
     'src/vscode/shared/connections/firstChange',
   ],
   'other large packages': [
@@ -133,7 +133,6 @@ const loadedOnFirstUse = {
   'the size of activation': [
     'src/report/errors/errorSentences',
     'src/vscode/browse/levelPages',
-    
     'src/vscode/browse/rows',
     'src/vscode/keys/unfinishedChanges',
     'src/vscode/shared/afterActivation',
