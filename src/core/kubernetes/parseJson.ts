@@ -1,9 +1,6 @@
 import { type JsonObject, type JsonValue, setProperty } from './json';
 import { maxNesting, ProblemError } from './problem';
 
-/** A number that a double may not hold exactly, or something similar within a string. */
-const manyDigits = /(?:^|[[:,\s])-?\d{16}/;
-
 /**
  * Parses JSON. Whole numbers beyond 2^53 become a bigint instead of losing their last digits, and the nesting is
  * limited.
@@ -11,16 +8,17 @@ const manyDigits = /(?:^|[[:,\s])-?\d{16}/;
  * @throws {ProblemError} `badJson` or `tooDeep`, with the offset of the character in `text`.
  */
 export function parseJson(text: string): JsonValue {
-  if (!manyDigits.test(text) && deepest(text) <= maxNesting) {
-    try {
-      return JSON.parse(text) as JsonValue;
-    } catch (error) {
-      const position = text.length > maxReadAgain ? positionIn(error) : undefined;
-      if (position !== undefined) {
-        throw new ProblemError('badJson', Math.min(position, text.length));
-      }
-      // Parsed again below to find the position of the error.
+  try {
+    const value = JSON.parse(text) as JsonValue;
+    if (isExactAndShallow(value, 0)) {
+      return value;
     }
+  } catch (error) {
+    const position = text.length > maxReadAgain ? positionIn(error) : undefined;
+    if (position !== undefined) {
+      throw new ProblemError('badJson', Math.min(position, text.length));
+    }
+    // The text is parsed again below to find the position of the error.
   }
   return new JsonReader(text).read();
 }
@@ -36,25 +34,17 @@ function positionIn(error: unknown): number | undefined {
   return position === undefined ? undefined : Number(position);
 }
 
-/**
- * Returns the maximum number of open brackets, including brackets within strings. This is enough to know that a text is
- * harmless.
- */
-function deepest(text: string): number {
-  let depth = 0;
-  let most = 0;
-  for (let index = 0; index < text.length; index++) {
-    const code = text.charCodeAt(index) | 0x20;
-    if (code === 0x7b) {
-      depth++;
-      if (depth > most) {
-        most = depth;
-      }
-    } else if (code === 0x7d) {
-      depth--;
+/** Returns false if a number can have lost digits, or if the nesting exceeds the limit. */
+function isExactAndShallow(value: JsonValue, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) {
+    return typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER;
+  }
+  for (const child of Array.isArray(value) ? value : Object.values(value)) {
+    if (depth >= maxNesting || !isExactAndShallow(child, depth + 1)) {
+      return false;
     }
   }
-  return most;
+  return true;
 }
 
 const words = new Map<string, JsonValue>([

@@ -10,7 +10,9 @@ import { ProblemList } from '../../../../src/core/kubernetes/encode/editError';
 import { readPlainScalar } from '../../../../src/core/kubernetes/encode/plainScalar';
 import { readText } from '../../../../src/core/kubernetes/encode/readYamlText';
 import { readSimpleYaml } from '../../../../src/core/kubernetes/encode/simpleYaml';
+import { parseJson } from '../../../../src/core/kubernetes/parseJson';
 import { parseStoredYaml } from '../../../../src/core/kubernetes/parseStoredYaml';
+import { maxNesting } from '../../../../src/core/kubernetes/problem';
 import { hasEnvelope } from '../../../../src/core/kubernetes/protobuf/envelope';
 import { renderYaml } from '../../../../src/core/kubernetes/render/renderValue';
 import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
@@ -75,6 +77,12 @@ describe('reading less of a value', function () {
         );
       }
     }
+  });
+
+  it('limits the nesting of JSON, whatever brackets its strings have', () => {
+    const nested = (depth: number) => `${'["]",'.repeat(depth)}1${']'.repeat(depth)}`;
+    assert.deepEqual(parseJson(nested(maxNesting)), JSON.parse(nested(maxNesting)));
+    assert.throws(() => parseJson(nested(maxNesting + 1)), { code: 'tooDeep' });
   });
 
   it('reads simple YAML as the package does, with the same positions', () => {
