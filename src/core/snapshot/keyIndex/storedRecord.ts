@@ -4,6 +4,7 @@
  * create_revision, 3 mod_revision, 4 version, 5 value, 6 lease} (api/mvccpb/kv.proto); that of a deletion contains only the
  * key.
  */
+import { keptBytes, maxBytesInPiece } from '../../base/keptBytes';
 import type { KeyValue } from '../../base/keyValue';
 
 /**
@@ -186,9 +187,10 @@ export function keyValueFrom(
   if (!readRecord(bytes, start, end, record)) {
     return undefined;
   }
+  const isShort = sharesMemory && record.keyEnd - record.keyStart <= maxBytesInPiece;
   const part = (from: number, to: number) => (sharesMemory ? bytes.subarray(from, to) : bytes.slice(from, to));
   return {
-    key: bytes.slice(record.keyStart, record.keyEnd),
+    key: isShort ? keptBytes(bytes, record.keyStart, record.keyEnd) : bytes.slice(record.keyStart, record.keyEnd),
     value: part(record.valueStart, record.valueEnd),
     createRevision: signed64(record.createLow, record.createHigh),
     modRevision: signed64(record.modLow, record.modHigh),
