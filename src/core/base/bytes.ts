@@ -89,7 +89,8 @@ export function byteFromHex(text: Uint8Array, offset: number): number | undefine
   return high === undefined || low === undefined ? undefined : high * 16 + low;
 }
 
-function hexDigit(code = 0): number | undefined {
+/** Returns the value of the hexadecimal digit with a character code; undefined for any other character. */
+export function hexDigit(code = 0): number | undefined {
   if (code >= 0x30 && code <= 0x39) {
     return code - 0x30;
   }

@@ -67,15 +67,15 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
 }
 
 /** Like {@link decodeValue}, but skips some fields if the value is in protobuf. Never write the result back. */
-export function decodePartly(value: Uint8Array, omits: OmitsField): DecodedValue {
-  return value.length <= maxDecoded && hasEnvelope(value) ? decodeEnveloped(value, omits) : decodeValue(value, value);
+export function decodePartly(value: Uint8Array, omits: OmitsField, check?: Check): DecodedValue {
+  return value.length <= maxDecoded && hasEnvelope(value)
+    ? decodeEnveloped(value, omits, check)
+    : decodeValue(value, value);
 }
 
 /** Like {@link decodePartly}, but also checks the fields that it skips. A value with a problem is decoded completely. */
 export function decodeChecked(value: Uint8Array, omits: OmitsField, check: Check = 'everything'): DecodedValue {
-  return value.length <= maxDecoded && hasEnvelope(value)
-    ? decodeEnveloped(value, omits, check)
-    : decodeValue(value, value);
+  return decodePartly(value, omits, check);
 }
 
 function decodeEnveloped(value: Uint8Array, omits?: OmitsField, check?: Check): DecodedValue {

@@ -181,7 +181,8 @@ export function partsOf(path: string, maxParts: number): readonly string[] {
     parts.push(path.slice(start, slash));
     start = slash + 1;
   }
-  return [...parts, path.slice(start)];
+  parts.push(path.slice(start));
+  return parts;
 }
 
 /**
@@ -202,15 +203,19 @@ function describe(
   { group, isNamespaced, what }: KnownResource,
   rest: readonly string[],
 ): RegistryKey {
-  const namespace = isNamespaced ? rest[0] : undefined;
+  // Scans describe every key, and spreading the optional fields would take most of that time.
+  const described: { -readonly [Name in keyof RegistryKey]: RegistryKey[Name] } = { resource, what };
   const names = isNamespaced ? rest.slice(1) : rest;
-  return {
-    resource,
-    ...(group !== undefined && { group }),
-    ...(namespace !== undefined && { namespace }),
-    ...(names.length > 0 && { name: names.join('/') }),
-    what,
-  };
+  if (group !== undefined) {
+    described.group = group;
+  }
+  if (isNamespaced && rest.length > 0) {
+    described.namespace = rest[0];
+  }
+  if (names.length > 0) {
+    described.name = names.join('/');
+  }
+  return described;
 }
 
 /**

@@ -35,7 +35,7 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
   };
   const all = { name: 'leftovers', takesAnyOrder: true, summarize: summarizeObject, add };
   const inspection = await inspectSummaries(reader, all, { ...readOptions, prefixes });
-  const results = collectors.map(collector => collector.result(time));
+  const results = await Promise.all(collectors.map(collector => collector.result(time)));
   const encrypted = results.map(result => result.encrypted).filter(({ count }) => count > 0);
   const terminating = results.flatMap(result => result.terminating);
   const reading = unavailableApis(reader, terminating.length > 0 ? registries : [], { signal: options.signal });

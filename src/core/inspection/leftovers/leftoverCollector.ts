@@ -1,5 +1,6 @@
 import { latin1FromBytes, textFromBytes } from '../../base/bytes';
 import { BoundedMap } from '../../base/collections';
+import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { timeAt } from '../../kubernetes/json';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
@@ -36,7 +37,7 @@ interface Candidate extends StoredObject {
 
 /** An object with owners that have not been read yet. */
 interface Dependent extends Omit<Candidate, 'key'> {
-  /** In Latin-1, which takes a third of the memory of an array. */
+  /** In Latin-1, because a string has less overhead than an array. */
   readonly key: string;
   readonly owners: readonly Owner[];
 }
@@ -46,6 +47,8 @@ interface Deleted extends Candidate {
   /** Milliseconds since 1970. */
   readonly since: number;
 }
+
+type CollectedLeftovers = Pick<LeftoverReport, 'leftovers' | 'terminating' | 'encrypted' | 'isEachChecked'>;
 
 type Terminating = Pick<TerminatingNamespace, 'name' | 'key' | 'since' | 'finalizers' | 'messages'>;
 
@@ -133,7 +136,7 @@ export class LeftoverCollector {
   }
 
   /** @param time as in `LeftoverOptions`. */
-  result(time = this.newest): Pick<LeftoverReport, 'leftovers' | 'terminating' | 'encrypted' | 'isEachChecked'> {
+  async result(time = this.newest): Promise<CollectedLeftovers> {
     const isStuck = (since: number) => time - since > usualDeletion;
     const waiting = new Map([...this.terminating.keys()].map(name => [name, new LeftoverGroups('stuckDeletion')]));
     for (const { finalizers, since, ...object } of this.deleted.filter(each => this.hasPlace(each))) {
@@ -144,11 +147,11 @@ export class LeftoverCollector {
         this.report('stuckDeletion', finalizers, object);
       }
     }
-    this.forgetOwned();
     const groups = new Set([...this.definitions.keys()].map(name => name.slice(name.indexOf('.') + 1)));
     for (const { owners, key, resource, namespace } of this.dependents) {
-      const object = { key: keyFrom(key), resource, namespace };
-      if (this.hasPlace(object) && owners.every(owner => isStoredHere(owner, groups))) {
+      await yieldIfDue();
+      const object = !this.hasOwner(owners) && { key: keyFrom(key), resource, namespace };
+      if (object && this.hasPlace(object) && owners.every(owner => isStoredHere(owner, groups))) {
         this.report('ownerGone', owners[0]?.kind ?? '', object);
       }
     }

@@ -1,5 +1,6 @@
 /** What a search for leftovers learns from a single value, which anybody may have written. */
 
+import { hexDigit } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import { nearRequestLimit } from '../../health/thresholds';
 import type { Summary } from '../../keyspace/cache/cachedPage';
@@ -140,6 +141,15 @@ function textsIn(values: readonly (JsonValue | undefined)[]): readonly string[] 
  * version 4): one of a million others is the same with a probability of 1 in 280 million, and that would only hide a leftover.
  */
 function shortUid(uid: string): number {
-  const bits = Number.parseInt(uid.replaceAll('-', '').slice(0, 12), 16);
-  return Number.isNaN(bits) ? -1 : bits;
+  let bits = -1;
+  for (let at = 0, digits = 0; at < uid.length && digits < 12; at++) {
+    const digit = hexDigit(uid.charCodeAt(at));
+    if (digit !== undefined) {
+      bits = Math.max(0, bits) * 16 + digit;
+      digits++;
+    } else if (uid[at] !== '-') {
+      break;
+    }
+  }
+  return bits;
 }

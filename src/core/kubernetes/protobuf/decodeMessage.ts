@@ -254,7 +254,8 @@ class Decoder {
       const list = object[name] as JsonValue[];
       this.path.push(name, list.length);
       this.readElements(field, wire, list);
-      this.path.length -= 2;
+      this.path.pop();
+      this.path.pop();
     } else if (field.isInline && field.message) {
       const outerEnd = this.enter(wire);
       this.readFields(field.message, object);

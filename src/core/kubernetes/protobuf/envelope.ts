@@ -1,8 +1,9 @@
+import { startsWithBytes } from '../../base/bytes';
 import { type Problem, ProblemError } from '../problem';
 import { WireReader, wireType } from './wireReader';
 
 /** `k8s\0`. Every protobuf value of the API server begins with it (k8s.io/apimachinery, runtime/serializer/protobuf). */
-const magic = [0x6b, 0x38, 0x73, 0x00];
+const magic = Uint8Array.of(0x6b, 0x38, 0x73, 0x00);
 
 /** The envelope that the API server writes around each object: runtime.Unknown. */
 export interface Envelope {
@@ -16,7 +17,7 @@ export interface Envelope {
 }
 
 export function hasEnvelope(value: Uint8Array): boolean {
-  return magic.every((byte, index) => value[index] === byte);
+  return startsWithBytes(value, magic);
 }
 
 /**
@@ -64,7 +65,9 @@ function readField(reader: WireReader, envelope: { -readonly [Name in keyof Enve
   }
   const start = reader.lengthDelimited();
   if (number === 1) {
-    readTypeMeta(reader, start, envelope);
+    const { apiVersion = envelope.apiVersion, kind = envelope.kind } = typeMetaAt(reader.bytes, start, reader.position);
+    envelope.apiVersion = apiVersion;
+    envelope.kind = kind;
   } else if (number === 3 && reader.position > start) {
     // contentEncoding: nothing writes one, and its meaning is not specified.
     throw new ProblemError('badEnvelope', offset);
@@ -93,16 +96,38 @@ export function readerOfMessage(value: Uint8Array): WireReader {
   return reader;
 }
 
-function readTypeMeta(outer: WireReader, start: number, envelope: { apiVersion: string; kind: string }): void {
-  const reader = new WireReader(outer.bytes, start, outer.position);
+type TypeMeta = Partial<Pick<Envelope, 'apiVersion' | 'kind'>>;
+
+/** The last types, by their length in bytes. A cluster has few of them, and comparing one is faster than making its strings. */
+const recentTypes: ({ readonly bytes: Uint8Array; readonly type: TypeMeta } | undefined)[] = Array.from({
+  length: 100,
+});
+
+function typeMetaAt(value: Uint8Array, start: number, end: number): TypeMeta {
+  const bytes = value.subarray(start, end);
+  const recent = recentTypes[bytes.length];
+  if (recent && startsWithBytes(bytes, recent.bytes)) {
+    return recent.type;
+  }
+  const type = readTypeMeta(new WireReader(value, start, end));
+  if (bytes.length < recentTypes.length) {
+    recentTypes[bytes.length] = { bytes: new Uint8Array(bytes), type };
+  }
+  return type;
+}
+
+function readTypeMeta(reader: WireReader): TypeMeta {
+  let apiVersion: string | undefined;
+  let kind: string | undefined;
   while (reader.hasMore) {
     const tag = reader.tag();
     if (tag === (1 << 3) + wireType.bytes) {
-      envelope.apiVersion = reader.text();
+      apiVersion = reader.text();
     } else if (tag === (2 << 3) + wireType.bytes) {
-      envelope.kind = reader.text();
+      kind = reader.text();
     } else {
       reader.skip(tag);
     }
   }
+  return { apiVersion, kind };
 }

@@ -33,36 +33,39 @@ class Walk {
     private readonly check: Check,
   ) {}
 
+  /** The wire types are numbers here, for the reason given at {@link isFieldSet}. */
   message({ fields }: MessageType, end: number, depth: number): boolean {
     const { reader } = this;
+    const { bytes } = reader;
+    let at = reader.position;
     let isGood = depth < maxDepth && ++this.messages < maxMessages;
-    while (isGood && this.skipShortStrings(fields, end)) {
-      const tag = reader.tag();
+    while (isGood && at + 1 < end) {
+      let tag = bytes[at++] as number;
+      if (tag >= 0x80) {
+        tag += ((bytes[at++] as number) - 1) << 7;
+      }
       const field = fields[tag >>> 3];
-      if (field === undefined) {
-        reader.skip(tag);
+      const length = bytes[at] as number;
+      // Most fields are short strings.
+      if ((tag & 7) === 2 && length < 0x80 && field !== undefined && field.type === 'string' && field.shape !== 'map') {
+        at += 1 + length;
       } else {
-        isGood = field.shape === 'map' ? this.entry(field, tag & 7, depth) : this.value(field, tag & 7, depth);
+        reader.position = at;
+        isGood = this.field(field, tag, depth);
+        at = reader.position;
       }
     }
-    return isGood && reader.position === end;
+    reader.position = at;
+    return isGood && at === end;
   }
 
-  /** Returns true if a different field follows. Most fields are such strings, with one byte each for tag and length. */
-  private skipShortStrings(fields: MessageType['fields'], end: number): boolean {
-    const { bytes } = this.reader;
-    let at = this.reader.position;
-    while (at + 1 < end) {
-      const tag = bytes[at] as number;
-      const length = bytes[at + 1] as number;
-      const field = (tag & 0x87) === 2 && length < 0x80 ? fields[tag >>> 3] : undefined;
-      if (field === undefined || field.type !== 'string' || field.shape === 'map') {
-        break;
-      }
-      at += 2 + length;
+  private field(field: FieldType | undefined, tag: number, depth: number): boolean {
+    if (field === undefined) {
+      this.reader.skip(tag);
+      // No field has the number 0, and only tags of up to two bytes were read completely.
+      return tag >= 8 && tag < 1 << 14;
     }
-    this.reader.position = at;
-    return at < end;
+    return field.shape === 'map' ? this.entry(field, tag & 7, depth) : this.value(field, tag & 7, depth);
   }
 
   private entry(field: FieldType, wire: number, depth: number): boolean {
