@@ -139,18 +139,15 @@ export class Change {
     count = 1,
     added: readonly string[] = [],
   ): void {
-    const isFull = this.effects.size >= maxEffects && !this.effects.has(`${kind} ${action} ${link}`);
-    const counted = isFull ? '*' : kind;
-    const id = `${counted} ${action} ${link}`;
+    const id = `${kind} ${action} ${link}`;
     const earlier = this.effects.get(id);
-    const [total, names] = [count + (earlier?.count ?? 0), earlier?.names?.concat(added) ?? added];
-    this.effects.set(id, {
-      kind: counted,
-      action,
-      link,
-      count: total,
-      ...(names.length === total && total <= maxNames && { names }),
-    });
+    if (!earlier && this.effects.size >= maxEffects && kind !== '*') {
+      this.count('*', action, link, count, added);
+      return;
+    }
+    const effect = { kind, action, link, count: count + (earlier?.count ?? 0) };
+    const names = earlier?.names?.concat(added) ?? added;
+    this.effects.set(id, names.length === effect.count && effect.count <= maxNames ? { ...effect, names } : effect);
   }
 
   finish(clock: StoryClock): Omit<StoryLine, 'harms'> {

@@ -63,16 +63,12 @@ export function takeObject(facts: StoryFacts, subject: Subject, write: Write): v
     takeTermination(facts, subject, write);
     return;
   }
-  const decoded = decodedIn(
-    value,
-    write.action === 'created' && place.what === 'pod' ? without.content : without.status,
-  );
+  const decoded = write.action === 'created' ? decodeCreated(place, value) : decodedIn(value, without.status);
   const [before, after] = [objectIn(old, without.status), wholeObject(decoded)];
   const object = after ?? before;
   const kind = kindOf(place, textAt(object, 'kind'));
-  const [id = '', root = ''] = [{ ...place, kind }, rootOf(place, kind, object)].map(each =>
-    idOf(place.registry, each),
-  );
+  const id = idOf(place.registry, { kind, namespace: place.namespace, name: place.name });
+  const root = idOf(place.registry, rootOf(place, kind, object));
   const seen = { facts, subject, place, write, kind, id, root, before, after, object };
   const isRequested = fieldAt(after, ['metadata', 'deletionTimestamp']) !== undefined;
   if (isDerived(seen)) {
@@ -89,6 +85,15 @@ export function takeObject(facts: StoryFacts, subject: Subject, write: Write): v
   }
   subject.changedAt = facts.momentOf(write);
   observe(facts, subject, write, root);
+}
+
+/** Most new objects are only counted, for which their metadata is enough. {@link open} reads the rest of the others. */
+function decodeCreated({ what, resource }: Place, value: Uint8Array | undefined): DecodedValue | undefined {
+  if (what === 'pod') {
+    return decodedIn(value, without.content);
+  }
+  const part = resource === 'apiservices' ? undefined : decodedIn(value, without.content, 'structure');
+  return part && !part.problem ? part : decodedIn(value, without.status);
 }
 
 /** Returns true for objects that only mirror others. Anybody can set an owner or a label, so only the usual resources count. */
@@ -142,7 +147,13 @@ function follow(seen: ObjectWrite, change: Change, action: Write['action']): Cha
 
 function open(seen: ObjectWrite, group: string, opening: Opening): Change {
   const { facts, subject, write, kind, root, before, after } = seen;
-  const whole = () => ({ ...opening, kind, root, traits: traitsOf(kind, before, after) });
+  const isPartial = write.action === 'created' && seen.place.what !== 'pod';
+  const whole = () => ({
+    ...opening,
+    kind,
+    root,
+    traits: traitsOf(kind, before, isPartial ? objectIn(write.value(), without.status) : after),
+  });
   return facts.open(subject, write, group, whole, kind);
 }
 

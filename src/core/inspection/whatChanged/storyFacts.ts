@@ -25,8 +25,11 @@ export type Place = RegistryKey & { readonly name: string; readonly registry: st
 /** Returns undefined for a key outside of Kubernetes. */
 export function placeOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Place | undefined {
   const described = describeGroupedKey(key, etcdPrefixes);
-  const registry = (described && registryOfKey(key, etcdPrefixes)) ?? '';
-  return described && { ...described, name: described.name ?? described.resource, registry };
+  if (!described) {
+    return undefined;
+  }
+  const { resource, group, namespace, name = resource, what } = described;
+  return { resource, group, namespace, name, what, registry: registryOfKey(key, etcdPrefixes) ?? '' };
 }
 
 /** A key, with what its earlier writes have shown. */

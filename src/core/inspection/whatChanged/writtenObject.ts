@@ -6,6 +6,7 @@ import { equalJson, fieldAt, type JsonObject, type JsonValue, listAt, objectAt, 
 import { ProblemError } from '../../kubernetes/problem';
 import { managedFieldsBytes, type OmitsField } from '../../kubernetes/protobuf/decodeMessage';
 import { hasEnvelope, readerOfMessage } from '../../kubernetes/protobuf/envelope';
+import type { Check } from '../../kubernetes/protobuf/isIntact';
 import { type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
 import { wholeObject } from '../../kubernetes/secrets/shownValue';
 
@@ -22,8 +23,8 @@ export const without = {
   content: (name, depth) => name === 'fieldsV1' || (depth === 1 && name !== 'metadata'),
 } satisfies Record<string, OmitsField>;
 
-export function decodedIn(value: Uint8Array | undefined, omits: OmitsField): DecodedValue | undefined {
-  return value && value.length <= maxDecoded ? decodePartly(value, omits) : undefined;
+export function decodedIn(value: Uint8Array | undefined, omits: OmitsField, check?: Check): DecodedValue | undefined {
+  return value && value.length <= maxDecoded ? decodePartly(value, omits, check) : undefined;
 }
 
 /** Returns undefined for a value that is missing, encrypted, or no object. */
