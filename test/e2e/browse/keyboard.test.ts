@@ -27,6 +27,7 @@ describe('an etcd without Kubernetes, by keyboard', () => {
       await put(`/config/${name}`, 'host: db\nport: 1\n');
     }
     await put('/other', '');
+    await put('/app/service', 'port: 1\nhost: needle\n');
   });
   after(async () => {
     store?.close();
@@ -132,7 +133,7 @@ describe('an etcd without Kubernetes, by keyboard', () => {
     const key = '/app/service';
     const storedText = async (name: string) =>
       Buffer.from((await store.get(bytesFromText(name)))?.value ?? []).toString();
-    await put(key, 'port: 1\nhost: needle\n');
+
     await runCommand(page, 'etcd: Search Values…');
     await enterText(page, 'needle');
     const results = page.locator('.pane', { has: page.getByText('Search Results') });

@@ -64,6 +64,8 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
     this.update();
     if (search) {
       await vscode.commands.executeCommand(`${views.search}.focus`);
+      // The Keyspace tree takes the focus back if it is refreshed at that moment: see `update`.
+      await vscode.commands.executeCommand(`${views.search}.focus`);
     }
   }
 
