@@ -100,6 +100,15 @@ describe('the deletions in a log', () => {
     assert.match(text, /Deleted Events, leases and other keys that expire: 1\./);
   });
 
+  it('goes back to the deletion of a namespace, not to an earlier one in it', async () => {
+    const [pod, namespace] = ['/registry/pods/shop/old', '/registry/namespaces/shop'];
+    const history = new History().put(namespace).put(pod).delete(pod).put('/registry/namespaces/blog');
+    const { timeline } = await viewOf(history.put(namespace).delete(namespace));
+    const requests = [{ key: bytesFromText(namespace), revision: 6n, removedAt: 7n, time: start }];
+    const content = { name: '', timeline, estimates: '', isPartial: false, limits: [], requests, files: ['copy'] };
+    assert.match(markdownOfReport(logActivityView(content)), /snapshot rebuild .*--at 5\b/);
+  });
+
   it('names directories outside of Kubernetes', async () => {
     const history = new History();
     for (let count = 0; count < 10; count++) {

@@ -88,12 +88,20 @@ export function logActivityView(content: LogActivityContent): ReportView {
   const groups = groupsOf(lost);
   const requestOf = (keys: readonly LostKey[]) =>
     content.requests?.find(request => keys.some(({ key }) => equalBytes(key, request.key)));
+  // A Pod that a rollout has replaced an hour earlier must not take the whole cluster back by an hour.
+  const lostTogether = (keys: readonly LostKey[]) => {
+    const request = requestOf(keys.filter(({ isNamespace }) => isNamespace));
+    const chosen = keys.filter(({ revision, what }) =>
+      request ? revision >= request.revision : what !== 'pods' && what !== 'replicasets.apps',
+    );
+    return chosen.length > 0 ? chosen : keys;
+  };
   const rows = groups.slice(0, maxGroups).map(({ name, keys }) => {
-    const sorted = keys.toSorted((a, b) => Number(a.revision - b.revision));
+    const sorted = lostTogether(keys).toSorted((a, b) => Number(a.revision - b.revision));
     return [
       [{ code: name }],
       [numberText(keys.length)],
-      [revisionText(revisionBefore(keys, content.requests), sorted[0]?.isEstimate ?? false)],
+      [revisionText(revisionBefore(sorted, content.requests), sorted[0]?.isEstimate ?? false)],
       [utcSpanText(timeOf(sorted, known))],
       [contentsOf(keys)],
     ];
@@ -152,7 +160,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
     .slice(0, maxNamespaces)
     .map(({ name, keys }) => ({
       name: l10n.t('The deletions in {0}', name),
-      revision: revisionBefore(keys, content.requests),
+      revision: revisionBefore(lostTogether(keys), content.requests),
     }))
     .filter(({ revision }, index, all) => all.findIndex(each => each.revision === revision) === index);
   const who = requested.length > 0 ? [l10n.t('Only the audit log of the API server records by whom.')] : [];
