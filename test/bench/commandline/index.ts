@@ -1,5 +1,5 @@
 /**
- * How long commands take as processes, beside an empty Node.js and etcdctl.
+ * How long the command line takes to list a million keys, beside etcdctl.
  *
  *   npm run bench -- commandline [keys] [--beside FOLDER]
  */
@@ -21,12 +21,6 @@ export async function run(args: readonly string[]): Promise<void> {
       aim,
       run: build =>
         timeOf(process.execPath, join(build, 'dist/etcdscope.mjs'), '--endpoints', endpoint, ...command.split(' ')),
-    });
-    await compare({
-      bench: 'commandline',
-      rounds: 21,
-      rival: { name: 'an empty Node.js', run: () => timeOf(process.execPath, '-e', '') },
-      works: [own('get /registry/poda0/ns-0/object-0', { ratio: 3 }), own('--version')],
     });
     const allKeys = ['--endpoints', endpoint, '--command-timeout=120s', 'get', '--prefix', '--keys-only', '/registry/'];
     await compare({
