@@ -162,6 +162,7 @@ export function linkText(link: Link): string {
     selected: l10n.t('The Service selects the Pods of this workload.'),
     rights: l10n.t('It grants rights to the service account of the Pods.'),
     controller: l10n.t('It grants rights to the controller that has not acted since.'),
+    stopped: l10n.t('Its holder must act on these Pods, and has probably stopped.'),
     admission: l10n.t('It checks or changes each new Pod.'),
     preemptor: l10n.t('The scheduler has removed the Pods for one with a higher priority.'),
     room: l10n.t('It takes room on the nodes or in the quota, which the Pods then lacked.'),
@@ -202,7 +203,7 @@ export function routineTexts({ routine, routineKinds: { unread }, isDifference }
   return [
     ...(routine > 0 ? [l10n.t('Routine, such as Leases, Events and status: {0}.', numberText(routine - unread))] : []),
     ...(routine > 0 && isDifference
-      ? [l10n.t('An object that was deleted and restored between the two states also counts as routine.')]
+      ? [l10n.t('An object that was deleted and restored unchanged between the two states also counts as routine.')]
       : []),
     ...(unread > 0 ? [l10n.t('Not classified, because the earlier value is missing: {0}.', numberText(unread))] : []),
   ];

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { whatChangedCapability } from '../../../src/capabilities/history/whatChanged/whatChangedCapability';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
+import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { sourceOver } from '../../support/sources';
@@ -31,6 +32,24 @@ describe('the story of a cluster @anyEtcd', () => {
       assert.match(story, /before revision 3 is compacted/);
       assert.match(story, new RegExp(`/config/mode: slow → fast.+/services/a was deleted; its lease ${lease}`, 's'));
       assert.match(await storyOf('3h'), /The known history begins later.+slow → fast/s);
+    } finally {
+      store.close();
+    }
+  });
+
+  it('says so if a compaction takes the objects away while they are read', async () => {
+    const store = await openEtcd({ endpoints: etcd.endpoints });
+    try {
+      const focus = bytesFromText('/registry/configmaps/shop/a');
+      await store.put(focus, bytesFromText('{}'));
+      assert.equal((await whatChanged(store, { focus })).gap, undefined);
+      const readWrites = store.readWrites.bind(store);
+      store.readWrites = async (...args) => {
+        const read = await readWrites(...args);
+        await etcd.etcdctl(['compact', String((await store.put(focus, bytesFromText('{}'))).revision)]);
+        return read;
+      };
+      assert.equal((await whatChanged(store, { focus })).gap, 'overtaken');
     } finally {
       store.close();
     }

@@ -336,6 +336,7 @@ export function gapTexts({
       isDifference || source.isKine
         ? l10n.t('There were too many changes to read all of them. Choose a prefix.')
         : l10n.t('There were too many writes to read all of them. Choose a shorter span, or open a write-ahead log.'),
+    overtaken: l10n.t('The history was compacted while it was being read, so causes can be missing. Try again.'),
     unconfirmed: l10n.t('The server did not confirm that it has sent all writes.'),
   };
   const other = gap && gap !== 'compacted' ? [others[gap]] : [];

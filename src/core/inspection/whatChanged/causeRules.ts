@@ -261,6 +261,10 @@ export const rules: readonly Rule[] = [
   rule('rights', 45, /Role(Binding)?$/, failing, isGone, isInReach, ({ traits }) => !traits.subjects),
   rule('controller', 78, /^(ClusterRole|ClusterRoleBinding|ServiceAccount)$/, /^(notCreated|unschedulable|noEndpoints|waiting)$/, isAltered, isOfController),
 
+  // A stopped controller leaves no message.
+  rule('stopped', 84, /^Lease$/, /^notCreated$/, isSilent('kube-controller-manager')),
+  rule('stopped', 84, /^Lease$/, /^unschedulable$/, isSilent('kube-scheduler')),
+
   // The network.
   rule('selects', 64, /^NetworkPolicy$/, failing, isInNamespace, either(isImposed, isGone), isRestricting, selectsPod),
   rule('network', 44, /NetworkPolicy$/, failing, either(isImposed, isGone), isRestricting, either(isInReach, ({ cause }, { hosts }) => [...hosts].some(host => host.endsWith(`.${cause.object?.namespace}`)))),
@@ -279,6 +283,11 @@ export const rules: readonly Rule[] = [
 
   rule('nearby', 5, /^(?!Event$)/, any, isInReach, not(was(/^failed$/))),
 ];
+
+function isSilent(name: string): Condition {
+  return ({ cause: { action, object } }, { messages }) =>
+    action === 'silent' && object?.namespace === 'kube-system' && object.name === name && messages.length === 0;
+}
 
 /** Returns true if the Pod asks for a label that was changed on the node. */
 function selectsByLabel(change: Change, { state }: Dependent): boolean {

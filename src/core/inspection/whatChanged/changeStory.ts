@@ -142,6 +142,7 @@ export type Link =
   | 'selected'
   | 'rights'
   | 'controller'
+  | 'stopped'
   | 'admission'
   | 'preemptor'
   | 'room'

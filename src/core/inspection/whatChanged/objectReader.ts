@@ -13,6 +13,8 @@ const maxListed = 500;
 
 /** Reads the objects around a harm. What is compacted or not permitted is treated as unknown, because the story is of use without it. */
 export class ObjectReader {
+  /** The newest revision that could not be read because of a compaction; 0n if there is none. */
+  compacted = 0n;
   private readonly lists = new RecentMap<string, readonly JsonObject[]>(20);
 
   constructor(
@@ -44,6 +46,11 @@ export class ObjectReader {
     try {
       return (await this.reader.range(request, { signal: this.signal })).keyValues.map(({ value }) => value);
     } catch (error) {
+      const { revision = 0n } = request;
+      if (hasCode(error, 'revision.compacted') && revision > this.compacted) {
+        this.compacted = revision;
+      }
+
       if (hasCode(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied')) {
         return undefined;
       }

@@ -3,7 +3,7 @@
  * compacts every five minutes, and people are paged after ten.
  */
 
-import { bytesFromText, latin1FromBytes } from '../../base/bytes';
+import { bytesFromText, equalBytes, latin1FromBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
 import type { Write } from '../../keyspace/history/writeHistory';
@@ -164,6 +164,19 @@ function followControllers({ changes, reached }: StoryFacts): void {
   }
 }
 
+/** Milliseconds. A leader renews its Lease every two seconds. A much older one can remain from before leader election was turned off. */
+const [minSilence, maxSilence] = [60_000, 24 * 3600_000];
+
+/** Records that a part of the control plane has stopped, if its last renewals are compacted. */
+function takeLeader(facts: StoryFacts, place: Place, write: Write): void {
+  const time = renewalTime(write);
+  const silence = (facts.clock.now() ?? Number.NaN) - (time ?? Number.NaN);
+  const isKnown = facts.changes.some(({ cause }) => cause.action === 'silent' && equalBytes(cause.key, write.key));
+  if (silence > minSilence && silence < maxSilence && !isKnown) {
+    facts.record(place, write, { action: 'silent', time, silence, isRecorded: true });
+  }
+}
+
 const maxPending = 5000;
 
 /** Notes the harm in one object. Returns the latest time at which somebody may have changed it. */
@@ -186,6 +199,9 @@ function takeState(
   };
   if (place.what === 'lease') {
     facts.clock.sawTime(/^kube-(node-lease|system)$/.test(place.namespace ?? '') ? renewalTime(write) : undefined);
+    if (place.namespace === 'kube-system' && /^kube-(controller-manager|scheduler)$/.test(place.name)) {
+      pending.push(() => takeLeader(facts, place, write));
+    }
     return undefined;
   }
   if (place.what === 'event') {

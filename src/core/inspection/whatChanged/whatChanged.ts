@@ -95,6 +95,9 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const wanted = harms.filter(isWanted).sort((a, b) => weight(b) - weight(a));
   return {
     ...read,
+    ...(objects.compacted > 0n &&
+      objects.compacted >= read.since &&
+      !facts.isDifference && { gap: 'overtaken' as const }),
     harms: wanted.slice(0, maxListed).map(harm => ({ ...harmOf(harm), isExplained: explained.has(harm) })),
     omittedHarms:
       Math.max(0, wanted.length - maxListed) + found.slice(maxExplained).filter(isWanted).length + facts.prunedHarms,

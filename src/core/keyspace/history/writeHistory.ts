@@ -30,8 +30,8 @@ export interface ReadWrites {
   /** The revision at which reading began. It is later than requested if the history was compacted, or if a limit was reached. */
   readonly since: bigint;
   readonly until: bigint;
-  /** Why writes of the requested span can be missing. */
-  readonly gap?: 'compacted' | 'limit' | 'unconfirmed' | undefined;
+  /** Why writes of the requested span can be missing. `overtaken` means that a compaction came during the read. */
+  readonly gap?: 'compacted' | 'limit' | 'overtaken' | 'unconfirmed' | undefined;
 }
 
 /** A source of writes: the history of a cluster or a snapshot, a write-ahead log, or the difference of two keyspaces. Its keys are those of the later one. */

@@ -334,6 +334,20 @@ describe('the story of an invented incident', () => {
     );
   });
 
+  it('blames a controller manager that stopped before the history begins, not the change that it has missed', async () => {
+    const spec = { renewTime: cluster.time() };
+    cluster.create(`/registry/leases/kube-system/${controller}`, controller, { kind: 'Lease', spec });
+    cluster.wait(90);
+    const { until: since } = await whatChanged(cluster);
+    cluster.wait(2);
+    cluster.edit(web, 'kubectl-set', ({ metadata, spec }) => {
+      Object.assign(metadata, { generation: 99 });
+      Object.assign(spec.template.spec.containers[0], { image: 'web:2' });
+    });
+    const lines = await story({ since, focus: Buffer.from(web), registries: ['/registry'] });
+    assert.match(lines[0] ?? '', /^Lease kube-system\/kube-controller-manager was not renewed.*Likely cause/);
+  });
+
   it('counts a habit, and does not hide a different change of the same object in it', async () => {
     for (let round = 0; round < 8; round++) {
       cluster.edit(web, 'keda', ({ spec }) => Object.assign(spec, { replicas: 5 + (round % 2) }));
