@@ -197,10 +197,13 @@ function verdictOf(diagnosis: Diagnosis): Verdict {
   const alarms = hasLogs && l10n.t('A log need not show an alarm: check with etcdctl alarm list.');
   const missing = hasLogs
     ? unseen.length > 0 && l10n.t('Nothing shows the state of {0}.', namesOfMembers(unseen))
-    : l10n.t('There is no log of etcd in it.');
+    : l10n.t('There is no log of etcd in it, so it is unknown whether etcd is running.');
   return goodIfSeen(
     isAllSeen,
-    { sentence, detail: `${state} ${l10n.t('This holds up to the end of the logs.')} ${alarms}` },
+    {
+      sentence,
+      detail: `${state} ${l10n.t('This holds up to the end of the logs. A killed process logs nothing: check that etcd is still running.')} ${alarms}`,
+    },
     {
       level: 'information',
       sentence: l10n.t('No fault found in this material'),

@@ -34,6 +34,8 @@ export interface RevisionRow extends ConnectionKey {
   readonly written: SourcedRevision;
   /** The value that this write replaced or deleted, if it can still be read. */
   readonly previous: SourcedRevision | undefined;
+  /** True if the revision before it is a deletion, although this write has not created the key. */
+  readonly lacksCreation?: true;
   /** Added after the row is visible. */
   details?: RevisionDetails;
   /** When it was written, if that is known and the value does not show it. Added with the details. */
@@ -51,7 +53,17 @@ export function revisionRows(
     const before = revisions[index - 1];
     const previous = before?.type === 'put' && !before.isValueMissing ? before : undefined;
     const { connectionId, readRevision: revision } = written;
-    return { kind: 'revision', connectionId, subjectId, key, revision, written, previous };
+    const lacksCreation = before?.type === 'delete' && written.version > 1n;
+    return {
+      kind: 'revision',
+      connectionId,
+      subjectId,
+      key,
+      revision,
+      written,
+      previous,
+      ...(lacksCreation && { lacksCreation }),
+    };
   });
   return rows.reverse();
 }
@@ -117,6 +129,9 @@ export function foldStatus(rows: readonly RevisionRow[]): ReadonlyMap<RevisionRo
 /** Returns what a write has changed, in one line: its value, and its lease. Empty if its value is unknown. */
 export function rowWords(row: RevisionRow, change = row.details?.change, isShort = false): string {
   const { written, previous, details } = row;
+  if (row.lacksCreation) {
+    return l10n.t('created again and changed; these writes are missing');
+  }
   const [had, has] = [previous?.lease ?? written.lease, written.lease];
   const lease =
     had === has || written.type === 'delete'

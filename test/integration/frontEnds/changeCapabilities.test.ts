@@ -223,6 +223,8 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
     await change('restore', { key: '/app/1', prefix: true });
     assert.equal(await text('/app/10'), 'value 10');
     assert.match(await refusal('restore', { key: '/never' }), /No such key was deleted/);
+    await etcd.etcdctl(['compact', String(await revision())]);
+    assert.match(await refusal('restore', { key: '/never' }), /For an earlier deletion.*--from/);
   });
 
   it('restore an earlier revision, and leave newer keys alone', async () => {

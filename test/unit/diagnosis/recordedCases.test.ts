@@ -38,7 +38,7 @@ describe('the diagnosis of recorded cases', () => {
   });
 
   it('is green only if it has seen every member', async () => {
-    assert.match(await reportOf('case-31'), /✓ No fault found/);
+    assert.match(await reportOf('case-31'), /✓ No fault found\n.*A killed process logs nothing/);
     assert.match(
       await reportOf('case-18'),
       /No fault found in this material\n.*Nothing shows the state of node\d, node\d/,

@@ -5,6 +5,7 @@ import {
   isStatusRow,
   type RevisionRow,
   revisionRows,
+  rowWords,
   type SourcedRevision,
 } from '../../../src/capabilities/history/revisionRow';
 import { bytesFromText } from '../../../src/core/base/bytes';
@@ -30,6 +31,14 @@ describe('the rows of a history', () => {
         [2n, undefined, 5n],
       ],
     );
+  });
+
+  it('say that writes are missing between a deletion and a later change', () => {
+    const [row = assert.fail()] = revisionRows(target, [
+      written('delete', 8n),
+      { ...written('put', 20n), version: 3n },
+    ]);
+    assert.match(rowWords(row), /writes are missing/);
   });
 
   it('are written from other targets', () => {

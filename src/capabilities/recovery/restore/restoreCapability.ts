@@ -126,12 +126,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       return choice;
     }
     if (!first) {
-      const reason = searchedHistory
-        ? l10n.t(
-            'No such key was deleted since revision {0} and is still missing. To restore former values, specify a revision.',
-            String(searchedHistory.since),
-          )
-        : l10n.t('The source has no such keys that the cluster lacks or has changed.');
+      const reason = nothingText(searchedHistory?.since, count);
       const gaps = [...notes, ...(await corruptionLines(source))];
       // If the cluster does not have the keys either, or the source can lack them, the request has failed.
       const hasFailed = count === 0 || gaps.some(Boolean);
@@ -240,4 +235,24 @@ function withCheck(cluster: ChangedCluster, change: KeysRestoration, delay: numb
         return check ? { ...outcome, level, sentence: `${outcome.sentence} ${check.sentence}` } : outcome;
       }),
   };
+}
+
+/**
+ * Returns why nothing can be restored.
+ * @param since The revision from which the history was searched; undefined if states were compared.
+ * @param existing The number of such keys in the cluster.
+ */
+function nothingText(since: bigint | undefined, existing: number): string {
+  if (since === undefined) {
+    return l10n.t('The source has no such keys that the cluster lacks or has changed.');
+  }
+  return existing === 0 && since > 1n
+    ? l10n.t(
+        'No such key was deleted since revision {0}. For an earlier deletion, restore from a snapshot or a write-ahead log (--from).',
+        String(since),
+      )
+    : l10n.t(
+        'No such key was deleted since revision {0} and is still missing. To restore former values, specify a revision.',
+        String(since),
+      );
 }

@@ -166,8 +166,8 @@ function verdictOf(content: DeletedContent): ReportView['verdict'] {
   const { rows, sources, isPartlyHeld } = content;
   const [own] = sources;
   // Rounded up, because the seconds are not shown.
-  const since =
-    own?.since === undefined ? l10n.t('the last compaction') : momentText(Math.ceil(own.since / 60_000) * 60_000);
+  const minute = Math.ceil((own?.since ?? Number.NaN) / 60_000) * 60_000;
+  const since = minute <= Date.now() ? momentText(minute) : l10n.t('the last compaction');
   const found = countOf(rows.filter(({ source }) => isOfCluster(source)));
   if (found > 0) {
     const isHeld = !isPartlyHeld && rows.some(({ source }) => source.kind === 'cluster');
