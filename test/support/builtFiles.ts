@@ -11,7 +11,7 @@ export type Outputs = Readonly<
     {
       readonly imports: readonly { readonly path: string; readonly kind: string; readonly external?: true }[];
       readonly entryPoint?: string;
-readonly inputs: Readonly<Record<string, unknown>>;
+      readonly inputs: Readonly<Record<string, unknown>>;
     }
   >
 >;

@@ -147,14 +147,16 @@ describe('the package that users install', () => {
   });
 
   it('loads less than 1.6 MB to get a key', () => {
-const outputs = readOutputs();
-const entries = /^src\/(cli\/program|core\/etcd\/index|capabilities\/(browse|search)\/index)\.ts/;
-const loaded = Object.keys(outputs).filter(name => entries.test(outputs[name]?.entryPoint ?? '')).flatMap(name => loadedWith(outputs, name));
-const size = files.filter(({ name }) => loaded.includes(name)).reduce((sum, file) => sum + file.size, 0);
-assert.ok(size > 0 && size < 1600 * kilobyte, `${size} bytes`);
-});
+    const outputs = readOutputs();
+    const entries = /^src\/(cli\/program|core\/etcd\/index|capabilities\/(browse|search)\/index)\.ts/;
+    const loaded = Object.keys(outputs)
+      .filter(name => entries.test(outputs[name]?.entryPoint ?? ''))
+      .flatMap(name => loadedWith(outputs, name));
+    const size = files.filter(({ name }) => loaded.includes(name)).reduce((sum, file) => sum + file.size, 0);
+    assert.ok(size > 0 && size < 1600 * kilobyte, `${size} bytes`);
+  });
 
-it('has at most 100 JavaScript files', () => {
+  it('has at most 100 JavaScript files', () => {
     const count = files.filter(({ name }) => /\.[cm]?js$/.test(name)).length;
     assert.ok(count <= 100, `${count} files`);
   });

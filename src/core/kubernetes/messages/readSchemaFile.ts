@@ -55,7 +55,7 @@ async function readDescriptorSet(path: string) {
 
 async function readProtoFiles(first: string) {
   const { protobuf, descriptorsOf } = await import('./protoDescriptors');
-const root: Root = new protobuf.Root();
+  const root: Root = new protobuf.Root();
   // Both grow while they are read.
   const paths = new Set([first]);
   const missingImports = new Set<string>();
