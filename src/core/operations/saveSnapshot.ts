@@ -85,6 +85,8 @@ export async function saveSnapshot(
   return new Saving(store.memberAccess, endpoint, fullPath(path), options).run();
 }
 
+/** A gigabyte comes in 30,000 chunks, and listeners format a text for each report. */
+const maxProgressReports = 1000;
 /** The share of a disk that stays free. */
 const reservedShare = 0.02;
 
@@ -164,7 +166,7 @@ class Saving {
     const { signal, onProgress, silentMilliseconds = defaultSilentMilliseconds } = this.options;
     const digest = new SnapshotDigest();
     const writer = new BlockWriter(file);
-    let done = 0;
+    let [done, nextProgress] = [0, 0];
     let total: number | undefined;
     for await (const chunk of this.access.snapshot(this.endpoint, { silentMilliseconds, signal })) {
       const { bytes, remaining } = chunk;
@@ -178,7 +180,10 @@ class Saving {
       }
       digest.update(bytes);
       await writer.add(bytes);
-      onProgress?.({ step: 'receive', done: Math.min(done, total), total });
+      if (done >= Math.min(nextProgress, total)) {
+        nextProgress = done + total / maxProgressReports;
+        onProgress?.({ step: 'receive', done: Math.min(done, total), total });
+      }
     }
     await writer.end();
     const verified = digest.finish();

@@ -79,7 +79,7 @@ export class EditCheck implements Disposable {
       return;
     }
     if (isFirst && this.parts.bases.baseOf(id)?.facts?.form) {
-      // The thread takes about as long to start as the pause.
+      // The thread can then start during the pause.
       void prepareValidation();
     }
     const timer = setTimeout(() => {
