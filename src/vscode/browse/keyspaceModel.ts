@@ -163,7 +163,7 @@ export class KeyspaceModel implements Disposable {
         }
       }
     }
-    const { otherRows } = await import('./rows');
+    const { otherRows } = await import('./otherRows');
     return otherRows({
       parent,
       error,

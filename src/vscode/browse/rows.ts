@@ -6,6 +6,6 @@ export { expiryNote } from './expiryNote';
 export { keyItem, keyTooltip, prefixItem, sortedByLabel } from './levelItem';
 export { locateRow, notFoundText } from './locateRow';
 export { conditionItem, extraItem, groupItem, problemItem } from './otherItems';
-export { otherRows, rowsOfScope } from './otherRows';
+export { rowsOfScope } from './otherRows';
 export { rereadTree } from './rereadTree';
 export { snapshotItem } from './snapshotItem';

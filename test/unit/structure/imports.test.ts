@@ -133,6 +133,7 @@ const loadedOnFirstUse = {
   'the size of activation': [
     'src/report/errors/errorSentences',
     'src/vscode/browse/levelPages',
+    'src/vscode/browse/otherRows',
     'src/vscode/browse/rows',
     'src/vscode/keys/unfinishedChanges',
     'src/vscode/shared/afterActivation',
