@@ -5,7 +5,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { activeEditor, save, waitForActiveTab, waitForDirty } from '../support/editor';
 import { useWorkbench } from '../support/journey';
-import { bell, dialog, dialogText, notificationTexts, pressDialogButton } from '../support/messages';
+import { bell, dialog, dialogText, pressDialogButton, waitForNotification } from '../support/messages';
 import { panelPage, waitForFit } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { acceptInput, enterText, quickInput, runCommand } from '../support/quickInput';
@@ -45,7 +45,8 @@ describe('an etcd without Kubernetes, by keyboard', () => {
   const waitForMessage = async (pattern: RegExp) => {
     const { page } = workbench();
     await bell(page).locator('.codicon-bell-dot').waitFor();
-    assert.ok((await notificationTexts(page)).some(text => pattern.test(text)));
+    // The dot does not say which message is new.
+    await waitForNotification(page, pattern);
     await bell(page).click();
   };
 

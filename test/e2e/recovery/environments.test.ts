@@ -4,7 +4,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { waitForActiveTab, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
-import { dialogText, notificationTexts, pressDialogButton } from '../support/messages';
+import { dialogText, pressDialogButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
@@ -89,7 +89,7 @@ describe('environments of an application', () => {
     await pressDialogButton(page, 'Copy');
     await enterText(page, 'production');
     await button('only-staging').waitFor({ state: 'detached' });
-    assert.ok((await notificationTexts(page)).some(each => each.includes('Copied 3 of 3 keys to production.')));
+    await waitForNotification(page, /Copied 3 of 3 keys to production\./);
     await screenshot('environments copied');
     const copied = await stores[1]?.get(bytesFromText('/shop/mail/smtp'));
     assert.equal(Buffer.from(copied?.value ?? []).toString(), values('staging')['mail/smtp']);
