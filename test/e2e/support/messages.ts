@@ -35,9 +35,15 @@ export async function notificationTexts(page: Page): Promise<string[]> {
 
 /** Waits for a message. VS Code closes the list of notifications if it is opened while it is empty. */
 export async function waitForNotification(page: Page, pattern: RegExp): Promise<void> {
-  await eventually(`the notification ${pattern}`, async () =>
-    assertSome(await notificationTexts(page), text => pattern.test(text)),
-  );
+  await eventually(`the notification ${pattern}`, async () => {
+    const texts = await notificationTexts(page);
+    const center = page.locator('.notifications-center.visible');
+    // A long list that is open keeps its position, so a new message is out of view until it opens again.
+    if (texts.length > 0 && !texts.some(text => pattern.test(text)) && (await center.isVisible())) {
+      await bell(page).dispatchEvent('click');
+    }
+    assertSome(texts, text => pattern.test(text));
+  });
 }
 
 export async function pressNotificationButton(toast: Locator, title: string): Promise<void> {
