@@ -8,7 +8,13 @@ import { startDemoEtcd } from '../support/demo/demoEtcd';
 import type { RunningEtcd } from '../support/etcd';
 import { activeEditor, save, typeOver, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
-import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
+import {
+  dialogText,
+  notificationTexts,
+  pressDialogButton,
+  pressNotificationButton,
+  waitForNotification,
+} from './support/messages';
 import { panelPage } from './support/panel';
 import { clickRow } from './support/pointer';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
@@ -78,6 +84,7 @@ describe('a reload of the window', function () {
     await screenshot('reload connections');
     await page.locator('.tab', { hasText: 'default' }).click();
     await page.getByRole('button', { name: 'Try Again' }).waitFor();
+    await waitForNotification(page, /^Connect to/);
     assert.deepEqual(await notificationTexts(page), ["Connect to 'closed' to open its keys."]);
     await screenshot('reload closed');
     assert.match((await treeRow(page, 'closed').textContent()) ?? '', /disconnected/);

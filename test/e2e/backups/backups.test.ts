@@ -9,7 +9,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { zipOf } from '../../support/zipOf';
 import { useWorkbench } from '../support/journey';
-import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from '../support/messages';
+import { dialogText, pressDialogButton, pressNotificationButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { pick } from '../support/quickInput';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
@@ -106,7 +106,7 @@ describe('a full backup with incremental ones after it', () => {
     await openViewContainer(page, 'Explorer');
     await chooseFromContextMenu(treeRow(page, full), 'Open Snapshot File…');
     await treeRow(page, full).filter({ hasText: 'revision 1,460' }).waitFor();
-    await notificationTexts(page);
+    await waitForNotification(page, /have later changes/);
     const message = page.locator('.notification-list-item').filter({ hasText: 'have later changes' });
     await pressNotificationButton(message, 'Open With Later Changes');
     await treeRow(page, 'Incr-00001461-00001461-1766380300.gz').filter({ hasText: 'revisions' }).waitFor();

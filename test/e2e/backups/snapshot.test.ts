@@ -8,7 +8,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 import { assertAccessible } from '../support/accessibility';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
-import { notificationTexts } from '../support/messages';
+import { notificationTexts, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
 import { pick } from '../support/quickInput';
@@ -88,6 +88,7 @@ describe('a snapshot file without a cluster', () => {
     await chooseFromContextMenu(treeRow(page, 'corrupted.db'), 'Open Snapshot File…');
     await treeRow(page, 'corrupted.db').filter({ hasText: 'corrupted: wrong digest · revision 1,460' }).waitFor();
     await screenshot('snapshot corrupted');
+    await waitForNotification(page, /SHA-256 digest/);
     const messages = (await notificationTexts(page)).filter(text => text.includes('corrupted.db'));
     assert.equal(messages.length, 1);
     assert.match(messages[0] ?? '', /does not match its SHA-256 digest/);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { Page } from 'playwright-core';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { useWorkbench } from '../support/journey';
-import { notificationTexts } from '../support/messages';
+import { waitForNotification } from '../support/messages';
 import { clickRow } from '../support/pointer';
 import { runCommand } from '../support/quickInput';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow, treeTexts } from '../support/tree';
@@ -65,7 +65,7 @@ describe('an outage', function () {
     await chooseFromContextMenu(treeRow(page, 'production'), 'Connect');
     await connectionRow(page, 'no quorum').waitFor({ timeout: timeToNotice });
     const warning = page.locator('.notification-list-item-message', { hasText: '1 of 3 voting members reachable' });
-    await notificationTexts(page);
+    await waitForNotification(page, /1 of 3 voting members reachable/);
     await warning.waitFor();
     assert.match((await warning.textContent()) ?? '', /member2, member3/);
     assert.deepEqual(

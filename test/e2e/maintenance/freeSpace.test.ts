@@ -2,7 +2,7 @@ import { openEtcd } from '../../../src/core/etcd';
 import { fillQuota, type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
-import { notificationTexts, pressDialogButton } from '../support/messages';
+import { pressDialogButton, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
 import { pick, runCommand } from '../support/quickInput';
 import { openViewContainer, treeRow } from '../support/tree';
@@ -62,7 +62,6 @@ describe('freeing space', () => {
     await pick(page, 'member');
     await screenshot('move leader question');
     await pressDialogButton(page, 'Move Leader');
-    await notificationTexts(page);
-    await page.locator('.notification-list-item-message', { hasText: /^member\d is the leader\.$/ }).waitFor();
+    await waitForNotification(page, /^member\d is the leader\.$/);
   });
 });
