@@ -1,8 +1,6 @@
 /** The messages of the KV service. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto and api/mvccpb/kv.proto. */
-
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
-import { keptBytes } from '../base/keptBytes';
 import type { KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import { decodeHeader, emptyHeader, type ResponseHeader } from './header';
 import {
@@ -292,12 +290,6 @@ function writeOperation(writer: BinaryWriter, operation: Operation): void {
   }
 }
 
-/** A scan keeps few of its keys, so they can share small pieces of memory. */
-function readScannedKey(reader: BinaryReader): Uint8Array {
-  const view = reader.bytes();
-  return keptBytes(view, 0, view.length);
-}
-
 /** Reads a field that is a KeyValue. With the reader of the whole response, because a reader for each key takes longer than its fields. */
 export function readKeyValue(reader: BinaryReader, readValue = readBytesToKeep): KeyValue {
   const keyValue = {
@@ -314,7 +306,7 @@ export function readKeyValue(reader: BinaryReader, readValue = readBytesToKeep):
     const [fieldNumber, wireType] = reader.tag();
     switch (fieldNumber) {
       case 1:
-        keyValue.key = readValue === readBytesToKeep ? readBytesToKeep(reader) : readScannedKey(reader);
+        keyValue.key = readBytesToKeep(reader);
         break;
       case 2:
         keyValue.createRevision = readInt64(reader);
