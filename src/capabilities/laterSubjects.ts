@@ -1,5 +1,5 @@
 /**
- * The subjects whose commands take much longer than loading them. They load together, because each target of `import()` takes one of the
+ * The subjects whose commands write, or read a whole keyspace. They load together, because each target of `import()` takes one of the
  * 100 files of the package, and the short commands start faster if more of those remain for shared code.
  */
 export * from './access';
