@@ -8,6 +8,9 @@ import { maxNesting, ProblemError } from './problem';
  * @throws {ProblemError} `badJson` or `tooDeep`, with the offset of the character in `text`.
  */
 export function parseJson(text: string): JsonValue {
+  if (text.length > maxUnscanned && isTooDeep(text)) {
+    return new JsonReader(text).read();
+  }
   try {
     const value = JSON.parse(text) as JsonValue;
     if (isExactAndShallow(value, 0)) {
@@ -32,6 +35,25 @@ const maxReadAgain = 256 * 1024;
 function positionIn(error: unknown): number | undefined {
   const position = error instanceof SyntaxError ? / at position (\d+)/.exec(error.message)?.[1] : undefined;
   return position === undefined ? undefined : Number(position);
+}
+
+/** Characters. The runtime builds every level of a text, so the depth of a longer one is checked first. */
+const maxUnscanned = 16 * 1024;
+
+function isTooDeep(text: string): boolean {
+  let [depth, isInString] = [0, false];
+  for (let at = 0; at < text.length && depth <= maxNesting; at++) {
+    const code = text.charCodeAt(at);
+    if (code === backslash) {
+      at++;
+    } else if (code === quote) {
+      isInString = !isInString;
+    } else if (!isInString) {
+      // Brackets and braces differ only in this bit.
+      depth += Number((code | 0x20) === 0x7b) - Number((code | 0x20) === closingBrace);
+    }
+  }
+  return depth > maxNesting;
 }
 
 /** Returns false if a number can have lost digits, or if the nesting exceeds the limit. */

@@ -83,6 +83,8 @@ describe('reading less of a value', function () {
     const nested = (depth: number) => `${'["]",'.repeat(depth)}1${']'.repeat(depth)}`;
     assert.deepEqual(parseJson(nested(maxNesting)), JSON.parse(nested(maxNesting)));
     assert.throws(() => parseJson(nested(maxNesting + 1)), { code: 'tooDeep' });
+    // A long text is refused before its end is read.
+    assert.throws(() => parseJson(`${nested(maxNesting + 1).padEnd(300_000)}x`), { code: 'tooDeep' });
   });
 
   it('reads simple YAML as the package does, with the same positions', () => {
