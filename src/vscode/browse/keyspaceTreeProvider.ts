@@ -27,6 +27,8 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   /** VS Code identifies a row by its object. */
   private readonly groups = new Map<string, GroupNode>();
   private readonly requests = new LevelRequests<TreeNode>(node => this.changes.fire(node));
+  /** The connections that were disconnected since VS Code last requested the top rows. It still takes their rows for expanded. */
+  private readonly justDisconnected = new Set<string>();
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
   /** VS Code forgets that a row is expanded if its parent changes, as when a first key beside `/registry/` makes `/` the top row. */
@@ -43,6 +45,13 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     this.disposables.add(model.onDidChange(node => this.changes.fire(node)));
     this.disposables.add(model.onDidChangeRows(rows => this.changes.fire([...rows])));
     this.disposables.add(plaintextSecrets.onDidChange(id => this.refresh(id)));
+    this.disposables.add(
+      this.connections.onDidChangeState(({ configuration, state }) =>
+        state.kind === 'disconnected'
+          ? this.justDisconnected.add(configuration.id)
+          : this.justDisconnected.delete(configuration.id),
+      ),
+    );
   }
 
   /** Renders the rows of a connection again, or all rows. */
@@ -60,8 +69,12 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
 
   private async rowsOf(node?: TreeNode): Promise<TreeNode[]> {
     if (!node) {
+      this.justDisconnected.clear();
       const above = this.connections.all.filter(isCluster).length < manyClusters ? [] : [allClusters];
       return [...above, ...new Set(this.model.roots().map(row => this.getParent(row) ?? row))];
+    }
+    if (this.isAfterDisconnect(node)) {
+      return [];
     }
     if (node.kind === 'prefix' && this.model.parent(node)?.kind === 'connection') {
       // A top row stands for a chain of directories, each of which can become a row.
@@ -82,6 +95,13 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     return node.kind === 'prefix'
       ? (await load()).sortedByLabel(rows, etcdPrefixesOf(this.connections, node.connectionId))
       : rows;
+  }
+
+  /** Returns true for a request that was on its way when the user disconnected. Listing its rows would connect again. */
+  private isAfterDisconnect({ kind, connectionId }: TreeNode): boolean {
+    return kind === 'connection'
+      ? this.justDisconnected.has(connectionId)
+      : this.connections.find(connectionId)?.state.kind === 'disconnected';
   }
 
   getParent(node: TreeNode): TreeNode | undefined {

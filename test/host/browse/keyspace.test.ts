@@ -3,6 +3,7 @@
  * selected one. The rows themselves are looked at in test/unit/browse and in the journeys of test/e2e.
  */
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import { keyText } from '../../../src/core/keyspace/keyText';
@@ -188,6 +189,22 @@ describe('keyspace', function () {
       },
     };
     assert.equal(await focusedRow(tree), focused);
+  });
+
+  it('stays disconnected, although VS Code was about to request rows', async () => {
+    const key = '/registry/pods/default/last';
+    await put(key);
+    for (const delay of [0, 2, 5, 10, 20]) {
+      await reveal(key);
+      // VS Code acts on a change at once only after a pause.
+      await sleep(500);
+      await vscode.commands.executeCommand(commands.refresh);
+      await sleep(delay);
+      await vscode.commands.executeCommand(commands.disconnect, { connectionId });
+      await sleep(500);
+      const folder = vscode.Uri.parse(`etcd://${connectionId}/`);
+      await assert.rejects(async () => vscode.workspace.fs.readDirectory(folder), /Connect to/, `after ${delay} ms`);
+    }
   });
 
   it('lists anew after a disconnect', async () => {
