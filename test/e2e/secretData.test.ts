@@ -7,7 +7,13 @@ import { storedKeys } from '../support/kubernetesA';
 import { assertAccessible } from './support/accessibility';
 import { activeEditor, waitForActiveTab, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
-import { dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from './support/messages';
+import {
+  dialogText,
+  notificationTexts,
+  pressDialogButton,
+  pressNotificationButton,
+  waitForNotification,
+} from './support/messages';
 import { panelPage, waitForFit } from './support/panel';
 import { enterText, runCommand } from './support/quickInput';
 import { openViewContainer, revealRow } from './support/tree';
@@ -52,8 +58,7 @@ describe('the data of a Secret beside the chat', function () {
     await openViewContainer(page, 'etcd');
     await revealRow(page, ['lab']);
     await openSecret('plain-opaque');
-    // The list opens only if there is a message.
-    await page.locator('.part.statusbar .codicon-bell-dot').waitFor();
+    await waitForNotification(page, /VS Code's chat can add text/);
     assert.equal((await chatNotices()).length, 1);
     await screenshot('chat notice');
   });
