@@ -4,7 +4,7 @@ import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import { currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Evidence } from '../../core/diagnosis/evidence';
-import type { CauseId, Finding } from '../../core/diagnosis/finding';
+import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
 import { idOf } from '../../core/diagnosis/findMembers';
 import type { Run } from '../../core/diagnosis/logs/run';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
@@ -27,7 +27,7 @@ import {
   type ReportView,
 } from '../../report/reportView';
 import { sentencesOf } from '../../report/sentences';
-import { goodIfSeen, type Verdict } from '../../report/verdict';
+import { goodIfSeen, type Level, type Verdict } from '../../report/verdict';
 import { type CauseText, type Words, wordsOf } from './causeText';
 import { directoriesOf, directorySection } from './directorySection';
 import { hostCauseTexts } from './hostCauseTexts';
@@ -78,13 +78,13 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
   const others = <Id extends string>(
     findings: readonly Finding<Id>[],
     texts: Readonly<Record<Id, (words: Words) => OtherText>>,
-    level: 'warning' | 'information',
+    level: (id: Id) => Level,
   ) =>
     findings.map((finding): ReportFinding => {
       const { title, advice } = texts[finding.id](wordsOf(diagnosis, finding));
-      const isVerdict = causes.length === 0 && finding === (symptoms[0] as Finding<string>);
+      const isVerdict = causes.length === 0 && finding === (worstSymptom(diagnosis) as Finding<string>);
       return {
-        level,
+        level: level(finding.id),
         title: isVerdict ? l10n.t('What shows it') : title,
         ...linesOf(finding),
         paragraphs: [{ text: [advice] }],
@@ -113,12 +113,18 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
   const isSlow = [...causes, ...symptoms].some(({ id }) => /slow|expensive|paused/.test(id));
   const sections: readonly (ReportSection | false | undefined)[] = [
     findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
-    symptoms.length > 0 && { title: l10n.t('Not Explained'), findings: others(symptoms, symptomTexts, 'warning') },
+    symptoms.length > 0 && {
+      title: l10n.t('Not Explained'),
+      findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
+    },
     ...directorySection(cluster),
     lanes && { title: l10n.t('Timeline'), lanes },
     isSlow && costSection(cluster, l10n.t('Slowest Ranges'), run => run.ranges),
     isSlow && costSection(cluster, l10n.t('Slowest Clients'), run => run.callers),
-    remarks.length > 0 && { title: l10n.t('Worth Knowing'), findings: others(remarks, remarkTexts, 'information') },
+    remarks.length > 0 && {
+      title: l10n.t('Worth Knowing'),
+      findings: others(remarks, remarkTexts, () => 'information'),
+    },
     unreadSection(diagnosis),
   ];
   const { size: length } = new Set(cluster.files.map(({ name }) => name));
@@ -166,9 +172,19 @@ function planAction(plan: NonNullable<Remedy['plan']>) {
   };
 }
 
+/** An outage is a failure, even if its cause is unknown. */
+function symptomLevel({ quorum }: Cluster, id: SymptomId): 'bad' | 'warning' {
+  return quorum !== 'kept' && ['member-down', 'not-running', 'no-leader'].includes(id) ? 'bad' : 'warning';
+}
+
+function worstSymptom({ cluster, symptoms }: Diagnosis): Finding<SymptomId> | undefined {
+  return symptoms.find(({ id }) => symptomLevel(cluster, id) === 'bad') ?? symptoms[0];
+}
+
 function verdictOf(diagnosis: Diagnosis): Verdict {
-  const { cluster, causes, symptoms, consequences, unread } = diagnosis;
-  const [[cause], [symptom]] = [causes, symptoms];
+  const { cluster, causes, consequences, unread } = diagnosis;
+  const [cause] = causes;
+  const symptom = worstSymptom(diagnosis);
   const state = quorumText(cluster);
   if (cause) {
     const more = causes.length > 1 && l10n.t('Further causes: {0}.', numberText(causes.length - 1));
@@ -185,7 +201,11 @@ function verdictOf(diagnosis: Diagnosis): Verdict {
     };
   }
   if (symptom) {
-    return { level: 'warning', sentence: symptomTexts[symptom.id](wordsOf(diagnosis, symptom)).title, detail: state };
+    return {
+      level: symptomLevel(cluster, symptom.id),
+      sentence: symptomTexts[symptom.id](wordsOf(diagnosis, symptom)).title,
+      detail: state,
+    };
   }
   const sentence = l10n.t('No fault found');
   const unseen = cluster.members.filter(member => cluster.states.get(member) !== 'serving');

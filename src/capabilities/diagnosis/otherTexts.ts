@@ -17,6 +17,10 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
       'Bring the log of its last start, and of the start before. With ssh, etcdscope fetches them itself.',
     ),
   }),
+  'not-running': ({ names }) => ({
+    title: l10n.t('etcd is not running on {0}, and no log says why', names),
+    advice: l10n.t('Check whether the kubelet or the systemd unit of etcd is running, and read its log.'),
+  }),
   'no-leader': ({ names }) => ({
     title: l10n.t('Without a leader, for a reason that this material does not show: {0}', names),
     advice: l10n.t('Bring the logs of all members, from their last start.'),

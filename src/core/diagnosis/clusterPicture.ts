@@ -1,6 +1,7 @@
 /** What follows from all members together: who reaches whom, who is down, and whether there is a quorum. */
+
 import { type Evidence, isAfter, latestOf, minute, second } from './evidence';
-import { findMembers, initialClusterOf, type Member } from './findMembers';
+import { absenceOf, findMembers, initialClusterOf, type Member } from './findMembers';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, type Signal, signalsOf } from './logs/run';
 import type { ReadFile } from './readMaterial';
 
@@ -135,7 +136,12 @@ function stateOf(member: Member, failures: readonly Failure[]): MemberState {
   const isGone = gone.some(({ signal }) =>
     signal.reason === 'closed' ? !run && signal.count < 5 : !run || signal.last.time > run.to + second,
   );
-  if (endOf(run) || isGone || (ports.length > 0 && ports.every(({ state }) => state === 'refused'))) {
+  if (
+    endOf(run) ||
+    isGone ||
+    absenceOf(member) ||
+    (ports.length > 0 && ports.every(({ state }) => state === 'refused'))
+  ) {
     return 'down';
   }
   if (!run) {

@@ -1,4 +1,5 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
+import type { Evidence } from './evidence';
 import type { FoundCertificate } from './files/certificateFile';
 import { certificateOf } from './files/certificateFile';
 import { type ListedMember, membersInError } from './files/pastedOutput';
@@ -46,6 +47,14 @@ export function peerUrlOf(member: Member): string | undefined {
 
 export function idOf({ runs, ids, listed }: Member): string | undefined {
   return listed?.id ?? runs.findLast(({ id }) => id)?.id ?? [...ids].at(-1);
+}
+
+/** Returns the line that shows that the host of a member runs no etcd. A bastion has that line too, but none of the member's files. */
+export function absenceOf({ runs, files }: Member): Evidence | undefined {
+  const place = runs.at(-1) ?? files.find(({ settings }) => settings)?.settings;
+  return files
+    .flatMap(({ output }) => output?.absences ?? [])
+    .find(({ file }) => place?.file.startsWith(folderOf(file)));
 }
 
 export function certificatesOf(member: Member): readonly FoundCertificate[] {

@@ -33,6 +33,7 @@ export type CauseId =
 /** Something is wrong, and the material does not say why. */
 export type SymptomId =
   | 'member-down'
+  | 'not-running'
   | 'no-leader'
   | 'join-failed'
   | 'tls-failed'

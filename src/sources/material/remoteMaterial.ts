@@ -1,6 +1,8 @@
 /** Fetches logs and settings from other machines, with commands that only read. Private keys never leave a machine. */
+
 import { randomBytes } from 'node:crypto';
 import { throwUnless } from '../../core/base/errors';
+import { noProcessLine } from '../../core/diagnosis/files/pastedOutput';
 import { probePort } from '../../core/diagnosis/probePort';
 import type { MaterialFile } from '../../core/diagnosis/readMaterial';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
@@ -16,6 +18,9 @@ const maxPods = 9;
 /**
  * Prints each file after a line with `$mark` and its name. `ETCDSCOPE_ROOT` on the host is the folder that is searched as if it were `/`, for a
  * shell in a container that has the node below `/host`.
+ *
+ * A shell that sees the init process sees all processes. A program of any name can embed etcd, so the ports 2379 and 2380 count too: proc(5)
+ * lists them in hexadecimal.
  */
 const script = String.raw`
 root=$ETCDSCOPE_ROOT; as=
@@ -52,6 +57,10 @@ paths() { printf '%s\n' "$all" | grep -v '^ *#' | grep -ioE "($1)[=: ]+[\"']?/[A
 data=$root$({ paths 'data[-_]dir'; echo /var/lib/etcd; } | head -n 1)
 part ls; run ls -laR "$data" | head -n 300
 part df; run df -Pk "$data"
+proc=$root/proc; part processes
+if grep -qsxE 'systemd|init|kthreadd' "$proc/1/comm" "$proc/2/comm"; then
+  grep -qsxE 'etcd([^a-z].*)?|k3s.*' "$proc"/[0-9]*/comm || grep -qsE ':094[BC] 0+:0000 0A' "$proc"/1/net/tcp* || echo '${noProcessLine}'
+fi
 [ -n "$as" ] || [ "$(id -u)" = 0 ] || part '@onlyRoot'
 `;
 

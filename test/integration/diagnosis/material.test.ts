@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { gatherMaterial } from '../../../src/sources/material';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
@@ -89,7 +89,8 @@ describe('the material of a diagnosis @anyEtcd', function () {
       assert.deepEqual((await diagnose(`--endpoints=${etcd.endpoints}`)).causes, []);
       assert.equal((await diagnose(`--endpoints=${etcd.endpoints}`, '--now=2099-01-01')).causes[0].id, 'cert-expired');
       const [, port] = await freePorts(3);
-      assert.equal((await diagnose(`--endpoints=127.0.0.1:${port}`)).symptoms[0].id, 'member-down');
+      const { symptoms, verdict } = await diagnose(`--endpoints=127.0.0.1:${port}`);
+      assert.deepEqual([symptoms[0].id, verdict.level], ['member-down', 'bad']);
     } finally {
       await etcd.stop();
     }
@@ -115,6 +116,28 @@ describe('the material of a diagnosis @anyEtcd', function () {
         ['BEGIN CERTIFICATE', 'kind: Pod', 'PRIVATE KEY'].map(text => fetched.includes(text)),
         [true, true, false],
       );
+    } finally {
+      await ssh.stop();
+    }
+  });
+
+  it('shows that etcd is not running on a host, if all processes are visible @slow', async function () {
+    const ssh = await orSkip(this, startSshServer());
+    const diagnoseWith = async (path: string, content: string) => {
+      await mkdir(dirname(join(ssh.root, path)), { recursive: true });
+      await writeFile(join(ssh.root, path), content);
+      const { code, stdout } = await runCommandLine(['diagnose', '--ssh', 'node'], {
+        PATH: ssh.environment.PATH ?? '',
+      });
+      return `${code} ${stdout}`;
+    };
+    try {
+      const manifest = (await filesOfCase('case-32'))['cp-2/etcd.yaml'] ?? '';
+      assert.match(await diagnoseWith('etc/kubernetes/manifests/etcd.yaml', manifest), /it is unknown whether/);
+      assert.match(await diagnoseWith('proc/1/comm', 'systemd\n'), /^1 .*✕ etcd is not running on cp-2/s);
+      assert.match(await diagnoseWith('proc/70/comm', 'etcd\n'), /No fault found/);
+      assert.match(await diagnoseWith('proc/70/comm', 'etcdctl\n'), /is not running/);
+      assert.match(await diagnoseWith('proc/1/net/tcp', '0: 0100007F:094B 00000000:0000 0A\n'), /No fault found/);
     } finally {
       await ssh.stop();
     }

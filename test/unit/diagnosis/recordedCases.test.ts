@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
+import { noProcessLine } from '../../../src/core/diagnosis/files/pastedOutput';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { diagnoseTexts, filesOfCase, type Texts, truths } from '../../support/troubleCases';
 
@@ -35,6 +36,14 @@ describe('the diagnosis of recorded cases', () => {
       /▲ Down, for a reason .*: 127\.0\.15\.23\n +Running, with a leader: etcd-1/,
     );
     assert.match(await reportOf('case-08'), /✕ Probably: The whole process of cp-2 pauses/);
+  });
+
+  it('takes a member for dead if its own host runs no etcd, but not if a bastion runs none', async () => {
+    const [, log = ''] =
+      Object.entries(await filesOfCase('case-31')).sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
+    const symptomsWith = async (host: string) =>
+      (await diagnoseTexts({ 'node/journal': log, [`${host}/processes`]: noProcessLine })).symptoms.map(({ id }) => id);
+    assert.deepEqual([await symptomsWith('node'), await symptomsWith('bastion')], [['not-running'], []]);
   });
 
   it('is green only if it has seen every member', async () => {

@@ -1,8 +1,9 @@
 /** Causes in who the members are: restores, cluster IDs, the member list. */
+
 import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../clusterPicture';
 import { isAfter, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { addressOf, flagOf, hostOf, type Member, ownPeerUrl } from '../findMembers';
+import { absenceOf, addressOf, flagOf, hostOf, type Member, ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, signalsOf } from '../logs/run';
 
 /** What `etcdutl snapshot restore` and etcd take without `--initial-advertise-peer-urls`. */
@@ -238,7 +239,8 @@ export const quorumLost: Rule = ({ voters, members, states, failures, quorum }, 
   const all = voters ?? (isUnled ? members : []);
   const down = all.filter(member => states.get(member) === 'down');
   const lines = down.map(
-    member => endOf(currentRun(member)) ?? failures.findLast(({ to }) => to === member)?.signal.last,
+    member =>
+      endOf(currentRun(member)) ?? absenceOf(member) ?? failures.findLast(({ to }) => to === member)?.signal.last,
   );
   return all.length > down.length && down.length >= all.length / 2 && !isExplained(earlier)
     ? [(voters ? certain : likely)('quorum-lost', down, lines)]

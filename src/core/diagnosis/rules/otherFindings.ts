@@ -4,7 +4,7 @@ import { defaultThresholds } from '../../health/thresholds';
 import { currentRun } from '../clusterPicture';
 import { hour } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
-import { flagOf, ownPeerUrl } from '../findMembers';
+import { absenceOf, flagOf, ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, lastOf, signalsOf } from '../logs/run';
 import { allCertificates, handshakesOf } from './connectionRules';
 import { slowMembers } from './loadRules';
@@ -27,7 +27,9 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
       }
       // A member that is in no list any more has left on purpose.
       if (states.get(member) === 'down' && (voters?.includes(member) !== false || failure || ports.length > 0)) {
-        return [certain('member-down', [member], [endOf(run), failure, ...ports.map(({ line }) => line)])];
+        const absence = absenceOf(member);
+        const lines = [absence, endOf(run), failure, ...ports.map(({ line }) => line)];
+        return [certain(absence ? 'not-running' : 'member-down', [member], lines)];
       }
       if (!hasCause && ports.length > 0 && ports.every(({ state }) => state === 'noAnswer')) {
         return [
