@@ -35,7 +35,7 @@ export async function askWhere(
     let typed = '';
     const where = await askChoice<Where>({
       ...place,
-      placeholder: l10n.t('Where is your etcd? Choose, or enter endpoints such as 127.0.0.1:2379'),
+      placeholder: l10n.t('Where is your etcd? Choose, enter host:port, or paste an etcdctl command'),
       choices: [
         ...found.map(cluster => ({
           ...row(cluster, sourceName(cluster), 'sparkle', cluster.draft.tls && describeTls(cluster.draft.tls)),
