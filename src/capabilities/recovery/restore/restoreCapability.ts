@@ -126,7 +126,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       return choice;
     }
     if (!first) {
-      const reason = nothingText(searchedHistory?.since, count);
+      const reason = nothingText(searchedHistory?.since, count, from !== undefined);
       const gaps = [...notes, ...(await corruptionLines(source))];
       // If the cluster does not have the keys either, or the source can lack them, the request has failed.
       const hasFailed = count === 0 || gaps.some(Boolean);
@@ -242,9 +242,15 @@ function withCheck(cluster: ChangedCluster, change: KeysRestoration, delay: numb
  * @param since The revision from which the history was searched; undefined if states were compared.
  * @param existing The number of such keys in the cluster.
  */
-function nothingText(since: bigint | undefined, existing: number): string {
+function nothingText(since: bigint | undefined, existing: number, hasSource: boolean): string {
   if (since === undefined) {
     return l10n.t('The source has no such keys that the cluster lacks or has changed.');
+  }
+  if (existing === 0 && hasSource) {
+    return l10n.t(
+      'The source has no deletion of such a key since revision {0}. Check the name, or try a different backup.',
+      String(since),
+    );
   }
   return existing === 0 && since > 1n
     ? l10n.t(
