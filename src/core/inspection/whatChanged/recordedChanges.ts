@@ -170,7 +170,7 @@ const [minSilence, maxSilence] = [60_000, 24 * 3600_000];
 /** Records that a part of the control plane has stopped, if its last renewals are compacted. */
 function takeLeader(facts: StoryFacts, place: Place, write: Write): void {
   const time = renewalTime(write);
-  const silence = (facts.clock.now() ?? Number.NaN) - (time ?? Number.NaN);
+  const silence = facts.controlPlaneTime - (time ?? Number.NaN);
   const isKnown = facts.changes.some(({ cause }) => cause.action === 'silent' && equalBytes(cause.key, write.key));
   if (silence > minSilence && silence < maxSilence && !isKnown) {
     facts.record(place, write, { action: 'silent', time, silence, isRecorded: true });
@@ -199,7 +199,12 @@ function takeState(
   };
   if (place.what === 'lease') {
     facts.clock.sawTime(/^kube-(node-lease|system)$/.test(place.namespace ?? '') ? renewalTime(write) : undefined);
-    if (place.namespace === 'kube-system' && /^kube-(controller-manager|scheduler)$/.test(place.name)) {
+    const name = `${place.namespace}/${place.name}`;
+    const isLeader = /^kube-system\/kube-(controller-manager|scheduler)$/.test(name);
+    if (isLeader || name.startsWith('kube-system/apiserver-')) {
+      facts.controlPlaneTime = Math.max(facts.controlPlaneTime, renewalTime(write) ?? 0);
+    }
+    if (isLeader) {
       pending.push(() => takeLeader(facts, place, write));
     }
     return undefined;

@@ -171,6 +171,8 @@ export class StoryFacts {
   changes: Change[] = [];
   /** The last revision of the span, after the pass. */
   until = 0n;
+  /** The last renewal by a part of the control plane. The clock of any worker can be ahead of it. */
+  controlPlaneTime = 0;
   /** The number of changes that match the filters, but were dropped for more important ones; and that of such harms. */
   pruned = 0;
   prunedHarms = 0;

@@ -344,7 +344,14 @@ describe('the story of an invented incident', () => {
       Object.assign(metadata, { generation: 99 });
       Object.assign(spec.template.spec.containers[0], { image: 'web:2' });
     });
-    const lines = await story({ since, focus: Buffer.from(web), registries: ['/registry'] });
+    const options = { since, focus: Buffer.from(web), registries: ['/registry'] };
+    // So far, only a node has reported the time, and its clock can be wrong.
+    assert.doesNotMatch((await story(options)).join(), /was not renewed/);
+    cluster.create('/registry/leases/kube-system/apiserver-a', 'kube-apiserver', {
+      kind: 'Lease',
+      spec: { renewTime: cluster.time() },
+    });
+    const lines = await story(options);
     assert.match(lines[0] ?? '', /^Lease kube-system\/kube-controller-manager was not renewed.*Likely cause/);
   });
 
