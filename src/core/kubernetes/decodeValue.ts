@@ -66,16 +66,14 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
   return isJsonObject(metadata) ? metadata : undefined;
 }
 
-/** Like {@link decodeValue}, but skips some fields if the value is in protobuf. Never write the result back. */
+/**
+ * Like {@link decodeValue}, but skips some fields if the value is in protobuf. Never write the result back.
+ * @param check Also checks the fields that it skips. A value with a problem is then decoded completely.
+ */
 export function decodePartly(value: Uint8Array, omits: OmitsField, check?: Check): DecodedValue {
   return value.length <= maxDecoded && hasEnvelope(value)
     ? decodeEnveloped(value, omits, check)
     : decodeValue(value, value);
-}
-
-/** Like {@link decodePartly}, but also checks the fields that it skips. A value with a problem is decoded completely. */
-export function decodeChecked(value: Uint8Array, omits: OmitsField, check: Check = 'everything'): DecodedValue {
-  return decodePartly(value, omits, check);
 }
 
 function decodeEnveloped(value: Uint8Array, omits?: OmitsField, check?: Check): DecodedValue {

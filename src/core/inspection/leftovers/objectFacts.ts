@@ -6,7 +6,7 @@ import { nearRequestLimit } from '../../health/thresholds';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
-import { decodeChecked, decodeValue } from '../../kubernetes/decodeValue';
+import { decodePartly, decodeValue } from '../../kubernetes/decodeValue';
 import { hasWrongFieldType } from '../../kubernetes/fieldTypes';
 import {
   childOf,
@@ -66,12 +66,12 @@ const isUnused: OmitsField = (name, depth) =>
 export function summarizeObject(
   { key, lease }: KeyValue,
   plaintext: Uint8Array | undefined,
-  decode = decodeChecked,
+  decode = decodePartly,
 ): Summary {
   if (!plaintext) {
     return { numbers: [traits.locked, 0, 0], text: '' };
   }
-  const part = decode(plaintext, isUnused);
+  const part = decode(plaintext, isUnused, 'everything');
   const needsAll =
     plaintext.length >= nearRequestLimit || part.kind === 'Namespace' || part.kind === 'CustomResourceDefinition';
   const decoded = needsAll && part.envelope ? decodeValue(key, plaintext) : part;

@@ -88,11 +88,11 @@ export function takeObject(facts: StoryFacts, subject: Subject, write: Write): v
 }
 
 /** Most new objects are only counted, for which their metadata is enough. {@link open} reads the rest of the others. */
-function decodeCreated({ what, resource }: Place, value: Uint8Array | undefined): DecodedValue | undefined {
+export function decodeCreated({ what, resource }: Place, value: Uint8Array | undefined): DecodedValue | undefined {
   if (what === 'pod') {
     return decodedIn(value, without.content);
   }
-  const part = resource === 'apiservices' ? undefined : decodedIn(value, without.content, 'structure');
+  const part = resource === 'apiservices' ? undefined : decodedIn(value, without.content, 'everything');
   return part && !part.problem ? part : decodedIn(value, without.status);
 }
 

@@ -1,7 +1,7 @@
 import { emptyBytes, textFromBytes } from '../../base/bytes';
 import { corruptedAt } from '../corruption';
 import type { DecodedValue } from '../decodedValue';
-import { decodeChecked } from '../decodeValue';
+import { decodePartly } from '../decodeValue';
 import { isJsonObject, withValueAt } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
@@ -74,7 +74,7 @@ function withoutMatch(value: Uint8Array, query: ValueQuery): DecodedValue | unde
   if (query.kind !== 'field' || !hasEnvelope(value)) {
     return undefined;
   }
-  const part = decodeChecked(value, name => !query.path.includes(name), 'structure');
+  const part = decodePartly(value, name => !query.path.includes(name), 'structure');
   return isSecretKind(part.kind) || fieldsThatMatch(part.object ?? null, query).length > 0 ? undefined : part;
 }
 

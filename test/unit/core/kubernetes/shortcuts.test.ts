@@ -4,8 +4,12 @@ import assert from 'node:assert/strict';
 import { stringify } from 'yaml';
 import { emptyBytes } from '../../../../src/core/base/bytes';
 import { summarizeObject } from '../../../../src/core/inspection/leftovers/objectFacts';
+import { decodeCreated } from '../../../../src/core/inspection/whatChanged/objectChanges';
+import { decodedIn, without } from '../../../../src/core/inspection/whatChanged/writtenObject';
 import { corruptedAt } from '../../../../src/core/kubernetes/corruption';
-import { decodeChecked, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
+import { decodePartly, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
+import { writeOrigin } from '../../../../src/core/kubernetes/diff/writeOrigin';
 import { ProblemList } from '../../../../src/core/kubernetes/encode/editError';
 import { readPlainScalar } from '../../../../src/core/kubernetes/encode/plainScalar';
 import { readText } from '../../../../src/core/kubernetes/encode/readYamlText';
@@ -17,6 +21,7 @@ import { hasEnvelope } from '../../../../src/core/kubernetes/protobuf/envelope';
 import { renderYaml } from '../../../../src/core/kubernetes/render/renderValue';
 import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
 import { fieldsThatMatch, parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
+import { wholeObject } from '../../../../src/core/kubernetes/secrets/shownValue';
 import { storedKeys } from '../../../support/kubernetesA';
 import { seededRandom } from '../../../support/seededRandom';
 
@@ -41,7 +46,7 @@ describe('reading less of a value', function () {
   }
 
   it('builds no object for what is only checked, in any real Pod', () => {
-    const pods = real.map(value => decodeChecked(value, () => true)).filter(({ kind }) => kind === 'Pod');
+    const pods = real.map(value => decodePartly(value, () => true, 'everything')).filter(({ kind }) => kind === 'Pod');
     assert.deepEqual(
       [...new Set(pods.map(({ object }) => JSON.stringify(object)))],
       ['{"apiVersion":"v1","kind":"Pod"}'],
@@ -51,7 +56,7 @@ describe('reading less of a value', function () {
   it('finds the same problems and the same facts for leftovers', () => {
     for (const value of values()) {
       const keyValue = { key: emptyBytes, value, lease: 0n, version: 1n, modRevision: 1n, createRevision: 1n };
-      assert.deepEqual(decodeChecked(value, () => true).problem, whole(value).problem);
+      assert.deepEqual(decodePartly(value, () => true, 'everything').problem, whole(value).problem);
       assert.deepEqual(summarizeObject(keyValue, value), summarizeObject(keyValue, value, whole));
     }
   });
@@ -76,6 +81,18 @@ describe('reading less of a value', function () {
             decoded.problem?.code === 'badJson',
         );
       }
+    }
+  });
+
+  it('finds the same new objects for What Changed, with the same writers', () => {
+    const place = { registry: '/registry', resource: 'deployments', name: 'web', what: 'workload' } as const;
+    const factsOf = (after: DecodedValue | undefined) => [
+      // Nothing reads `fieldsV1`, which the complete decoder adds where it takes over.
+      JSON.stringify(wholeObject(after)?.metadata, (name, field) => (name === 'fieldsV1' ? undefined : field)),
+      writeOrigin({ after, isNew: true }),
+    ];
+    for (const value of values()) {
+      assert.deepEqual(factsOf(decodeCreated(place, value)), factsOf(decodedIn(value, without.status)));
     }
   });
 
