@@ -3,6 +3,7 @@
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import { type CallOptions, type KeyRange, type KeyValue, prefixRange } from '../base/keyValue';
+import { yieldIfDue } from '../base/yieldIfDue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isInRange } from '../keyspace/partition';
 
@@ -44,6 +45,8 @@ export interface PastSource extends KeyspaceReader {
 }
 
 const maxReconnects = 3;
+/** A batch has up to a thousand events, and a caller can decode each of them. */
+const eventsOfTurn = 16;
 /** The time without an event, in milliseconds, after which the server is asked for its progress. */
 const silentMilliseconds = 500;
 /**
@@ -99,6 +102,7 @@ async function readWatch(
   const maxIdle = range.onlyDeletions ? maxIdleAnswersOfDeletions : maxIdleAnswers;
   let idleAnswers = 0;
   let busyAnswers = 0;
+  let taken = 0;
   try {
     for await (const updates of source.watch({ ...range, silentMilliseconds, signal })) {
       for (const update of updates) {
@@ -109,6 +113,9 @@ async function readWatch(
           idleAnswers = 0;
           busyAnswers = 0;
           take(update);
+          if (++taken % eventsOfTurn === 0) {
+            await yieldIfDue();
+          }
         } else if (update.type === 'progress') {
           if (update.revision >= revision) {
             return true;

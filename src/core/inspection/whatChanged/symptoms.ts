@@ -221,13 +221,19 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
   }
   const isOpen = place?.resource === 'pods' ? subject.starting : place && place.what !== 'service' && signsOf(place);
   if (value && (isOpen || subject.terminating)) {
-    const [oldest = ''] = facts.unsettled.size >= maxUnsettled ? facts.unsettled.keys() : [];
-    facts.unsettled.delete(oldest);
+    makeRoom(facts.unsettled);
     facts.unsettled.set(write.id, { subject, write });
   } else {
     facts.unsettled.delete(write.id);
   }
   return false;
+}
+
+/** Drops the oldest entries, many at once: to find its first entry, a Map passes all that were deleted before it. */
+function makeRoom(unsettled: StoryFacts['unsettled']): void {
+  for (const id of unsettled.size >= 1.05 * maxUnsettled ? [...unsettled.keys()].slice(0, -maxUnsettled) : []) {
+    unsettled.delete(id);
+  }
 }
 
 function observePod(facts: StoryFacts, subject: Subject, write: Write, value: Uint8Array, root: string): void {
