@@ -3,8 +3,8 @@ import type { Page } from 'playwright-core';
 import { eventually } from '../../support/eventually';
 import { dialog, pressDialogButton } from './messages';
 import { clickRow } from './pointer';
-import { quickInput, runCommand } from './quickInput';
-import { chooseFromContextMenu, openViewContainer, treeRow, treeRows } from './tree';
+import { pick, quickInput, runCommand } from './quickInput';
+import { openViewContainer, treeRow, treeRows } from './tree';
 
 /** Closes the open question and all editors, and discards unsaved changes. */
 export async function closeEditors(page: Page): Promise<void> {
@@ -34,8 +34,7 @@ export async function closeFiles(page: Page): Promise<void> {
   await eventually('a view without connections', async () => {
     const [name] = await file.locator('.label-name').allInnerTexts();
     if (name !== undefined) {
-      await chooseFromContextMenu(treeRow(page, name), 'Close File');
-      await treeRow(page, name).waitFor({ state: 'detached' });
+      await closeFile(page, name);
     } else if (await treeRows(page).first().isVisible()) {
       // The row of a file can be above those on screen.
       await page.locator('.part.sidebar').hover();
@@ -43,6 +42,24 @@ export async function closeFiles(page: Page): Promise<void> {
     }
     return await welcome.isVisible();
   });
+}
+
+/**
+ * Uses the palette, which asks only if several files are open. The last journey has just deleted its files, and while VS Code reads the
+ * tree again for that, a context menu does not pass its row.
+ */
+async function closeFile(page: Page, name: string): Promise<void> {
+  const row = treeRow(page, name, { level: 1 });
+  const question = quickInput(page).getByPlaceholder('Choose a snapshot');
+  await runCommand(page, 'etcd: Close File');
+  await eventually(
+    `the question, or the end of ${name}`,
+    async () => (await question.isVisible()) || (await row.count()) === 0,
+  );
+  if (await question.isVisible()) {
+    await pick(page, name);
+  }
+  await row.waitFor({ state: 'detached' });
 }
 
 /** The extension connects what has `connectOnStart` only when its view is first shown. Expanding a row connects it later. */
