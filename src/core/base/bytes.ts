@@ -23,7 +23,10 @@ export function textFromBytes(bytes: Uint8Array): string | undefined {
 
 /** Returns one character for each byte, for the keys of a Map and for regular expressions. */
 export function latin1FromBytes(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
+  // V8 keeps up to 64 bytes inside their array, and has to move them out for its `buffer`.
+  return bytes.length <= 64
+    ? Reflect.apply(String.fromCharCode, undefined, bytes)
+    : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');
 }
 
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 
 /** Milliseconds. In VS Code, all extensions share one thread, and none of them responds while one works. */
-const maxWork = 15;
+const maxWork = 5;
 
 let lastYield = 0;
 

@@ -1,5 +1,6 @@
 import { emptyBytes } from '../base/bytes';
 import type { KeyValue } from '../base/keyValue';
+import { yieldIfDue } from '../base/yieldIfDue';
 import type { Summary } from '../keyspace/cache/cachedPage';
 import type { KeyCache } from '../keyspace/cache/keyCache';
 import { readCached } from '../keyspace/cache/readCached';
@@ -27,6 +28,9 @@ export interface SummaryOptions extends ReadOptions {
   readonly kept?: KeyCache | undefined;
 }
 
+/** A cached page has thousands of keys. */
+const keysOfTurn = 128;
+
 /**
  * Runs an inspection as `inspect` does. The result is the same with and without the cache.
  * @throws EtcdscopeError as `inspect` does.
@@ -42,6 +46,7 @@ export async function inspectSummaries(
     return inspect(reader, { ...options, collectors: [{ add, takesAnyOrder: collector.takesAnyOrder }] });
   }
   const summarizer = summarizerOf(collector, options);
+  let added = 0;
   let last = { revision: 0n, walked: 0, moves: 0 };
   for await (const step of readCached(reader, kept.named(collector.name), disjointSpans(prefixes), {
     signal,
@@ -49,6 +54,9 @@ export async function inspectSummaries(
   })) {
     for (const { key, summary } of step.keys ?? step.page.keys()) {
       collector.add(key, summary as Summary);
+      if (++added % keysOfTurn === 0) {
+        await yieldIfDue();
+      }
     }
     last = step;
     onProgress?.({ inspected: step.walked, total: step.total, withoutValue: 0 });

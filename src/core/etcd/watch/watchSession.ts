@@ -22,7 +22,7 @@ export interface WatchTimeouts {
 
 /** A batch is complete when it has about this many updates, or when this many bytes were read for it. */
 const maxInBatch = 1000;
-const maxBytesInBatch = 1024 * 1024;
+const maxBytesInBatch = 256 * 1024;
 
 /** The time, in milliseconds, after which the watch yields to other tasks of the process. */
 const turnMilliseconds = 10;

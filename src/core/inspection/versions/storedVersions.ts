@@ -116,7 +116,6 @@ interface Directory {
 }
 
 const slash = 0x2f;
-const maxDirectories = 10_000;
 
 const otherVersions = 'other versions';
 const otherResources = 'other resources';
@@ -131,7 +130,7 @@ class VersionCollector implements SummaryCollector {
   readonly name = 'versions';
   readonly takesAnyOrder = true;
   private readonly resources = new BoundedMap<ResourceTally>(maxResources, newTally, otherResources);
-  private readonly directories = new Map<string, Directory>();
+
   private readonly definitions: Definition[] = [];
   /** Neighbors nearly always have the same directory and the same type. */
   private lastDirectory: Directory | undefined;
@@ -187,22 +186,14 @@ class VersionCollector implements SummaryCollector {
     if (last && isDirectlyIn(key, last.prefix)) {
       return last;
     }
-    const end = key.lastIndexOf(slash) + 1;
-    const name = Buffer.from(key.buffer, key.byteOffset, end).toString('latin1');
-    this.lastDirectory = this.directories.get(name);
-    if (this.lastDirectory) {
-      return this.lastDirectory;
-    }
     const described = describeRegistryKey(key, this.etcdPrefixes) ?? describeStoredKey(key, this.etcdPrefixes);
     const found = described && {
-      prefix: key.slice(0, end),
+      prefix: key.slice(0, key.lastIndexOf(slash) + 1),
       described,
       tally: this.resources.get(resourceNameOf(described)),
     };
     // A key without a name is a single record, whose resource is in its last part.
-    if (found && described.name !== undefined && this.directories.size < maxDirectories) {
-      this.directories.set(name, found);
-    }
+    this.lastDirectory = described?.name === undefined ? undefined : found;
     return found;
   }
 
