@@ -18,6 +18,7 @@ import {
   leaderChanges,
   proposalsFailed,
   proposalsPending,
+  proposalTimeout,
   raftIndexLag,
   raftTerm,
 } from './checks/consensus';
@@ -76,6 +77,7 @@ const checks: readonly Check[] = [
   raftTerm,
   raftIndexLag,
   appliedLag,
+  proposalTimeout,
   proposalsFailed,
   proposalsPending,
   clockSkew,

@@ -26,6 +26,7 @@ export const sampleMeasures: CheckMeasures = {
   unstartedMembers: { unstarted: 1, learners: 0 },
   unusedEndpoints: { endpoints: ['https://10.0.0.9:2379'] },
   learners: { learners: 1, voters: 3 },
+  proposalTimeout: { name: 'm1' },
   leaderAgreement: { leaders: ['1', '2'], withoutLeader: 0 },
   leaderChanges: { worst: 4 },
   raftTerm: { terms: ['7', '8'] },

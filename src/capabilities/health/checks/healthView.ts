@@ -212,6 +212,7 @@ const byWeight = [
   'quotaUse',
   'readyz',
   'livez',
+  'proposalTimeout',
   'raftTerm',
   'raftIndexLag',
   'appliedLag',
@@ -267,6 +268,7 @@ export const threatsToService: ReadonlySet<CheckId> = new Set([
   'alarmNoSpace',
   'leaderAgreement',
   'endpointHealth',
+  'proposalTimeout',
 ]);
 
 /** Checks for problems that do not affect whether etcd works or keeps its data. */

@@ -87,6 +87,17 @@ function startedOf(members: readonly MemberFacts[]): readonly MemberFacts[] {
   return members.filter(({ isStarted }) => isStarted);
 }
 
+/**
+ * The list of alarms is a proposal, like every write. A member whose write-ahead log has lost entries that it had applied serves linearizable
+ * reads, but answers no proposal (seen with etcd 3.5.30).
+ */
+export const proposalTimeout: Check<'proposalTimeout'> = ({ alarmList: { problem }, members }) => {
+  const asked = members.find(({ endpoint }) => endpoint === problem?.facts.endpoint);
+  return problem?.code === 'call.timeout' && asked?.linearizableRead.value !== undefined
+    ? { id: 'proposalTimeout', theme: 'consensus', status: 'critical', measured: { name: asked.name } }
+    : undefined;
+};
+
 /** Checks whether writes succeed. */
 export const proposalsFailed: Check<'proposalsFailed'> = ({ members }, thresholds) =>
   worstOfMembers('proposalsFailed', 'consensus', thresholds.proposalsFailed, members, member =>

@@ -19,6 +19,7 @@ export const availabilityTexts: TextsOf<
   | 'memberCount'
   | 'unstartedMembers'
   | 'unusedEndpoints'
+  | 'proposalTimeout'
   | 'learners'
 > = () => ({
   endpointHealth: {
@@ -251,6 +252,18 @@ export const availabilityTexts: TextsOf<
         hasQuorum ? l10n.t('If it is not needed, remove it:') : l10n.t('Without a quorum, it cannot be removed.'),
       ].join(' '),
       commands: hasQuorum ? failing(check).map(({ memberId }) => etcdctl(['member', 'remove', memberId])) : [],
+    }),
+  },
+  proposalTimeout: {
+    name: l10n.t('Writes'),
+    found: ({ name }) => l10n.t('Writes are probably blocked: a request to {0} has timed out', nameText(name)),
+    why: l10n.t(
+      'The member serves reads, but did not return the list of alarms, which requires consensus like every write.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'Check again. If this remains, diagnose the logs and the data directory of the member: its disk may be stalled, or its write-ahead log may have lost entries.',
+      ),
     }),
   },
   unusedEndpoints: {
