@@ -18,8 +18,14 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     ),
   }),
   'not-running': ({ names }) => ({
-    title: l10n.t('etcd is not running on {0}, and no log says why', names),
+    title: l10n.t('etcd is not running on {0}', names),
     advice: l10n.t('Check whether the kubelet or the systemd unit of etcd is running, and read its log.'),
+  }),
+  'started-empty': ({ names }) => ({
+    title: l10n.t('{0} has started a new, empty cluster, although it had data before', names),
+    advice: l10n.t(
+      'If that was not intended, stop it, and check its --data-dir and that the volume is mounted. Do not delete the former directory.',
+    ),
   }),
   'no-leader': ({ names }) => ({
     title: l10n.t('Without a leader, for a reason that this material does not show: {0}', names),

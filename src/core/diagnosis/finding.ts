@@ -34,6 +34,7 @@ export type CauseId =
 export type SymptomId =
   | 'member-down'
   | 'not-running'
+  | 'started-empty'
   | 'no-leader'
   | 'join-failed'
   | 'tls-failed'

@@ -75,6 +75,13 @@ describe('the commands of a diagnosis, run as they are printed @newEtcd', functi
     await cure('member-list-differs', third, 3);
   });
 
+  it('are not offered for a single member that has started without its data, which is no all-clear @slow', async () => {
+    const { nodes, folder, untilHealthy } = await start(1);
+    await nodes[0].shell('systemctl stop etcd; rm -r "$NODE/data"; systemctl start etcd');
+    await untilHealthy(1);
+    assert.match((await runCommandLine(['diagnose', folder])).stdout, /▲ m1 has started a new, empty cluster/);
+  });
+
   it('promote a learner @slow', async () => {
     const [first, second] = (await start(1)).nodes;
     await change(first, `member add m2 --learner --peer-urls=${second.peerUrl}`);

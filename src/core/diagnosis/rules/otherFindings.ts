@@ -40,6 +40,12 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
           ),
         ];
       }
+      const identity = lastOf(run, 'identity');
+      const served = member.runs.flatMap(each => (each !== run && lastOf(each, 'ready')) || []).at(-1);
+      // With data, etcd logs "restarting". Among peers, a member that has lost its data fails or is sent theirs.
+      if (served && /\bstarting/.test(identity?.text ?? '') && run?.voters?.length === 1) {
+        return [certain('started-empty', [member], [identity, served])];
+      }
       const waits = ports.find(({ side, state }) => side === 'client' && state === 'silent');
       if (!hasCause && (states.get(member) === 'leaderless' || waits)) {
         return [certain('no-leader', [member], [lastOf(run, 'noLeader'), waits?.line])];
