@@ -276,9 +276,7 @@ export const hostCauseTexts = {
   }),
   'cert-wrong-ca': words => ({
     title: l10n.t('{0} is not signed by the CA that the other side trusts', certificateText(words)),
-    remedy: l10n.t(
-      "Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.",
-    ),
+    remedy: `${l10n.t('First check that --trusted-ca-file and --peer-trusted-ca-file name the right CA.')} ${l10n.t("Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.")}`,
     commands: [
       ...reissue(words.cluster, words.members, words.subject ?? '', true),
       ...(words.on.system === 'kubeadm' && words.members.length > 0 ? words.on.restart() : []),

@@ -45,7 +45,7 @@ const mistakes: readonly Mistake[] = [
     title: 'a client certificate of a different CA',
     server: { tls: 'mutual' },
     tls: ({ ca, otherClient }) => ({ ca, ...otherClient }),
-    sentence: /^'lab' .* rejected the client certificate\. Choose one that the CA of the cluster signed/,
+    sentence: /^'lab' .* rejected the client certificate\. Either the CA of the cluster did not sign it/,
   },
   {
     title: 'an expired client certificate',

@@ -121,10 +121,9 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
               'This machine does not trust the CA that signed the certificate of {cluster}. Edit the connection and choose the CA certificate of this cluster.',
               { cluster },
             )
-          : l10n.t(
-              "{file} did not sign this server's certificate. Edit {cluster} and choose the CA certificate of this cluster.",
-              { file: caFile, cluster },
-            ),
+          : l10n.t("{file} did not sign this server's certificate. Choose the CA certificate of this cluster.", {
+              file: caFile,
+            }),
     },
     'tls.expired': {
       summary: l10n.t('certificate expired'),
@@ -179,7 +178,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
               { cluster },
             )
           : l10n.t(
-              '{cluster} rejected the client certificate. Choose one that the CA of the cluster signed for client authentication.',
+              '{cluster} rejected the client certificate. Either the CA of the cluster did not sign it, or --trusted-ca-file of the member names a different CA.',
               { cluster },
             )),
     },
@@ -189,25 +188,16 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
         const file = fact('path') ?? l10n.t('A certificate or key of the connection');
         switch (fact('reason')) {
           case 'noCertificate':
-            return l10n.t(
-              '{file} does not contain a certificate in PEM format. Edit {cluster} and choose another file.',
-              { file, cluster },
-            );
+            return l10n.t('{file} does not contain a certificate in PEM format. Choose another file.', { file });
           case 'noKey':
-            return l10n.t(
-              '{file} does not contain a private key in PEM format. Edit {cluster} and choose another file.',
-              { file, cluster },
-            );
+            return l10n.t('{file} does not contain a private key in PEM format. Choose another file.', { file });
           case 'missing':
             return l10n.t(
               '{cluster} has a client certificate without its key, or the reverse. Edit the connection and choose both.',
               { cluster },
             );
           default:
-            return l10n.t(
-              '{file} is corrupted, or not a valid certificate or key. Edit {cluster} and choose another file.',
-              { file, cluster },
-            );
+            return l10n.t('{file} is corrupted, or not a valid certificate or key. Choose another file.', { file });
         }
       },
     },
