@@ -96,6 +96,31 @@ describe('the cause of a recorded incident', function () {
     );
   });
 
+  it('has not ended only because it began before the span', async () => {
+    assert.match(
+      textOf(await storyOf('several.db.gz', { since: '1612', namespace: 'sa' })),
+      /▲ Deployment sa\/web: Pods not created \(FailedCreate\)/,
+    );
+    assert.match(textOf(await storyOf('several.db.gz', { since: '1754' })), /began before this span is not shown/);
+  });
+
+  it('counts preempted Pods once, and does not credit an annotation with their replacements', async () => {
+    const { harms, lines } = await storyOf('several.db.gz', { since: '1287', namespace: 'pre' });
+    assert.deepEqual(
+      harms.filter(({ symptom }) => symptom === 'preempted').map(({ pods }) => pods),
+      [2],
+    );
+    assert.deepEqual(
+      lines.find(({ cause }) => cause.writer === 'kubectl-annotate')?.effects.map(({ kind }) => kind),
+      ['ReplicaSet'],
+    );
+  });
+
+  it('is the controller manager that still waits for its Lease after a restore', async () => {
+    const story = await storyOf('after-restore.db.gz', { namespace: 'calm' });
+    assert.deepEqual(keysOf(story, 'likely'), ['leases/kube-system/kube-controller-manager']);
+  });
+
   it('is kept by a filter for the namespace that it has harmed', async () => {
     const story = await storyOf('binding-removed.tar.gz', { since: '497', namespace: 'shop' });
     assert.match(keysOf(story, 'likely').join(), /^clusterrolebindings/);

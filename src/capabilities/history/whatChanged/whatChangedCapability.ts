@@ -101,6 +101,8 @@ export async function readStory(
     await Promise.all([story.since, story.until].map(revision => countKeys(source.reader, emptyBytes, { revision })));
     throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
   }
+  // A cluster that is younger than the span has no earlier history.
+  isSinceUnknown &&= story.since > 1n;
   const { namespace, resource, writer } = asked;
   const { ssh } = source.configuration;
   const startsLate = since === undefined && !earlier && story.since > 1n;

@@ -155,6 +155,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
+    ...(story.omitsEarlierHarm && !worst ? [l10n.t('Trouble that began before this span is not shown.')] : []),
     // These numbers are from before the filters.
     ...(focus === undefined && story.filters.length === 0
       ? [

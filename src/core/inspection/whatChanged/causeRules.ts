@@ -6,7 +6,7 @@
  * with 62 points. The restart matches only `nearby`. So the edit is the likely cause, and the restart, which created the Pods, is its
  * trigger. Had a Pod started and become ready between the edit and the harm, `ranking.ts` would take most of these points away.
  */
-import { fieldAt, textAt, timeAt } from '../../kubernetes/json';
+import { fieldAt, numberAt, textAt, timeAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { type Change, canPrecede, elapsed } from './change';
 import type { Link, StoryObject, Symptom } from './changeStory';
@@ -163,6 +163,9 @@ const hasPodLabels: Condition = (change, harm) =>
 /** Its first Pods are those that fail. */
 const hasFailedAtOnce: Condition = ({ moment }, { created, start }) =>
   (elapsed(moment, created ?? start) ?? 0) <= 30_000;
+/** Its controller has acted on it before, but not on its last change. */
+const hasUnseenEdit: Condition = (_, { state }) =>
+  (numberAt(state, 'status', 'observedGeneration') || Number.NaN) < (numberAt(state, 'metadata', 'generation') ?? 0);
 const hasAdmittedLabel: Condition = (change, { admissionSelectors }) => hasLabelOf(change, admissionSelectors);
 const hasLostPort: Condition = ({ cause }) =>
   cause.fields.some(({ path, what }) => path.startsWith('spec.ports') && what !== 'added');
@@ -210,7 +213,7 @@ export const rules: readonly Rule[] = [
   rule('own', 76, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, hasTemplate, fitsSymptom, ({ cause }) => !cause.isVague),
   rule('own', 62, workloadKinds, /^(crash|notReady|memory)$/, isOwn, isEdited, isBeforePods, has(/\.image$/)),
   rule('own', 46, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, either(hasTemplate, canHave(/$^/))),
-  rule('own', 62, workloadKinds, ofPods, isOwn, was(/^created$/), hasFailedAtOnce),
+  rule('own', 62, workloadKinds, ofPods, isOwn, was(/^created$/), hasFailedAtOnce, not(hasUnseenEdit)),
   rule('own', 35, /^CronJob$/, /^(image|configuration|crash|memory|notCreated)$/, isOwn, was(/^created$/)),
   rule('own', 60, workloadKinds, /^(notCreated|unschedulable)$/, isOwn, isScaledUp, says(/quota|Insufficient|Too many|affinity rules|ports/)),
   rule('own', 64, workloadKinds, /^(crash|notReady|memory)$/, isOwn, ({ traits }, { created }) => traits.scaled === 'down' && !created),

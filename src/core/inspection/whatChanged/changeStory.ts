@@ -204,4 +204,6 @@ export interface ChangeStory extends ReadWrites {
   readonly isDifference: boolean;
   /** Set if the objects were searched for what they record about the time before `since`: its start, in milliseconds since 1970. */
   readonly recordedSince?: number | undefined;
+  /** True if there are Kubernetes objects from before the span whose state was not read. */
+  readonly omitsEarlierHarm: boolean;
 }

@@ -11,7 +11,7 @@ import { canPrecede, elapsed } from './change';
 import type { StoryObject, Symptom } from './changeStory';
 import type { ObjectReader } from './objectReader';
 import { type Harm, idOf, kindOf, placeOf, rootOf, type StoryFacts, type Warning } from './storyFacts';
-import { addMessage, hasEndpoints } from './symptoms';
+import { addMessage, hasEndpoints, signsOf } from './symptoms';
 import { jsonOf, podLabelsOf, subjectsOf, without } from './writtenObject';
 
 /** How an object is used. A variable is read only when a container starts, and a volume is updated while it runs. */
@@ -76,6 +76,8 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
     const id = `${warning.about.namespace} ${warning.about.name.replace(/-\w+$/, '')} ${warning.reason}`;
     return { warning, rank: ranks.set(id, (ranks.get(id) ?? 0) + 1).get(id) ?? 0 };
   });
+  /** The harms that only Events show. */
+  const reported = new Set<Harm>();
   for (const { warning } of ranked.sort((a, b) => a.rank - b.rank).slice(0, maxResolved)) {
     const { registry, about, reason, message, related, revision, first, last } = warning;
     const key = keyOf(registry, about);
@@ -87,11 +89,23 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
     const symptom = Object.hasOwn(warningSymptoms, reason) ? warningSymptoms[reason] : undefined;
     const during = (byRoot.get(root) ?? []).filter(({ end, count }) => count > 0 && (!end || canPrecede(first, end)));
     let harm = during.find(each => each.symptom === symptom) ?? during.find(each => fits(warning, each, symptom));
+    if (reason === 'Preempted') {
+      // The Event can be written after its Pod is gone.
+      harm ??= byRoot
+        .get(root)
+        ?.find(each => each.symptom === symptom && Math.abs(elapsed(each.start, first) ?? 0) <= maxWarningAge);
+      if (harm && reported.has(harm)) {
+        harm.count++;
+      }
+    }
     const isRecent = (elapsed(last, now) ?? 0) <= maxWarningAge;
     const isOwn = about.kind !== 'Pod' && about.kind !== 'Node' && !/^FailedToUpdateEndpoint/.test(reason);
     if (!harm && (reason === 'Preempted' || (isOwn && (elapsed(first, last) ?? 0) >= minWarning))) {
-      // The state of a workload would show it if its Pods were still missing.
-      const isOver = !isRecent || (symptom !== undefined && !/Job$/.test(object.kind));
+      // A workload that has been failing since before the span has no write in it.
+      const place = symptom && isOwn ? placeOf(key, facts.source.etcdPrefixes) : undefined;
+      const current = place && (await objects.read({ key, revision: facts.until }, without.templates));
+      const isFailing = place && current && signsOf(place)?.(current)?.symptom === symptom;
+      const isOver = !isFailing && (!isRecent || (symptom !== undefined && !/Job$/.test(object.kind)));
       const state = { count: 1, open: Number(!isOver), end: isOver ? last : undefined, messages: [] };
       harm = {
         root,
@@ -103,6 +117,7 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
         ...state,
       };
       facts.harms.push(harm);
+      reported.add(harm);
       byRoot.set(root, [...(byRoot.get(root) ?? []), harm]);
     }
     if (harm && (harm.symptom !== symptom || !isOfEarlierIncident(warning, key, harm))) {

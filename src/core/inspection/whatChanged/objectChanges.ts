@@ -317,7 +317,11 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
   const isReaction = own && (isSystem || writer === '') && (own.cause.action !== 'created' || removals === 0);
   const isBinding = isSystem && /^PersistentVolume(Claim)?$/.test(kind);
   if (cause && (isSystem || cause.cause.action !== 'created')) {
-    mark(seen, follow(seen, cause, 'changed'), removals);
+    follow(seen, cause, 'changed');
+    // A ReplicaSet gets the annotations of its Deployment, which do not affect its Pods.
+    if (kind !== 'ReplicaSet' || part !== 'annotations') {
+      mark(seen, cause, removals);
+    }
   } else if (kind === 'Node' && part === 'content' && isReaction) {
     facts.add(own, subject, write);
   } else if (isBinding || (isSystem && part === 'annotations') || (/^Endpoint/.test(kind) && (isSystem || !writer))) {

@@ -230,7 +230,10 @@ function takeState(
     (deleted !== undefined || isReady || signsOf(place)?.(object)) &&
     pending.length < maxPending
   ) {
-    pending.push(() => observeState(facts, subject, write, object));
+    // A write to `scale` records no time in the object.
+    pending.push(() =>
+      observeState(facts, subject, write, object, place.what === 'workload' ? subject.changedAt : undefined),
+    );
   }
   const times = [
     ...ownEntries(object).map(timeOf),

@@ -323,7 +323,8 @@ function addHarm(
     harm.start = start;
   }
   if (subject.harm !== harm) {
-    harm.count += Number(harm.open === harm.count || !harm.end);
+    // A Pod can fail again, but is removed only once.
+    harm.count += Number(harm.open === harm.count || !harm.end || /^(preempted|evicted)$/.test(symptom));
     harm.open++;
     harm.end = undefined;
     subject.harm = harm;

@@ -109,6 +109,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     routineKinds: facts.routine,
     isDifference: facts.isDifference,
     recordedSince: lacksHistory ? recordedSince : undefined,
+    omitsEarlierHarm: !isSearched && read.since > 1n && facts.clock.first !== undefined,
   };
 }
 
