@@ -50,6 +50,7 @@ export class SaveWarning {
         detail: [
           connectionLineOf(this.connections, connectionId),
           ...bypassLines(key, remarks, etcdPrefixesOf(this.connections, connectionId)),
+          l10n.t('After you save, this is not asked again for this connection until the window is reloaded.'),
         ].join('\n'),
       },
       save,

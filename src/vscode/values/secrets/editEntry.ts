@@ -47,7 +47,7 @@ export async function editEntry(
 
 async function pickEntry(names: readonly string[]): Promise<string> {
   const items = names.map(label => ({ label }));
-  const picked = await showQuickPick(items, { title: l10n.t('Edit Entry') });
+  const picked = items.length === 1 ? items[0] : await showQuickPick(items, { title: l10n.t('Edit Entry') });
   if (!picked) {
     throw new EtcdscopeError('cancelled');
   }

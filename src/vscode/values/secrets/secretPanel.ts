@@ -3,6 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import { EtcdscopeError } from '../../../core/base/errors';
 import { isInRange } from '../../../core/keyspace/partition';
 import { entriesOf } from '../../../core/kubernetes/dataEntries';
 import { commands } from '../../../manifest/commands';
@@ -52,6 +53,8 @@ export class SecretPanel implements Disposable {
   private shown: SecretView | undefined;
   /** The watch of the Secret, while the page is visible. */
   private readonly follower: KeyFollower;
+  /** False while the page is only open because VS Code has restored it. */
+  private mayConnect: boolean;
 
   readonly onDidDispose: (listener: () => void) => Disposable;
 
@@ -61,6 +64,7 @@ export class SecretPanel implements Disposable {
     restoredTab?: vscode.WebviewPanel,
   ) {
     const { connections, keyChanges } = services;
+    this.mayConnect = !restoredTab;
     this.follower = this.disposables.add(new KeyFollower(services, () => this.refreshIfVisible()));
     const uri = uriFromKey(target, { revision: target.revision }).toString();
     this.panel = this.disposables.add(
@@ -103,6 +107,7 @@ export class SecretPanel implements Disposable {
   }
 
   reveal(): void {
+    this.mayConnect = true;
     this.refreshIfVisible();
     this.panel.reveal();
   }
@@ -141,7 +146,11 @@ export class SecretPanel implements Disposable {
     // Unpacking a Helm release takes longer than reading what replaced it.
     const isOutdated = () => refresh < refreshes.shown;
     try {
-      await resumeConnection(services.connections, target.connectionId);
+      const { connectionId } = target;
+      await resumeConnection(services.connections, connectionId);
+      if (!this.mayConnect && services.connections.find(connectionId)?.state.kind === 'disconnected') {
+        throw new EtcdscopeError('connection.closed', { connectionId });
+      }
       const { keyValue, decoded } = await readDecoded(services, target);
       const entries = await secretEntries(decoded);
       if (isOutdated()) {
