@@ -67,6 +67,17 @@ describe('the Overview of one of several clusters', () => {
     await pictures('overview', () => assertAccessible(page));
   });
 
+  it('checks again when the button of a tile is pressed again', async () => {
+    await etcd.etcdctl([
+      'put',
+      '/registry/configmaps/vanished/settings',
+      '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"settings","namespace":"vanished"}}',
+    ]);
+    await tile('Leftovers').getByRole('button').press('Enter');
+    await overview().getByText('vanished').first().waitFor({ state: 'attached' });
+    await overview().getByRole('link', { name: 'Back to Overview' }).click();
+  });
+
   it('finds an object by what was typed into its field', async () => {
     const { page } = workbench();
     await overview().getByRole('button', { name: 'Find an object' }).click();

@@ -112,10 +112,11 @@ describe('all clusters at a glance', () => {
       { name: 'c', ...summaryOfCluster({ ...open, outage: 'no quorum' }, []) },
       { name: 'd', ...summaryOfCluster({ ...open, isClosed: true }, [{ ...plaintext, isOutage: true }]) },
       { name: 'e', ...summaryOfCluster(open, []) },
+      { name: 'f', ...summaryOfCluster(open, [{ ...plaintext, problems: [], isPartial: true }]) },
     ];
     assert.equal(
       allClustersText(clusters),
-      'c: no quorum · 1 more at risk · 1 with findings · 1 not checked · 1 not connected',
+      'c: no quorum · 1 more at risk · 1 with findings · 2 not checked · 1 not connected',
     );
   });
 });

@@ -16,6 +16,8 @@ export interface CheckResult {
   readonly problems: readonly string[];
   /** True if one of them is that Secrets are in plaintext, which both the health check and the audit find. */
   readonly hasPlaintext?: boolean;
+  /** True for a check of one subject, whose good result says nothing about the health of the cluster. */
+  readonly isPartial?: boolean;
   /** True for a lost quorum or an alarm: etcd does not accept writes, or its data must not be trusted. Only outages are shown in red. */
   readonly isOutage: boolean;
 }
@@ -71,7 +73,8 @@ function summaryOfChecks(results: readonly CheckResult[]): ClusterSummary {
   const repeated = results.filter(({ hasPlaintext }) => hasPlaintext).slice(1).length;
   const count = results.reduce((sum, { problems }) => sum + problems.length, 0) - repeated;
   if (worst.isOutage || count === 0) {
-    return { urgency: worst.isOutage ? 'outage' : 'fine', summary: shortened(worst.summary) };
+    const calm = results.every(({ isPartial }) => isPartial) ? 'unchecked' : 'fine';
+    return { urgency: worst.isOutage ? 'outage' : calm, summary: shortened(worst.summary) };
   }
   const threat = results.find(result => result.threat)?.threat;
   if (threat) {

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import { ageText, firstNames, keysText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
-import { pageAction, type ReportTile, type ReportView } from '../../../report/reportView';
+import type { ReportTile, ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { isCutOff } from '../../backups/status/statusReport';
 import { finderField, taskSection } from './overviewTasks';
@@ -76,7 +76,7 @@ function fileTiles({ description, modifiedAt, now }: FileKnowledge): readonly Re
       title: l10n.t('Space'),
       figure: quantityText(fileSize, 'bytes', textLanguage),
       detail: keysText(status.keys),
-      actions: [{ id: pageAction('space'), label: l10n.t('Analyze Space…') }],
+      actions: [{ id: 'analyzeSpace', label: l10n.t('Analyze Space…') }],
     },
   ];
 }

@@ -7,13 +7,7 @@ import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
 import { ageText, andMore, keysText } from '../../../report/messageText';
-import {
-  pageAction,
-  type ReportAction,
-  type ReportFinding,
-  type ReportSection,
-  type ReportView,
-} from '../../../report/reportView';
+import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import { healthHeadlines } from '../checks/healthHeadlines';
@@ -271,7 +265,7 @@ function changeSection({ changes, now }: ClusterKnowledge): ReportSection {
     detail: ageText(at, now),
     action: { id: undo, label: l10n.t('Undo') },
   }));
-  const action = { id: pageAction('story'), label: l10n.t('What Changed…') };
+  const action = { id: 'whatChanged', label: l10n.t('What Changed…') };
   return {
     title: l10n.t('Last Changes'),
     ...(changes.length === 0 && { text: [l10n.t('What you change in this window appears here, and can be undone.')] }),

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../core/health/checks/checkTools';
 import { levelRanks } from '../../../report/levels';
 import { ageText, durationText, numberTexts } from '../../../report/messageText';
-import { pageAction, type ReportTile } from '../../../report/reportView';
+import type { ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
 import { concernVerdict } from '../checks/concernVerdict';
@@ -47,7 +47,7 @@ export function backupTile({ backup }: ResultsOfCluster, now: number): JudgedTil
 /** Shows the audit, unless a later health check has found plaintext in its sample. A clean sample proves less than an audit. */
 export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | undefined, now: number): JudgedTile {
   const { encryption } = kept;
-  const actions = [{ id: pageAction('encryptionAudit'), label: l10n.t('Audit…') }];
+  const actions = [{ id: 'auditEncryption', label: l10n.t('Audit…') }];
   const tile = { title: l10n.t('Encryption'), actions, checks: ['secretsEncryption'] } as const;
   const facts = health?.kind === 'examined' ? health.facts : undefined;
   const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
@@ -75,10 +75,10 @@ export function upgradesTile(
   now: number,
 ): JudgedTile {
   const checks = [
-    ...(has.kubernetes ? [{ id: 'kubernetesUpgrade', name: 'Kubernetes', result: kept.kubernetesUpgrade }] : []),
-    ...(has.etcd ? [{ id: 'etcdUpgrade', name: 'etcd', result: kept.etcdUpgrade }] : []),
+    ...(has.kubernetes ? [{ id: 'checkKubernetesUpgrade', name: 'Kubernetes', result: kept.kubernetesUpgrade }] : []),
+    ...(has.etcd ? [{ id: 'checkEtcdUpgrade', name: 'etcd', result: kept.etcdUpgrade }] : []),
   ];
-  const actions = checks.map(({ id, name }) => ({ id: pageAction(id), label: l10n.t('Check {0}…', name) }));
+  const actions = checks.map(({ id, name }) => ({ id, label: l10n.t('Check {0}…', name) }));
   const [worst] = checks
     .flatMap(({ name, result }) => (result ? [{ ...result, sentence: `${name}: ${result.sentence}` }] : []))
     .sort((a, b) => levelRanks[a.level] - levelRanks[b.level] || a.at - b.at);
@@ -98,7 +98,7 @@ export function leftoversTile(
   health: HealthOutcome | undefined,
   now: number,
 ): JudgedTile {
-  const actions = [{ id: pageAction('leftovers'), label: l10n.t('Find Leftovers') }];
+  const actions = [{ id: 'findLeftovers', label: l10n.t('Find Leftovers') }];
   const tile = { title: l10n.t('Leftovers'), actions, checks: ['undecodableObjects', 'stuckDeletions'] } as const;
   const report =
     health?.kind === 'examined' && health.report.takenAt > (leftovers?.at ?? 0) ? health.report : undefined;

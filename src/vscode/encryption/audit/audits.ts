@@ -238,6 +238,7 @@ function auditStatus(connectionId: string, { level, sentence, summary, at }: Sav
     problems: level === 'warning' || level === 'bad' ? [sentence] : [],
     hasPlaintext: level === 'bad',
     isOutage: false,
+    isPartial: true,
     icon: icons[level],
     checkedAt: at,
     command: { command: commands.showOverview, title: l10n.t('Open Overview'), arguments: [{ connectionId }] },

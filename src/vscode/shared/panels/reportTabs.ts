@@ -15,7 +15,6 @@ import {
   exportAction,
   type ListPage,
   type ListQuery,
-  pageOfAction,
   type ReportArea,
   type ReportView,
 } from '../../../report/reportView';
@@ -281,10 +280,7 @@ export class ReportTabs<T> extends DisposableOwner {
       return;
     }
     try {
-      const page = pageOfAction(action);
-      if (page !== undefined) {
-        await panel.tab.open(page);
-      } else if (action === againAction && run) {
+      if (action === againAction && run) {
         await this.repeat(entry);
       } else if (action === exportAction && exported && hasContent(tab)) {
         const question = { title: exported.title, name: `${tab.name}-${exported.suffix}` };

@@ -116,7 +116,7 @@ export class Tab {
   }
 
   /** Shows a page about the same connection in the state in which it was left. If it is not open, runs its command. */
-  async open(name: string): Promise<void> {
+  private async open(name: string): Promise<void> {
     for (const tab of tabsOf(this.connectionId)) {
       const page = tab.pages.find(each => each.name === name);
       if (page) {
