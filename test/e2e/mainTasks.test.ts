@@ -117,7 +117,7 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     await waitForDirty(page, true);
     await save(page);
     await pressDialogButton(page, 'Allow Changes');
-    await pressDialogButton(page, 'Save');
+    await pressDialogButton(page, 'Save and Allow in This Window');
     await eventually('the new value', async () => assert.equal(await storedDeadline(), 777));
     await page.getByRole('tab', { name: /^Watch/ }).click();
     await panel().getByRole('row').filter({ hasText: 'progressDeadlineSeconds 300 → 777' }).waitFor();

@@ -92,7 +92,7 @@ describe('unsaved changes of Secrets', function () {
     await waitForDirty(page, true);
     await untilBackup('password: c2F2ZWQ=', true);
     await save(page);
-    await pressDialogButton(page, 'Save');
+    await pressDialogButton(page, 'Save and Allow in This Window');
     await pressDialogButton(page, 'All API Servers Have Loaded It');
     await waitForDirty(page, false);
     await untilBackup('etcd:', false);

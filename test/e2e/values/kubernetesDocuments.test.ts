@@ -91,7 +91,7 @@ describe('editing objects of Kubernetes by hand', function () {
     );
     await screenshot('save warning');
     assert.equal(await deadline(), before);
-    await pressDialogButton(page, 'Save');
+    await pressDialogButton(page, 'Save and Allow in This Window');
     // A tab that is drawn again during a save, such as for a new problem, has no mark for unsaved changes either.
     await eventually('the new value', async () => assert.equal(await deadline(), 777));
     await waitForDirty(page, false);

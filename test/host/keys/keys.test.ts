@@ -308,7 +308,7 @@ describe('creating and deleting keys', function () {
     });
     try {
       await cluster.put(name, object.slice(0, 30));
-      await answering(this, ['Replace', 'Save'], () => run(commands.loadValue, key(name)));
+      await answering(this, ['Replace', 'Save and Allow in This Window'], () => run(commands.loadValue, key(name)));
       await eventually('a message', () => messages.length > 0);
     } finally {
       Object.assign(vscode.window, { showInformationMessage, showOpenDialog });

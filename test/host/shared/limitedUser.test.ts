@@ -135,7 +135,7 @@ describe('a user with limited permissions', function () {
       const original = vscode.window.showWarningMessage;
       const answer = async (message: string) => {
         warnings.push(message);
-        return message.startsWith('Write directly to etcd') ? 'Save' : undefined;
+        return message.startsWith('Write directly to etcd') ? 'Save and Allow in This Window' : undefined;
       };
       Object.assign(vscode.window, { showWarningMessage: answer });
       try {

@@ -171,7 +171,7 @@ describe('documents of encrypted values', function () {
     const { document, text: before } = await openToEdit(this, key);
     await type(document, before.replace(/^metadata:\n/m, 'metadata:\n  labels:\n    saved: "yes"\n'));
     await eventually('the backup', () => hasBackup('saved: "yes"'));
-    const answers = ['Save', 'All API Servers Have Loaded It'];
+    const answers = ['Save and Allow in This Window', 'All API Servers Have Loaded It'];
     const { dialogs } = await answering(this, answers, async () => assert.equal(await document.save(), true));
     await eventually('the backup to be deleted', async () => !(await hasBackup(key)));
     assert.match(dialogs[0]?.message ?? '', /bypassing the Kubernetes API server/);
@@ -193,7 +193,7 @@ describe('documents of encrypted values', function () {
     const before = await store.get(bytesFromText(key));
     const { document, text } = await openToEdit(this, key);
     await type(document, text.replace(/^metadata:\n/m, 'metadata:\n  generateName: changed\n'));
-    const { dialogs } = await answering(this, ['Save', undefined], async () =>
+    const { dialogs } = await answering(this, ['Save and Allow in This Window', undefined], async () =>
       assert.equal(await document.save(), false),
     );
     assert.match(dialogs.at(-1)?.message ?? '', /is encrypted\. Store it as plaintext\?/);

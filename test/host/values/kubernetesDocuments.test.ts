@@ -79,7 +79,9 @@ describe('documents of Kubernetes', function () {
     // Dialogs cannot be answered there, and the tests that save are skipped.
     if (process.env.ETCDSCOPE_HOST_EXTENSION !== 'packaged') {
       // Only the first save on a connection is explained.
-      await answering(this, ['Save'], async () => vscode.workspace.fs.writeFile(uriOf(widget), storedValue(widget)));
+      await answering(this, ['Save and Allow in This Window'], async () =>
+        vscode.workspace.fs.writeFile(uriOf(widget), storedValue(widget)),
+      );
     }
   });
   after(() => cluster?.stop());

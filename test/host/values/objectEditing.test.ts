@@ -39,7 +39,9 @@ describe('editing objects like code', function () {
     cluster = await startTestCluster();
     // Only the first save on a connection is explained.
     const text = bytesFromText('apiVersion: v1\nkind: Namespace\nmetadata:\n  name: lab\n');
-    await answering(this, ['Save'], async () => vscode.workspace.fs.writeFile(uriOf('/registry/namespaces/lab'), text));
+    await answering(this, ['Save and Allow in This Window'], async () =>
+      vscode.workspace.fs.writeFile(uriOf('/registry/namespaces/lab'), text),
+    );
   });
   after(() => cluster?.stop());
   afterEach(closeEditors);

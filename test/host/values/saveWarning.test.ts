@@ -44,7 +44,10 @@ describe('the warning before the first save on a connection', function () {
       assert.equal((await cluster.get(key))?.modRevision, before?.modRevision);
       assert.match(refused.dialogs[0]?.detail ?? '', /Admission and validation are skipped/);
       assert.match(refused.dialogs[0]?.detail ?? '', connectionId === 'production' ? /PRODUCTION/ : /Writable/);
-      assert.equal((await answering(this, ['Save'], async () => document.save())).result, true);
+      assert.equal(
+        (await answering(this, ['Save and Allow in This Window'], async () => document.save())).result,
+        true,
+      );
       await setSize(6);
       const again = await answering(this, [], async () => document.save());
       assert.deepEqual([again.result, again.dialogs], [true, []]);
@@ -61,9 +64,9 @@ describe('the warning before the first save on a connection', function () {
     } as Memory;
     const target = (connectionId: string) => ({ connectionId, key: bytesFromText(key) });
     const inFirstWindow = new SaveWarning({ find: () => undefined }, memory);
-    const never = "Save and Don't Ask Again for This Connection";
+    const never = 'Save and Always Allow';
     const { dialogs } = await answering(this, [never], () => inFirstWindow.ask(target('writable')));
-    assert.deepEqual(dialogs[0]?.choices, ['Save', never]);
+    assert.deepEqual(dialogs[0]?.choices, ['Save and Allow in This Window', never]);
     assert.match(dialogs[0]?.detail ?? '', /^Key: '.*\/widgets\/shop\/first'$/m);
     const inNextWindow = new SaveWarning({ find: () => undefined }, memory);
     assert.equal(inNextWindow.isNeeded(target('writable')), false);
@@ -73,7 +76,9 @@ describe('the warning before the first save on a connection', function () {
   it('shows once if several documents are saved at the same time', async function () {
     const warning = new SaveWarning({ find: () => undefined }, undefined);
     const ask = () => warning.ask({ connectionId: 'writable', key: bytesFromText(key) });
-    const { dialogs } = await answering(this, ['Save'], () => Promise.all([ask(), ask(), ask()]));
+    const { dialogs } = await answering(this, ['Save and Allow in This Window'], () =>
+      Promise.all([ask(), ask(), ask()]),
+    );
     assert.equal(dialogs.length, 1);
   });
 });

@@ -60,7 +60,7 @@ describe('saving an object without the finalizer that its deletion waits for', f
     const shown: string[] = [];
     const answer = async (message: string, ...rest: readonly (vscode.MessageOptions | string)[]) => {
       if (message.startsWith('Write directly to etcd')) {
-        return 'Save';
+        return 'Save and Allow in This Window';
       }
       const buttons = rest.filter(each => typeof each === 'string');
       const chosen = answers[shown.length];

@@ -41,8 +41,8 @@ export class SaveWarning {
   }
 
   private async askOnce({ connectionId, key }: KeyTarget, remarks: readonly Remark[]): Promise<void> {
-    const save = l10n.t('Save');
-    const never = l10n.t("Save and Don't Ask Again for This Connection");
+    const save = l10n.t('Save and Allow in This Window');
+    const never = l10n.t('Save and Always Allow');
     const answer = await showWarningMessage(
       l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
       {
@@ -50,7 +50,6 @@ export class SaveWarning {
         detail: [
           connectionLineOf(this.connections, connectionId),
           ...bypassLines(key, remarks, etcdPrefixesOf(this.connections, connectionId)),
-          l10n.t('After you save, this is not asked again for this connection until the window is reloaded.'),
         ].join('\n'),
       },
       save,
