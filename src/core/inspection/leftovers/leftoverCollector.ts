@@ -6,6 +6,7 @@ import { timeAt } from '../../kubernetes/json';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../kubernetes/registryPath';
 import { isDirectlyIn } from '../isDirectlyIn';
+import { IntegerSet } from './integerSet';
 import type { FoundObjects, Leftover, LeftoverReason, LeftoverReport, TerminatingNamespace } from './leftoverReport';
 import { maxOwners, type ObjectDetails, type Owner, traits } from './objectFacts';
 
@@ -55,7 +56,7 @@ type Terminating = Pick<TerminatingNamespace, 'name' | 'key' | 'since' | 'finali
 /** Finds the leftovers of one cluster: remembers what exists, and which objects refer to something that has not been read yet. */
 export class LeftoverCollector {
   /** The beginnings of the uids of all objects. */
-  private readonly uids = new Set<number>();
+  private readonly uids = new IntegerSet();
   /** The names of objects whose uids are unknown. */
   private readonly unread = new Set<string>();
   private readonly namespaces = new Set<string>();
@@ -114,6 +115,10 @@ export class LeftoverCollector {
       this.lastDetails = { text, details: JSON.parse(text || '{}') };
     }
     const { owners, deletion, isClusterScoped, fullField } = this.lastDetails.details;
+    if (what === 'namespace' && !deletion) {
+      // Only the objects of a missing or terminating namespace are listed.
+      this.byNamespace.get(nameOf(key)).dropKeys();
+    }
     if (fullField !== undefined) {
       this.report('tooLarge', fullField, object);
     }
@@ -265,7 +270,7 @@ export class LeftoverCollector {
     return count < most;
   }
 
-  private remember<T>(known: Set<T>, value: T): void {
+  private remember<T>(known: { readonly size: number; add(value: T): void }, value: T): void {
     if (known.size < maxKnown) {
       known.add(value);
     } else {
@@ -321,20 +326,25 @@ export class ObjectGroup {
   private resource = '';
   private count = 0;
   /** As in {@link Dependent}. */
-  private readonly keys: string[] = [];
+  private keys: string[] | undefined = [];
 
   constructor(readonly cause: string) {}
 
   add({ key, resource }: StoredObject): void {
     this.resource = this.count === 0 || this.resource === resource ? resource : '';
     this.count++;
-    if (this.keys.length < maxKeys) {
+    if (this.keys && this.keys.length < maxKeys) {
       this.keys.push(latin1FromBytes(key));
     }
   }
 
+  /** From now on, objects are only counted. */
+  dropKeys(): void {
+    this.keys = undefined;
+  }
+
   found(): FoundObjects {
-    const { resource, count, keys } = this;
+    const { resource, count, keys = [] } = this;
     return { resource, count, keys: keys.map(keyFrom) };
   }
 }
