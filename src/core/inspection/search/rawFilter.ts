@@ -1,4 +1,6 @@
 import { latin1FromBytes } from '../../base/bytes';
+import { decodePartly } from '../../kubernetes/decodeValue';
+import { fieldAt } from '../../kubernetes/json';
 import { isPacked } from '../../kubernetes/layers/unpackValue';
 import { hasEnvelope } from '../../kubernetes/protobuf/envelope';
 import { apiTable } from '../../kubernetes/schema/schema';
@@ -44,11 +46,28 @@ export class RawFilter {
         (hasEnvelope(value) || this.names.every(name => includesAny(text, name)))) ||
       (text.includes('\\u00') && escapedWord.test(text)) ||
       text.includes(packedReleaseStart) ||
-      // JSON in base64.
-      (!hasEnvelope(value) && text.includes('"eyJ')) ||
+      (hasEnvelope(value) ? mayHaveBytes(value, text) : mayHideWords(text)) ||
       isPacked(value)
     );
   }
+}
+
+/** The kinds in protobuf that have fields of bytes. An envelope begins with its API version and kind. */
+const kindsWithBytes =
+  /ConfigMap|Secret|WebhookConfiguration|Certificate|RangeAllocation|APIService|ResourceDefinition/;
+const maxTypeLength = 80;
+
+/** Returns true if the document of an object can have base64, which any word can be a part of. */
+function mayHaveBytes(value: Uint8Array, text: string): boolean {
+  const [kind] = kindsWithBytes.exec(text.slice(0, maxTypeLength)) ?? [];
+  return kind === 'ConfigMap'
+    ? fieldAt(decodePartly(value, name => name !== 'binaryData', 'structure').object, ['binaryData']) !== undefined
+    : kind !== undefined;
+}
+
+/** Returns true for JSON in base64, for the escapes of YAML, and for CBOR, whose strings can be in chunks. */
+function mayHideWords(text: string): boolean {
+  return text.includes('"eyJ') || /\\[xU\r\n]/.test(text) || text.startsWith('\xd9\xd9\xf7');
 }
 
 /** Returns the bytes of an ASCII word as they are in UTF-8, and in UTF-16 of either byte order. */
