@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
 import { noProcessLine } from '../../../src/core/diagnosis/files/pastedOutput';
 import { textOfReport } from '../../../src/report/writers/reportText';
+import { makeCertificates } from '../../support/etcd/certificates';
 import { diagnoseTexts, filesOfCase, type Texts, truths } from '../../support/troubleCases';
 
 const idsOf = async (texts: Texts, now?: string) => (await diagnoseTexts(texts, now)).causes.map(({ id }) => id).sort();
@@ -44,6 +45,32 @@ describe('the diagnosis of recorded cases', () => {
     const symptomsWith = async (host: string) =>
       (await diagnoseTexts({ 'node/journal': log, [`${host}/processes`]: noProcessLine })).symptoms.map(({ id }) => id);
     assert.deepEqual([await symptomsWith('node'), await symptomsWith('bastion')], [['not-running'], []]);
+  });
+
+  it('is not green if the last calls in a log have all waited for seconds', async () => {
+    const line = (seconds: number, fields: object) =>
+      JSON.stringify({
+        level: 'warn',
+        ts: `2026-12-29T23:02:${seconds}.000000Z`,
+        caller: 'v3rpc/interceptor.go:197',
+        ...fields,
+      });
+    const symptomsAfter = async (spent: string) => {
+      const calls = [30, 40, 50].map(at =>
+        line(at, { msg: 'request stats', 'time spent': spent, remote: '127.0.0.1:41214' }),
+      );
+      const log = [line(10, { msg: 'ready to serve client requests' }), ...calls].join('\n');
+      return (await diagnoseTexts({ 'etcd.log': log })).symptoms.map(({ id }) => id);
+    };
+    assert.deepEqual([await symptomsAfter('4.98s'), await symptomsAfter('400ms')], [['slow'], []]);
+  });
+
+  it('requires the usage clientAuth only of the certificates of clients', async () => {
+    const certificate = String(makeCertificates().serverOnly.certificate);
+    assert.deepEqual(
+      [await idsOf({ 'apiserver.crt': certificate }), await idsOf({ 'apiserver-etcd-client.crt': certificate })],
+      [[], ['cert-usage']],
+    );
   });
 
   it('is green only if it has seen every member', async () => {

@@ -200,9 +200,14 @@ export const certificates: Rule = (cluster, earlier) => {
   const time = Math.min(...[...expired.map(({ certificate }) => certificate.validTo), ...logged].map(Date.parse));
   const early = handshakesOf(cluster, 'notYetValid');
   const clientAuth = '1.3.6.1.5.5.7.3.2';
+  const misused = handshakesOf(cluster, 'wrongUsage');
+  // A folder of Kubernetes also has the certificates of other servers, such as apiserver.crt.
   const onlyForServers = all.filter(
-    ({ role, certificate: { keyUsage } }) =>
-      (role === 'client' || (role === 'peer' && members.length > 1)) && keyUsage && !keyUsage.includes(clientAuth),
+    ({ role, evidence, certificate: { keyUsage } }) =>
+      ((role === 'client' && (misused.length > 0 || /client[^/]*$/.test(evidence.file))) ||
+        (role === 'peer' && members.length > 1)) &&
+      keyUsage &&
+      !keyUsage.includes(clientAuth),
   );
   const found = [
     ...certificateCause('cert-expired', expiries, expired, true, Number.isFinite(time) ? time : undefined),
@@ -216,7 +221,7 @@ export const certificates: Rule = (cluster, earlier) => {
       ofOtherAuthority(all),
       isSuspected,
     ),
-    ...certificateCause('cert-usage', handshakesOf(cluster, 'wrongUsage'), onlyForServers, isSuspected),
+    ...certificateCause('cert-usage', misused, onlyForServers, isSuspected),
     ...(early.length > 0
       ? [
           likely(

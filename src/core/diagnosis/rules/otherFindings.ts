@@ -1,11 +1,11 @@
 /** What is wrong without a known cause, and what is only worth knowing. */
 
 import { defaultThresholds } from '../../health/thresholds';
-import { currentRun } from '../clusterPicture';
-import { hour } from '../evidence';
+import { currentRun, isRecent } from '../clusterPicture';
+import { hour, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
-import { absenceOf, flagOf, ownPeerUrl } from '../findMembers';
-import { endOf, faultsOf, lastOf, signalsOf } from '../logs/run';
+import { absenceOf, flagOf, type Member, ownPeerUrl } from '../findMembers';
+import { endOf, faultsOf, isLeaderless, lastOf, signalsOf } from '../logs/run';
 import { allCertificates, handshakesOf } from './connectionRules';
 import { slowMembers } from './loadRules';
 import { defaultPeerUrl, listedUrlOf } from './membershipRules';
@@ -57,7 +57,7 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
   const refused = handshakesOf(cluster, 'ownRefused').filter(
     ({ isBetweenPeers, signal }) => isBetweenPeers || signal.count >= 10,
   );
-  const slow = causes.length === 0 ? slowMembers(cluster) : [];
+  const slow = causes.length === 0 ? [...slowMembers(cluster), ...members.flatMap(unansweredCalls)] : [];
   const found = [
     ...ofMembers,
     ...(refused.length > 0 && !hasCause
@@ -90,6 +90,17 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
       ]
     : found;
 };
+
+/** A call whose client gives up, usually after 5 s, is logged only with its duration. */
+function unansweredCalls(member: Member) {
+  const run = currentRun(member);
+  return !run || isLeaderless(run)
+    ? []
+    : [...run.callers.values()]
+        .filter(({ count, total }) => count >= 3 && total / count >= 4 * second)
+        .filter(({ last }) => isRecent(run, last) && last.time - (lastOf(run, 'elected')?.time ?? 0) > 10 * second)
+        .map(({ last }) => ({ member, line: last }));
+}
 
 export const remarks: Rule<RemarkId> = (cluster, causes) => {
   const soon = cluster.now + defaultThresholds.certificateExpiry.warning * 24 * hour;
