@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { EtcdscopeError } from '../../../core/base/errors';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { isInRange } from '../../../core/keyspace/partition';
 import { entriesOf } from '../../../core/kubernetes/dataEntries';
 import { commands } from '../../../manifest/commands';
@@ -168,7 +168,11 @@ export class SecretPanel implements Disposable {
       if (isOutdated()) {
         return;
       }
-      this.problem = errorSentence(errorAbout(error, target), services.connections);
+      const name = services.connections.find(target.connectionId)?.configuration.name;
+      this.problem =
+        name && hasCode(error, 'connection.closed')
+          ? l10n.t("Connect to '{0}' to open its keys.", shortened(name))
+          : errorSentence(errorAbout(error, target), services.connections);
     }
     refreshes.shown = refresh;
     const view = this.view();
