@@ -122,7 +122,8 @@ export function harmText({ object, symptom, pods: count, reason, isOver }: Story
     unschedulable: () => l10n.t('{0} not scheduled', pods),
     preempted: () => l10n.t('{0} preempted', pods),
     evicted: () => l10n.t('{0} evicted', pods),
-    notCreated: () => l10n.t('{0} not created', pods),
+    notCreated: () =>
+      count > 0 || reason ? l10n.t('{0} not created', pods) : l10n.t('its controller has not acted on the last change'),
     noEndpoints: () => l10n.t('no ready endpoint'),
     waiting: () => l10n.t('no volume'),
     terminating: () => (count > 0 ? l10n.t('{0} still terminating', pods) : l10n.t('still terminating')),

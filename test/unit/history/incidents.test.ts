@@ -121,6 +121,18 @@ describe('the cause of a recorded incident', function () {
     assert.deepEqual(keysOf(story, 'likely'), ['leases/kube-system/kube-controller-manager']);
   });
 
+  it('estimates no time before that of an earlier revision', async () => {
+    const { lines } = await storyOf('several.db.gz', { since: '500', all: true, limit: 100 });
+    for (const { revision, time = Number.NaN } of lines.filter(
+      line => !line.isTimeExact && line.cause.action !== 'missing',
+    )) {
+      assert.ok(
+        !lines.some(each => each.isTimeExact && each.revision < revision && (each.time ?? 0) > time),
+        String(revision),
+      );
+    }
+  });
+
   it('is kept by a filter for the namespace that it has harmed', async () => {
     const story = await storyOf('binding-removed.tar.gz', { since: '497', namespace: 'shop' });
     assert.match(keysOf(story, 'likely').join(), /^clusterrolebindings/);

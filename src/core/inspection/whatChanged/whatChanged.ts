@@ -138,10 +138,23 @@ function linesOf(
     lines[0]?.role === 'likely' && !isComplete ? lines.findLastIndex(({ role }) => role !== undefined) + 1 : maxLines;
   const limit = facts.options.limit ?? Math.min(maxLines, linked + 3);
   return {
-    lines: lines.slice(0, limit),
+    lines: lines.slice(0, limit).map(inOrderOfRevisions),
     omittedLines: Math.max(0, lines.length - limit),
     folded: { count: folded.length, first: folded.slice(0, maxListed).map(({ cause }) => cause) },
   };
+}
+
+/** Milliseconds. An estimate is the last renewal of a Lease, of which there is one at least every ten seconds. */
+const maxEstimateError = 12_000;
+
+/** Moves an estimated time up to the exact times of earlier revisions. */
+function inOrderOfRevisions(line: StoryLine, _: number, all: readonly StoryLine[]): StoryLine {
+  const { time, isTimeExact, revision, cause } = line;
+  if (time === undefined || isTimeExact || cause.isRecorded) {
+    return line;
+  }
+  const earlier = all.flatMap(each => (each.isTimeExact && each.revision < revision && each.time) || []);
+  return { ...line, time: Math.max(time, ...earlier.filter(each => each - time <= maxEstimateError)) };
 }
 
 /** The API server writes this key every five minutes, before it compacts. */
@@ -239,8 +252,10 @@ function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefi
   const line = change.finish(facts.clock);
   const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
   const { key, action, writer, isRecorded } = cause;
-  // An estimate is the last renewal of a Lease, of which there is one at least every ten seconds.
-  const span = { from: time ?? notBefore, to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : 12_000) };
+  const span = {
+    from: time ?? notBefore,
+    to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : maxEstimateError),
+  };
   const write = {
     key,
     action: action === 'restarted' ? 'changed' : action,
