@@ -76,6 +76,7 @@ export class LeftoverCollector {
   /** The latest time that an object was created. Milliseconds since 1970. */
   private newest = 0;
   private uidsAtLastSearch = 0;
+  private waitingAtNextSearch = 0;
   private hasForgotten = false;
   /** True if an object was not checked because of a limit. */
   private hasSkipped = false;
@@ -256,7 +257,10 @@ export class LeftoverCollector {
       return;
     }
     // A full list that stays full would otherwise be searched again for each object.
-    if (this.dependents.length === maxWaiting && this.uids.size >= this.uidsAtLastSearch + maxWaiting / 20) {
+    if (
+      this.dependents.length >= this.waitingAtNextSearch &&
+      this.uids.size >= this.uidsAtLastSearch + maxWaiting / 20
+    ) {
       this.uidsAtLastSearch = this.uids.size;
       this.forgetOwned();
     }
@@ -280,6 +284,7 @@ export class LeftoverCollector {
 
   private forgetOwned(): void {
     this.dependents = this.dependents.filter(({ owners }) => !this.hasOwner(owners));
+    this.waitingAtNextSearch = Math.min(maxWaiting, 2 * this.dependents.length);
   }
 
   /** The garbage collector keeps an object as long as one of its owners exists. */
