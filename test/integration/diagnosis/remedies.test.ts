@@ -76,9 +76,9 @@ describe('the commands of a diagnosis, run as they are printed @newEtcd', functi
   });
 
   it('are not offered for a single member that has started without its data, which is no all-clear @slow', async () => {
-    const { nodes, folder, untilHealthy } = await start(1);
+    const { nodes, folder } = await start(1);
     await nodes[0].shell('systemctl stop etcd; rm -r "$NODE/data"; systemctl start etcd');
-    await untilHealthy(1);
+    await eventually('a write', () => nodes[0].shell('etcdctl put /a b').then(Boolean, () => false));
     assert.match((await runCommandLine(['diagnose', folder])).stdout, /▲ m1 has started a new, empty cluster/);
   });
 
