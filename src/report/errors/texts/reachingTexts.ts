@@ -121,9 +121,10 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
               'This machine does not trust the CA that signed the certificate of {cluster}. Edit the connection and choose the CA certificate of this cluster.',
               { cluster },
             )
-          : l10n.t("{file} did not sign this server's certificate. Choose the CA certificate of this cluster.", {
-              file: caFile,
-            }),
+          : l10n.t(
+              "{file} did not sign this server's certificate. Edit {cluster} and choose the CA certificate of this cluster.",
+              { file: caFile, cluster },
+            ),
     },
     'tls.expired': {
       summary: l10n.t('certificate expired'),
@@ -188,16 +189,25 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
         const file = fact('path') ?? l10n.t('A certificate or key of the connection');
         switch (fact('reason')) {
           case 'noCertificate':
-            return l10n.t('{file} does not contain a certificate in PEM format. Choose another file.', { file });
+            return l10n.t(
+              '{file} does not contain a certificate in PEM format. Edit {cluster} and choose another file.',
+              { file, cluster },
+            );
           case 'noKey':
-            return l10n.t('{file} does not contain a private key in PEM format. Choose another file.', { file });
+            return l10n.t(
+              '{file} does not contain a private key in PEM format. Edit {cluster} and choose another file.',
+              { file, cluster },
+            );
           case 'missing':
             return l10n.t(
               '{cluster} has a client certificate without its key, or the reverse. Edit the connection and choose both.',
               { cluster },
             );
           default:
-            return l10n.t('{file} is corrupted, or not a valid certificate or key. Choose another file.', { file });
+            return l10n.t(
+              '{file} is corrupted, or not a valid certificate or key. Edit {cluster} and choose another file.',
+              { file, cluster },
+            );
         }
       },
     },

@@ -56,7 +56,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
     },
     'file.unreadable': {
       summary: l10n.t('file cannot be read'),
-      sentence: ({ fact }) => {
+      sentence: ({ cluster, fact }) => {
         const path = fact('path') ?? l10n.t('A file');
         if (fact('file') === 'encryptionConfiguration') {
           return configurationFile(path, fact('reason'));
@@ -70,7 +70,9 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
             { path },
           );
         }
-        const edit = ending(fact('connectionId', 'endpoint'), () => l10n.t('Choose a different file.'));
+        const edit = ending(fact('connectionId', 'endpoint'), () =>
+          l10n.t('Edit {cluster} and choose a different file.', { cluster }),
+        );
         switch (fact('reason')) {
           case 'noLog':
             return l10n.t(
