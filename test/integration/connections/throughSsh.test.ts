@@ -110,6 +110,10 @@ describe('a cluster behind ssh @anyEtcd', function () {
     const run = (...args: string[]) =>
       runCommandLine([...args, '--settings', settings], sshd.environment as Environment);
     assert.match((await run('members', '-c', 'lab')).stdout, /All 3 voting members reachable/);
+    // The log is offered only if a part of the history is gone.
+    const { store } = await open({});
+    const { revision } = await store.put(bytesFromText('/compacted'), key);
+    assert.equal((await run('compact', String(revision), '-c', 'lab', '--yes', '--confirm=lab')).code, 0);
     assert.match(
       (await run('changes', '--since=1h', '-c', 'lab')).stdout,
       /ssh ssh:\/\/node .*changes --wal member.tgz/,
