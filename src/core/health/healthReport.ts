@@ -112,8 +112,9 @@ export interface CheckMeasures {
   readonly memberCount: { readonly voters: number };
   /** `learners` is how many of them have no vote. */
   readonly unstartedMembers: { readonly unstarted: number; readonly learners: number };
-  /** Endpoints of the connection that belong to no member, although all started members were found. */
+  /** The member that did not answer. */
   readonly proposalTimeout: { readonly name: string };
+  /** Endpoints of the connection that belong to no member, although all started members were found. */
   readonly unusedEndpoints: {
     readonly endpoints: readonly string[];
     /** Set if a member has not joined yet. Its client URL is unknown, so it can be one of these. */

@@ -204,7 +204,7 @@ export const certificates: Rule = (cluster, earlier) => {
   // A folder of Kubernetes also has the certificates of other servers, such as apiserver.crt.
   const onlyForServers = all.filter(
     ({ role, evidence, certificate: { keyUsage } }) =>
-      ((role === 'client' && (misused.length > 0 || /client[^/]*$/.test(evidence.file))) ||
+      ((role === 'client' && (misused.length > 0 || evidence.file.split('/').at(-1)?.includes('client'))) ||
         (role === 'peer' && members.length > 1)) &&
       keyUsage &&
       !keyUsage.includes(clientAuth),
