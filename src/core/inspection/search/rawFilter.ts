@@ -54,7 +54,7 @@ export class RawFilter {
 
 /** The kinds in protobuf that have fields of bytes. An envelope begins with its API version and kind. */
 const kindsWithBytes =
-  /ConfigMap|Secret|WebhookConfiguration|Certificate|RangeAllocation|APIService|ResourceDefinition/;
+  /ConfigMap|Secret|WebhookConfiguration|Certificate|RangeAllocation|APIService|ResourceDefinition|Image|AdmissionReview/;
 const maxTypeLength = 80;
 
 /** Returns true if the document of an object can have base64, which any word can be a part of. */

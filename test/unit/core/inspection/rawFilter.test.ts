@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { RawFilter } from '../../../../src/core/inspection/search/rawFilter';
 import { encodeNew } from '../../../../src/core/kubernetes';
+import { findKind, knownKinds, type MessageType } from '../../../../src/core/kubernetes/schema/schema';
 import { parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
 
 const mayMatch = (query: string, value: Uint8Array) =>
@@ -18,6 +19,21 @@ describe('ruling out values by their bytes', () => {
   it('keeps an object whose document has base64', () => {
     assert.ok(mayMatch('binaryData.a = bmVlZGxl', configMap({ binaryData: { a: 'bmVlZGxl' } })));
     assert.ok(!mayMatch('binaryData.a = bmVlZGxl', configMap({ data: { a: 'hay' } })));
+  });
+
+  it('keeps every kind of the schema that has a field of bytes', () => {
+    const hasBytes = (message: MessageType | undefined, seen: Set<MessageType>): boolean =>
+      message !== undefined &&
+      !seen.has(message) &&
+      message.fields.some(field => field?.type === 'bytes' || hasBytes(field?.message, seen.add(message)));
+    const kinds = knownKinds().filter(
+      ({ apiVersion, kind }) => !/^ConfigMap$|List$/.test(kind) && hasBytes(findKind(apiVersion, kind), new Set()),
+    );
+    assert.ok(kinds.length > 10);
+    assert.deepEqual(
+      kinds.filter(({ apiVersion, kind }) => !mayMatch('a = needle', bytesFromText(`k8s\0${apiVersion} ${kind}`))),
+      [],
+    );
   });
 
   it('keeps a word that YAML has escaped or continued', () => {
