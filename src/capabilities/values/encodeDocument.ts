@@ -77,11 +77,11 @@ export async function encodeDocument(
   etcdPrefixes: EtcdPrefixes,
   tools: EncodeTools = {},
 ): Promise<Uint8Array> {
-  return recorded(text.target.key, stored, await encodeUnrecorded(text, stored, etcdPrefixes, tools), etcdPrefixes);
+  return recordEdit(text.target.key, stored, await encodeUnrecorded(text, stored, etcdPrefixes, tools), etcdPrefixes);
 }
 
 /** Returns an edited object with the edit in its managedFields, and any other value as it is. */
-async function recorded(
+export async function recordEdit(
   key: Uint8Array,
   stored: Uint8Array | undefined,
   edited: Uint8Array,
@@ -98,7 +98,7 @@ async function recorded(
     : encodeEditInThread(decoded, renderJson({ ...decoded, object }), 'json', { key, etcdPrefixes });
 }
 
-/** As {@link encodeDocument}, without the manager: for a value that is only checked or compared. */
+/** As {@link encodeDocument}, without the manager: for a value that is only checked or compared, or written after a question. */
 export async function encodeUnrecorded(
   text: DocumentText,
   stored: Uint8Array | undefined,
@@ -248,10 +248,7 @@ export async function mergeDocument(
     return changes;
   }
   const value = await encodeEditInThread(theirs, renderJson({ ...theirs, object }), 'json', { key, etcdPrefixes });
-  return {
-    ...changes,
-    value: await (layers ? packValue(value, layers, current) : recorded(key, current, value, etcdPrefixes)),
-  };
+  return { ...changes, value: layers ? await packValue(value, layers, current) : value };
 }
 
 /** Returns the language of a text that was typed or pasted, and not rendered from an object. */

@@ -13,6 +13,7 @@ import { DocumentStates } from '../../../src/vscode/values/documentStates';
 import { DocumentSaver, type SaveConflict, type SaveRequest } from '../../../src/vscode/values/saving/documentSaver';
 import { digestOfContent, digestOfText, stateOf } from '../../../src/vscode/values/saving/edition';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 
 const bytes = bytesFromText;
@@ -28,7 +29,7 @@ describe('saving a document @anyEtcd', function () {
   let values: Map<bigint, KeyValue>;
   let conflicts: SaveConflict[];
   let answer: (conflict: SaveConflict) => boolean | 'merge' | Promise<boolean | 'merge'>;
-  let confirm: (target: KeyTarget) => void;
+  let confirm: (target: KeyTarget) => void | Promise<void>;
   let confirmBroken: (error: EtcdscopeError) => void;
 
   before(async () => {
@@ -337,6 +338,18 @@ describe('saving a document @anyEtcd', function () {
         ...withEntriesOf(after, before),
         spec: { ...(before.spec as JsonObject), replicas: 5 },
       });
+    });
+
+    it('records the time of the answer, not that of the question', async () => {
+      const text = await open(deployment);
+      let answeredAt = 0;
+      confirm = async () => {
+        answeredAt = (Math.floor(Date.now() / 1000) + 1) * 1000;
+        await eventually('the next second', () => Date.now() >= answeredAt);
+      };
+      await saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 5'));
+      const { time } = objectAt(listAt(await metadataOf(deployment), 'managedFields').at(-1));
+      assert.ok(Date.parse(String(time)) >= answeredAt);
     });
 
     it('writes nothing where the text says the same, however it is written', async () => {

@@ -5,9 +5,10 @@ import { decrypted } from '../../../capabilities/encryption/atRest/connectionCod
 import {
   type DocumentText,
   type EncodeTools,
-  encodeDocument,
+  encodeUnrecorded,
   type MergedDocument,
   mergeDocument,
+  recordEdit,
 } from '../../../capabilities/values/encodeDocument';
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
@@ -169,7 +170,9 @@ export class DocumentSaver {
         plaintext = (answer === 'merge' && merged?.value) || plaintext;
       }
       await confirmWrite(target, { edited: plaintext, stored: opened?.plaintext });
-      const value = await this.seal(target, plaintext, opened?.protection);
+      // The record has the time of the edit, and the questions above can stay open for minutes.
+      const recorded = await recordEdit(key, opened?.plaintext, plaintext, reader.etcdPrefixes);
+      const value = await this.seal(target, recorded, opened?.protection);
       try {
         const { revision } = await writer.put(key, value, {
           expectedModRevision: currentRevision,
@@ -191,13 +194,13 @@ export class DocumentSaver {
   ): Promise<Uint8Array> {
     const { confirmBrokenText } = this.options;
     try {
-      return await encodeDocument(text, stored, etcdPrefixes, this.options);
+      return await encodeUnrecorded(text, stored, etcdPrefixes, this.options);
     } catch (error) {
       if (!hasCode(error, 'edit.invalid') || error.facts.reason !== 'brokenText') {
         throw error;
       }
       await confirmBrokenText(text.target, error);
-      return encodeDocument({ ...text, mayBeBroken: true }, stored, etcdPrefixes, this.options);
+      return encodeUnrecorded({ ...text, mayBeBroken: true }, stored, etcdPrefixes, this.options);
     }
   }
 
