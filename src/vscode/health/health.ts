@@ -34,6 +34,9 @@ import { Rechecks } from './rechecks';
 /** Milliseconds after which a light check is repeated for somebody who wants to see it. */
 const maxGlanceAge = 60_000;
 
+/** Milliseconds. It bounds the load if a newer result keeps contradicting the checks. */
+const minRenewalAge = 15_000;
+
 /** Health checks on demand or at an interval, with their results for the status bar, and their exports. */
 export class Health extends DisposableOwner {
   private readonly checks: HealthChecks;
@@ -119,6 +122,14 @@ export class Health extends DisposableOwner {
       await this.checkInBackground(connectionId);
     } else {
       this.noteFailure(connection);
+    }
+  }
+
+  /** Repeats a check that a newer result contradicts. */
+  renew(connectionId: string): void {
+    const last = this.checks.last(connectionId);
+    if (last && Date.now() - takenAtOf(last) > minRenewalAge) {
+      this.recheck(this.services.connections.find(connectionId));
     }
   }
 

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterKnowledge, overviewView } from '../../capabilities/health';
+import { type ClusterKnowledge, isHealthOvertaken, overviewView } from '../../capabilities/health';
 import { type Disposable, DisposableOwner } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
@@ -56,7 +56,9 @@ export class Overviews extends DisposableOwner {
       }),
     );
     const { tabs } = this;
-    this.live = own(new LiveMembers(services, { isShown: id => tabs.isVisible(id), changed: id => tabs.update(id) }));
+    this.live = own(
+      new LiveMembers(services, { isShown: id => tabs.isVisible(id), changed: id => this.showReading(id) }),
+    );
     // Connections with an open Overview are followed, so that changes of their condition are noticed.
     const followed = own(new FollowedConnections(connections));
     own(tabs.onDidChangeTabs(ids => followed.set(ids)));
@@ -120,7 +122,14 @@ export class Overviews extends DisposableOwner {
     void this.health.glance(connectionId);
   }
 
-  private knowledgeOf({ connectionId, name }: ReportTab<undefined>): ClusterKnowledge {
+  private showReading(connectionId: string): void {
+    this.tabs.update(connectionId);
+    if (isHealthOvertaken(this.knowledgeOf({ connectionId, name: '' }))) {
+      this.health.renew(connectionId);
+    }
+  }
+
+  private knowledgeOf({ connectionId, name }: Pick<ReportTab<undefined>, 'connectionId' | 'name'>): ClusterKnowledge {
     const { connections } = this.services;
     const connection = connections.find(connectionId);
     const state = connection?.state;

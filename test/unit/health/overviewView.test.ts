@@ -1,11 +1,16 @@
 import assert from 'node:assert/strict';
 import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/overview/clusterSummary';
 import { taskSection } from '../../../src/capabilities/health/overview/overviewTasks';
-import { type ClusterKnowledge, overviewView } from '../../../src/capabilities/health/overview/overviewView';
+import {
+  type ClusterKnowledge,
+  isHealthOvertaken,
+  overviewView,
+} from '../../../src/capabilities/health/overview/overviewView';
 import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/overview/savedResults';
+import { known } from '../../../src/core/health/healthFacts';
 import { commandList } from '../../../src/manifest/commandList';
 import { knowledge } from '../../support/overviewKnowledge';
-import { sampleCheck, sampleMember, sampleResult } from './samples';
+import { sampleCheck, sampleMember, sampleResult, sampleStatus } from './samples';
 
 const day = 86_400_000;
 const quorum = { voters: 3, learners: 0, quorum: 2, reachable: 3, notAsked: 0, tolerance: 1, isProven: true };
@@ -62,6 +67,31 @@ describe('the Overview', () => {
     assert.match(sentence, /^2 of 3 voting members reachable/);
     assert.match(viewOf({ health, live, kept }).secondVerdict?.sentence ?? '', /plaintext/);
     assert.match(detail, /^Also: The last backup .* is 9 days old$/);
+  });
+
+  it('asks for a new health check if a tile has a newer result for one of its problems', () => {
+    const health = sampleResult([sampleCheck('secretsEncryption', 'critical')], { quorum });
+    const members = [sampleMember({ alarms: [{ memberId: 1n, type: 'NOSPACE' }] })];
+    const full = sampleResult([sampleCheck('alarmNoSpace', 'critical')], { members });
+    const cases = [
+      { health, kept: { encryption: result('good', -1) } },
+      { health: full, live: { ...healthy.facts, takenAt: takenAt + 1 } },
+      { health, kept: { encryption: result('good', 1), leftovers: result('good', -1) } },
+      { health: full, live: { ...full.facts, takenAt: takenAt + 1 } },
+    ];
+    assert.deepEqual(
+      cases.map(known => isHealthOvertaken(knowledge(known))),
+      [true, true, false, false],
+    );
+  });
+
+  it('says so if nothing was ever written to the cluster', () => {
+    const status = known(sampleStatus({ header: { ...sampleStatus({}).header, revision: 1n } }));
+    const health = sampleResult([sampleCheck('quorum', 'ok'), sampleCheck('secretsEncryption', 'critical')], {
+      quorum,
+      members: [sampleMember({ status })],
+    });
+    assert.match(viewOf({ health }).secondVerdict?.detail ?? '', /^No key was ever written/);
   });
 
   it('offers to free space as soon as a member reports the alarm', () => {

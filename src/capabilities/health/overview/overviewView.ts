@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { isProblem } from '../../../core/health/checks/checkTools';
 import { areaOfCheck } from '../../../core/health/evaluateHealth';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { HealthArea } from '../../../core/health/healthReport';
@@ -92,6 +93,26 @@ export function overviewView(known: ClusterKnowledge): ReportView {
     ],
     actions: report?.actions ?? [],
   };
+}
+
+/** Returns true if a tile has a newer result for a problem of the health check, so that the headline can contradict it. */
+export function isHealthOvertaken({ health, live, kept, thresholds }: ClusterKnowledge): boolean {
+  if (health?.kind !== 'examined') {
+    return false;
+  }
+  const { report, facts } = health;
+  const spaceProblem = (of: ClusterFacts) => spaceTile(of, '', thresholds).problem;
+  const results = [
+    { at: kept.encryption?.at, tile: encryptionTile(kept, undefined, 0) },
+    { at: kept.leftovers?.at, tile: leftoversTile(kept, undefined, 0) },
+    ...(live && spaceProblem(facts) && !spaceProblem(live)
+      ? [{ at: live.takenAt, tile: spaceTile(facts, '', thresholds) }]
+      : []),
+  ];
+  return results.some(
+    ({ at = 0, tile }) =>
+      at > facts.takenAt && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),
+  );
 }
 
 /** Returns the latest facts about the members; undefined if a later check has reached none of them. */
