@@ -64,7 +64,7 @@ describe('the warning before the first save on a connection', function () {
     } as Memory;
     const target = (connectionId: string) => ({ connectionId, key: bytesFromText(key) });
     const inFirstWindow = new SaveWarning({ find: () => undefined }, memory);
-    const never = 'Save and Always Allow';
+    const never = 'Save and Always Allow for This Connection';
     const { dialogs } = await answering(this, [never], () => inFirstWindow.ask(target('writable')));
     assert.deepEqual(dialogs[0]?.choices, ['Save and Allow in This Window', never]);
     assert.match(dialogs[0]?.detail ?? '', /^Key: '.*\/widgets\/shop\/first'$/m);

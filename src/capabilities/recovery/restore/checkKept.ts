@@ -1,4 +1,5 @@
 /** Checks whether Kubernetes keeps restored objects: its controllers delete or replace some of them within seconds. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../../core/base/keyValue';
@@ -7,6 +8,7 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import {
   checkRestored,
+  mustStay,
   type RestorationCheck,
   type RestoredKey,
   restoredKeys,
@@ -29,6 +31,8 @@ const maxPluginCalls = 100;
 export interface RestoredObjects {
   readonly connectionId: string;
   readonly restored: readonly RestoredKey[];
+  /** The number of written keys that may change or expire, and are therefore not checked. */
+  readonly omitted: number;
   /** The uids that the restoration has written. */
   readonly newUids: ReadonlySet<string>;
   /** In milliseconds since 1970. */
@@ -49,7 +53,10 @@ export async function restoredObjects(
     etcdPrefixes,
     valueCodec({ atRest }, connectionId, maxPluginCalls).plaintextOf,
   );
-  return restored.length > 0 ? { connectionId, restored, newUids: new Set(newUids), writtenAt } : undefined;
+  const omitted = applied.filter(
+    ({ change, outcome }) => outcome === 'done' && change.value && !mustStay(change, etcdPrefixes),
+  ).length;
+  return restored.length > 0 ? { connectionId, restored, omitted, newUids: new Set(newUids), writtenAt } : undefined;
 }
 
 /** Checks once. If the cluster fails during the check, the result has the reason. */
@@ -70,7 +77,7 @@ export interface KeptVerdict {
 
 export function keptVerdict(
   check: RestorationCheck,
-  { restored, writtenAt }: RestoredObjects,
+  { restored, omitted, writtenAt }: RestoredObjects,
   connections: KnownConnections,
 ): KeptVerdict {
   const { kept, findings, reason } = check;
@@ -81,6 +88,9 @@ export function keptVerdict(
       ? [verdictText(check, durationText(Date.now() - writtenAt))]
       : []),
     ...(reason ? [unchecked, errorSentence(reason, connections)] : []),
+    ...(kept.length > 0 && omitted > 0
+      ? [l10n.t('Not checked, because they need not stay (such as Endpoints): {0}.', keysText(omitted))]
+      : []),
   ];
   const isFine = !reason && findings.every(({ cause }) => cause === 'finishedJob');
   return { level: isFine ? 'good' : 'warning', sentence: sentences.join(' ') };

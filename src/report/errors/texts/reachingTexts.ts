@@ -179,7 +179,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
               { cluster },
             )
           : l10n.t(
-              '{cluster} rejected the client certificate. Either the CA of the cluster did not sign it, or --trusted-ca-file of the member names a different CA.',
+              '{cluster} rejected the client certificate. Either the CA of the cluster did not sign it, or it is revoked, or --trusted-ca-file of the member names a different CA.',
               { cluster },
             )),
     },

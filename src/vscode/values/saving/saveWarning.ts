@@ -42,7 +42,7 @@ export class SaveWarning {
 
   private async askOnce({ connectionId, key }: KeyTarget, remarks: readonly Remark[]): Promise<void> {
     const save = l10n.t('Save and Allow in This Window');
-    const never = l10n.t('Save and Always Allow');
+    const never = l10n.t('Save and Always Allow for This Connection');
     const answer = await showWarningMessage(
       l10n.t('Write directly to etcd, bypassing the Kubernetes API server?'),
       {
