@@ -17,6 +17,21 @@ export function textOfContent(decoded: DecodedValue): string {
   return isKubernetesObject(decoded) ? renderYaml(decoded, { hideManagedFields: true }) : (decoded.text ?? '');
 }
 
+/** Returns the YAML of an object without the escapes of its quoted strings, in the same lines; empty if it has none. */
+export function unescapedYaml(yaml: string): string {
+  const plain = yaml
+    .split('\n')
+    .map(line =>
+      line.endsWith('"')
+        ? line.replaceAll(/\\["\\t]/g, each => JSON.parse(`"${each}"`))
+        : line.endsWith("'")
+          ? line.replaceAll("''", "'")
+          : line,
+    )
+    .join('\n');
+  return plain === yaml ? '' : plain;
+}
+
 /** Returns true if a value can contain a text that {@link textOfContent} lacks: one in a different encoding than UTF-8, or in unknown bytes. */
 export function mayHideText(decoded: DecodedValue): boolean {
   // A short text can be a protobuf message by chance.

@@ -63,7 +63,7 @@ export function canonicalQuantity(text: string): string | undefined {
 /** Returns the nearest number, or NaN if the text is not a quantity. */
 export function quantityNumber(text: string): number {
   const [, sign, whole = '', fraction = '', suffix = ''] = quantityParts.exec(text) ?? [];
-  const exponent = /^[eE]./.test(suffix) ? suffix.slice(1) : (decimalExponents[suffix] ?? 0);
+  const exponent = /^[eE][^i]/.test(suffix) ? suffix.slice(1) : (decimalExponents[suffix] ?? 0);
   return Number(`${sign}${whole}.${fraction}e${exponent}`) * 1024 ** Math.max(0, binarySuffixes.indexOf(suffix));
 }
 

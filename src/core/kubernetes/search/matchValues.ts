@@ -5,7 +5,7 @@ import { decodePartly } from '../decodeValue';
 import { isJsonObject, withValueAt } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { packedTextsOf } from '../layers/packedTexts';
-import { isKubernetesObject, mayHideText, textOfContent } from '../layers/valueText';
+import { isKubernetesObject, mayHideText, textOfContent, unescapedYaml } from '../layers/valueText';
 import { hasEnvelope } from '../protobuf/envelope';
 import { type FieldPlace, locateFields } from '../references/findReferences';
 import { writeYaml } from '../render/writeYaml';
@@ -85,10 +85,19 @@ function matchTexts(
   { maxMilliseconds, maxUnpacked }: Pick<MatchLimits, 'maxMilliseconds' | 'maxUnpacked'>,
 ): readonly (FoundLines | undefined)[] | undefined {
   const secrets = decoded.map(each => textOfSecret(each, maxUnpacked));
-  const found = matcher.match([...decoded.map(textOfContent), ...secrets.map(text => text ?? '')], maxMilliseconds);
-  return found?.slice(0, decoded.length).map(({ lines, count }, index) =>
-    // What is too large to be unpacked here is searched in a thread.
-    secrets[index] === undefined ? undefined : { lines, count: count + (found[decoded.length + index]?.count ?? 0) },
+  const texts = decoded.flatMap((each, index) => {
+    const shown = textOfContent(each);
+    return [shown, isKubernetesObject(each) ? unescapedYaml(shown) : '', secrets[index] ?? ''];
+  });
+  const found = matcher.match(texts, maxMilliseconds);
+  return (
+    found &&
+    secrets.map((secret, index) => {
+      const [shown, unescaped, hidden] = found.slice(3 * index, 3 * index + 3) as [FoundLines, FoundLines, FoundLines];
+      const { lines, count } = unescaped.count > shown.count ? unescaped : shown;
+      // What is too large to be unpacked here is searched in a thread.
+      return secret === undefined ? undefined : { lines, count: count + hidden.count };
+    })
   );
 }
 

@@ -1,4 +1,5 @@
 import { type FieldPath, isJsonObject, type JsonValue } from '../json';
+import { quantityNumber } from '../protobuf/quantity';
 
 /** What to search for in the text of values. */
 export interface TextQuery {
@@ -24,10 +25,23 @@ export type ValueQuery = TextQuery | FieldQuery;
 /** Returns the condition in a text; undefined if it is none. Names can be in brackets: `data["a b"] = 1`. */
 export function parseFieldQuery(text: string): FieldQuery | undefined {
   const [, written = '', operator = '', value = ''] =
-    /^((?:\["[^"]+"\]|[^\s=!<>~[])+) *(!=|>=|<=|=|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
+    /^((?:\["[^"]+"\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
   const path = [...written.matchAll(/\["([^"]+)"\]|([^.[\]"]+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
   const isPath = path.length > 0 && /^([^.[\]"]+|\["[^"]+"\])(\.[^.[\]"]+|\["[^"]+"\])*$/.test(written);
-  return isPath ? { kind: 'field', path, operator: operator as FieldOperator, value: value.trim() } : undefined;
+  // What cannot be evaluated is refused, because "nothing was found" would be taken for the answer.
+  const isValue = /[<>]/.test(operator)
+    ? scales.some(scale => !Number.isNaN(scale(value)))
+    : !/ (and|or|&&|\|\|) [\w./-]+ ?[=!<>~]/i.test(value) || isQuoted(value);
+  return isPath && isValue
+    ? { kind: 'field', path, operator: operator.replace('==', '=') as FieldOperator, value: value.trim() }
+    : undefined;
+}
+
+/** The ways to put values in order: as numbers or quantities, and as times. Each returns NaN for other strings. */
+const scales = [quantityNumber, (text: string) => (/^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN)];
+
+function isQuoted(value: string): boolean {
+  return /^("[^"]*"|'[^']*')$/.test(value);
 }
 
 export interface FoundField {
@@ -66,22 +80,17 @@ function matches(field: JsonValue, operator: FieldOperator, value: string): bool
   if (text === undefined) {
     return false;
   }
-  const [left, right] = [Number(text), Number(value)];
-  const areNumbers = text !== '' && value !== '' && !Number.isNaN(left) && !Number.isNaN(right);
-  switch (operator) {
-    case '=':
-      return text === value || (areNumbers && left === right);
-    case '!=':
-      return text !== value && !(areNumbers && left === right);
-    case '~':
-      return text.toLowerCase().includes(value.toLowerCase());
-    case '>':
-      return areNumbers && left > right;
-    case '>=':
-      return areNumbers && left >= right;
-    case '<':
-      return areNumbers && left < right;
-    case '<=':
-      return areNumbers && left <= right;
+  const meant = isQuoted(value) ? value.slice(1, -1) : value;
+  if (operator === '~') {
+    return text.toLowerCase().includes(meant.toLowerCase());
   }
+  if (operator === '=' || operator === '!=') {
+    // The version "1.10" is not 1.1.
+    const isEqual = text === value || text === meant || (typeof field === 'number' && field === quantityNumber(value));
+    return isEqual === (operator === '=');
+  }
+  return scales.some(scale => {
+    const difference = scale(text) - scale(value);
+    return difference === 0 ? operator.endsWith('=') : operator.startsWith('>') ? difference > 0 : difference < 0;
+  });
 }

@@ -12,6 +12,7 @@ import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
 import type { LayerKind } from '../../../core/kubernetes/layers/layer';
 import { unpackValue } from '../../../core/kubernetes/layers/unpackValue';
+import { unescapedYaml } from '../../../core/kubernetes/layers/valueText';
 import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { copiedNames } from '../../../core/kubernetes/search/copiedNames';
@@ -65,8 +66,8 @@ export function valueReplacer(
   etcdPrefixes: EtcdPrefixes,
   messageTypeOf?: MessageTypeOf,
 ): ValueReplacer {
-  const matchesOf = (text: string, { query, replacement }: TextChange) =>
-    replacementsInThread(text, query, replacement);
+  const matchesIn = async (text: string) =>
+    joined(await Promise.all(changes.map(({ query, replacement }) => replacementsInThread(text, query, replacement))));
   return {
     replace: async (keyValue, isWanted = () => true) => {
       const { key, value } = keyValue;
@@ -86,7 +87,11 @@ export function valueReplacer(
         return 'notText';
       }
       const text = shown.replace(/^\ufeff/, '');
-      const matches = joined(await Promise.all(changes.map(change => matchesOf(text, change))));
+      const matches = await matchesIn(text);
+      // The search also finds what YAML has escaped, where a replacement could end the string.
+      if (matches && isObject && ((await matchesIn(unescapedYaml(text)))?.length ?? 0) > matches.length) {
+        return 'refused';
+      }
       if (!matches || matches.length === 0) {
         // The text of a message lacks the fields that its type does not have.
         return !matches ? 'skipped' : message?.lostField === undefined ? undefined : 'notText';

@@ -8,6 +8,7 @@ import { decodeValue, encodeNew, renderYaml } from '../../../../src/core/kuberne
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { parseFieldQuery, type TextQuery, type ValueQuery } from '../../../../src/core/kubernetes/search/valueQuery';
 import { replacementsInThread } from '../../../../src/core/kubernetes/thread';
+import { valueReplacer } from '../../../../src/vscode/shared/replacements/replaceInValue';
 import { storedKeys } from '../../../support/kubernetesA';
 import { MemoryReader } from '../../../support/memoryReader';
 
@@ -175,8 +176,43 @@ describe('searchValues', () => {
       value: '1',
     });
     assert.deepEqual(parseFieldQuery('data["a = b"].c > 1')?.path, ['data', 'a = b', 'c']);
-    for (const other of ['hello world', 'items[0] = 1', 'a..b = 1', '= 1', 'a.b']) {
+    for (const other of [
+      'hello world',
+      'items[0] = 1',
+      'a..b = 1',
+      '= 1',
+      'a.b',
+      'a > big',
+      'a > 1 and b = 2',
+      'a = 1 or b = 2',
+    ]) {
       assert.equal(parseFieldQuery(other), undefined, other);
+    }
+  });
+
+  it('compares quantities and times, and versions as strings', async () => {
+    const stored = [
+      ['/a', bytesFromText('{"cpu":"1500m","size":"256Gi","at":"2026-03-01T10:00:00Z","v":"1.10","n":3}')] as const,
+    ];
+    const matching = ['cpu > 1', 'size >= 64Gi', 'size < 1Ei', 'at > 2026-01-01', 'v = "1.10"', 'n == 3.0', 'n <= 3'];
+    for (const query of [...matching, 'cpu > 2', 'at < 2026-03-01T09:00:00Z', 'at > 1', 'v = 1.1', 'n < 3']) {
+      assert.equal((await search(parseFieldQuery(query), stored)).length, Number(matching.includes(query)), query);
+    }
+  });
+
+  it('finds text that the document of an object escapes, and refuses to replace it', async () => {
+    const data = { a: 'host: "db-old" \nport: 1\n', b: "csp: src 'self'" };
+    const stored = encoded('/registry/configmaps/a/b', {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: 'b', namespace: 'a' },
+      data,
+    });
+    for (const text of ['host: "db-old"', "src 'self'"]) {
+      const query = { kind: 'text', text } as const;
+      assert.equal((await search(query, [stored])).length, 1, text);
+      const { replace } = valueReplacer('a', [{ query, replacement: 'x' }], registryPrefixes);
+      assert.equal(await replace({ key: bytesFromText(stored[0]), value: stored[1] }), 'refused');
     }
   });
 
