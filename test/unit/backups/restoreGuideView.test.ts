@@ -45,6 +45,7 @@ describe('a restore plan in words', () => {
 
   it('asks first whether a restore is needed at all', () => {
     assert.match(textOf(), /• Restore only if a majority of the members is lost for good/);
+    assert.match(textOf({ hasKubernetes: false }), /▲ No Kubernetes cluster was found in this snapshot/);
     const cluster = { name: 'production', revision: 2460n, hasQuorum: true, isOther: false, members };
     assert.match(textOf({ cluster }), /▲ 'production' still works: it probably needs no restore/);
     assert.match(textOf({ cluster }), /The 1,000 revisions that production has written since/);

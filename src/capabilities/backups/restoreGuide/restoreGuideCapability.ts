@@ -13,7 +13,7 @@ import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
 import { type RebuildSource, rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import { type Capability, field, inputOf, required } from '../../capability';
-import { storesKubernetes } from '../../knownRegistries';
+import { namespaceKeys, storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
 import { filesOf } from '../rebuild/earlierMoment';
@@ -76,7 +76,11 @@ export async function restoreGuideOf(
   const path = resolve(fullPath(configuration.file?.path ?? file.path));
   const common = {
     ...known,
-    hasKubernetes: (await storesKubernetes(reader)) === true,
+    // Beside a service, any object means that there are API servers to stop. The other systems require a whole cluster.
+    hasKubernetes:
+      known.system === 'systemd'
+        ? (await storesKubernetes(reader)) === true
+        : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     token: `restore-${randomUUID().slice(0, 8)}`,
   };
   // The database of a member is older than its log, and the plan moves it aside.

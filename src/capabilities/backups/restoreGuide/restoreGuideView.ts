@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import { shellWord } from '../../../report/etcdctlCommand';
-import { nameText, numberText } from '../../../report/messageText';
+import { keysText, nameText, numberText } from '../../../report/messageText';
 import {
   againAction,
   paragraph,
@@ -82,6 +82,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
     facts: [
       name,
       l10n.t('revision {revision}', { revision: numberText(description.status.revision) }),
+      ...('keys' in description.status ? [keysText(description.status.keys)] : []),
       ...(cluster ? [l10n.t("for '{name}'", { name: cluster.name })] : []),
     ],
     verdict: verdict(plan),
@@ -171,12 +172,21 @@ function authSection(): ReportSection {
   };
 }
 
-function verdict({ cluster, rebuild }: ClusterRestoreGuide): ReportView['verdict'] {
+function verdict({ cluster, rebuild, system, hasKubernetes }: ClusterRestoreGuide): ReportView['verdict'] {
   if (cluster?.isOther) {
     return {
       level: 'bad',
       sentence: l10n.t("The snapshot is of a different Kubernetes cluster than '{name}'", { name: cluster.name }),
       detail: l10n.t('Their namespaces kube-system have different uids. Choose another snapshot, or another cluster.'),
+    };
+  }
+  if (!rebuild && !hasKubernetes && system !== 'systemd') {
+    return {
+      level: 'warning',
+      sentence: l10n.t('No Kubernetes cluster was found in this snapshot'),
+      detail: l10n.t(
+        'It lacks the namespace kube-system, so restoring it can leave the cluster empty. Check its keys first.',
+      ),
     };
   }
   if (rebuild && !rebuild.isCertain && !cluster?.hasQuorum) {
