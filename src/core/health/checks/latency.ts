@@ -40,7 +40,7 @@ export function readingsOf({
   return mapFact(metrics, reading => known({ first: earlierMetrics ?? reading, last: reading }));
 }
 
-/** The minimum number of observations for a 99th percentile. With fewer, a single slow one would determine the result. */
+/** The minimum number of observations for a 99th percentile.  */
 const minObservations = 50;
 
 /**
@@ -54,7 +54,8 @@ function p99(metric: string, first: Histogram | undefined, whole: Histogram | un
   const recent = first && difference(whole, first);
   const isEnough = recent !== undefined && countOf(recent) >= minObservations;
   const observations = countOf(isEnough ? recent : whole);
-  const seconds = quantile(isEnough ? recent : whole, 0.99);
+  // Among fewer than 100, the percentile would be the slowest observation, and a single stall does not show a slow disk.
+  const seconds = quantile(isEnough ? recent : whole, observations < 100 ? 1 - 1.5 / observations : 0.99);
   if (seconds === undefined || observations < minObservations) {
     return notAsked('fewObservations', { metric, observations, needed: minObservations });
   }

@@ -306,6 +306,14 @@ describe('evaluateHealth', () => {
     assert.equal(statusOf(three(few), 'walFsync'), 'ok');
   });
 
+  it('does not take a single stall among few observations for a slow disk', () => {
+    const statuses = [1, 2].map(stalls => {
+      const walFsync = { bounds: [0.001, 0.5, 1], counts: [60 - stalls, 60 - stalls, 60, 60], sum: stalls };
+      return statusOf(three(memberFacts(2n, { metrics: metricsFacts(2n, { walFsync }) })), 'walFsync');
+    });
+    assert.deepEqual(statuses, ['ok', 'critical']);
+  });
+
   it('leaves out Kubernetes where there is none, and knows nothing where it may not look', () => {
     const none = evaluateHealth(healthFacts({ kubernetes: undefined }));
     assert.deepEqual(
