@@ -34,9 +34,6 @@ import { Rechecks } from './rechecks';
 /** Milliseconds after which a light check is repeated for somebody who wants to see it. */
 const maxGlanceAge = 60_000;
 
-/** Milliseconds. It bounds the load if a newer result keeps contradicting the checks. */
-const minRenewalAge = 15_000;
-
 /** Health checks on demand or at an interval, with their results for the status bar, and their exports. */
 export class Health extends DisposableOwner {
   private readonly checks: HealthChecks;
@@ -125,14 +122,6 @@ export class Health extends DisposableOwner {
     }
   }
 
-  /** Repeats a check that a newer result contradicts. */
-  renew(connectionId: string): void {
-    const last = this.checks.last(connectionId);
-    if (last && Date.now() - takenAtOf(last) > minRenewalAge) {
-      this.recheck(this.services.connections.find(connectionId));
-    }
-  }
-
   /** Returns the outcome of the last check, and why it may be outdated. */
   latest(connectionId: string): Pick<ClusterKnowledge, 'health' | 'outdated'> {
     const health = this.checks.last(connectionId);
@@ -184,7 +173,7 @@ export class Health extends DisposableOwner {
   }
 
   /** Runs a new check if the last verdict may be outdated, or if there is none yet and checks are repeated. */
-  private recheck(connection: Connection | undefined): void {
+  recheck(connection: Connection | undefined): void {
     const id = connection?.configuration.id ?? '';
     if (!connection || this.checks.isRunning(id) || !(this.checks.last(id) || this.rounds.isRunning)) {
       return;

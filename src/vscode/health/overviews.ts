@@ -125,7 +125,7 @@ export class Overviews extends DisposableOwner {
   private showReading(connectionId: string): void {
     this.tabs.update(connectionId);
     if (isHealthOvertaken(this.knowledgeOf({ connectionId, name: '' }))) {
-      this.health.renew(connectionId);
+      this.health.recheck(this.services.connections.find(connectionId));
     }
   }
 

@@ -75,12 +75,12 @@ describe('the Overview', () => {
     const full = sampleResult([sampleCheck('alarmNoSpace', 'critical')], { members });
     const cases = [
       { health, kept: { encryption: result('good', -1) } },
-      { health: full, live: { ...healthy.facts, takenAt: takenAt + 1 } },
+      { health: full, live: { ...healthy.facts, takenAt: takenAt + day } },
       { health, kept: { encryption: result('good', 1), leftovers: result('good', -1) } },
-      { health: full, live: { ...full.facts, takenAt: takenAt + 1 } },
+      { health: full, live: { ...full.facts, takenAt: takenAt + day } },
     ];
     assert.deepEqual(
-      cases.map(known => isHealthOvertaken(knowledge(known))),
+      cases.map(known => isHealthOvertaken(knowledge({ ...known, now: takenAt + day }))),
       [true, true, false, false],
     );
   });

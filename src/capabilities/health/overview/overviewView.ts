@@ -96,7 +96,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
 }
 
 /** Returns true if a tile has a newer result for a problem of the health check, so that the headline can contradict it. */
-export function isHealthOvertaken({ health, live, kept, thresholds }: ClusterKnowledge): boolean {
+export function isHealthOvertaken({ health, live, kept, thresholds, now }: ClusterKnowledge): boolean {
   if (health?.kind !== 'examined') {
     return false;
   }
@@ -105,13 +105,16 @@ export function isHealthOvertaken({ health, live, kept, thresholds }: ClusterKno
   const results = [
     { at: kept.encryption?.at, tile: encryptionTile(kept, undefined, 0) },
     { at: kept.leftovers?.at, tile: leftoversTile(kept, undefined, 0) },
+    // The delay bounds the load if the readings keep contradicting the checks.
     ...(live && spaceProblem(facts) && !spaceProblem(live)
-      ? [{ at: live.takenAt, tile: spaceTile(facts, '', thresholds) }]
+      ? [{ at: live.takenAt - liveAge, tile: spaceTile(facts, '', thresholds) }]
       : []),
   ];
   return results.some(
     ({ at = 0, tile }) =>
-      at > facts.takenAt && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),
+      at > facts.takenAt &&
+      at <= now &&
+      report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),
   );
 }
 
