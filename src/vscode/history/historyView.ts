@@ -55,7 +55,9 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     this.disposables.add(
       keyChanges.event(({ connectionId, ...range }) => {
         if (this.target?.connectionId === connectionId && isInRange(this.target.key, range)) {
-          this.refresh().catch(error => this.services.log.error('Reading a history again', error));
+          this.refresh().catch(
+            error => hasCode(error, 'cancelled') || this.services.log.error('Reading a history again', error),
+          );
         }
       }),
     );

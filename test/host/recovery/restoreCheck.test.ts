@@ -80,14 +80,16 @@ describe('what happens to restored keys afterwards', function () {
   it('accounts for written keys that are not checked', async () => {
     const write = await restore([...names, '/registry/services/endpoints/shop/web']);
     await followRestoration(servicesOver(store, log, configuration), write, { delays: [0] });
-    assert.match(messages.join(), /^info: All 3 restored keys .* Not checked, .*: 1 key\.$/);
+    assert.match(messages.join(), /^info: All 3 restored keys .* Not checked, .*: 1 key\./);
   });
 
   it('is reported once if all are still there', async () => {
     const write = await restore();
     assert.equal(write.sentence, 'Wrote 3 of 3 keys. Checking for a minute whether Kubernetes keeps them.');
     await followRestoration(servicesOver(store, log, configuration), write, { delays: [0, 0] });
-    assert.deepEqual(messages, ['info: All 3 restored keys are still there after 0 seconds.']);
+    assert.deepEqual(messages, [
+      `info: All 3 restored keys are still there after 0 seconds. This is about the restore of '${names[0]}'.`,
+    ]);
   });
 
   it('is reported at once if some were deleted, with a list of all', async () => {

@@ -93,7 +93,7 @@ describe('the keys that a search has kept', function () {
           key: bytesFromText('/gone'),
         });
       });
-      assert.deepEqual(shown, ["'/gone' does not exist", 'Show History']);
+      assert.deepEqual(shown, ["'/gone' does not exist in 'Writable'", 'Show History']);
     } finally {
       Object.assign(vscode.window, { showInformationMessage });
       await closeEditors();

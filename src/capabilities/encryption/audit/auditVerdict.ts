@@ -137,7 +137,7 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
   if (earlier > 0) {
     return {
       sentence: [
-        total === 0 ? l10n.t('No objects are left.') : current,
+        total === 0 ? l10n.t('No objects of the audited resources are left.') : current,
         report.earlier?.includesFreePages && !report.earlier.isFreshCopy
           ? l10n.t('{earlier} older revisions in this file are plaintext.', { earlier: numberText(earlier) })
           : earlier === 1

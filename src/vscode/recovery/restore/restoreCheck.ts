@@ -15,6 +15,7 @@ import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import type { RestorationCheck } from '../../../core/writes/restoration/checkRestored';
+import { quoted } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { liveStore } from '../../shared/connections/connectedSource';
@@ -129,7 +130,11 @@ async function report(services: Services, followed: FollowedKeys, check: Restora
   }
   const [show, again] = [l10n.t('Show Keys'), l10n.t('Check Again')];
   const buttons = [...(findings.length > 0 ? [show] : []), ...(reason ? [again] : [])];
-  const answer = await (level === 'good' ? showInformationMessage : showWarningMessage)(text, ...buttons);
+  // The user can have restored something else in the meantime.
+  const examples = check.kept.slice(0, 1).map(key => l10n.t('This is about the restore of {0}.', quoted(key)));
+  const answer = await (level === 'good'
+    ? showInformationMessage([text, ...examples].join(' '), ...buttons)
+    : showWarningMessage(text, ...buttons));
   if (answer === show) {
     const lines = [text, ...detailLines(check)];
     await showPreview(lines.join('\n'), l10n.t('Restored Keys'));

@@ -116,7 +116,7 @@ export async function explainUnreadable(
     return;
   }
   if (code === 'FileNotFound') {
-    return offerHistory(uri);
+    return offerHistory(uri, connections.find(uri.authority)?.configuration.name ?? uri.authority);
   }
   const connectionId = uri.authority;
   const state = connections.find(connectionId)?.state.kind;
@@ -135,10 +135,13 @@ export async function explainUnreadable(
 }
 
 /** A key can be deleted while a list still shows it. VS Code's editor then only offers to create a file. */
-async function offerHistory(uri: vscode.Uri): Promise<void> {
+async function offerHistory(uri: vscode.Uri, name: string): Promise<void> {
   const target = uri.query === '' && findTarget(uri);
   if (target) {
-    const message = l10n.t("'{key}' does not exist", { key: shortenedKey(target.key) });
+    const message = l10n.t("'{key}' does not exist in '{name}'", {
+      key: shortenedKey(target.key),
+      name: shortened(name),
+    });
     if (await showInformationMessage(message, l10n.t('Show History'))) {
       await vscode.commands.executeCommand(commands.showHistory, target);
     }
