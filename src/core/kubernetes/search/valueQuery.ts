@@ -31,7 +31,7 @@ export function parseFieldQuery(text: string): FieldQuery | undefined {
   // What cannot be evaluated is refused, because "nothing was found" would be taken for the answer.
   const isValue = /[<>]/.test(operator)
     ? scales.some(scale => !Number.isNaN(scale(value)))
-    : !/ (and|or|&&|\|\|) [\w./-]+ ?[=!<>~]/i.test(value) || isQuoted(value);
+    : !/^[=~]|\s(and|or)\s|&&|\|\||, ?[\w./-]+ ?[=!<>~]/i.test(value) || isQuoted(value);
   return isPath && isValue
     ? { kind: 'field', path, operator: operator.replace('==', '=') as FieldOperator, value: value.trim() }
     : undefined;
@@ -85,8 +85,9 @@ function matches(field: JsonValue, operator: FieldOperator, value: string): bool
     return text.toLowerCase().includes(meant.toLowerCase());
   }
   if (operator === '=' || operator === '!=') {
-    // The version "1.10" is not 1.1.
-    const isEqual = text === value || text === meant || (typeof field === 'number' && field === quantityNumber(value));
+    // The version "1.10" is not 1.1, but the quantity 1024Mi is 1Gi.
+    const isAmount = typeof field === 'number' || [text, value].some(each => /\d[a-z]i?$/i.test(each));
+    const isEqual = text === value || text === meant || (isAmount && quantityNumber(text) === quantityNumber(value));
     return isEqual === (operator === '=');
   }
   return scales.some(scale => {

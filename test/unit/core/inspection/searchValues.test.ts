@@ -184,7 +184,10 @@ describe('searchValues', () => {
       'a.b',
       'a > big',
       'a > 1 and b = 2',
-      'a = 1 or b = 2',
+      'a = 1 or 2',
+      'a=1,b=2',
+      'a =~ b',
+      'a !== b',
     ]) {
       assert.equal(parseFieldQuery(other), undefined, other);
     }
@@ -194,7 +197,18 @@ describe('searchValues', () => {
     const stored = [
       ['/a', bytesFromText('{"cpu":"1500m","size":"256Gi","at":"2026-03-01T10:00:00Z","v":"1.10","n":3}')] as const,
     ];
-    const matching = ['cpu > 1', 'size >= 64Gi', 'size < 1Ei', 'at > 2026-01-01', 'v = "1.10"', 'n == 3.0', 'n <= 3'];
+    const matching = [
+      'cpu > 1',
+      'size >= 64Gi',
+      'size < 1Ei',
+      'at > 2026-01-01',
+      'v = "1.10"',
+      'n == 3.0',
+      'n <= 3',
+      'cpu = 1.5',
+      'size = 262144Mi',
+      'v != "a or b"',
+    ];
     for (const query of [...matching, 'cpu > 2', 'at < 2026-03-01T09:00:00Z', 'at > 1', 'v = 1.1', 'n < 3']) {
       assert.equal((await search(parseFieldQuery(query), stored)).length, Number(matching.includes(query)), query);
     }
