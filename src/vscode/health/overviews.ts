@@ -144,6 +144,7 @@ export class Overviews extends DisposableOwner {
         // Later sentences are about that moment, such as a check that was running.
         sentence: sentencesOf(write.sentence)[0] ?? '',
         at,
+        firstKey: write.applied?.[1] && write.applied[0]?.change.key,
         undo: undoPrefix + id,
       })),
       thresholds: this.health.thresholds(),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 import { putKubernetesKeys } from '../../support/overviewKnowledge';
 import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
@@ -45,9 +46,14 @@ describe('the Overview of one of several clusters', () => {
 
   it('takes a change back', async () => {
     const { page } = workbench();
+    const keyCount = async () =>
+      Number((await overview().locator('.facts span', { hasText: /keys$/ }).innerText()).replace(/\D/g, ''));
+    const before = await keyCount();
+    assert.ok(before > 0);
     await chooseFromContextMenu(treeRow(page, 'banner'), 'Delete Key…');
     await pressDialogButton(page, 'Delete Key');
     await treeRow(page, 'banner').waitFor({ state: 'detached' });
+    await eventually('a new health check', async () => assert.equal(await keyCount(), before - 1));
     const undo = overview().getByRole('listitem').filter({ hasText: 'banner' }).getByRole('button', { name: 'Undo' });
     // A notification can cover it.
     await undo.press('Enter');

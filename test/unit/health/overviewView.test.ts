@@ -74,6 +74,7 @@ describe('the Overview', () => {
     const members = [sampleMember({ alarms: [{ memberId: 1n, type: 'NOSPACE' }] })];
     const full = sampleResult([sampleCheck('alarmNoSpace', 'critical')], { members });
     const cases = [
+      { health: healthy, changes: [{ sentence: '', at: takenAt + 1, undo: '' }] },
       { health, kept: { encryption: result('good', -1) } },
       { health: full, live: { ...healthy.facts, takenAt: takenAt + day } },
       { health, kept: { encryption: result('good', 1), leftovers: result('good', -1) } },
@@ -81,7 +82,7 @@ describe('the Overview', () => {
     ];
     assert.deepEqual(
       cases.map(known => isHealthOvertaken(knowledge({ ...known, now: takenAt + day }))),
-      [true, true, false, false],
+      [true, true, true, false, false],
     );
   });
 

@@ -5,6 +5,7 @@ import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFact
 import type { HealthArea } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
+import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
 import { ageText, andMore, keysText } from '../../../report/messageText';
@@ -26,6 +27,8 @@ export interface OwnChange {
   readonly sentence: string;
   /** Milliseconds since 1970. */
   readonly at: number;
+  /** One of its keys, if the sentence only counts them. */
+  readonly firstKey?: Uint8Array | undefined;
   /** The id of the action that undoes it. */
   readonly undo: string;
 }
@@ -95,8 +98,8 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   };
 }
 
-/** Returns true if a tile has a newer result for a problem of the health check, so that the headline can contradict it. */
-export function isHealthOvertaken({ health, live, kept, thresholds, now }: ClusterKnowledge): boolean {
+/** Returns true if this window has written since the health check, or if a tile has a newer result for one of its problems. */
+export function isHealthOvertaken({ health, live, kept, changes, thresholds, now }: ClusterKnowledge): boolean {
   if (health?.kind !== 'examined') {
     return false;
   }
@@ -110,11 +113,13 @@ export function isHealthOvertaken({ health, live, kept, thresholds, now }: Clust
       ? [{ at: live.takenAt - liveAge, tile: spaceTile(facts, '', thresholds) }]
       : []),
   ];
-  return results.some(
-    ({ at = 0, tile }) =>
-      at > facts.takenAt &&
-      at <= now &&
-      report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),
+  const isNewer = (at: number) => at > facts.takenAt && at <= now;
+  return (
+    changes.some(({ at }) => isNewer(at)) ||
+    results.some(
+      ({ at = 0, tile }) =>
+        isNewer(at) && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),
+    )
   );
 }
 
@@ -284,9 +289,9 @@ function keyCount(health: HealthOutcome | undefined): readonly string[] {
 
 /** Returns the section with the writes of this window. Those of other clients are in the history, which is read only on request. */
 function changeSection({ changes, now }: ClusterKnowledge): ReportSection {
-  const own = changes.map(({ sentence, at, undo }) => ({
+  const own = changes.map(({ sentence, at, firstKey, undo }) => ({
     text: sentence,
-    detail: ageText(at, now),
+    detail: [...(firstKey ? [shortenedKey(firstKey)] : []), ageText(at, now)].join(' · '),
     action: { id: undo, label: l10n.t('Undo') },
   }));
   const action = { id: 'whatChanged', label: l10n.t('What Changed…') };
