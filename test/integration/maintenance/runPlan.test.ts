@@ -59,6 +59,13 @@ describe('a plan that is carried out on three members', function () {
     return runPlan(store, await planned(), { journalFolder, patienceMilliseconds: 3000, ...options });
   }
 
+  /** The loss of the leader is a different case: the requests that the other members forward to it fail too, and a new leader stops a plan. */
+  async function follower() {
+    const { members } = await collectMembers(store, { isBrief: true });
+    const found = members.find(({ role }) => role === 'follower');
+    return etcd.members.find(({ endpoint }) => endpoint === found?.endpoint) ?? assert.fail('No follower');
+  }
+
   const outcomes = ({ steps }: PlanReport) => steps.map(({ step, outcome }) => `${step.kind} ${outcome}`);
 
   /** Does something once, when the first step of a kind gets this far. */
@@ -91,25 +98,23 @@ describe('a plan that is carried out on three members', function () {
   });
 
   it('stops before the next step when a member hangs', async () => {
-    const [first] = etcd.members;
-    assert.ok(first);
+    const member = await follower();
     try {
-      const report = await run({ onEvent: once('defragment', 'ended', () => first.pause()) });
+      const report = await run({ onEvent: once('defragment', 'ended', () => member.pause()) });
       assert.deepEqual([report.outcome, report.reason?.code], ['stopped', 'operation.stopped']);
       assert.deepEqual(outcomes(report), ['compact done', 'defragment done', 'defragment failed']);
     } finally {
-      first.resume();
+      member.resume();
     }
   });
 
   it('knows that it has compacted, although a member died before it confirmed that', async () => {
-    const [first] = etcd.members;
-    assert.ok(first);
+    const member = await follower();
     let killed: Promise<void> | undefined;
     try {
       const report = await run({
         onEvent: once('compact', 'running', () => {
-          killed = first.kill();
+          killed = member.kill();
         }),
       });
       await killed;
@@ -123,18 +128,17 @@ describe('a plan that is carried out on three members', function () {
       );
     } finally {
       await killed;
-      await first.restart();
+      await member.restart();
     }
   });
 
   it('waits for a member that restarts between two steps', async () => {
-    const [first] = etcd.members;
-    assert.ok(first);
+    const member = await follower();
     let restarting: Promise<void> | undefined;
     const report = await run({
       patienceMilliseconds: 30_000,
       onEvent: once('defragment', 'ended', () => {
-        restarting = first.kill().then(() => first.restart());
+        restarting = member.kill().then(() => member.restart());
       }),
     });
     await restarting;
