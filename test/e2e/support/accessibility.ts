@@ -31,13 +31,19 @@ async function problemsIn(frame: Frame, part: string): Promise<readonly string[]
   await frame.locator('html').evaluate(element => {
     element.style.background = 'var(--vscode-editor-background)';
   });
-  await frame.evaluate(axe.source);
+  if (!(await frame.evaluate(() => 'axe' in globalThis))) {
+    await frame.evaluate(axe.source);
+  }
   return await frame.evaluate(async selector => {
-    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run({
-      include: [selector],
-      // VS Code's own syntax colors, of which some are too pale in its light theme.
-      exclude: ['pre code span'],
-    });
+    const { violations } = await (globalThis as unknown as { axe: typeof axe }).axe.run(
+      {
+        include: [selector],
+        // VS Code's own syntax colors, of which some are too pale in its light theme.
+        exclude: ['pre code span'],
+      },
+      // Otherwise, it also describes each element that passes.
+      { resultTypes: ['violations'] },
+    );
     return violations.flatMap(({ id, help, nodes }) =>
       nodes.map(({ target, failureSummary }) => `${id} (${help}) at ${target.join(' ')}: ${failureSummary}`),
     );

@@ -17,7 +17,17 @@ export async function deleteFirstFile(wal: string): Promise<void> {
   const [first = '', ...others] = (await readdir(wal)).filter(name => name.endsWith('.wal')).sort();
   await rm(join(wal, first));
   for (const name of others) {
-    const bytes = await readFile(join(wal, name));
-    await writeFile(join(wal, name), bytes.subarray(0, bytes.findLastIndex(byte => byte !== 0) + 64));
+    await trimZeros(join(wal, name), 64);
   }
+}
+
+/** Cuts off the zeros at the end of a file, `margin` bytes after its last other byte. */
+export async function trimZeros(path: string, margin: number): Promise<void> {
+  const bytes = await readFile(path);
+  const zeros = Buffer.alloc(pageSize);
+  let end = bytes.length;
+  while (end >= pageSize && zeros.equals(bytes.subarray(end - pageSize, end))) {
+    end -= pageSize;
+  }
+  await writeFile(path, bytes.subarray(0, bytes.subarray(0, end).findLastIndex(byte => byte !== 0) + margin));
 }

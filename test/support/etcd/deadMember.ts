@@ -1,6 +1,6 @@
 /** A real member that has worked and was killed, with its backups and with every change that it has reported. */
 import assert from 'node:assert/strict';
-import { mkdir, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
@@ -8,6 +8,7 @@ import { openEtcd, type WatchEvent } from '../../../src/core/etcd';
 import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { eventually } from '../eventually';
 import { seededRandom } from '../seededRandom';
+import { trimZeros } from './damagedFiles';
 import { fillLogFile } from './fillLogFile';
 import { postJson, RandomRequests } from './randomRequests';
 import { RegistryRequests } from './registryRequests';
@@ -150,8 +151,7 @@ async function trimLog(wal: string, isPurged: boolean): Promise<void> {
     if (name.endsWith('.tmp') || (isPurged && name.startsWith('0000000000000000-'))) {
       await rm(join(wal, name));
     } else if (!names.slice(index + 1).some(later => later.endsWith('.wal'))) {
-      const bytes = await readFile(join(wal, name));
-      await writeFile(join(wal, name), bytes.subarray(0, bytes.findLastIndex(byte => byte !== 0) + 4096));
+      await trimZeros(join(wal, name), 4096);
     }
   }
 }

@@ -1,4 +1,7 @@
 /** Sends requests of every kind that changes keys, through the JSON gateway of a server. */
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { json } from 'node:stream/consumers';
 import type { SeededRandom } from '../seededRandom';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -122,6 +125,10 @@ export class RandomRequests {
 
 /** Calls the JSON gateway of a server. Refused requests have an answer as well. */
 export async function postJson(endpoint: string, path: string, body: object): Promise<Json> {
-  const response = await fetch(`${endpoint}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) });
-  return (await response.json()) as Json;
+  // Tests send tens of thousands of these, and `fetch` takes more processor time for one than etcd does.
+  const [response] = await once(
+    request(`${endpoint}/v3/${path}`, { method: 'POST' }).end(JSON.stringify(body)),
+    'response',
+  );
+  return (await json(response)) as Json;
 }

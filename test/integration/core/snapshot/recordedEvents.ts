@@ -1,7 +1,9 @@
 /** What a server reports about its changes, to compare a log with. */
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { bytesFromText, hexFromBytes, textFromBytes } from '../../../../src/core/base/bytes';
+import { groupBy } from '../../../../src/core/base/collections';
 import { hasCode } from '../../../../src/core/base/errors';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import type { EtcdStore } from '../../../../src/core/etcd';
@@ -90,6 +92,7 @@ export async function compareWithTruth(log: WriteAheadLog, expected: readonly st
   const revisionOf = (line: string) => BigInt(line.slice(0, line.indexOf(' ')));
   const last = revisionOf(expected.at(-1) ?? '');
   const missing = new Set(expected.filter(line => revisionOf(line) > firstRevision));
+  const byRevision = groupBy(expected, revisionOf);
   const wrong: string[] = [];
   let certain = 0;
   for await (const event of log.events({ startRevision: firstRevision + 1n })) {
@@ -102,9 +105,9 @@ export async function compareWithTruth(log: WriteAheadLog, expected: readonly st
     const pattern = line.split(' ');
     const match = missing.has(line)
       ? line
-      : expected.find(each =>
-          each.split(' ').every((part, at) => part === pattern[at] || (at > 2 && pattern[at] === '0')),
-        );
+      : byRevision
+          .get(event.modRevision)
+          ?.find(each => each.split(' ').every((part, at) => part === pattern[at] || (at > 2 && pattern[at] === '0')));
     if (match === undefined || !missing.delete(match)) {
       wrong.push(line);
     }
