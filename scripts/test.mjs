@@ -12,7 +12,7 @@ import { createQueue, renewFileSeconds } from './tests/schedule.mjs';
 import { chooseSuites, logFolder } from './tests/suites.mjs';
 
 const usage = `  npm test                     the quick selection
-  npm run test:all             everything, in about 40 minutes on two cores
+  npm run test:all             everything, in about an hour on two cores
   npm test -- unit host        all tests of these suites; a name also selects the suites that begin with it
   npm test -- integration-3.5  one version only; for the host, that is host-development
 
