@@ -106,7 +106,7 @@ export async function rank(
         .filter(({ change, link }) => link !== 'nearby' && canPrecede(change.moment, harm.start)),
     ];
   };
-  const unwell = new Set(harms.map(({ root }) => root));
+  const harmsByRoot = groupBy(harms, ({ root }) => root);
   const relations = new Map<Change, Relation[]>();
   for (const harm of harms.filter(isWanted)) {
     await yieldIfDue();
@@ -120,8 +120,12 @@ export async function rank(
     }
   }
   const pendingFor = (change: Change) => (hasStarted(facts, change) ? undefined : facts.pending.get(change.root));
+  // A Pod can fail seconds after it was ready.
+  const hasFailedSince = (change: Change, { start, end }: Harm) =>
+    !end && canPrecede(change.moment, start) && (elapsed(change.moment, start) ?? 0) <= 60_000;
   const isWell = (change: Change) =>
-    (!unwell.has(change.root) || hasStarted(facts, change)) && pendingFor(change) === undefined;
+    (harmsByRoot.get(change.root) ?? []).every(harm => hasStarted(facts, change) && !hasFailedSince(change, harm)) &&
+    pendingFor(change) === undefined;
   const concerns = new Map(concernOf(changes));
   for (const change of changes.filter(each => (pendingFor(each) ?? 0) >= usualStart && hasEndedHealthy(each, true))) {
     concerns.set(change, (concerns.get(change) ?? 0) + riskOf(change));

@@ -369,6 +369,23 @@ describe('the story of an invented incident', () => {
     assert.deepEqual(await story({ isUnfolded: false }), []);
   });
 
+  it('does not call a rollout healthy whose Pod fails soon after it was ready', async () => {
+    const [key, pod] = ['/registry/pods/shop/web-new', cluster.object(pods()[0] ?? '')];
+    pod.spec.volumes = [{ name: 'settings', configMap: { name: 'settings-1' } }];
+    cluster.edit('/registry/configmaps/shop/settings-1', 'helm', ({ data }) => Object.assign(data, { MODE: 'fast' }));
+    cluster.wait(20);
+    // A single line would not be folded.
+    cluster.edit(first('/registry/deployments/payments/'), 'keda', ({ spec }) => Object.assign(spec, { replicas: 9 }));
+    cluster.edit(web, 'kubectl-rollout', ({ spec }) =>
+      Object.assign(spec.template.metadata, { annotations: { 'kubectl.kubernetes.io/restartedAt': cluster.time() } }),
+    );
+    cluster.create(key, controller, pod);
+    cluster.wait(10);
+    const containerStatuses = [{ name: 'web', state: { waiting: { reason: 'CrashLoopBackOff' } } }];
+    cluster.edit(key, 'kubelet', ({ status }) => Object.assign(status, { conditions: [], containerStatuses }));
+    assert.match((await story({ isUnfolded: false })).join('\n'), /^Deployment shop\/web was restarted/m);
+  });
+
   it('keeps the writes of different clients apart, however many there are', async () => {
     for (const [replicas, manager] of [
       [2, 'kubectl'],
