@@ -88,11 +88,17 @@ describe('the Overview', () => {
 
   it('says so if nothing was ever written to the cluster', () => {
     const status = known(sampleStatus({ header: { ...sampleStatus({}).header, revision: 1n } }));
-    const health = sampleResult([sampleCheck('quorum', 'ok'), sampleCheck('secretsEncryption', 'critical')], {
-      quorum,
-      members: [sampleMember({ status })],
-    });
-    assert.match(viewOf({ health }).secondVerdict?.detail ?? '', /^No key was ever written/);
+    const checks = [sampleCheck('quorum', 'ok'), sampleCheck('secretsEncryption', 'critical')];
+    const detailOf = (...members: ReturnType<typeof sampleMember>[]) =>
+      viewOf({ health: sampleResult(checks, { quorum, members }) }).secondVerdict?.detail ?? assert.fail();
+    assert.match(detailOf(sampleMember({ status })), /^No key was ever written/);
+    assert.doesNotMatch(
+      detailOf(
+        sampleMember({ status }),
+        sampleMember({ status: { problem: { code: 'connection.refused', facts: {} } } }),
+      ),
+      /No key/,
+    );
   });
 
   it('offers to free space as soon as a member reports the alarm', () => {

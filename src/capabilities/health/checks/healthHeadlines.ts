@@ -34,7 +34,7 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
   const server = facts.kine ? 'kine' : 'etcd';
   const [reason = '', ...others] = verdictReasons(views);
   const names = views.filter(({ id }) => report.notChecked.includes(id)).map(({ name }) => name);
-  const revisions = facts.members.flatMap(({ status }) => status.value?.header.revision ?? []);
+  const revisions = facts.members.map(({ status }) => status.value?.header.revision);
   // A member that starts with a wrong data directory creates a new cluster there, which passes every check.
   const isNew = area === 'operation' && revisions.length > 0 && revisions.every(revision => revision === 1n);
   const detail = [

@@ -40,7 +40,7 @@ export function readingsOf({
   return mapFact(metrics, reading => known({ first: earlierMetrics ?? reading, last: reading }));
 }
 
-/** The minimum number of observations for a 99th percentile.  */
+/** The minimum number of observations for a 99th percentile. */
 const minObservations = 50;
 
 /**
