@@ -22,7 +22,7 @@ import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { nameField, namespaceFields } from '../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
-import { allSearched, type Unsearched, unsearchedSentences } from './unsearchedTexts';
+import { allSearched, fieldHint, type Unsearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({
   text: required(
@@ -51,6 +51,7 @@ interface Match {
 
 export interface Search {
   readonly source: SourceFacts;
+  readonly in: NonNullable<Input['in']>;
   readonly matches: Listed<Match>;
   /** The numbers of values that were not searched, by the reason. */
   readonly unsearched: Unsearched;
@@ -179,7 +180,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     const matches = { ...found, items };
     context.completeness?.omit(...unsearchedSentences(unsearched));
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
-    return { source: sourceFacts(source, revision), matches, unsearched, isConcealed };
+    return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, isConcealed };
   },
   report: searchView,
   fails: ({ matches }) => matches.total === 0,
@@ -198,7 +199,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   },
 };
 
-function searchView({ source, matches, unsearched, isConcealed }: Search): ReportView {
+function searchView({ source, in: place, matches, unsearched, isConcealed }: Search): ReportView {
   const hidden = isConcealed ? [l10n.t('Secrets and binary values were not searched, because they are hidden.')] : [];
   const items = [...unsearchedSentences(unsearched), ...hidden].map(text => [text]);
   const isPartial = items.length > 0 || source.gap !== undefined;
@@ -213,7 +214,7 @@ function searchView({ source, matches, unsearched, isConcealed }: Search): Repor
           : isPartial
             ? l10n.t('Nothing was found, but not everything was searched')
             : l10n.t('Nothing was found'),
-      detail: '',
+      detail: place === 'fields' && matches.total === 0 ? fieldHint() : '',
     },
     sections: [
       ...(items.length > 0 ? [{ title: l10n.t('Not Searched'), items }] : []),

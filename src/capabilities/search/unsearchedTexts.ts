@@ -20,6 +20,13 @@ export const allSearched: Unsearched = {
 
 const maxNamed = 3;
 
+/** Returns what to check if a condition matches nothing. Custom resources can have any field, so a mistyped one is no error. */
+export function fieldHint(): string {
+  return l10n.t(
+    'A field that does not exist never matches. Check its spelling and its full path, such as spec.template.spec.containers.image.',
+  );
+}
+
 /** Returns a sentence for each reason why values were not searched. */
 export function unsearchedSentences({
   locked,

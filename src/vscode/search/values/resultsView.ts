@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { allSearched, unsearchedSentences } from '../../../capabilities/search';
+import { allSearched, fieldHint, unsearchedSentences } from '../../../capabilities/search';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { DisposableOwner } from '../../../core/base/disposable';
@@ -153,8 +153,9 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   }
 
   /** Returns sentences about keys that were not searched. */
-  private gapsOf({ request, progress, dismissed }: ValueSearch): readonly string[] {
+  private gapsOf({ request, progress, dismissed, found }: ValueSearch): readonly string[] {
     return [
+      request.query.kind === 'field' && found.length + dismissed.size === 0 ? fieldHint() : undefined,
       dismissed.size > 0 ? l10n.t('Dismissed, and not listed: {0}.', keysText(dismissed.size)) : undefined,
       ...unsearchedSentences(progress ?? allSearched),
       progress?.notText ? l10n.t('To read one in a different encoding, use "Open As…".') : undefined,
