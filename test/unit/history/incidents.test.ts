@@ -60,7 +60,7 @@ const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
     'deployments/payments/payments-api',
     /Likely cause of: [^,]+: 3 Pods crashing \(OOMKilled\)\n/,
   ],
-  'class-deleted.db.gz': ['27T12:44:28', 'storageclasses/io2-fast', /no volume/],
+  'class-deleted.db.gz': ['27T12:44:28', 'storageclasses/io2-fast', /no volume \(ProvisioningFailed\)/],
   'autoscaler.db.gz': ['27T12:45:32', 'horizontalpodautoscalers/search/query', /maxReplicas 12 → 1/],
   'dns-busy.db.gz': ['27T12:53:21', 'configmaps/kube-system/coredns', /\d+ changes ended healthy/],
   'quota-late.db.gz': [

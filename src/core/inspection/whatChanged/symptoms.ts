@@ -143,8 +143,11 @@ function signOfNode(node: JsonObject): Sign | undefined {
 }
 
 function signOfClaim(claim: JsonObject): Sign | undefined {
-  const phase = textAt(claim, 'status', 'phase') ?? '';
-  return /^(Pending|Lost)$/.test(phase) ? { symptom: 'waiting', reason: phase, isPending: true } : undefined;
+  // A new claim is stored without a phase, and the API server adds Pending when it reads it (findings/kubernetes-claim-phase.sh).
+  const phase = textAt(claim, 'status', 'phase');
+  return /^(Pending|Lost)$/.test(phase ?? 'Pending')
+    ? { symptom: 'waiting', reason: phase, isPending: true }
+    : undefined;
 }
 
 function signOfOther(object: JsonObject): Sign | undefined {
@@ -396,8 +399,11 @@ export function observeState(
       : (changedAt ?? { time: sign.time ?? written });
   const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
   const isLasting = (age ?? 0) >= (sign.symptom === 'notCreated' ? controllerPatience : patience);
-  // A slice that has not been written since its creation never had an endpoint.
-  const isUnused = sign.symptom === 'noEndpoints' && (numberAt(object, 'metadata', 'generation') ?? 2) < 2;
+  // A slice that has not been written since its creation never had an endpoint, and such a claim can be waiting for its first Pod.
+  const isUnused =
+    sign.symptom === 'waiting'
+      ? !sign.reason
+      : sign.symptom === 'noEndpoints' && (numberAt(object, 'metadata', 'generation') ?? 2) < 2;
   if ((isLasting || !sign.isPending) && !isUnused) {
     addHarm(facts, subject, write, object, sign, start);
   } else if (place && sign.symptom !== 'terminating' && !isUnused) {
