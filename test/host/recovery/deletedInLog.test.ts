@@ -68,6 +68,16 @@ describe('the write-ahead log of a member', function () {
     await assert.rejects(async () => vscode.workspace.fs.writeFile(uri, bytesFromText('x')));
   });
 
+  it('leaves the palette to a connected cluster, although its own page is active', async () => {
+    await untilConnected('writable');
+    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: connectionId() });
+    const activeTab = () => vscode.window.tabGroups.activeTabGroup.activeTab?.label ?? '';
+    await eventually('the page of the log', () => assert.match(activeTab(), /^Deleted: /));
+    await vscode.commands.executeCommand(commands.showDeletedKeys);
+    await eventually('the page of the cluster', () => assert.equal(activeTab(), 'Deleted: Writable'));
+    await closeEditors();
+  });
+
   it('restores deleted keys to the cluster, and no others', async function () {
     const target = { connectionId: connectionId(), prefix: emptyBytes };
     await untilConnected('writable');
