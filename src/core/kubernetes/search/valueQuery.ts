@@ -24,14 +24,18 @@ export type ValueQuery = TextQuery | FieldQuery;
 
 /** Returns the condition in a text; undefined if it is none. Names can be in brackets: `data["a b"] = 1`. */
 export function parseFieldQuery(text: string): FieldQuery | undefined {
-  const [, written = '', operator = '', value = ''] =
-    /^((?:\["[^"]+"\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
+  const [, typed = '', operator = '', value = ''] =
+    /^\.?((?:\["[^"]+"\]|\[[\w*./-]*\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
+  // kubectl and jq write `[*]` and `[]` for all items, and our reports put a name with dots in brackets without quotes.
+  const written = typed.replaceAll(/\["[^"]+"\]|\[([\w*./-]*)\]/g, (part, name?: string) =>
+    name === '' || name === '*' ? '' : /[./]/.test(name ?? '') ? `["${name}"]` : part,
+  );
   const path = [...written.matchAll(/\["([^"]+)"\]|([^.[\]"]+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
   const isPath = path.length > 0 && /^([^.[\]"]+|\["[^"]+"\])(\.[^.[\]"]+|\["[^"]+"\])*$/.test(written);
   // What cannot be evaluated is refused, because "nothing was found" would be taken for the answer.
   const isValue = /[<>]/.test(operator)
     ? scales.some(scale => !Number.isNaN(scale(value)))
-    : !/^[=~]|\s(and|or)\s|&&|\|\||, ?[\w./-]+ ?[=!<>~]/i.test(value) || isQuoted(value);
+    : !/^[=~<>^]|[*|]|^[\d.]+[kmgt]i?b$|\s(and|or)\s|&&|, ?[\w./-]+ ?[=!<>~]/i.test(value) || isQuoted(value);
   return isPath && isValue
     ? { kind: 'field', path, operator: operator.replace('==', '=') as FieldOperator, value: value.trim() }
     : undefined;

@@ -4,10 +4,12 @@ import { allSearched, fieldHint, unsearchedSentences } from '../../../capabiliti
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { DisposableOwner } from '../../../core/base/disposable';
+import { EtcdscopeError } from '../../../core/base/errors';
 import type { FoundValue } from '../../../core/inspection/search/searchValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { FoundLine } from '../../../core/kubernetes/search/lineMatcher';
+import { parseFieldQuery, type ValueQuery } from '../../../core/kubernetes/search/valueQuery';
 import { contextKeys, views } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortenedKey } from '../../../report/keyInput';
@@ -155,7 +157,7 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   /** Returns sentences about keys that were not searched. */
   private gapsOf({ request, progress, dismissed, found }: ValueSearch): readonly string[] {
     return [
-      request.query.kind === 'field' && found.length + dismissed.size === 0 ? fieldHint() : undefined,
+      found.length + dismissed.size === 0 ? hintFor(request.query, this.connections) : undefined,
       dismissed.size > 0 ? l10n.t('Dismissed, and not listed: {0}.', keysText(dismissed.size)) : undefined,
       ...unsearchedSentences(progress ?? allSearched),
       progress?.notText ? l10n.t('To read one in a different encoding, use "Open As…".') : undefined,
@@ -164,6 +166,16 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
         : undefined,
     ].filter(sentence => sentence !== undefined);
   }
+}
+
+/** Returns why a condition, or a text that resembles one, may have found nothing. */
+function hintFor(query: ValueQuery, connections: Connections): string | undefined {
+  if (query.kind === 'field') {
+    return fieldHint();
+  }
+  return /^\S+ [=!<>~]+ /.test(query.text) && !parseFieldQuery(query.text)
+    ? errorSentence(new EtcdscopeError('input.badCondition'), connections)
+    : undefined;
 }
 
 function keyItem(node: KeyNode, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {

@@ -176,6 +176,7 @@ describe('searchValues', () => {
       value: '1',
     });
     assert.deepEqual(parseFieldQuery('data["a = b"].c > 1')?.path, ['data', 'a = b', 'c']);
+    assert.deepEqual(parseFieldQuery('.a[*].b[].c[d.io/e] = "*"')?.path, ['a', 'b', 'c', 'd.io/e']);
     for (const other of [
       'hello world',
       'items[0] = 1',
@@ -188,6 +189,11 @@ describe('searchValues', () => {
       'a=1,b=2',
       'a =~ b',
       'a !== b',
+      'a => 1',
+      'a = b:*',
+      'a ~ ^b',
+      'a = b|c',
+      'a != 1GiB',
     ]) {
       assert.equal(parseFieldQuery(other), undefined, other);
     }
