@@ -25,7 +25,7 @@ export type ValueQuery = TextQuery | FieldQuery;
 /** Returns the condition in a text; undefined if it is none. Names can be in brackets: `data["a b"] = 1`. */
 export function parseFieldQuery(text: string): FieldQuery | undefined {
   const [, typed = '', operator = '', value = ''] =
-    /^\.?((?:\["[^"]+"\]|\[[\w*./-]*\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
+    /^\.?((?:\["[^"]+"\]|\[[\w*./-]*\]|[^\s=!<>~[{\\])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
   // kubectl and jq write `[*]` and `[]` for all items, and our reports put a name with dots in brackets without quotes.
   const written = typed.replaceAll(/\["[^"]+"\]|\[([\w*./-]*)\]/g, (part, name?: string) =>
     name === '' || name === '*' ? '' : /[./]/.test(name ?? '') ? `["${name}"]` : part,
@@ -36,7 +36,7 @@ export function parseFieldQuery(text: string): FieldQuery | undefined {
   const isValue = /[<>]/.test(operator)
     ? scales.some(scale => !Number.isNaN(scale(value)))
     : !/^[=~<>^]|[*|]|^[\d.]+[kmgt]i?b$|\s(and|or)\s|&&|, ?[\w./-]+ ?[=!<>~]/i.test(value) || isQuoted(value);
-  return isPath && isValue
+  return isPath && isValue && !/^[\d.]+[kmgt]i$/.test(value)
     ? { kind: 'field', path, operator: operator.replace('==', '=') as FieldOperator, value: value.trim() }
     : undefined;
 }

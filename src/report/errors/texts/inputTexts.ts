@@ -41,7 +41,7 @@ export function inputTexts(): ErrorTexts<'input'> {
       summary: l10n.t('not a condition'),
       sentence: () =>
         l10n.t(
-          'This is not a condition. Write a field, one of = != > >= < <= ~ and a value, such as spec.replicas > 3. Only numbers, quantities and times have an order, and conditions cannot be combined. Omit list items such as [0]. There are no wildcards: ~ means "contains". A value in quotes is taken literally.',
+          'This is not a condition. Write a field, one of = != > >= < <= ~ and a value, such as spec.replicas > 3. Only numbers, quantities and times have an order, and conditions cannot be combined. Omit list items such as [0]. There are no wildcards: ~ means "contains". A value in quotes is taken literally. Write sizes as 1Gi or 500M.',
         ),
     },
     'input.noEarlierState': {

@@ -194,6 +194,9 @@ describe('searchValues', () => {
       'a ~ ^b',
       'a = b|c',
       'a != 1GiB',
+      'a != 1gi',
+      '{.a} > 1',
+      'a\\.b = 1',
     ]) {
       assert.equal(parseFieldQuery(other), undefined, other);
     }
