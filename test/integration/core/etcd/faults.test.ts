@@ -44,13 +44,16 @@ describe('a member that fails @anyEtcd', function () {
     await etcd.stop();
   });
 
-  it('killed during a read: the read tries again, and tells what it found', async () => {
-    const store = await open();
-    memberOf(etcd).pause();
-    const read = rejectsWith(store.get(key), 'connection.refused', { endpoint: etcd.endpoints[0] });
-    await sleep(onItsWay);
-    await memberOf(etcd).kill();
-    await read;
+  it('gone during a read: the read tries again, and reports what it found', async () => {
+    // A killed process closes its sockets one by one, so the second try can still reach its port. The proxy closes all at once.
+    const proxy = await startTcpProxy(memberOf(etcd).port);
+    const endpoint = `http://127.0.0.1:${proxy.port}`;
+    const store = await open({ endpoints: [endpoint] });
+    proxy.stall();
+    await Promise.all([
+      rejectsWith(store.get(key), 'connection.refused', { endpoint }),
+      sleep(onItsWay).then(proxy.close),
+    ]);
   });
 
   it('killed during a write: nobody knows, and it is not sent again', async () => {
