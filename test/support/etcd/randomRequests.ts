@@ -125,7 +125,7 @@ export class RandomRequests {
 
 /** Calls the JSON gateway of a server. Refused requests have an answer as well. */
 export async function postJson(endpoint: string, path: string, body: object): Promise<Json> {
-  // Tests send tens of thousands of these, and `fetch` takes more processor time for one than etcd does.
+  // Tests send tens of thousands of these, and `fetch` was a hot spot in their profile.
   const [response] = await once(
     request(`${endpoint}/v3/${path}`, { method: 'POST' }).end(JSON.stringify(body)),
     'response',
