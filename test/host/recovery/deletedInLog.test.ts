@@ -25,6 +25,7 @@ describe('the write-ahead log of a member', function () {
   this.timeout(60_000);
   let cluster: TestCluster;
   let folder: string;
+  let offered: readonly string[] = [];
   const { showQuickPick } = vscode.window;
   const connectionId = () => snapshotEntry(folder, []).id;
 
@@ -40,7 +41,10 @@ describe('the write-ahead log of a member', function () {
     // While the server writes to it.
     await cp(cluster.etcd.members[0]?.dataDirectory ?? '', folder, { recursive: true });
     Object.assign(vscode.window, {
-      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => items.find(({ label }) => label === 'Writable'),
+      showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+        offered = items.map(({ label }) => label);
+        return items.find(({ label }) => label === 'Writable');
+      },
     });
     assert.equal(await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(folder)), true);
   });
@@ -68,13 +72,15 @@ describe('the write-ahead log of a member', function () {
     await assert.rejects(async () => vscode.workspace.fs.writeFile(uri, bytesFromText('x')));
   });
 
-  it('leaves the palette to a connected cluster, although its own page is active', async () => {
+  it('lets the user choose between its active page and a connected cluster', async () => {
     await untilConnected('writable');
     await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: connectionId() });
     const activeTab = () => vscode.window.tabGroups.activeTabGroup.activeTab?.label ?? '';
     await eventually('the page of the log', () => assert.match(activeTab(), /^Deleted: /));
+    offered = [];
     await vscode.commands.executeCommand(commands.showDeletedKeys);
     await eventually('the page of the cluster', () => assert.equal(activeTab(), 'Deleted: Writable'));
+    assert.ok(offered.includes('Writable') && offered.length > 1, String(offered));
     await closeEditors();
   });
 

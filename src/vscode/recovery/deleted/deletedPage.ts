@@ -31,7 +31,7 @@ import { isFile } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { auditLogOf } from '../../shared/connections/auditLogs';
 import { connectedSource, otherFiles } from '../../shared/connections/connectedSource';
-import { type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
+import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { type KeyFilter, pickFilter } from '../../shared/keyPicker/keyPicker';
@@ -79,7 +79,10 @@ export function deletedPage(services: Services): ReportKind<Page> {
     view: ({ content }) => deletedView(content),
     run: async target => {
       // The page of a cluster also searches the open files, but that of a file would miss what was just deleted.
-      const question = services.connections.all.some(isLive) ? { title, applies: isLive } : { title };
+      const question = {
+        title,
+        isAmbiguous: (each: Connection) => !each.source?.store && services.connections.all.some(isLive),
+      };
       const { configuration } = (await chooseConnection(services, target, question)) ?? {};
       if (!configuration) {
         return undefined;

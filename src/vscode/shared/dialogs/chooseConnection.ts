@@ -17,6 +17,8 @@ export interface ConnectionQuestion {
   readonly title: string;
   /** Returns true for connections that the command supports; all of them by default. */
   readonly applies?: (connection: Connection) => boolean;
+  /** Returns true for connections that the user may not mean, although they are active or selected. */
+  readonly isAmbiguous?: (connection: Connection) => boolean;
   /** The message to show if there is no such connection. */
   readonly none?: string;
   /** The buttons of that message, as label and command. By default, the ways to a first connection. */
@@ -43,10 +45,14 @@ export async function chooseConnection(
   );
   // Opening a file selects its row, so that selection says less than the editor.
   const selected = inTree && isFile(inTree) && inEditor && isOffered(inEditor) ? inEditor : inTree;
+  const implied =
+    connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each)) ??
+    (selected && isOffered(selected) ? selected : undefined);
   return (
     connectionOfRow(connections, target) ??
-    connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each)) ??
-    (selected && isOffered(selected) ? selected : pickConnection(connections, { ...question, applies: isOffered }))
+    (implied && !question.isAmbiguous?.(implied)
+      ? implied
+      : pickConnection(connections, { ...question, applies: isOffered }))
   );
 }
 
