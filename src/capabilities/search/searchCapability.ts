@@ -9,7 +9,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { searchKeys } from '../../core/keyspace/searchKeys';
 import type { FoundLine } from '../../core/kubernetes/search/lineMatcher';
-import { parseFieldQuery, type ValueQuery } from '../../core/kubernetes/search/valueQuery';
+import { type ConditionProblem, fieldQueryOrProblem, type ValueQuery } from '../../core/kubernetes/search/valueQuery';
 import { hasOpaque } from '../../core/kubernetes/secrets/opaqueText';
 import { hasSecretInThread } from '../../core/kubernetes/thread';
 import { prefixFromInput } from '../../report/keyInput';
@@ -129,12 +129,12 @@ async function withoutSecretLines(reader: KeyspaceReader, matches: readonly Matc
 }
 
 function queryOf({ text, in: place, regex, matchCase = false }: Input): ValueQuery {
-  const query: ValueQuery | undefined =
+  const query: ValueQuery | ConditionProblem =
     place === 'fields'
-      ? parseFieldQuery(text)
+      ? fieldQueryOrProblem(text)
       : { kind: regex ? 'regularExpression' : 'text', text, isCaseSensitive: matchCase };
-  if (!query) {
-    throw new EtcdscopeError('input.badCondition');
+  if (typeof query === 'string') {
+    throw new EtcdscopeError('input.badCondition', { reason: query });
   }
   return query;
 }

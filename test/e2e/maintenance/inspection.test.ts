@@ -156,6 +156,9 @@ describe('what a keyspace contains', () => {
     await results.locator('.monaco-highlighted-label', { hasText: 'backup.example.com/uploads' }).first().click();
     await waitForEditorText(page, 'backup.example.com/uploads');
     await pictures('search values');
+    await chooseFromContextMenu(treeRow(page, 'production'), 'Search Values…');
+    await enterText(page, 'data.size=256mb');
+    await results.getByText('This was searched as text, not as a field. Write a size as 1Gi').waitFor();
   });
 
   it('shows what takes the space', async () => {

@@ -22,24 +22,50 @@ export interface FieldQuery {
 
 export type ValueQuery = TextQuery | FieldQuery;
 
+/** Why a text is not a condition. With `form`, it does not even resemble one. */
+export type ConditionProblem = 'form' | 'path' | 'combined' | 'pattern' | 'unit' | 'order';
+
 /** Returns the condition in a text; undefined if it is none. Names can be in brackets: `data["a b"] = 1`. */
 export function parseFieldQuery(text: string): FieldQuery | undefined {
-  const [, typed = '', operator = '', value = ''] =
-    /^\.?((?:\["[^"]+"\]|\[[\w*./-]*\]|[^\s=!<>~[{\\])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
-  // kubectl and jq write `[*]` and `[]` for all items, and our reports put a name with dots in brackets without quotes.
-  const written = typed.replaceAll(/\["[^"]+"\]|\[([\w*./-]*)\]/g, (part, name?: string) =>
-    name === '' || name === '*' ? '' : /[./]/.test(name ?? '') ? `["${name}"]` : part,
-  );
-  const path = [...written.matchAll(/\["([^"]+)"\]|([^.[\]"]+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
-  const isPath = path.length > 0 && /^([^.[\]"]+|\["[^"]+"\])(\.[^.[\]"]+|\["[^"]+"\])*$/.test(written);
-  // What cannot be evaluated is refused, because "nothing was found" would be taken for the answer.
-  const isValue = /[<>]/.test(operator)
-    ? scales.some(scale => !Number.isNaN(scale(value)))
-    : !/^[=~<>^]|[*|]|^[\d.]+[kmgt]i?b$|\s(and|or)\s|&&|, ?[\w./-]+ ?[=!<>~]/i.test(value) || isQuoted(value);
-  return isPath && isValue && !/^[\d.]+[kmgt]i$/.test(value)
-    ? { kind: 'field', path, operator: operator.replace('==', '=') as FieldOperator, value: value.trim() }
-    : undefined;
+  const query = fieldQueryOrProblem(text);
+  return typeof query === 'string' ? undefined : query;
 }
+
+/** Returns the condition in a text, or why it is none. */
+export function fieldQueryOrProblem(text: string): FieldQuery | ConditionProblem {
+  const [, typed, operator = '', value = ''] =
+    /^\.?((?:\[[^\]]*\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
+  if (typed === undefined) {
+    return 'form';
+  }
+  // kubectl and jq write `[*]` and `[]` for all items, and our reports put a name with dots in brackets without quotes.
+  const written = typed.replaceAll(/\[([^\]]*)\]/g, (part, name: string) =>
+    name === '' || name === '*'
+      ? ''
+      : /^('.+'|[\w-]*[./][\w./-]*)$/.test(name)
+        ? `["${name.replace(/^'|'$/g, '')}"]`
+        : part,
+  );
+  if (!/^([^.[\]"{\\*]+|\["[^"]+"\])(\.[^.[\]"{\\*]+|\["[^"]+"\])*$/.test(written)) {
+    return 'path';
+  }
+  const path = [...written.matchAll(/\["([^"]+)"\]|([^.[\]"]+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
+  const problem = isQuoted(value) ? undefined : doubtfulValues.find(([pattern]) => pattern.test(value))?.[1];
+  if (!problem && /[<>]/.test(operator) && scales.every(scale => Number.isNaN(scale(value)))) {
+    return 'order';
+  }
+  return (
+    problem ?? { kind: 'field', path, operator: operator.replace('==', '=') as FieldOperator, value: value.trim() }
+  );
+}
+
+/** Values that are rarely meant literally. They require quotes, because "nothing was found" would be taken for the answer. */
+const doubtfulValues: readonly (readonly [RegExp, ConditionProblem])[] = [
+  [/\s(and|or)\s|&&|\|\||, ?[\w./-]+ ?[=!<>~]/i, 'combined'],
+  // A single `*` is a usual value in the rules of a Role.
+  [/^[=~<>^]|.\*|\*.|\|/, 'pattern'],
+  [/^[\d.]+([kmgt]i|[kmgtKMGT]i?[bB])$/, 'unit'],
+];
 
 /** The ways to put values in order: as numbers or quantities, and as times. Each returns NaN for other strings. */
 const scales = [quantityNumber, (text: string) => (/^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN)];

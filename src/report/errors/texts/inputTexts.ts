@@ -39,10 +39,19 @@ export function inputTexts(): ErrorTexts<'input'> {
     },
     'input.badCondition': {
       summary: l10n.t('not a condition'),
-      sentence: () =>
-        l10n.t(
-          'This is not a condition. Write a field, one of = != > >= < <= ~ and a value, such as spec.replicas > 3. Only numbers, quantities and times have an order, and conditions cannot be combined. Omit list items such as [0]. There are no wildcards: ~ means "contains". A value in quotes is taken literally. Write sizes as 1Gi or 500M.',
-        ),
+      sentence: ({ fact }) =>
+        ({
+          path: l10n.t('Write a field as names with dots, without list items such as [0]: spec.containers.image.'),
+          combined: l10n.t('Conditions cannot be combined. If this is one value, put it in quotes.'),
+          pattern: l10n.t(
+            'A condition has one of = != > >= < <= ~ (contains), and no wildcards. Put a literal value in quotes.',
+          ),
+          unit: l10n.t('Write a size as 1Gi or 500M. Put a literal value in quotes.'),
+          order: l10n.t(
+            'Only numbers, quantities and times have an order. Write them without quotes: 3, 1Gi, 2026-12-24.',
+          ),
+        })[fact('reason') ?? ''] ??
+        l10n.t('Write a field, one of = != > >= < <= ~ and a value, such as spec.replicas > 3.'),
     },
     'input.noEarlierState': {
       summary: l10n.t('nothing to compare with'),

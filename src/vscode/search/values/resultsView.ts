@@ -9,7 +9,7 @@ import type { FoundValue } from '../../../core/inspection/search/searchValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { FoundLine } from '../../../core/kubernetes/search/lineMatcher';
-import { parseFieldQuery, type ValueQuery } from '../../../core/kubernetes/search/valueQuery';
+import { fieldQueryOrProblem, type ValueQuery } from '../../../core/kubernetes/search/valueQuery';
 import { contextKeys, views } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortenedKey } from '../../../report/keyInput';
@@ -157,13 +157,13 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   /** Returns sentences about keys that were not searched. */
   private gapsOf({ request, progress, dismissed, found }: ValueSearch): readonly string[] {
     return [
-      found.length + dismissed.size === 0 ? hintFor(request.query, this.connections) : undefined,
       dismissed.size > 0 ? l10n.t('Dismissed, and not listed: {0}.', keysText(dismissed.size)) : undefined,
       ...unsearchedSentences(progress ?? allSearched),
       progress?.notText ? l10n.t('To read one in a different encoding, use "Open As…".') : undefined,
       isPartlyReadable(this.connections.find(request.connectionId)?.source, request.prefix)
         ? l10n.t('Only the keys that you can read were searched.')
         : undefined,
+      found.length + dismissed.size === 0 ? hintFor(request.query, this.connections) : undefined,
     ].filter(sentence => sentence !== undefined);
   }
 }
@@ -173,8 +173,9 @@ function hintFor(query: ValueQuery, connections: Connections): string | undefine
   if (query.kind === 'field') {
     return fieldHint();
   }
-  return /^\S+ [=!<>~]+ /.test(query.text) && !parseFieldQuery(query.text)
-    ? errorSentence(new EtcdscopeError('input.badCondition'), connections)
+  const reason = query.kind === 'text' && fieldQueryOrProblem(query.text);
+  return typeof reason === 'string' && reason !== 'form'
+    ? `${l10n.t('This was searched as text, not as a field.')} ${errorSentence(new EtcdscopeError('input.badCondition', { reason }), connections)}`
     : undefined;
 }
 

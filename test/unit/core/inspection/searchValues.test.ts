@@ -6,7 +6,12 @@ import { searchValues, type ValuesProgress } from '../../../../src/core/inspecti
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { decodeValue, encodeNew, renderYaml } from '../../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
-import { parseFieldQuery, type TextQuery, type ValueQuery } from '../../../../src/core/kubernetes/search/valueQuery';
+import {
+  fieldQueryOrProblem,
+  parseFieldQuery,
+  type TextQuery,
+  type ValueQuery,
+} from '../../../../src/core/kubernetes/search/valueQuery';
 import { replacementsInThread } from '../../../../src/core/kubernetes/thread';
 import { valueReplacer } from '../../../../src/vscode/shared/replacements/replaceInValue';
 import { storedKeys } from '../../../support/kubernetesA';
@@ -177,28 +182,21 @@ describe('searchValues', () => {
     });
     assert.deepEqual(parseFieldQuery('data["a = b"].c > 1')?.path, ['data', 'a = b', 'c']);
     assert.deepEqual(parseFieldQuery('.a[*].b[].c[d.io/e] = "*"')?.path, ['a', 'b', 'c', 'd.io/e']);
-    for (const other of [
-      'hello world',
-      'items[0] = 1',
-      'a..b = 1',
-      '= 1',
-      'a.b',
-      'a > big',
-      'a > 1 and b = 2',
-      'a = 1 or 2',
-      'a=1,b=2',
-      'a =~ b',
-      'a !== b',
-      'a => 1',
-      'a = b:*',
-      'a ~ ^b',
-      'a = b|c',
-      'a != 1GiB',
-      'a != 1gi',
-      '{.a} > 1',
-      'a\\.b = 1',
-    ]) {
-      assert.equal(parseFieldQuery(other), undefined, other);
+    assert.deepEqual(parseFieldQuery("a['b.c']=*"), { kind: 'field', path: ['a', 'b.c'], operator: '=', value: '*' });
+  });
+
+  it('names the reason why a text is not a condition', () => {
+    for (const [problem, texts] of Object.entries({
+      form: ['hello world', '= 1', 'a.b', '<div>'],
+      path: ['items[0] = 1', 'a[web].b=1', 'a[?(@.b=="c")].d=1', 'a..b = 1', 'a.*.b = 1', '{.a} > 1', 'a\\.b = 1'],
+      combined: ['a > 1 and b = 2', 'a = 1 or 2', 'a=1,b=2', 'a=1 || b=2'],
+      pattern: ['a =~ b', 'a !== b', 'a => 1', 'a = b:*', 'a ~ ^b', 'a = b|c'],
+      unit: ['a != 1GiB', 'a != 1gi', 'a>256mb'],
+      order: ['a > big', 'a > "1"'],
+    })) {
+      for (const text of texts) {
+        assert.equal(fieldQueryOrProblem(text), problem, text);
+      }
     }
   });
 
