@@ -75,17 +75,20 @@ describe('the protection of a cluster @anyEtcd', function () {
     };
   };
 
-  it('refuses writes, or requires its name, through any member, connection and broken entry', async () => {
-    for (const [marks, refusal] of [
-      [{ readOnly: true }, /'live' .*is read-only/],
-      [{ production: true }, /--confirm=live/],
-    ] as const) {
+  for (const [effect, marks, refusal] of [
+    ['refuses writes', { readOnly: true }, /'live' .*is read-only/],
+    ['requires its name', { production: true }, /--confirm=live/],
+  ] as const) {
+    it(`${effect} through any member, connection and broken entry`, async () => {
       for (const [detour, options] of Object.entries(await detours(marks))) {
         const { code, stderr } = await runCommandLine(['put', '/key', 'after', '--yes', ...options]);
         assert.equal(code, 2, detour);
         assert.match(stderr, refusal, detour);
       }
-    }
+    });
+  }
+
+  it('allows reads, and writes to a different cluster', async () => {
     const marked = await settings([{ name: 'live', endpoints: [first], readOnly: true }]);
     assert.equal((await runCommandLine(['put', '/key', '1', '--yes', marked, `--endpoints=${lab.endpoints}`])).code, 0);
     assert.match((await runCommandLine(['get', '/key', marked, '--endpoints', second])).stdout, /^before/);

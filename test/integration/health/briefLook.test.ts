@@ -31,7 +31,8 @@ describe('looking at members every few seconds @newEtcd', () => {
 
   it('sees a member that hangs within a deadline, and has the figures of the others all the same', async () => {
     const watch = new ClusterWatch({
-      collect: look => collectMembers(store, { ...look, deadlineMilliseconds: 500 }),
+      // The metrics of the first look take longer than this on a busy machine.
+      collect: look => collectMembers(store, { ...look, ...(look.isBrief && { deadlineMilliseconds: 500 }) }),
       intervalMilliseconds: () => 100,
     });
     let reached: readonly boolean[] = [];

@@ -61,7 +61,15 @@ it('the dashboard is not green when certificates expire while its connections ar
     await Promise.all(etcd.endpoints.map(url => store.memberAccess.status(url, { timeoutMilliseconds: 5000 })));
     assert.ok(etcd.certificates);
     await etcd.useServerCertificate(etcd.certificates.expiredServer);
-    const facts = await collectMembers(store);
+    // A check omits a certificate that it has not read by its deadline.
+    const facts = await eventually('a check with all certificates', async () => {
+      const each = await collectFacts(store);
+      assert.deepEqual(
+        each.members.flatMap(({ certificate }) => certificate?.problem ?? []),
+        [],
+      );
+      return each;
+    });
     const { quorum, members } = clusterView(facts, { leaderChanges: 0, intervalSeconds: 2 }, contextNow());
     assert.deepEqual(
       members.map(({ reach, facts: { certificate } }) => [reach, certificate.text]),
@@ -69,8 +77,7 @@ it('the dashboard is not green when certificates expire while its connections ar
     );
     assert.equal(quorum?.level, 'bad');
     assert.equal(quorum?.sentence, 'All server certificates have expired: new connections fail.');
-    const report = evaluateHealth(await collectFacts(store));
-    const expiry = report.checks.find(({ id }) => id === 'certificateExpiry');
+    const expiry = evaluateHealth(facts).checks.find(({ id }) => id === 'certificateExpiry');
     assert.equal(expiry?.status, 'critical');
     // A new connection has the date from the handshake that fails.
     await assert.rejects(open(), { code: 'tls.expired' });

@@ -230,12 +230,16 @@ describe('a situation from a public report @anyEtcd', function () {
         const alone = await openSoon(reset.endpoint);
         await put(alone, '/registry/configmaps/b/b', '{}');
         alone.close();
-        const { text, verdict } = await healthOf(await open(), etcd.endpoints);
-        assert.match(
-          verdict.sentence,
-          /^2 members lead a quorum of their own: clients can write to separate clusters$/,
-        );
-        assert.match(text, /Save a snapshot of each leader, and decide which one has the right data\./);
+        const store = await open();
+        // If the member that was reset was the leader, the others need an election.
+        await eventually('a quorum of the other two', async () => {
+          const { text, verdict } = await healthOf(store, etcd.endpoints);
+          assert.match(
+            verdict.sentence,
+            /^2 members lead a quorum of their own: clients can write to separate clusters$/,
+          );
+          assert.match(text, /Save a snapshot of each leader, and decide which one has the right data\./);
+        });
       } finally {
         await server.kill();
       }
