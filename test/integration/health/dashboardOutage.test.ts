@@ -8,6 +8,7 @@ import { collectMembers } from '../../../src/core/health/members/collectMembers'
 import { thresholdsWith } from '../../../src/core/health/thresholds';
 import { ClusterWatch } from '../../../src/vscode/health/dashboard/clusterWatch';
 import { type EtcdMember, withEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
 
 const interval = 200;
 
