@@ -11,7 +11,7 @@ import { equalJson, fieldAt, type JsonObject, listAt, textAt, timeAt } from '../
 import { resourceNameOf } from '../../kubernetes/registryPath';
 import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary, periodicTimes, spanning } from './change';
-import { systemWriter } from './concern';
+import { isOnlyMetadata, systemWriter } from './concern';
 import {
   anonymous,
   authorOf,
@@ -195,16 +195,18 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
   subject.deletedUid = uidOf(seen);
   const owners = ownerIds(seen);
   const node = kind === 'Pod' ? textAt(object, 'spec', 'nodeName') : undefined;
+  // Only a DaemonSet removes its Pod from a node because of a label.
+  const ways = textAt(ownerOf(object), 'kind') === 'DaemonSet' ? ['', 'labeled '] : [''];
+  const nodes = node ? ways.map(way => way + named(seen, 'Node', node)) : [];
   const containers = [
     ...(place.namespace === undefined ? [] : [named(seen, 'Namespace', place.namespace)]),
     named(seen, 'CustomResourceDefinition', resourceNameOf(place)),
   ]
     .map(each => facts.marks.get(each))
     .filter(each => each?.change.cause.action === 'deleted');
-  const marks = [
-    ...containers,
-    ...[...owners, ...(node ? [named(seen, 'Node', node)] : [])].map(each => facts.marks.get(each)),
-  ].filter(each => each && each.removals > 0);
+  const marks = [...containers, ...[...owners, ...nodes].map(each => facts.marks.get(each))].filter(
+    each => each && each.removals > 0,
+  );
   // The scheduler has deleted a preempted Pod, whatever its workload is doing.
   const isPreempted = subject.harm?.symptom === 'preempted';
   const cause = facts.latest(write, isPreempted ? [] : marks.map(each => each?.change));
@@ -328,7 +330,11 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
     facts.routine.bookkeeping++;
   } else {
     const change = openChange(seen, withTaints(described, seen));
-    mark(seen, change, removals);
+    if (kind !== 'Node' || !isOnlyMetadata(change)) {
+      mark(seen, change, removals);
+    } else if (part !== 'annotations') {
+      facts.marks.set(`labeled ${id}`, { change, removals });
+    }
     const { target } = change.traits;
     if (target) {
       facts.marks.set(`scaled ${named(seen, target.kind, target.name, place.namespace)}`, { change, removals: 0 });

@@ -7,7 +7,7 @@ import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
-import { textAt } from '../../kubernetes/json';
+import { type JsonValue, textAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { type Change, canPrecede, elapsed } from './change';
@@ -22,7 +22,7 @@ import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
 import { type Harm, idOf, kindOf, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
-import { without } from './writtenObject';
+import { serviceSelectors, without } from './writtenObject';
 
 /** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
 const [maxExplained, maxListed] = [100, 20];
@@ -60,9 +60,10 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   }
   await addWarnings(facts, objects);
   const focus = options.focus && (await focusOf(facts, objects, options.focus));
+  const services = new Set(focus && (await servicesOf(facts, objects, focus)));
   const isWanted = ({ root, registry, object, sample }: Harm) =>
     focus
-      ? root === focus.root
+      ? root === focus.root || services.has(root)
       : [sample.key, keyOf(registry, object)].some(key => key && facts.isWanted(placeOf(key, source.etcdPrefixes)));
   const weight = (harm: Harm) => weightOf(harm, spanStart) + (isWanted(harm) ? 100 : 0);
   const unwell = new Set(
@@ -79,7 +80,8 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   }
   await markUnused(facts, objects);
   const byId = entries && groupBy(entries, idOfEntry);
-  const isAskedFor = (change: Change) => (focus ? governs(facts, change, focus) : change.isWanted);
+  const isAskedFor = (change: Change) =>
+    focus ? governs(facts, change, focus) || services.has(change.id) : change.isWanted;
   const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
   // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
   const canShareLine = (first: Change, change: Change) =>
@@ -201,6 +203,32 @@ async function focusOf(facts: StoryFacts, objects: ObjectReader, key: Uint8Array
     open: 0,
   };
   return dependentOf(facts, objects, { ...well, symptom: 'warning', messages: [] });
+}
+
+/** Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are ready. */
+async function servicesOf(
+  { changes, until }: StoryFacts,
+  objects: ObjectReader,
+  { registry, object: { namespace, name }, labels }: Dependent,
+): Promise<readonly string[]> {
+  if (labels === undefined) {
+    return [];
+  }
+  const selects = (selector: JsonValue) => matchesSelector(selector, labels);
+  const current = (await objects.list(`${registry}/services/specs/${namespace}/`, until)).filter(service =>
+    serviceSelectors(service).some(selects),
+  );
+  const former = changes.filter(
+    ({ cause: { object }, traits }) =>
+      object?.kind === 'Service' && object.namespace === namespace && traits.selectors?.some(selects),
+  );
+  // After a compaction, only its name still connects a Service with a mistyped selector to the workload.
+  const names = [
+    name,
+    ...current.map(service => textAt(service, 'metadata', 'name')),
+    ...former.map(({ cause }) => cause.object?.name),
+  ];
+  return names.map((each = '') => idOf(registry, { kind: 'Service', namespace, name: each }));
 }
 
 /** Returns true if a change concerns the object that was asked about, even if that shows no harm. */

@@ -158,7 +158,7 @@ export function podLabelsOf(object: JsonObject | undefined): JsonValue | undefin
 export interface Traits {
   /** Other names by which a message can mention it: its webhooks, its taints, its policy. */
   readonly aliases?: readonly string[];
-  /** The Pod selectors of a NetworkPolicy. */
+  /** The Pod selectors of a NetworkPolicy or a Service. */
   readonly selectors?: readonly JsonValue[];
   /** The labels of a Pod, or of the Pods of a workload. */
   readonly labels?: readonly JsonValue[];
@@ -213,6 +213,7 @@ export function traitsOf(kind: string, before: JsonObject | undefined, after: Js
     ...(labels.length > 0 && { labels }),
     ...(isKnown &&
       kind === 'NetworkPolicy' && { selectors: both(object => [objectAt(object, 'spec', 'podSelector')]) }),
+    ...(isKnown && kind === 'Service' && { selectors: both(serviceSelectors) }),
     ...(isKnown && kind.endsWith('RoleBinding') && { subjects: both(subjectsOf) }),
     isPermissive: kind === 'NetworkPolicy' && after !== undefined && allowsAll(objectAt(after, 'spec')),
     owner: ownerKind && owner ? { kind: ownerKind, name: owner } : undefined,
@@ -236,4 +237,10 @@ export function isAddress(value: JsonValue): value is string {
 /** Returns JSON in which large integers can be rounded: it is only searched and compared. */
 export function jsonOf(value: unknown): string {
   return JSON.stringify(value ?? null, (_, each) => (typeof each === 'bigint' ? Number(each) : each));
+}
+
+/** Returns the selector of a Service as a label selector, or none: an empty one selects no Pod. */
+export function serviceSelectors(service: JsonValue | undefined): JsonValue[] {
+  const matchLabels = objectAt(service, 'spec', 'selector');
+  return Object.keys(matchLabels).length > 0 ? [{ matchLabels }] : [];
 }

@@ -150,6 +150,34 @@ describe('the story of an invented incident', () => {
     assert.match((await story({ focus: Buffer.from(keys[1] ?? '') })).join(), /replicas \d+ → 9/);
   });
 
+  it('includes the Services that select a workload, or have selected it', async () => {
+    const selector = cluster.object(web).spec.selector.matchLabels;
+    const service = (name: string) => `/registry/services/specs/shop/${name}`;
+    cluster.create(service('front'), 'a', { kind: 'Service', spec: { selector } });
+    cluster.create(service('external'), 'b', { kind: 'Service', spec: {} });
+    for (const name of ['web', 'front']) {
+      cluster.edit(service(name), name, ({ spec }) => Object.assign(spec, { selector: { app: 'wbe' } }));
+    }
+    emptyEndpoints();
+    const text = (await story({ focus: Buffer.from(web) })).join('\n');
+    assert.match(text, /^Service shop\/web: spec\.selector.*Likely cause of: Service shop\/web: no ready endpoint/);
+    assert.match(text, /Service shop\/front: spec\.selector/);
+    assert.doesNotMatch(text, /external/);
+  });
+
+  it('lets the label of a node explain only the deleted Pods of a DaemonSet', async () => {
+    const [pod = '', agent] = [pods()[0], '/registry/pods/shop/agent-a'];
+    const { nodeName } = cluster.object(pod).spec;
+    const ownerReferences = [{ kind: 'DaemonSet', name: 'agent', controller: true }];
+    cluster.create(agent, controller, { kind: 'Pod', metadata: { ownerReferences }, spec: { nodeName } });
+    cluster.edit(`/registry/minions/${nodeName}`, 'kubectl-label', ({ metadata }) =>
+      Object.assign(metadata, { labels: { ...metadata.labels, rack: 'b' } }),
+    );
+    cluster.write(pod);
+    cluster.write(agent);
+    assert.match((await story()).join('\n'), /^Node .*kubectl-label\)\. Then: 1 Pod deleted$/m);
+  });
+
   it('finds no harm in a ready Pod that has failed long ago', async () => {
     const terminated = { reason: 'Error', startedAt: '2026-01-01T00:00:00Z', finishedAt: '2026-01-01T00:00:10Z' };
     const containerStatuses = [{ name: 'web', ready: true, restartCount: 7, lastState: { terminated } }];
