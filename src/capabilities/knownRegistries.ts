@@ -1,4 +1,5 @@
 import { bytesFromText } from '../core/base/bytes';
+import { throwUnless } from '../core/base/errors';
 import { findRegistries, hasKubernetes, registriesAmong } from '../core/health/kubernetes/findRegistries';
 import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspaceReader';
 import { prefixesOfBoth } from '../core/kubernetes/registryObjects';
@@ -63,4 +64,10 @@ export async function learnRegistries(
   signal?: AbortSignal,
 ): Promise<void> {
   addEtcdPrefixes(reader, await registriesAmong(reader, prefixes, signal).catch(() => []));
+}
+
+/** Returns true if Kubernetes has no namespace of this name, so that an empty answer is no all-clear. */
+export async function lacksNamespace(reader: KeyspaceReader, name: string): Promise<boolean> {
+  const keys = await namespaceKeys(reader, name, '').catch(error => throwUnless(error, 'auth.permissionDenied'));
+  return keys?.length === 0;
 }

@@ -13,11 +13,12 @@ import { type ConditionProblem, fieldQueryOrProblem, type ValueQuery } from '../
 import { hasOpaque } from '../../core/kubernetes/secrets/opaqueText';
 import { hasSecretInThread } from '../../core/kubernetes/thread';
 import { prefixFromInput } from '../../report/keyInput';
-import { keysText, numberText } from '../../report/messageText';
+import { keysText, nameText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
+import { lacksNamespace } from '../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { nameField, namespaceFields } from '../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -57,6 +58,8 @@ export interface Search {
   readonly unsearched: Unsearched;
   /** True if secrets were hidden before the search. */
   readonly isConcealed: boolean;
+  /** The namespace of the filter, if nothing was found and it does not exist. */
+  readonly unknownNamespace?: string | undefined;
 }
 
 /** The maximum number of lines of a value in a report. */
@@ -180,7 +183,17 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     const matches = { ...found, items };
     context.completeness?.omit(...unsearchedSentences(unsearched));
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
-    return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, isConcealed };
+    const { namespace } = input;
+    const unknownNamespace =
+      namespace && matches.total === 0 && (await lacksNamespace(reader, namespace)) ? namespace : undefined;
+    return {
+      source: sourceFacts(source, revision),
+      in: input.in ?? 'keys',
+      matches,
+      unsearched,
+      isConcealed,
+      unknownNamespace,
+    };
   },
   report: searchView,
   fails: ({ matches }) => matches.total === 0,
@@ -199,7 +212,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   },
 };
 
-function searchView({ source, in: place, matches, unsearched, isConcealed }: Search): ReportView {
+function searchView({ source, in: place, matches, unsearched, isConcealed, unknownNamespace }: Search): ReportView {
   const hidden = isConcealed ? [l10n.t('Secrets and binary values were not searched, because they are hidden.')] : [];
   const items = [...unsearchedSentences(unsearched), ...hidden].map(text => [text]);
   const isPartial = items.length > 0 || source.gap !== undefined;
@@ -214,7 +227,11 @@ function searchView({ source, in: place, matches, unsearched, isConcealed }: Sea
           : isPartial
             ? l10n.t('Nothing was found, but not everything was searched')
             : l10n.t('Nothing was found'),
-      detail: place === 'fields' && matches.total === 0 ? fieldHint() : '',
+      detail: unknownNamespace
+        ? `${l10n.t('There is no namespace {0}', nameText(unknownNamespace))}.`
+        : place === 'fields' && matches.total === 0
+          ? fieldHint()
+          : '',
     },
     sections: [
       ...(items.length > 0 ? [{ title: l10n.t('Not Searched'), items }] : []),

@@ -79,6 +79,7 @@ describe('the command line @anyEtcd', function () {
       [1, /^'\/missing' does not exist\.$/m, 'get', '/missing'],
       [1, /Nothing was found/, 'search', 'no-such-name'],
       [1, /Nothing was found.*\s+Only a field that exists/, 'search', 'spec.replcas > 1', '--in=fields'],
+      [1, /There is no namespace sohp/, 'search', 'kind = Pod', '--in=fields', '-n', 'sohp'],
       [0, /^\/registry\/pods\/.+\/registry\/apiregistration/s, 'search', 'po', '-o', 'name'],
       [1, /The policy is not met/, 'audit'],
       [1, /cannot read 2 objects/, 'upgrade-check', 'kubernetes', '1.37'],

@@ -1,18 +1,17 @@
 import * as l10n from '@vscode/l10n';
-import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
-import { EtcdscopeError, hasCode, throwUnless } from '../../../core/base/errors';
+import { emptyBytes } from '../../../core/base/bytes';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { differenceHistory } from '../../../core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { readKey } from '../../../core/keyspace/readKey';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
-import { knownRegistries } from '../../knownRegistries';
+import { knownRegistries, lacksNamespace } from '../../knownRegistries';
 import { describeLogCopy } from '../../recovery/logActivity/logCopy';
 import type { Source } from '../../source';
 import { sourceFacts } from '../../sourceFacts';
@@ -119,9 +118,7 @@ export async function readStory(
     sinceTime,
     isUnfolded: all,
     unknownNamespace:
-      namespace &&
-      story.lines.length + story.harms.length === 0 &&
-      (await lacksNamespace(source, registries, namespace, signal))
+      namespace && story.lines.length + story.harms.length === 0 && (await lacksNamespace(source.reader, namespace))
         ? namespace
         : undefined,
     hasAuditLog: auditLog !== undefined,
@@ -132,17 +129,4 @@ export async function readStory(
     ...auditGaps(context),
   );
   return result;
-}
-
-/** Returns true if Kubernetes has no namespace of this name, so that an empty answer is no all-clear. */
-async function lacksNamespace(
-  { reader }: Source,
-  registries: readonly string[],
-  namespace: string,
-  signal: AbortSignal | undefined,
-): Promise<boolean> {
-  const found = await Promise.all(
-    registries.map(registry => readKey(reader, bytesFromText(`${registry}/namespaces/${namespace}`), { signal })),
-  ).catch(error => throwUnless(error, 'auth.permissionDenied'));
-  return found?.every(each => each === undefined) ?? false;
 }

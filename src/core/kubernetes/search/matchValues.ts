@@ -12,7 +12,7 @@ import { writeYaml } from '../render/writeYaml';
 import { isSecretKind, isSecretObject, secretDataOf } from '../secrets/secretContent';
 import { containsSecretObject } from '../secrets/secretKeys';
 import { pathText } from '../secrets/shownValue';
-import { type FoundLines, LineMatcher, maxLines } from './lineMatcher';
+import { type FoundLine, type FoundLines, LineMatcher, maxLines } from './lineMatcher';
 import { type FieldQuery, type FoundField, fieldsThatMatch, type ValueQuery } from './valueQuery';
 
 /** Characters of a field and its value. */
@@ -134,16 +134,28 @@ function matchFields(
   if (inObject && (inObject.length === 0 || !text.trimEnd().includes('\n'))) {
     return foundLines(inObject, () => []);
   }
-  if (!inObject && !mayHaveField(text, query.path)) {
-    return { lines: [], count: 0 };
+  const lines: FoundLine[] = [];
+  let [count, start] = [0, 0];
+  for (const document of inObject ? [text] : text.split(/^(?=---\s)/m)) {
+    if (inObject || mayHaveField(document, query.path)) {
+      const relevant = relevantLines(document, query.path);
+      if (!mayParse(relevant)) {
+        return undefined;
+      }
+      const located = locateFields(relevant);
+      const found = inObject ?? (located && fieldsThatMatch(located.object, query));
+      if (!found) {
+        return undefined;
+      }
+      const shown = found.slice(0, maxLines - lines.length);
+      lines.push(
+        ...foundLines(shown, () => linesInText(relevant, located?.places ?? [], shown).map(line => start + line)).lines,
+      );
+      count += found.length;
+    }
+    start += document.split('\n').length - 1;
   }
-  const relevant = relevantLines(text, query.path);
-  if (!mayParse(relevant)) {
-    return undefined;
-  }
-  const located = locateFields(relevant);
-  const found = inObject ?? (located && fieldsThatMatch(located.object, query));
-  return found && foundLines(found, () => linesInText(relevant, located?.places ?? [], found));
+  return { lines, count };
 }
 
 /** Returns false for most texts that are not YAML, or have no such field. */

@@ -51,7 +51,9 @@ export function fieldQueryOrProblem(text: string): FieldQuery | ConditionProblem
   }
   const path = [...written.matchAll(/\["([^"]+)"\]|([^.[\]"]+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
   const problem = isQuoted(value) ? undefined : doubtfulValues.find(([pattern]) => pattern.test(value))?.[1];
-  if (!problem && /[<>]/.test(operator) && scales.every(scale => Number.isNaN(scale(value)))) {
+  // Other inputs take `30m` as minutes ago. Here it would be the quantity 0.03.
+  const isAge = /(Time|Timestamp|At)$/.test(written) && /^\d+m$/.test(value);
+  if (!problem && /[<>]/.test(operator) && (isAge || scales.every(scale => Number.isNaN(scale(value))))) {
     return 'order';
   }
   return (
@@ -117,7 +119,9 @@ function matches(field: JsonValue, operator: FieldOperator, value: string): bool
   if (operator === '=' || operator === '!=') {
     // The version "1.10" is not 1.1, but the quantity 1024Mi is 1Gi.
     const isAmount = typeof field === 'number' || [text, value].some(each => /\d[a-z]i?$/i.test(each));
-    const isEqual = text === value || text === meant || (isAmount && quantityNumber(text) === quantityNumber(value));
+    const isOnDay = /^\d{4}-\d\d-\d\d$/.test(value) && text.startsWith(`${value}T`);
+    const isEqual =
+      isOnDay || text === value || text === meant || (isAmount && quantityNumber(text) === quantityNumber(value));
     return isEqual === (operator === '=');
   }
   return scales.some(scale => {

@@ -192,12 +192,17 @@ describe('searchValues', () => {
       combined: ['a > 1 and b = 2', 'a = 1 or 2', 'a=1,b=2', 'a=1 || b=2'],
       pattern: ['a =~ b', 'a !== b', 'a => 1', 'a = b:*', 'a ~ ^b', 'a = b|c'],
       unit: ['a != 1GiB', 'a != 1gi', 'a>256mb'],
-      order: ['a > big', 'a > "1"'],
+      order: ['a > big', 'creationTimestamp > 30m', 'a > "1"'],
     })) {
       for (const text of texts) {
         assert.equal(fieldQueryOrProblem(text), problem, text);
       }
     }
+  });
+
+  it('finds fields in every document of a YAML stream', async () => {
+    const stored = [['/a', bytesFromText('---\ntier: a\n---\nother: 1\n--- # last\nx: 1\ntier: b\n')] as const];
+    assert.deepEqual(await search(parseFieldQuery('tier != c'), stored), [['/a', ['1: [tier: a]', '6: [tier: b]'], 2]]);
   });
 
   it('compares quantities and times, and versions as strings', async () => {
@@ -209,6 +214,7 @@ describe('searchValues', () => {
       'size >= 64Gi',
       'size < 1Ei',
       'at > 2026-01-01',
+      'at = 2026-03-01',
       'v = "1.10"',
       'n == 3.0',
       'n <= 3',
