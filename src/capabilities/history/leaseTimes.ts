@@ -56,9 +56,11 @@ export async function leaseSpanOf(
     const time = state && state.modRevision !== keyValue.modRevision ? renewTime(state) : undefined;
     return time !== undefined && time >= from ? [time] : [];
   });
-  // Only a cluster shows that there is still no renewal. A file ends right after the last one.
-  const end = reader.clock ? Date.now() : from;
-  return { from, to: Math.max(from, Math.min(...renewals, renewals.length > 0 ? Number.POSITIVE_INFINITY : end)) };
+  if (renewals.length > 0) {
+    return { from, to: Math.min(...renewals) };
+  }
+  // Only a cluster shows that there is still no renewal. A file can have writes from long after its API servers have stopped.
+  return reader.clock ? { from, to: Math.max(from, Date.now()) } : { from, to: from, isOpenEnded: true };
 }
 
 interface RenewedLease {

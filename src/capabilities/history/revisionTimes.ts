@@ -50,7 +50,7 @@ async function readTime(
   const from = Math.max(renewed?.from ?? 0, seen?.from ?? 0);
   const to = Math.min(renewed?.to ?? Number.POSITIVE_INFINITY, seen?.to ?? Number.POSITIVE_INFINITY);
   // The clock of whoever renews a Lease can be wrong, and anybody who can write one can set any time.
-  return !renewed || from > to ? seen : { from, to: to - from <= moment && !isExact ? from : to };
+  return !renewed || from > to ? seen : { ...renewed, from, to: to - from <= moment && !isExact ? from : to };
 }
 
 export type RevisionAtTime =

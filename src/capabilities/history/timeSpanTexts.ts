@@ -14,14 +14,18 @@ export function revisionAndTime(revision: bigint, time: TimeSpan | undefined): s
 }
 
 /** Returns a time as text, such as "11:58", or "between 11:58 and 12:01" if it is not known exactly. */
-export function timeSpanText({ from, to }: TimeSpan): string {
+export function timeSpanText({ from, to, isOpenEnded }: TimeSpan): string {
   const [start, end] = [momentText(from), momentText(to)];
-  return start === end ? end : l10n.t('between {0} and {1}', start, end);
+  return start === end ? orLater(end, isOpenEnded) : l10n.t('between {0} and {1}', start, end);
 }
 
 /** Like {@link timeSpanText}, for a row without much room: "11:58–12:01". */
-export function shortTimeSpan({ from, to }: TimeSpan): string {
-  return [...new Set([momentText(from), momentText(to)])].join('–');
+export function shortTimeSpan({ from, to, isOpenEnded }: TimeSpan): string {
+  return orLater([...new Set([momentText(from), momentText(to)])].join('–'), isOpenEnded);
+}
+
+function orLater(time: string, isOpenEnded = false): string {
+  return isOpenEnded ? l10n.t('{0} or later', time) : time;
 }
 
 /** @param time In milliseconds since 1970. */
@@ -39,5 +43,5 @@ export function utcSpanText(span: TimeSpan | undefined): string {
     new Date(time).toISOString().slice(0, 19).replace('T', ' '),
   );
   const end = from.slice(0, 10) === to.slice(0, 10) ? to.slice(11) : to;
-  return from === to ? `${from} UTC` : `${from}–${end} UTC`;
+  return orLater(from === to ? `${from} UTC` : `${from}–${end} UTC`, span.isOpenEnded);
 }

@@ -62,7 +62,7 @@ const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
   ],
   'class-deleted.db.gz': ['27T12:44:28', 'storageclasses/io2-fast', /no volume \(ProvisioningFailed\)/],
   'autoscaler.db.gz': ['27T12:45:32', 'horizontalpodautoscalers/search/query', /maxReplicas 12 → 1/],
-  'dns-busy.db.gz': ['27T12:53:21', 'configmaps/kube-system/coredns', /\d+ changes ended healthy/],
+  'dns-busy.db.gz': ['27T12:53:21', 'configmaps/kube-system/coredns', /\d+ changes left no recorded trouble/],
   'quota-late.db.gz': [
     '27T12:47:50',
     'resourcequotas/analytics/compute',

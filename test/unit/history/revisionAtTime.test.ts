@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import { revisionAtTime } from '../../../src/capabilities/history/revisionTimes';
+import { revisionAtTime, timeOfRevision } from '../../../src/capabilities/history/revisionTimes';
+import { utcSpanText } from '../../../src/capabilities/history/timeSpanTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import { MemoryReader } from '../../support/memoryReader';
@@ -60,6 +61,13 @@ describe('the revision of a time', () => {
 
   it('is not the end of a file that ends long before', async () => {
     assert.equal((await revisionAtTime(history().reader, start + 120 * minute)).kind, 'tooLate');
+  });
+
+  it('has no upper bound after the last renewal in a file', async () => {
+    const { reader, renewals } = history();
+    const textAfter = async (at: number) => utcSpanText(await timeOfRevision(reader, (renewals[at] ?? 0n) + 1n));
+    assert.equal(await textAfter(59), '2026-01-01 00:59:00 UTC');
+    assert.equal(await textAfter(60), '2026-01-01 01:00:00 UTC or later');
   });
 
   it('goes by the Lease that was renewed last', async () => {

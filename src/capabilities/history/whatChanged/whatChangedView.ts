@@ -306,7 +306,7 @@ function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
   const names = [...new Set(first.map(subjectText))];
   return {
     level: 'information',
-    title: l10n.t('{0} changes ended healthy, or were undone', numberText(count)),
+    title: l10n.t('{0} changes left no recorded trouble, or were undone', numberText(count)),
     items: [],
     paragraphs: [{ label: l10n.t('Such as'), text: [names.slice(0, maxNamed).join(', ')] }],
     commands: [],

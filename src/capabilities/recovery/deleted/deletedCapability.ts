@@ -104,7 +104,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
       ),
     );
     const { since, revision, isComplete } = searched;
-    const time = first && last && { from: first.from, to: last.to };
+    const time = first && last && { ...last, from: first.from };
     const users = await usersOf(
       keys.items.map(({ key }) => ({ key, action: 'deleted', to: time?.to })),
       source.etcdPrefixes,

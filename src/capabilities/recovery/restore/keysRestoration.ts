@@ -255,7 +255,7 @@ async function planLines(
     ...leftOutTexts(plan).map(([keys, text]) => (keys.length > 0 ? text : undefined)),
     isKubernetes
       ? l10n.t(
-          'This writes directly to etcd, bypassing the API server: deleted objects return with new uids and their old status.',
+          'This writes directly to etcd, bypassing the API server: deleted objects return with their old status, and usually with new uids.',
         )
       : undefined,
     isApplySafer

@@ -6,7 +6,7 @@ import type { FieldChange } from '../../kubernetes/diff';
 export interface StoryOptions extends WriteSpan {
   /** The maximum number of lines. By default 10, or fewer if the cause is clear. */
   readonly limit?: number | undefined;
-  /** True if the changes that ended healthy are lines too. */
+  /** True if the changes that left no recorded trouble are lines too. */
   readonly isUnfolded?: boolean | undefined;
   /** A filter keeps the lines that have a matching write or have harmed a matching object, wherever their cause is. */
   readonly namespace?: string | undefined;
@@ -195,7 +195,7 @@ export interface ChangeStory extends ReadWrites {
   /** The lines, the most important first. */
   readonly lines: readonly StoryLine[];
   readonly omittedLines: number;
-  /** The changes that ended healthy or were undone at once, with the first of them. */
+  /** The changes that left no recorded trouble or were undone at once, with the first of them. */
   readonly folded: { readonly count: number; readonly first: readonly StoryCause[] };
   /** The number of all writes. `routine` counts those that belong to no line. Filters change neither number. */
   readonly writes: number;

@@ -127,7 +127,7 @@ export async function rank(
     (harmsByRoot.get(change.root) ?? []).every(harm => hasStarted(facts, change) && !hasFailedSince(change, harm)) &&
     pendingFor(change) === undefined;
   const concerns = new Map(concernOf(changes));
-  for (const change of changes.filter(each => (pendingFor(each) ?? 0) >= usualStart && hasEndedHealthy(each, true))) {
+  for (const change of changes.filter(each => (pendingFor(each) ?? 0) >= usualStart && hasLeftNoTrouble(each, true))) {
     concerns.set(change, (concerns.get(change) ?? 0) + riskOf(change));
   }
   return ordered(changes, { relations, concerns }, isWell, canShareLine);
@@ -404,7 +404,7 @@ function ordered(
     const isCause = role === 'likely' || role === 'possible';
     const weight = isCause ? all.reduce((sum, each) => sum + each.weight, 0) : (own[0]?.weight ?? 0);
     const concern = concerns.get(change) ?? 0;
-    const isFolded = (role === undefined || role === 'before') && hasEndedHealthy(change, isWell(change));
+    const isFolded = (role === undefined || role === 'before') && hasLeftNoTrouble(change, isWell(change));
     const line = {
       change,
       relations: isFolded ? [] : own,
@@ -454,7 +454,7 @@ function isMerged(first: Change, change: Change): boolean {
 /** The number of objects from which the work of a controller is no routine. */
 const maxRoutine = 100;
 
-function hasEndedHealthy(change: Change, isWell: boolean): boolean {
+function hasLeftNoTrouble(change: Change, isWell: boolean): boolean {
   const { cause, root, traits, isUndone, size } = change;
   const kind = cause.object?.kind ?? '';
   if (

@@ -9,6 +9,8 @@ import { isRecord } from '../../base/isRecord';
 export interface TimeSpan {
   readonly from: number;
   readonly to: number;
+  /** True if `to` is only the last time that a file shows. */
+  readonly isOpenEnded?: true;
 }
 
 export interface PastRevision {
