@@ -193,6 +193,14 @@ describe('the cause of a recorded incident', function () {
     assert.doesNotMatch(textOf(story), /2 → 4.*kubectl-annotate/);
   });
 
+  it('begins with what is unwell now, and offers no way back to before a repair', async () => {
+    const story = await storyOf('one-after-another.db.gz', {});
+    assert.match(whatChangedCapability.report(story).verdict.sentence, /^Deployment \S+: its controller has not acted/);
+    const preemption = textOf(await storyOf('one-after-another.db.gz', { until: '654' }));
+    assert.match(preemption, /hog\/hog was deleted.*\n.*Has probably ended/);
+    assert.doesNotMatch(preemption, /snapshot rebuild/);
+  });
+
   it('is no all-clear for a namespace that does not exist', async () => {
     const { verdict } = whatChangedCapability.report(await storyOf('webhook-drain.db.gz', { namespace: 'paymnets' }));
     assert.deepEqual([verdict.level, verdict.sentence], ['warning', 'There is no namespace paymnets']);

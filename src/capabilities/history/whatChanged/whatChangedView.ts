@@ -119,7 +119,7 @@ export function hasMomentBefore({ isDifference, source }: Story, { cause }: Stor
 export function wholeStory(story: Story): ReportView {
   const view = whatChangedView(story);
   // Anything else is undone by restoring one object.
-  const losses = story.lines.filter(line => isLoss(line) && hasMomentBefore(story, line));
+  const losses = story.lines.filter(line => isLoss(line) && line.role !== 'repair' && hasMomentBefore(story, line));
   const moments = losses.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
   const fetching = {
     title: l10n.t('For the Whole History'),

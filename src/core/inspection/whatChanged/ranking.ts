@@ -42,7 +42,8 @@ export function weightOf(
   const base =
     symptom === 'warning' || symptom === 'terminating' ? 0.4 : symptom === 'noEndpoints' ? 2 : 1 + Math.log2(count) / 4;
   const isOld = (start.time ?? Number.NaN) < (spanStart ?? 0) - 60_000;
-  return (object.kind === 'Node' ? 2.5 : isStopped ? 0.5 : base) * (end ? 1.5 : 3) * (isOld ? 0.2 : 1);
+  // An outage of a Service that has ended weighs a little less than that Pod.
+  return (object.kind === 'Node' ? 2.5 : isStopped ? 0.5 : base) * (end ? 1.4 : 3) * (isOld ? 0.2 : 1);
 }
 
 /** How many points a cause must have more than the next change to be likely, and how many fewer a possible cause can have. */

@@ -61,9 +61,9 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   await addWarnings(facts, objects);
   const focus = options.focus && (await focusOf(facts, objects, options.focus));
   const services = new Set(focus && (await servicesOf(facts, objects, focus)));
-  const isWanted = ({ root, registry, object, sample }: Harm) =>
+  const isWanted = ({ root, registry, object, sample, end }: Harm) =>
     focus
-      ? root === focus.root || services.has(root)
+      ? root === focus.root || (services.has(root) && !end)
       : [sample.key, keyOf(registry, object)].some(key => key && facts.isWanted(placeOf(key, source.etcdPrefixes)));
   const weight = (harm: Harm) => weightOf(harm, spanStart) + (isWanted(harm) ? 100 : 0);
   const unwell = new Set(
