@@ -183,17 +183,12 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     const matches = { ...found, items };
     context.completeness?.omit(...unsearchedSentences(unsearched));
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
-    const { namespace } = input;
+    const [{ namespace }, facts] = [input, sourceFacts(source, revision)];
     const unknownNamespace =
-      namespace && matches.total === 0 && (await lacksNamespace(reader, namespace)) ? namespace : undefined;
-    return {
-      source: sourceFacts(source, revision),
-      in: input.in ?? 'keys',
-      matches,
-      unsearched,
-      isConcealed,
-      unknownNamespace,
-    };
+      namespace && matches.total === 0 && !facts.gap && (await lacksNamespace(reader, namespace))
+        ? namespace
+        : undefined;
+    return { source: facts, in: input.in ?? 'keys', matches, unsearched, isConcealed, unknownNamespace };
   },
   report: searchView,
   fails: ({ matches }) => matches.total === 0,

@@ -34,12 +34,12 @@ export function parseFieldQuery(text: string): FieldQuery | undefined {
 /** Returns the condition in a text, or why it is none. */
 export function fieldQueryOrProblem(text: string): FieldQuery | ConditionProblem {
   const [, typed, operator = '', value = ''] =
-    /^\.?((?:\[[^\]]*\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
+    /^\.?((?:\["[^"]+"\]|\[(?!")[^\]]*\]|[^\s=!<>~[])+) *(!=|>=|<=|==?|>|<|~) *(.*)$/su.exec(text.trim()) ?? [];
   if (typed === undefined) {
     return 'form';
   }
   // kubectl and jq write `[*]` and `[]` for all items, and our reports put a name with dots in brackets without quotes.
-  const written = typed.replaceAll(/\[([^\]]*)\]/g, (part, name: string) =>
+  const written = typed.replaceAll(/\[("[^"]+"|[^\]]*)\]/g, (part, name: string) =>
     name === '' || name === '*'
       ? ''
       : /^('.+'|[\w-]*[./][\w./-]*)$/.test(name)
@@ -116,12 +116,15 @@ function matches(field: JsonValue, operator: FieldOperator, value: string): bool
   if (operator === '~') {
     return text.toLowerCase().includes(meant.toLowerCase());
   }
+  // A date is equal to every time of that day.
+  if (operator.endsWith('=') && /^\d{4}-\d\d-\d\d$/.test(value) && text.split(/[T ]\d\d:/, 1)[0] === value) {
+    return operator !== '!=';
+  }
   if (operator === '=' || operator === '!=') {
     // The version "1.10" is not 1.1, but the quantity 1024Mi is 1Gi.
     const isAmount = typeof field === 'number' || [text, value].some(each => /\d[a-z]i?$/i.test(each));
-    const isOnDay = /^\d{4}-\d\d-\d\d$/.test(value) && text.startsWith(`${value}T`);
-    const isEqual =
-      isOnDay || text === value || text === meant || (isAmount && quantityNumber(text) === quantityNumber(value));
+
+    const isEqual = text === value || text === meant || (isAmount && quantityNumber(text) === quantityNumber(value));
     return isEqual === (operator === '=');
   }
   return scales.some(scale => {

@@ -180,7 +180,7 @@ describe('searchValues', () => {
       operator: '!=',
       value: '1',
     });
-    assert.deepEqual(parseFieldQuery('data["a = b"].c > 1')?.path, ['data', 'a = b', 'c']);
+    assert.deepEqual(parseFieldQuery('data["a[0] = b"].c > 1')?.path, ['data', 'a[0] = b', 'c']);
     assert.deepEqual(parseFieldQuery('.a[*].b[].c[d.io/e] = "*"')?.path, ['a', 'b', 'c', 'd.io/e']);
     assert.deepEqual(parseFieldQuery("a['b.c']=*"), { kind: 'field', path: ['a', 'b.c'], operator: '=', value: '*' });
   });
@@ -215,6 +215,7 @@ describe('searchValues', () => {
       'size < 1Ei',
       'at > 2026-01-01',
       'at = 2026-03-01',
+      'at <= 2026-03-01',
       'v = "1.10"',
       'n == 3.0',
       'n <= 3',
