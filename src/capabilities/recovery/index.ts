@@ -11,7 +11,7 @@ export {
 } from './compare/comparisonRequest';
 export { diffCapability } from './compare/diffCapability';
 export { differenceLines, type ListedDifference } from './compare/differenceList';
-export { deletedCapability } from './deleted/deletedCapability';
+export { deletedCapability, missingValueHint } from './deleted/deletedCapability';
 export { groupOf, groupText, maxReadBytes } from './deleted/deletionGroups';
 export {
   type DeletedRow,

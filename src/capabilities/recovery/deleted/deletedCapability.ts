@@ -130,6 +130,13 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   formats: [{ ending: 'json', description: l10n.t('the keys, with their last revisions'), write: jsonText }],
 };
 
+/** Returns where to search for a value that was written before a write-ahead log begins. */
+export function missingValueHint(): string {
+  return l10n.t(
+    'Unused parts of member/snap/db can still have a missing value: open a copy of that file as a snapshot.',
+  );
+}
+
 function deletedReport({ source, keys, since, isComplete, time, expired, remnants, before }: DeletedKeys): ReportView {
   const names = { keys: keysText(keys.total - remnants), revision: numberText(since) };
   return {
@@ -148,6 +155,7 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
               ),
             ]
           : []),
+        ...(keys.items.some(({ hasValue }) => !hasValue) ? [missingValueHint()] : []),
         ...(since > 1n && !source.isKine
           ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')]
           : []),

@@ -81,7 +81,7 @@ export function deletedPage(services: Services): ReportKind<Page> {
       // The page of a cluster also searches the open files, but that of a file would miss what was just deleted.
       const question = {
         title,
-        isAmbiguous: (each: Connection) => !each.source?.store && services.connections.all.some(isLive),
+        isAmbiguous: (each: Connection) => isFile(each) && services.connections.all.some(isLive),
       };
       const { configuration } = (await chooseConnection(services, target, question)) ?? {};
       if (!configuration) {

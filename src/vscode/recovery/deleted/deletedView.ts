@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
 import { momentText, shortTimeSpan } from '../../../capabilities/history/timeSpanTexts';
 import type { ExistingKeys, LogCopy, SearchedSource } from '../../../capabilities/recovery';
-import { type DeletedRow, groupText, isOfCluster } from '../../../capabilities/recovery';
+import { type DeletedRow, groupText, isOfCluster, missingValueHint } from '../../../capabilities/recovery';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
@@ -222,7 +222,10 @@ function nothingFound(
       sentence: counted(countOf(rows, true), l10n.t('1 deleted key was found, but not its value'), count =>
         l10n.t('{count} deleted keys were found, but not their values', { count: numberText(count) }),
       ),
-      detail: l10n.t('Open an older snapshot, or the write-ahead log of a member.'),
+      detail: [
+        l10n.t('Open an older snapshot, or the write-ahead log of a member.'),
+        ...(rows.some(({ source }) => source.kind === 'wal') ? [missingValueHint()] : []),
+      ].join(' '),
     };
   }
   if (sources.some(({ gaps }) => gaps.length > 0)) {
