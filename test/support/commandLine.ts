@@ -1,5 +1,6 @@
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessWithoutNullStreams, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import { repositoryRoot } from './repositoryRoot';
 
@@ -20,6 +21,7 @@ export function plainEnvironment(added: Environment = {}): Environment {
   return { PATH: process.env.PATH ?? '', TZ: 'UTC', HOME: nowhere, USERPROFILE: nowhere, ...added };
 }
 
+/** Starts a command in a new process, for tests of its pipes, its signals and its end. */
 export function startCommandLine(
   args: readonly string[],
   environment?: Environment,
@@ -37,6 +39,67 @@ export async function ended(child: ChildProcessWithoutNullStreams): Promise<Ende
   return { code, bytes, stdout: bytes.toString(), stderr: Buffer.concat(errors).toString() };
 }
 
-export function runCommandLine(args: readonly string[], environment?: Environment): Promise<Ended> {
-  return ended(startCommandLine(args, environment));
+export interface CommandRequest {
+  readonly path: string;
+  readonly args: readonly string[];
+  readonly environment: Environment;
+  readonly cwd: string;
+}
+
+export interface CommandAnswer {
+  readonly code: number;
+  readonly output: Buffer;
+  readonly errors: Buffer;
+}
+
+const idleProcesses: ChildProcess[] = [];
+const maxIdleProcesses = 3;
+
+/**
+ * Runs a command to its end, in a process that later commands use again (commandLineProcess.ts). Its input is empty.
+ * @throws {Error} with the error stream, if the command ends that process.
+ */
+export async function runCommandLine(
+  args: readonly string[],
+  environment?: Environment,
+  cwd = process.cwd(),
+): Promise<Ended> {
+  const child = idleProcesses.pop() ?? startReusedProcess();
+  const request: CommandRequest = { path: commandLinePath, args, environment: plainEnvironment(environment), cwd };
+  const { code, output, errors } = await answerOf(child, request);
+  if (idleProcesses.length < maxIdleProcesses) {
+    idleProcesses.push(child);
+  } else {
+    child.disconnect();
+  }
+  return { code, bytes: output, stdout: output.toString(), stderr: errors.toString() };
+}
+
+function startReusedProcess(): ChildProcess {
+  return fork(join(__dirname, 'commandLineProcess.js'), {
+    env: plainEnvironment(),
+    execArgv: [],
+    serialization: 'advanced',
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
+}
+
+async function answerOf(child: ChildProcess, request: CommandRequest): Promise<CommandAnswer> {
+  const stderr = child.stderr as Socket;
+  // An idle process must not keep the tests from ending.
+  const handles = [child, child.channel, stderr];
+  let printed = '';
+  try {
+    return await new Promise((resolve, reject) => {
+      stderr.on('data', chunk => (printed += chunk));
+      child.once('close', code => reject(new Error(`${request.args.join(' ')} crashed with ${code}:\n${printed}`)));
+      child.once('message', answer => resolve(answer as CommandAnswer));
+      handles.forEach(handle => void handle?.ref());
+      child.send(request, error => error && reject(error));
+    });
+  } finally {
+    stderr.removeAllListeners('data');
+    child.removeAllListeners('close');
+    handles.forEach(handle => void handle?.unref());
+  }
 }

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { examples } from '../../../src/cli/help';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { ended, startCommandLine } from '../../support/commandLine';
+import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { type StoredKey, storedKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
@@ -97,13 +97,11 @@ describe('the commands in the documentation @anyEtcd', () => {
         ).slice(1);
         const isChange = /^etcdscope (put|import|delete|restore|access|snapshot save) /.test(line);
         const added = isChange ? ['--dry-run'] : words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];
-        const child = startCommandLine(
+        const { code, stdout, stderr } = await runCommandLine(
           [...words, ...added, '--settings=settings.json'],
           { ETCDCTL_ENDPOINTS: etcd.endpoints.join() },
           folder,
         );
-        child.stdin.end();
-        const { code, stdout, stderr } = await ended(child);
         // A check that finds something ends with 1, after its report.
         if (code !== 0 && !(code === 1 && (stdout !== '' || line.includes('--out')))) {
           failures.push(`${page}: ${line}: ${code} ${stderr}`);

@@ -28,7 +28,9 @@ describe('the help of the command line @anyEtcd', () => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdscope-examples-'));
     const etcd = await startEtcd({ members: 3 });
     const variables = { ETCDCTL_ENDPOINTS: etcd.endpoints.join(), ETCDSCOPE_NEW_PASSWORD: 'a-password' };
-    const run = (...words: readonly string[]) => {
+    const run = (...words: readonly string[]) => runCommandLine(words, variables, folder);
+    // In a process that is used again, an earlier command can have loaded what this one forgets to load.
+    const runInNewProcess = (...words: readonly string[]) => {
       const child = startCommandLine(words, variables, folder);
       child.stdin.end();
       return ended(child);
@@ -56,7 +58,7 @@ describe('the help of the command line @anyEtcd', () => {
             : [];
         for (const line of [...lines, ...(hasJson ? [`${lines[0]} -o json`] : [])]) {
           const words = Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word).slice(1);
-          const { code, stdout, stderr } = await run(...words, ...added);
+          const { code, stdout, stderr } = await (line === lines[0] ? runInNewProcess : run)(...words, ...added);
           const [time] = /"(?:time|from|to|since|\w+(?:At|Time|Since|After|Before))": 1\d{12}\b/.exec(stdout) ?? [];
           // A check that finds something ends with 1, after its report.
           if (time || (code !== 0 && !(code === 1 && (stdout !== '' || line.includes('--out'))))) {
