@@ -138,7 +138,7 @@ describe('the data of a Secret beside the chat', function () {
   });
 
   it('turns the context of the chat off at a click, and does not explain it again', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     assert.equal((await chatNotices()).length, 1);
     const notice = page.locator('.notification-list-item').filter({ hasText: "VS Code's chat" });
     await pressNotificationButton(notice, 'Turn Off Automatic Context');
@@ -148,7 +148,7 @@ describe('the data of a Secret beside the chat', function () {
     await page.getByRole('tab', { name: /^plain-opaque \(decoded\)/ }).click();
     await panelPage(page).getByRole('button', { name: 'Reveal password' }).click();
     await panelPage(page).getByRole('region', { name: 'password' }).waitFor();
-    await pictures('secret data', () => assertAccessible(page));
+    await checkPage('secret data');
     assert.deepEqual(await chatNotices(), []);
   });
 

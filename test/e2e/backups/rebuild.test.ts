@@ -5,7 +5,6 @@ import { gunzipSync } from 'node:zlib';
 import { withoutPagesOf } from '../../support/etcd/damagedFiles';
 import { type DeadMember, recordDeadMember } from '../../support/etcd/deadMember';
 import { repositoryRoot } from '../../support/repositoryRoot';
-import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { enterPath, enterText, pick, runCommand } from '../support/quickInput';
@@ -28,13 +27,13 @@ describe('a member whose database is corrupted', () => {
   const press = (name: string) => panel().getByRole('button', { name }).click();
 
   it('leads from its diagnosis to what a snapshot would have', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await runCommand(page, 'etcd: Diagnose…');
     await pick(page, 'Folder…');
     await enterPath(page, member.directory, '', 'member');
     await press('Rebuild Snapshot…');
     await panel().getByText('Keys can be lost: no source has the revisions').first().waitFor();
-    await pictures('rebuild', () => assertAccessible(page));
+    await checkPage('rebuild');
   });
 
   it('is certain with a backup, also at an earlier revision', async () => {

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
-import { assertAccessible } from '../support/accessibility';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { notificationTexts, waitForNotification } from '../support/messages';
@@ -139,16 +138,16 @@ describe('a snapshot file without a cluster', () => {
   });
 
   it('says what the file is', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await chooseFromContextMenu(treeRow(page, 'snapshot.db'), 'Snapshot Status');
     const preview = panelPage(page);
     await preview.locator('details', { hasText: '2782951412' }).locator('summary').click();
     await preview.getByText('2782951412').waitFor();
-    await pictures('snapshot status', () => assertAccessible(page));
+    await checkPage('snapshot status');
   });
 
   it('lists the steps that restore a cluster from it', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await chooseFromContextMenu(treeRow(page, 'snapshot.db'), 'Restore Plan…');
     await pick(page, 'kubeadm');
     await pick(page, 'No Member Is Reachable');
@@ -156,6 +155,6 @@ describe('a snapshot file without a cluster', () => {
     await panelPage(page)
       .getByRole('checkbox', { name: /^Done: 1\. / })
       .check();
-    await pictures('restore plan', () => assertAccessible(page));
+    await checkPage('restore plan');
   });
 });

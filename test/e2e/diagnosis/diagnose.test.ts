@@ -6,7 +6,6 @@ import { startServiceNodes } from '../../support/etcd/serviceNodes';
 import { orSkip } from '../../support/reach/debianPrograms';
 import { type SshServer, startSshServer } from '../../support/reach/sshServer';
 import { placeTroubledNode } from '../../support/reach/troubledNode';
-import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
 import { clickRow } from '../support/pointer';
@@ -82,13 +81,13 @@ describe('a diagnosis of a cluster that does not answer', () => {
   });
 
   it('has a sample, with a lane for each member', async () => {
-    const { page, pictures, screenshot } = workbench();
+    const { page, screenshot, checkPage } = workbench();
     await runCommand(page, 'View: Close All Editor Groups');
     await runCommand(page, 'etcd: Diagnose…');
     await pick(page, 'Sample');
     await panel().getByText('cp-2 was removed from the cluster at').first().waitFor();
     assert.equal(await panel().locator('.lane').count(), 3);
-    await pictures('diagnosis', () => assertAccessible(page));
+    await checkPage('diagnosis');
     await panel().locator('.lanes').scrollIntoViewIfNeeded();
     await screenshot('diagnosis lanes');
   });

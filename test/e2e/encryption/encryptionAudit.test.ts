@@ -98,10 +98,10 @@ describe('proving encryption at rest', () => {
   });
 
   it('lists every Secret, filters and sorts', async () => {
-    const { page, pictures } = workbench();
+    const { checkPage } = workbench();
     await grid().scrollIntoViewIfNeeded();
     await grid().getByRole('gridcell').first().waitFor();
-    await pictures('encryption audit objects', () => assertAccessible(page));
+    await checkPage('encryption audit objects');
     assert.equal(await grid().getAttribute('aria-rowcount'), '26');
     assert.ok((await cells(1)).slice(0, 9).every(state => state === 'Plaintext'));
     await panel().getByRole('button', { name: 'Name', exact: true }).click();

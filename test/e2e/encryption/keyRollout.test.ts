@@ -12,7 +12,6 @@ import { rolloutStage } from '../../../src/core/encryption/rollout/rolloutStage'
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -112,7 +111,7 @@ describe('rotating an encryption key', () => {
   });
 
   it('creates the file in which it encrypts, and counts the objects while they are written again', async () => {
-    const { page, pictures, screenshot } = workbench();
+    const { page, screenshot, checkPage } = workbench();
     await panel().getByRole('button', { name: 'Create the Next File…' }).click();
     await pressDialogButton(page, 'Create Next File');
     await saveAs('new.step-2.yaml');
@@ -128,7 +127,7 @@ describe('rotating an encryption key', () => {
       ...all.slice(50),
     ]);
     await verdict(`With the new key: ${secrets - 48} of ${secrets + 2} objects`).waitFor();
-    await pictures('key rollout', () => assertAccessible(page));
+    await checkPage('key rollout');
     await writeWith(file('new.step-2.yaml'), all.slice(0, 50));
     await verdict(`With the new key: ${secrets + 2} of ${secrets + 2} objects`).waitFor();
     await step('Remove the older revisions').waitFor();

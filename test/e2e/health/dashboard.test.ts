@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { keepWriting, type SteadyWrites } from '../../support/etcd/keepWriting';
-import { assertAccessible } from '../support/accessibility';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
@@ -44,7 +43,7 @@ describe('watching the members of a cluster', function () {
   const sentence = (text: string) => quorum().getByText(text);
 
   it('goes from the palette to a row of each member', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'production').waitFor();
     await runCommand(page, 'etcd: Show Members');
@@ -60,7 +59,7 @@ describe('watching the members of a cluster', function () {
     await panel().locator('.line-chart canvas').first().waitFor();
     await sleep(chartTime);
     // With some of the charts not drawn yet.
-    await pictures('dashboard', () => assertAccessible(page));
+    await checkPage('dashboard');
   });
 
   it('draws every chart', async () => {

@@ -40,14 +40,14 @@ describe('checking the health of a cluster', () => {
   });
 
   it('tells of a member that was stopped, in the same tab', async () => {
-    const { page, screenshot, pictures } = workbench();
+    const { page, screenshot, checkPage } = workbench();
     await haveThirdFollow(etcd);
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');
     await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).waitFor();
     assert.match((await report().locator('.verdict').textContent()) ?? '', /^Warning.*quorum is lost/);
     assert.equal(await page.locator('.tab', { hasText: 'Overview: production' }).count(), 1);
-    await pictures('health report', () => assertAccessible(page));
+    await checkPage('health report');
     await report().locator('.folded > summary').getByText('Members', { exact: true }).click();
     await report().getByRole('table').first().scrollIntoViewIfNeeded();
     const roles = await report().getByRole('table').first().getByRole('row').filter({ hasText: 'Role' }).textContent();

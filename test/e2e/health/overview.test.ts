@@ -3,7 +3,6 @@ import { openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { putKubernetesKeys } from '../../support/overviewKnowledge';
-import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { pressDialogButton } from '../support/messages';
 import { panelPage, waitForFit } from '../support/panel';
@@ -62,7 +61,7 @@ describe('the Overview of one of several clusters', () => {
   });
 
   it('opens the page of a tile in the same tab, and keeps its result', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await tile('Leftovers').getByText('Not checked').waitFor();
     await tile('Leftovers').getByRole('button').press('Enter');
     await overview().getByRole('link', { name: 'Back to Overview' }).click();
@@ -70,7 +69,7 @@ describe('the Overview of one of several clusters', () => {
       .getByText(/just now|ago/)
       .waitFor();
     assert.deepEqual(await page.locator('.tab').allTextContents(), ['Overview: production']);
-    await pictures('overview', () => assertAccessible(page));
+    await checkPage('overview');
   });
 
   it('checks again when the button of a tile is pressed again', async () => {

@@ -9,7 +9,6 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { storedEvents } from '../../support/kubernetesA';
-import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
@@ -73,7 +72,7 @@ describe('watching keys', () => {
   });
 
   it('shows what another client changes, in words', async () => {
-    const { page, pictures } = workbench();
+    const { checkPage } = workbench();
     // First what was there before, so that each change is one of the recorded ones.
     await play(rollout.from - 120, rollout.from);
     await store.delete(bytesFromText('/registry/configmaps/shop/nobody'));
@@ -86,7 +85,7 @@ describe('watching keys', () => {
       .waitFor();
     await row.click();
     await details().getByRole('list', { name: 'What Changed' }).getByRole('listitem').first().waitFor();
-    await pictures('watch', () => assertAccessible(page));
+    await checkPage('watch');
   });
 
   it('compares before and after', async () => {

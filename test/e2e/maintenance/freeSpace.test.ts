@@ -32,7 +32,7 @@ describe('freeing space', () => {
   const verdict = (hasText: string | RegExp) => panel().locator('.verdict-sentence').filter({ hasText });
 
   it('leads from the alarm in the dashboard to the plan', async () => {
-    const { page, pictures, screenshot } = workbench();
+    const { page, screenshot, checkPage } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'production').waitFor();
     await runCommand(page, 'etcd: Show Members');
@@ -40,7 +40,7 @@ describe('freeing space', () => {
     await screenshot('dashboard out of space');
     await panel().getByRole('button', { name: 'Free Space…' }).click();
     await verdict('Out of space: etcd refuses to create or update keys').waitFor();
-    await pictures('free space', () => assertAccessible(page));
+    await checkPage('free space');
   });
 
   it('carries out the plan, and says that writes work', async () => {

@@ -6,7 +6,6 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
-import { assertAccessible } from '../support/accessibility';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage, waitForFit } from '../support/panel';
@@ -110,12 +109,12 @@ describe('what a keyspace contains', () => {
   });
 
   it('names the objects that the next release of Kubernetes cannot read', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await chooseFromContextMenu(treeRow(page, 'production'), 'Check Kubernetes Upgrade…');
     assert.equal((await pickLabels(page))[0], '1.37');
     await pick(page, '1.37');
     await panel().locator('.verdict-sentence', { hasText: 'Kubernetes 1.37 cannot read 2 objects' }).waitFor();
-    await pictures('kubernetes upgrade', () => assertAccessible(page));
+    await checkPage('kubernetes upgrade');
   });
 
   it('opens one of them', async () => {
@@ -126,17 +125,17 @@ describe('what a keyspace contains', () => {
   });
 
   it('finds what nobody cleans up', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await chooseFromContextMenu(treeRow(page, 'production'), 'Find Leftovers…');
     await panel().locator('.verdict-sentence', { hasText: '1 namespace cannot be deleted' }).waitFor();
-    await pictures('leftovers', () => assertAccessible(page));
+    await checkPage('leftovers');
     const oldShop = panel().getByRole('article').filter({ hasText: 'the namespace old-shop, which does not exist' });
     await oldShop.getByRole('button', { name: 'Show Objects…' }).click();
     await waitForEditorText(page, 'namespace: old-shop');
   });
 
   it('shows what has to be done before an upgrade of etcd', async () => {
-    const { page, pictures } = workbench();
+    const { page, checkPage } = workbench();
     await chooseFromContextMenu(treeRow(page, 'production'), 'Check etcd Upgrade…');
     await pick(page, '3.6');
     await panel().locator('.verdict-detail', { hasText: 'Do not upgrade to etcd 3.6 yet' }).waitFor();
@@ -144,7 +143,7 @@ describe('what a keyspace contains', () => {
     // The other check remains.
     await panel().getByRole('button', { name: 'Check Databases' }).waitFor({ state: 'detached' });
     await panel().getByRole('button', { name: 'Check Files…' }).waitFor();
-    await pictures('etcd upgrade', () => assertAccessible(page));
+    await checkPage('etcd upgrade');
   });
 
   it('searches values, and opens a line that matches', async () => {
@@ -162,10 +161,10 @@ describe('what a keyspace contains', () => {
   });
 
   it('shows what takes the space', async () => {
-    const { page, pictures, screenshot } = workbench();
+    const { page, screenshot, checkPage } = workbench();
     await chooseFromContextMenu(treeRow(page, 'production'), 'Analyze Space…');
     await panel().locator('.treemap canvas').waitFor();
-    await pictures('space', () => assertAccessible(page));
+    await checkPage('space');
     // By mouse: the largest area is at the top left, and its title says what it is.
     await panel()
       .locator('.treemap canvas')

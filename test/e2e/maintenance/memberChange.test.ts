@@ -31,7 +31,7 @@ describe('replacing a dead member', () => {
   const verdict = (hasText: string | RegExp) => panel().locator('.verdict-sentence').filter({ hasText });
 
   it('begins in the menu of the member', async () => {
-    const { page, pictures, screenshot } = workbench();
+    const { page, screenshot, checkPage } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'production').waitFor();
     await runCommand(page, 'etcd: Show Members');
@@ -45,7 +45,7 @@ describe('replacing a dead member', () => {
       await acceptInput(page);
     }
     await verdict('A new member will replace member3').waitFor();
-    await pictures('replace member', () => assertAccessible(page));
+    await checkPage('replace member');
   });
 
   it('removes it, and waits for the new one, which the shown command starts', async () => {

@@ -10,7 +10,6 @@ import { isInNamespace } from '../../../src/core/kubernetes';
 import { describeRegistryKey, registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { storedEvents, storedKeys } from '../../support/kubernetesA';
-import { assertAccessible } from '../support/accessibility';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -86,7 +85,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
   });
 
   it('is in the log', async () => {
-    const { page, folder, pictures } = workbench();
+    const { page, folder, checkPage } = workbench();
     const directory = etcd.members[0]?.dataDirectory ?? '';
     assert.deepEqual(await readdir(directory), ['member']);
     // As the guide says, while the server runs.
@@ -98,7 +97,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await pick(page, 'member.tgz');
     await row('member.tgz').and(page.locator('.selected')).filter({ hasText: 'revisions 1 to' }).waitFor();
     await restoreButton().waitFor();
-    await pictures('recover deleted keys', () => assertAccessible(page));
+    await checkPage('recover deleted keys');
   });
 
   it('offers the whole cluster as it was before, to browse and to rebuild', async () => {

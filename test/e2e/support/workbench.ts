@@ -8,7 +8,7 @@ import { assertIncludes, eventually } from '../../support/eventually';
 import { testResultsDirectory } from '../../support/testResults';
 import { linkExtension } from '../../support/vscode/linkedExtension';
 import { machineSettingsFile, startVscodeServer } from '../../support/vscode/vscodeServer';
-import { findProblems } from './accessibility';
+import { assertAccessible, colorRules, findProblems } from './accessibility';
 import { closeEditors, closeFiles, connect } from './clearWindow';
 import { installedPackage } from './installedPackage';
 import { inSizes, stickingOut } from './pageSizes';
@@ -65,16 +65,14 @@ export interface Workbench {
   readonly folder: string;
   /** Keeps a picture in test-results, if pictures are asked for (`npm test -- e2e --pictures`). */
   screenshot(name: string): Promise<void>;
+  /** Takes the pictures of a view for docs/views.md, if pictures are asked for. */
+  pictures(name: string): Promise<void>;
   /**
-   * Checks a view in each theme. If pictures are asked for, takes those for docs/views.md, and also examines a page that has a check in
-   * the fourth theme and in four sizes.
+   * Checks that the page on screen is accessible in each theme. If pictures are asked for, takes them, and also examines the page in the
+   * fourth theme and in four sizes.
    */
-  pictures(name: string, check?: () => Promise<void>): Promise<void>;
-  /**
-   * Switches to each theme in turn, then back to the window's own. A journey runs once: this is for pictures and contrast.
-   */
-  inThemes(themes: readonly Theme[], show: (theme: Theme) => Promise<void>): Promise<void>;
-  /** What `pictures` has found in other sizes and the fourth theme. It fails a journey only at its end, so that all pictures are taken. */
+  checkPage(name: string): Promise<void>;
+  /** What `checkPage` has found in other sizes and the fourth theme. It fails a journey only at its end, so that all pictures are taken. */
   readonly flaws: string[];
   /** Prepares the window for another journey: without editors, connections and messages, and with these settings and files. */
   reset(options: Pick<WorkbenchOptions, 'settings' | 'workspaceFiles' | 'theme' | 'size'>): Promise<void>;
@@ -126,12 +124,23 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
     // then never lists their commands.
     await viewContainerTab(page, 'etcd').waitFor({ timeout: restoreTimeoutMilliseconds });
     const settingsFile = machineSettingsFile(serverDataDirectory);
-    const inThemes: Workbench['inThemes'] = async (names, show) => {
+    /** Switches to each theme in turn, then back to the window's own. */
+    const inThemes = async (names: readonly Theme[], show: (theme: Theme) => Promise<void>) => {
       for (const theme of names) {
         await switchTheme(page, settingsFile, theme);
         await show(theme);
       }
       await switchTheme(page, settingsFile, ownTheme);
+    };
+    const pictures = async (name: string) => {
+      if (isRenewingPictures) {
+        await inThemes(picturedThemes, async theme => {
+          const file = await screenshot(page, `${name} ${theme}`);
+          if (theme === 'dark') {
+            await writePicture(file, `docs/${name.replaceAll(' ', '-')}.png`, 256);
+          }
+        });
+      }
     };
     const flaws: string[] = [];
     const note = (place: string, found: readonly string[]) =>
@@ -169,19 +178,12 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
       flaws,
       folder,
       close,
-      inThemes,
       screenshot: async name => void (isRenewingPictures && (await screenshot(page, name))),
-      pictures: async (name, check) => {
-        await inThemes(check || isRenewingPictures ? picturedThemes : [], async theme => {
-          if (isRenewingPictures) {
-            const file = await screenshot(page, `${name} ${theme}`);
-            if (theme === 'dark') {
-              await writePicture(file, `docs/${name.replaceAll(' ', '-')}.png`, 256);
-            }
-          }
-          await check?.();
-        });
-        if (check && isRenewingPictures && (await page.locator(visibleWebview).count()) === 1) {
+      pictures,
+      checkPage: async name => {
+        await inThemes(picturedThemes, theme => assertAccessible(page, theme === 'dark' ? undefined : colorRules));
+        await pictures(name);
+        if (isRenewingPictures && (await page.locator(visibleWebview).count()) === 1) {
           await examine(name);
         }
       },
