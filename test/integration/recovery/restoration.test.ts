@@ -47,8 +47,17 @@ describe('restoring Kubernetes objects @anyEtcd', function () {
     await etcd?.stop();
   });
   beforeEach(async () => {
-    await store.deleteRange(prefixRange(bytesFromText('/')));
-    for (const { key, value } of storedKeys()) {
+    // Most tests change a few of the 700 keys.
+    const missing = new Map(storedKeys().map(each => [keyText(each.key), each]));
+    for (const { key, value } of (await store.range(prefixRange(bytesFromText('/')))).keyValues) {
+      const stored = missing.get(keyText(key));
+      if (stored && equalBytes(stored.value, value)) {
+        missing.delete(keyText(key));
+      } else {
+        await store.delete(key);
+      }
+    }
+    for (const { key, value } of missing.values()) {
       await store.put(key, value);
     }
   });
