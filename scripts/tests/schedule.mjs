@@ -10,16 +10,9 @@ const capacity = processors * 125;
 
 /**
  * How much of a processor a process of each kind keeps busy, in percent. A window is a browser, a server, an extension host and etcd, which
- * mostly wait for each other: two processors have room for one window, and for other tests or a second, quiet window beside it.
+ * mostly wait for each other: two processors have room for two windows.
  */
-export const loads = {
-  computing: 100,
-  window: Math.min(130, capacity),
-  secondWindow: 120,
-  servers: 60,
-  waiting: 30,
-  all: capacity,
-};
+export const loads = { computing: 100, window: 110, servers: 60, waiting: 30, all: capacity };
 
 /** How long each test file took, in seconds, by its path below `test/`. */
 const fileSecondsFile = new URL('../../test/fileSeconds.json', import.meta.url);

@@ -58,11 +58,10 @@ const suites = [
   integration('3.6', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
   mocha('kine', { needs: ['build'], load: loads.servers }, 120_000),
   mocha('release', { needs: ['package', 'release-files', 'build', 'etcd-3.5'], load: loads.servers }, 300_000),
-  // These short ones fill the room beside the last journeys.
-  host('host-packaged', ['--packaged'], { load: loads.secondWindow, quick: true, selection: { only: '@packaged' } }),
+  // Short suites come last, so that no processor waits long for the other.
+  host('host-packaged', ['--packaged'], { quick: true, selection: { only: '@packaged' } }),
   // The same on the oldest VS Code that the manifest allows.
   host('host-minimum', ['--packaged'], {
-    load: loads.secondWindow,
     selection: { only: '@packaged' },
     needs: ['package', 'build', 'etcd-3.5', 'vscode-minimum'],
     environment: { ETCDSCOPE_VSCODE: 'minimum' },

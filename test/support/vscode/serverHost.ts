@@ -10,6 +10,9 @@ import { startVscodeServer } from './vscodeServer';
 /** Until the page has loaded, on a machine that is busy. */
 const loadTimeoutMilliseconds = 2 * 60_000;
 
+/** In pixels. No test looks at this window, and each frame is drawn without a graphics card. */
+const size = { width: 800, height: 500 };
+
 /**
  * Runs the suites in the extension host of VS Code's server, opened in Chromium. Returns the exit code they ended with.
  * What the tests print is relayed; what else the window logs goes to a file in the folder of test results.
@@ -25,7 +28,7 @@ export async function runInServer(run: HostRun): Promise<number> {
       automation: true,
     });
     try {
-      const page = await openStillPage(browser);
+      const page = await openStillPage(browser, size);
       const ended = new Promise<number>((resolve, reject) => {
         page.once('crash', () => reject(new Error('The window of the host tests crashed.')));
         void page.exposeFunction('codeAutomationLog', (type: string, args: unknown[]) => relay(log, type, args));
