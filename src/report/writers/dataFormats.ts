@@ -45,9 +45,12 @@ const timeName = /^(?:time|notAfter|notBefore|recordedSince|[a-z]\w*(?:At|Time))
 
 /** Replaces the types that results share, a `TimeSpan`, a `Listed` page and a `WriteOrigin`, with plain fields. */
 function plainFields([name, value]: [string, unknown]): [string, unknown][] {
-  const { from, to, items, skip, total, kind, manager } = isRecord(value) ? value : {};
+  const { from, to, isOpenEnded, items, skip, total, kind, manager } = isRecord(value) ? value : {};
   if (name === 'time' && typeof to === 'number') {
-    return Object.entries({ time: to, earliestTime: from === to ? undefined : from });
+    // `time` promises that the write was not later.
+    return Object.entries(
+      isOpenEnded ? { earliestTime: from } : { time: to, earliestTime: from === to ? undefined : from },
+    );
   }
   if (Array.isArray(items) && skip !== undefined) {
     return Object.entries({ [name]: items, page: { skip, total } });

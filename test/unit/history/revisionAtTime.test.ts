@@ -3,6 +3,7 @@ import { revisionAtTime, timeOfRevision } from '../../../src/capabilities/histor
 import { utcSpanText } from '../../../src/capabilities/history/timeSpanTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
+import { jsonLine } from '../../../src/report/writers/dataFormats';
 import { MemoryReader } from '../../support/memoryReader';
 
 const start = Date.UTC(2026, 0, 1);
@@ -68,6 +69,8 @@ describe('the revision of a time', () => {
     const textAfter = async (at: number) => utcSpanText(await timeOfRevision(reader, (renewals[at] ?? 0n) + 1n));
     assert.equal(await textAfter(59), '2026-01-01 00:59:00 UTC');
     assert.equal(await textAfter(60), '2026-01-01 01:00:00 UTC or later');
+    const time = await timeOfRevision(reader, (renewals[60] ?? 0n) + 1n);
+    assert.equal(jsonLine({ time }), '{"earliestTime":"2026-01-01T01:00:00Z"}\n');
   });
 
   it('goes by the Lease that was renewed last', async () => {
