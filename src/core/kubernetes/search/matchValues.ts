@@ -167,7 +167,7 @@ function mayHaveField(text: string, path: readonly string[]): boolean {
 function foundLines(found: readonly FoundField[], numbersOf: () => readonly number[]): FoundLines {
   const numbers = found.length > 0 ? numbersOf() : [];
   const lines = found.slice(0, maxLines).map(({ path, value }, index) => {
-    const text = `${pathText(path)}: ${String(value)}`.slice(0, maxFieldText);
+    const text = `${pathText(path)}: ${isJsonObject(value) ? '{…}' : value}`.slice(0, maxFieldText);
     return { line: numbers[index] ?? 0, column: 0, text, start: 0, end: text.length };
   });
   return { lines, count: found.length };

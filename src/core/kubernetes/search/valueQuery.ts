@@ -108,10 +108,11 @@ function fieldsAt(value: JsonValue, names: readonly string[], path: FieldPath): 
 }
 
 function matches(field: JsonValue, operator: FieldOperator, value: string): boolean {
-  const text = typeof field === 'object' && field !== null ? undefined : String(field);
-  if (text === undefined) {
-    return false;
+  if (isJsonObject(field)) {
+    // As in jq, this asks whether the field is set.
+    return operator === '!=' && value === 'null';
   }
+  const text = String(field);
   const meant = isQuoted(value) ? value.slice(1, -1) : value;
   if (operator === '~') {
     return text.toLowerCase().includes(meant.toLowerCase());

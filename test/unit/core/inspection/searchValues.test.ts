@@ -205,6 +205,13 @@ describe('searchValues', () => {
     assert.deepEqual(await search(parseFieldQuery('tier != c'), stored), [['/a', ['1: [tier: a]', '6: [tier: b]'], 2]]);
   });
 
+  it('finds where a field is set, also if it is an object', async () => {
+    const web = storedKeys().find(({ key }) => keyText(key) === '/registry/deployments/shop/web') ?? assert.fail();
+    const stored = [['/a', web.value] as const, ['/b', bytesFromText('{"spec":{"selector":null}}')] as const];
+    const found = await search(parseFieldQuery('spec.selector != null'), stored);
+    assert.match(found.join(';'), /^\/a,\d+: \[spec\.selector: \{…\}\],1$/);
+  });
+
   it('compares quantities and times, and versions as strings', async () => {
     const stored = [
       ['/a', bytesFromText('{"cpu":"1500m","size":"256Gi","at":"2026-03-01T10:00:00Z","v":"1.10","n":3}')] as const,
