@@ -7,7 +7,7 @@ import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
-import { type JsonValue, textAt } from '../../kubernetes/json';
+import { type JsonValue, objectAt, textAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { type Change, canPrecede, elapsed } from './change';
@@ -215,16 +215,22 @@ async function servicesOf(
     return [];
   }
   const selects = (selector: JsonValue) => matchesSelector(selector, labels);
-  const current = (await objects.list(`${registry}/services/specs/${namespace}/`, until)).filter(service =>
-    serviceSelectors(service).some(selects),
-  );
+  const all = await objects.list(`${registry}/services/specs/${namespace}/`, until);
+  const current = all.filter(service => serviceSelectors(service).some(selects));
   const former = changes.filter(
     ({ cause: { object }, traits }) =>
       object?.kind === 'Service' && object.namespace === namespace && traits.selectors?.some(selects),
   );
-  // After a compaction, only its name still connects a Service with a mistyped selector to the workload.
+  // After a compaction, only its name still connects a Service with a mistyped selector to the workload. Such a selector finds no Pod.
+  const ofNamesake = serviceSelectors(all.find(service => textAt(service, 'metadata', 'name') === name));
+  const pods = ofNamesake.some(each => !selects(each))
+    ? await objects.list(`${registry}/pods/${namespace}/`, until)
+    : [];
+  const servesOthers = pods.some(pod =>
+    ofNamesake.some(each => matchesSelector(each, objectAt(pod, 'metadata', 'labels'))),
+  );
   const names = [
-    name,
+    ...(servesOthers ? [] : [name]),
     ...current.map(service => textAt(service, 'metadata', 'name')),
     ...former.map(({ cause }) => cause.object?.name),
   ];

@@ -165,6 +165,18 @@ describe('the story of an invented incident', () => {
     assert.doesNotMatch(text, /external/);
   });
 
+  it('omits a Service with the name of a workload that selects the Pods of a different one', async () => {
+    const selector = { app: 'other' };
+    cluster.create('/registry/pods/shop/other', controller, { kind: 'Pod', metadata: { labels: selector } });
+    cluster.create('/registry/deployments/shop/front', 'a', { kind: 'Deployment', spec: cluster.object(web).spec });
+    const service = { kind: 'Service', metadata: { name: 'front' }, spec: { selector } };
+    cluster.create('/registry/services/specs/shop/front', 'b', service);
+    const focus = Buffer.from('/registry/deployments/shop/front');
+    assert.doesNotMatch((await story({ focus })).join('\n'), /Service shop\/front/);
+    cluster.write('/registry/pods/shop/other');
+    assert.match((await story({ focus })).join('\n'), /Service shop\/front/);
+  });
+
   it('lets the label of a node explain only the deleted Pods of a DaemonSet', async () => {
     const [pod = '', agent] = [pods()[0], '/registry/pods/shop/agent-a'];
     const { nodeName } = cluster.object(pod).spec;
