@@ -315,7 +315,11 @@ function drawTable(
         ? element('th', { attributes: { scope: 'row' } }, drawLink(rowLinks[row]))
         : cell('th', 'row')(name, 0),
       ...values.map((value, index) => cell('td', undefined)(value, index + 1)),
-      ...rowActions.slice(row, row + 1).map(({ id, label }) => {
+      ...rowActions.slice(row, row + 1).map(action => {
+        if (!action) {
+          return element('td');
+        }
+        const { id, label } = action;
         const onClick = () => act(id);
         const open = actionText
           ? button({ label: actionText, onClick })

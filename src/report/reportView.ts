@@ -39,8 +39,8 @@ export interface ReportTable {
   readonly rows: readonly (readonly Prose[])[];
   /** The columns that are aligned to the right. */
   readonly numbers?: readonly number[];
-  /** A button for each row. */
-  readonly rowActions?: readonly ReportAction[];
+  /** A button for each row. A row with `null` has none. */
+  readonly rowActions?: readonly (ReportAction | null)[];
   /** The text on all these buttons, instead of an icon. */
   readonly actionText?: string;
   /** For each row, a link that replaces its first cell in a tab. */

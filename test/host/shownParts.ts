@@ -71,7 +71,7 @@ export function pressButton(label: string | RegExp) {
       ...(table?.rowActions ?? []),
       ...(table?.rowLinks ?? []),
     ]);
-    const all = [...view.actions, ...(view.verdictActions ?? []), ...inSections];
+    const all = [...view.actions, ...(view.verdictActions ?? []), ...inSections].filter(each => each !== null);
     const { id } =
       all.find(each => (typeof label === 'string' ? each.label === label : label.test(each.label))) ??
       assert.fail(all.map(each => each.label).join('\n'));

@@ -53,6 +53,7 @@ export function deletedView(content: DeletedContent): ReportView {
       : []),
   ];
   const isOneSource = rows.length > 0 && rows.every(({ source }) => source === rows[0]?.source);
+  const restorable = rows.filter(row => !row.cause?.recreatedBy && countOf([row]) > 0);
   return {
     title: l10n.t('Deleted'),
     facts: [filter ? `${name} · ${shortened(filter)}` : name],
@@ -60,7 +61,7 @@ export function deletedView(content: DeletedContent): ReportView {
     ...(notice.length > 0 && { notice }),
     verdict: withLimitOfFiles(verdictOf(content), sources),
     verdictActions: offeredActions(
-      [isOneSource && rows.filter(({ cause }) => !cause?.recreatedBy).length > 1, 'restore', l10n.t('Restore All…')],
+      [isOneSource && restorable.length > 1, 'restore', l10n.t('Restore All…')],
       [existing?.count === 1, 'existing', l10n.t('Open Existing Key')],
       [filter, 'all', l10n.t('Show All Deletions')],
     ),
@@ -102,10 +103,11 @@ function tableSection({ rows, sources, etcdPrefixes, edition = 0 }: DeletedConte
       head: [[l10n.t('Deleted')], [l10n.t('Time')], [l10n.t('Notes')]].slice(0, columns),
       rows: shown.map((row, index) => [[names[index] ?? ''], [whenText(row)], [notes[index] ?? '']].slice(0, columns)),
       rowLinks: names.map((label, index) => ({ id: `open ${index} ${edition}`, label })),
-      rowActions: names.map((name, index) => ({
-        id: `restore ${index} ${edition}`,
-        label: l10n.t('Restore {0}', name),
-      })),
+      rowActions: shown.map((row, index) =>
+        countOf([row]) > 0
+          ? { id: `restore ${index} ${edition}`, label: l10n.t('Restore {0}', names[index] ?? '') }
+          : null,
+      ),
       actionText: l10n.t('Restore'),
     },
   };
