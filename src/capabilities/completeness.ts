@@ -61,7 +61,7 @@ export class Completeness {
         !this.ignored.includes(gap) && (gap !== 'permissions' || !this.ranges.every(range => isReadable(range, parts)));
       return sourceGaps(source, index === 0 ? this.revision : undefined).filter(affects);
     });
-    return [...new Set([...gaps.map(gapSentence), ...this.omissions])];
+    return [...new Set([...gaps.flatMap(gapSentences), ...this.omissions])];
   }
 
   /** Returns the error to report for a failed run. A key that an incomplete source lacks can exist nevertheless. */
@@ -96,15 +96,21 @@ export function withGaps(report: ReportView, sentences: readonly string[]): Repo
 }
 
 export function gapSentence(gap: SourceGap): string {
+  return gapSentences(gap).join(' ');
+}
+
+/** A report can have the first sentence already, without knowing the reason. */
+function gapSentences(gap: SourceGap): readonly string[] {
   switch (gap) {
     case 'permissions':
-      return gapText(gap);
+      return [gapText(gap)];
     case 'unreadablePages':
+      return [gapText('file'), l10n.t('Some of its pages are corrupted.')];
     case 'startsLate':
-      return gapText('file');
+      return [gapText('file'), l10n.t('The log lacks its beginning.')];
     case 'endsEarly':
-      return l10n.t('Writes can be missing: this write-ahead log is corrupted, or ends before its database does.');
+      return [l10n.t('Writes can be missing: this write-ahead log is corrupted, or ends before its database does.')];
     default:
-      return corruptionSentence();
+      return [corruptionSentence()];
   }
 }

@@ -35,7 +35,7 @@ export function otherRegistriesText(): string {
 /** Returns the note of a report that could read only a part of its source. */
 export function gapText(gap: 'file' | 'permissions'): string {
   return gap === 'file'
-    ? l10n.t('Keys can be missing: this file is corrupted, or is a log that lacks its beginning.')
+    ? l10n.t('Keys can be missing: this file is incomplete.')
     : l10n.t('Keys can be missing: the user can read only a part of the keyspace.');
 }
 

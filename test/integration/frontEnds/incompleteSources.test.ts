@@ -107,7 +107,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
   });
 
   it('says so and ends with 1 if pages of a snapshot are unreadable @slow', async () => {
-    assert.deepEqual(await silentOn(['--snapshot', path('pages.db')], /Keys can be missing/), []);
+    assert.deepEqual(await silentOn(['--snapshot', path('pages.db')], /Keys can be missing.+pages are corrupted/), []);
   });
 
   it('says so and ends with 1 if a snapshot does not match its digest @slow', async () => {
@@ -120,7 +120,7 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     assert.deepEqual(
       await silentOn(
         options,
-        /Keys can be missing/,
+        /Keys can be missing.+lacks its beginning/,
         name => !aboutWrites.includes(name) && name !== 'snapshot restore-plan',
       ),
       [],
