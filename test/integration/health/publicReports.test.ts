@@ -45,6 +45,7 @@ import { problemText } from '../../../src/report/errors/problemText';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { GapMemory } from '../../../src/vscode/health/dashboard/clusterMemory';
 import { startEtcd, withEtcd } from '../../support/etcd';
+import { withIndexOf } from '../../support/etcd/damagedFiles';
 import { fillQuota } from '../../support/etcd/fillQuota';
 import { findEtcd } from '../../support/etcd/findEtcd';
 import { freePorts } from '../../support/etcd/freePorts';
@@ -73,10 +74,6 @@ const failureOf = (opening: Promise<EtcdStore>) =>
     (error: EtcdscopeError) => error,
   );
 
-/** Returns where a database has the index of the last raft entry that it contains. Unused pages have earlier ones. */
-const indexPositions = (database: Buffer) =>
-  [...database.toString('latin1').matchAll(/consistent_index/g)].map(match => match.index + match[0].length);
-
 const put = (store: EtcdStore, key: string, value: unknown) =>
   store.put(bytesFromText(key), bytesFromText(typeof value === 'string' ? value : JSON.stringify(value)));
 
@@ -102,12 +99,7 @@ async function loseWrites({ etcd, open }: Pick<Cluster, 'etcd' | 'open'>): Promi
   await (await open({ endpoints: [victim.endpoint] })).range({ key: bytesFromText('/lost/0') });
   await victim.terminate();
   // As the bug did: the index is saved, but not the writes.
-  const after = await readFile(path);
-  const applied = Math.max(...indexPositions(after).map(position => Number(after.readBigUInt64BE(position))));
-  for (const position of indexPositions(before)) {
-    before.writeBigUInt64BE(BigInt(applied), position);
-  }
-  await writeFile(path, before);
+  await writeFile(path, withIndexOf(await readFile(path), before));
   await victim.restart();
 }
 

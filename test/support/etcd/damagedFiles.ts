@@ -12,6 +12,19 @@ export function withoutPagesOf(text: string, database: Buffer): Buffer {
   return database;
 }
 
+/** Returns a copy of a database that has the consistent index of a later one, and lacks the writes in between. */
+export function withIndexOf(later: Buffer, database: Buffer): Buffer {
+  // Unused pages have earlier indexes.
+  const positions = (bytes: Buffer) =>
+    [...bytes.toString('latin1').matchAll(/consistent_index/g)].map(match => match.index + match[0].length);
+  const index = Math.max(...positions(later).map(position => Number(later.readBigUInt64BE(position))));
+  const copy = Buffer.from(database);
+  for (const position of positions(database)) {
+    copy.writeBigUInt64BE(BigInt(index), position);
+  }
+  return copy;
+}
+
 /** Deletes the first file of a write-ahead log. Also cuts off the zeros that etcd allocates in advance, so that the others can be read often. */
 export async function deleteFirstFile(wal: string): Promise<void> {
   const [first = '', ...others] = (await readdir(wal)).filter(name => name.endsWith('.wal')).sort();

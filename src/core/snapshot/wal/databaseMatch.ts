@@ -5,6 +5,7 @@ import { emptyRecord, isDeletion, isRevision, readRecord } from '../keyIndex/sto
 import { walkBucket } from '../pages/buckets';
 import { Damage } from '../pages/damage';
 import { ReachedPages } from '../pages/reachedPages';
+import { CertainWrites } from './certainWrites';
 import { isWithin } from './databaseStart';
 import type { EntryRange, EntryRequests } from './entryRequests';
 import { guardOf } from './guardedWrite';
@@ -98,13 +99,16 @@ function* compareValues(
   range: EntryRange,
 ): Generator<number, DatabaseMatch> {
   const written = new WrittenValues();
+  const certain = new CertainWrites(database);
   yield* requests.visit(range, (_index, request, source) => {
     if (request) {
       written.apply(request, source);
+      certain.apply(request, source);
     }
   });
   const stored: number[] = [];
   yield* checkRevisions(database, row => {
+    certain.store(row);
     const key = written.keys.find(row.source, row.key.start, row.key.end);
     if (key >= 0) {
       stored[key] = row.isDeletion ? unknownValue : hashOf(row.value, row.source);
@@ -117,7 +121,7 @@ function* compareValues(
     return 'foreign';
   }
   if (database.alarms.length > 0 || different < minWrites / 2 || different < compared.length * maxRefused) {
-    return 'same';
+    return certain.isAnyMissing ? 'torn' : 'same';
   }
   // One that was torn so much is of no use either.
   return different > equal ? 'foreign' : 'torn';

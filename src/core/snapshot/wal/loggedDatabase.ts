@@ -27,6 +27,7 @@ export interface LoggedDatabase {
   /** The IDs of the cluster's members; empty if the file does not have them. */
   readonly members: readonly bigint[];
   readonly alarms: readonly SnapshotAlarm[];
+  readonly isAuthEnabled: boolean;
   /** True once unreadable pages or missing revisions were found, as in a copy of a file that etcd was writing to. */
   isCorrupted: boolean;
 }
@@ -70,12 +71,15 @@ export function* readLoggedDatabase({ file, fileSize }: JobFile): Generator<numb
   const metaEntries = yield* withProgress(entriesOf(walk, meta, maxMetaEntries), () => 0);
   const alarmEntries = alarm ? yield* withProgress(entriesOf(walk, alarm, maxAlarms), () => 0) : [];
   const memberEntries = members ? yield* withProgress(entriesOf(walk, members, maxFacts), () => 0) : [];
+  const auth = named('auth');
+  const authEntries = auth ? yield* withProgress(entriesOf(walk, auth, maxFacts), () => 0) : [];
   const leases = lease ? yield* withProgress(entriesOf(walk, lease, maxLeases), () => 0) : [];
   const facts = factsFrom(
     new Map([
       ['meta', metaEntries],
       ['alarm', alarmEntries],
       ['members', memberEntries],
+      ['auth', authEntries],
     ]),
   );
   return {
@@ -88,6 +92,7 @@ export function* readLoggedDatabase({ file, fileSize }: JobFile): Generator<numb
     leases: leases.flatMap(({ key }) => (key.length === 8 ? Buffer.from(key).readBigInt64BE() : [])),
     members: facts.members.map(({ id }) => id),
     alarms: facts.alarms,
+    isAuthEnabled: facts.isAuthEnabled,
     isCorrupted: walk.damage.report().unreadablePages > 0,
   };
 }

@@ -6,9 +6,10 @@ import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { prefixRange } from '../../../../src/core/base/keyValue';
 import { openWriteAheadLog } from '../../../../src/core/snapshot';
 import { startRestorableEtcd, withEtcd } from '../../../support/etcd';
-import { deleteFirstFile, withoutPagesOf } from '../../../support/etcd/damagedFiles';
+import { deleteFirstFile, withIndexOf, withoutPagesOf } from '../../../support/etcd/damagedFiles';
 import { fillLogFile } from '../../../support/etcd/fillLogFile';
 import { RegistryRequests } from '../../../support/etcd/registryRequests';
+import { eventually } from '../../../support/eventually';
 import { type SeededRandom, seededRandom } from '../../../support/seededRandom';
 import { compareWithTruth, RecordedEvents } from './recordedEvents';
 
@@ -80,6 +81,57 @@ describe('a write-ahead log with a database that does not fit', function () {
       assert.ok(count > unchangedKeys / 2 && count < unchangedKeys, `${count} keys`);
       assert.deepEqual([log.isIncomplete, log.report.problems.corruptedDatabases], [true, 1]);
       await log.close();
+    }));
+
+  it('finds out that a database lacks a single write, unless etcd refused it @slow', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const [endpoint = ''] = etcd.endpoints;
+      const store = await open();
+      await fillLogFile(endpoint);
+      await sendAll(new RegistryRequests(seededRandom(5)), endpoint, 50);
+      await eventually('all events have expired', async () => {
+        const { count } = await store.range({ ...prefixRange(bytesFromText('/registry/events/')), countOnly: true });
+        return count === 0;
+      });
+      const [key, event, value] = [bytesFromText('/key'), bytesFromText('/event'), bytesFromText('value')];
+      const lease = await store.leases.grant(600);
+      let revision = 0n;
+      const write = async (text: string) => {
+        ({ revision } = await store.put(key, bytesFromText(text), { expectedModRevision: revision }));
+      };
+      const create = (name: Uint8Array) => store.put(name, value, { lease, expectedModRevision: 0n });
+      const writes = {
+        creation: () => write('created'),
+        update: () => write('updated'),
+        'creation with a lease': () => create(event),
+        'deletion after refused writes': async () => {
+          await assert.rejects(create(key));
+          await assert.rejects(store.put(key, value, { expectedModRevision: revision - 1n }));
+          await store.delete(key, { expectedModRevision: revision });
+        },
+        'end of a lease': () => store.leases.revoke(lease),
+      };
+      const copyDatabase = async () => {
+        await etcd.etcdctl(['snapshot', 'save', join(folder, 'snapshot')]);
+        // The file of a member has no digest.
+        return (await readFile(join(folder, 'snapshot'))).subarray(0, -32);
+      };
+      const databases: (readonly [string, Buffer, number])[] = [];
+      let before = await copyDatabase();
+      for (const [name, send] of Object.entries(writes)) {
+        await send();
+        const after = await copyDatabase();
+        databases.push([`without the ${name}`, withIndexOf(after, before), 1], [`with the ${name}`, after, 0]);
+        before = after;
+      }
+      await cp(join(etcd.members[0]?.dataDirectory ?? '', 'member'), folder, { recursive: true });
+      await deleteFirstFile(join(folder, 'wal'));
+      for (const [name, database, corrupted] of databases) {
+        await writeFile(join(folder, 'snap/db'), database);
+        const log = await openWriteAheadLog(folder);
+        await log.close();
+        assert.equal(log.report.problems.corruptedDatabases, corrupted, name);
+      }
     }));
 
   it('has no write that etcd refused because its lease had expired', () =>
