@@ -6,6 +6,7 @@ import { type KeyRange, prefixRange } from '../core/base/keyValue';
 import { isReadable } from '../core/keyspace/readableKeyspace';
 import { gapText } from '../report/foundObjects';
 import { keyFromInput, prefixFromInput } from '../report/keyInput';
+import { nameText } from '../report/messageText';
 import type { ReportView } from '../report/reportView';
 import { unconfirmed } from '../report/verdict';
 import type { Source } from './source';
@@ -59,9 +60,12 @@ export class Completeness {
       const parts = source.readable?.knownParts ?? [];
       const affects = (gap: SourceGap) =>
         !this.ignored.includes(gap) && (gap !== 'permissions' || !this.ranges.every(range => isReadable(range, parts)));
-      return sourceGaps(source, index === 0 ? this.revision : undefined).filter(affects);
+      const named = (gap: SourceGap) => `${nameText(source.configuration.name)}: ${gapSentence(gap)}`;
+      return sourceGaps(source, index === 0 ? this.revision : undefined)
+        .filter(affects)
+        .flatMap(this.sources.length > 1 ? named : gapSentences);
     });
-    return [...new Set([...gaps.flatMap(gapSentences), ...this.omissions])];
+    return [...new Set([...gaps, ...this.omissions])];
   }
 
   /** Returns the error to report for a failed run. A key that an incomplete source lacks can exist nevertheless. */

@@ -110,6 +110,11 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     assert.deepEqual(await silentOn(['--snapshot', path('pages.db')], /Keys can be missing.+pages are corrupted/), []);
   });
 
+  it('is named if an answer has two sources', async () => {
+    const { stdout, stderr } = await runCommandLine(['diff', path('pages.db'), '--snapshot', path('intact.db')]);
+    assert.match((stdout + stderr).replace(/\s+/g, ' '), /pages\.db'?: Keys can be missing/);
+  });
+
   it('says so and ends with 1 if a snapshot does not match its digest @slow', async () => {
     assert.deepEqual(await silentOn(['--snapshot', path('digest.db')], /corrupted/), []);
   });
