@@ -1,14 +1,17 @@
 import { EtcdscopeError, hasCode } from '../base/errors';
-import { type OpenFile, openRegularFile } from '../base/regularFile';
+import { fileVersion, type OpenFile, openRegularFile } from '../base/regularFile';
 import { namingPath } from './indexedStore';
 import { databaseSize } from './jobs/digest';
 import { type JobOptions, makeKeyIndex, runJob } from './jobs/runJob';
 import { KeyIndex } from './keyIndex/keyIndex';
 import type { KeyIndexData } from './keyIndex/keyIndexData';
 import type { KineOrigin } from './kine/convertKine';
+import type { DamageReport } from './pages/damage';
 import { readDatabaseLayout } from './pages/databaseLayout';
 import { describeFile, readStatus, type SnapshotDescription, type SnapshotStatus } from './snapshotDescription';
 import { SnapshotStore } from './snapshotStore';
+
+const maxAttempts = 3;
 
 /**
  * Opens a snapshot file, or the `db` file of a data directory, and indexes its keys. The intact parts of a corrupted file
@@ -88,21 +91,45 @@ export async function snapshotStatus(path: string, options: JobOptions = {}): Pr
 
 /**
  * Returns the status, the result of the digest check and all other facts in a file, as far as they are readable.
- * @throws EtcdscopeError the same as {@link openSnapshot}, except for `snapshot.noKeyBucket`.
+ * @throws EtcdscopeError the same as {@link openSnapshot}, except for `snapshot.noKeyBucket`, and as {@link readBesideEtcd}.
  */
 export async function describeSnapshot(path: string, options: JobOptions = {}): Promise<SnapshotDescription> {
   return await withFile(path, ({ handle, size }) => describeFile(handle.fd, size, options));
 }
 
-async function withFile<T>(path: string, use: (file: OpenFile) => Promise<T>): Promise<T> {
-  return await namingPath(path, async () => {
+async function withFile<T extends { readonly damage: DamageReport }>(
+  path: string,
+  use: (file: OpenFile) => Promise<T>,
+): Promise<T> {
+  const read = async () => {
     const file = await openForReading(path);
     try {
       return await use(file);
     } finally {
       await file.handle.close();
     }
-  });
+  };
+  return await namingPath(path, () => readBesideEtcd(path, read, ({ damage }) => damage.unreadablePages > 0));
+}
+
+/**
+ * Reads files that a running etcd may be writing to. They look corrupted then, so a fault only counts if the database has not changed
+ * during the read.
+ * @throws EtcdscopeError `snapshot.changed` (fact `change` is `inUse`) if it has changed during every attempt.
+ */
+export async function readBesideEtcd<T>(
+  database: string,
+  read: () => Promise<T>,
+  hasFault: (result: T) => boolean,
+): Promise<T> {
+  for (let attempts = 0; attempts < maxAttempts; attempts++) {
+    const before = await fileVersion(database);
+    const result = await read();
+    if (!hasFault(result) || (await fileVersion(database)) === before) {
+      return result;
+    }
+  }
+  throw new EtcdscopeError('snapshot.changed', { path: database, change: 'inUse' });
 }
 
 /**

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { hasCode } from '../../../src/core/base/errors';
+import { readDataDirectory } from '../../../src/core/diagnosis/files/dataDirectory';
 import { runCommandLine } from '../../support/commandLine';
 import { withoutPagesOf } from '../../support/etcd/damagedFiles';
 import { type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
+import { withEtcd } from '../../support/etcd/withEtcd';
 import { eventually } from '../../support/eventually';
 import { run } from '../../support/processes';
 import { skip } from '../../support/skip';
@@ -88,4 +92,27 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
     });
     assert.deepEqual(await problemsOf(log), ['logDamaged', 'wal-damaged']);
   });
+
+  it('is never "corrupted" for a member that is writing', () =>
+    withEtcd({}, async ({ etcd, open }) => {
+      const store = await open();
+      const member = join(etcd.members[0]?.dataDirectory ?? '', 'member');
+      let isReading = true;
+      const write = async () => {
+        for (let count = 0; isReading && count < 2000; count++) {
+          await store.put(bytesFromText(`/app/${count % 50}`), Buffer.alloc(50_000));
+        }
+      };
+      const writing = write();
+      const problems = new Set<unknown>();
+      for (let count = 0; count < 5; count++) {
+        const found = await readDataDirectory('m1', member, {}).catch(error => {
+          assert.ok(hasCode(error, 'snapshot.changed'), error);
+        });
+        problems.add(found?.problem);
+      }
+      isReading = false;
+      await writing;
+      assert.deepEqual([...problems], [undefined]);
+    }));
 });

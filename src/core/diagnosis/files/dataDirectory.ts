@@ -6,7 +6,7 @@ import { hasCode, throwUnless } from '../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../base/regularFile';
 import { WireReader } from '../../kubernetes/protobuf/wireReader';
 import { type JobOptions, runJob } from '../../snapshot/jobs/runJob';
-import { describeSnapshot } from '../../snapshot/openSnapshot';
+import { describeSnapshot, readBesideEtcd } from '../../snapshot/openSnapshot';
 import type { SnapshotDescription } from '../../snapshot/snapshotDescription';
 import { segmentsIn } from '../../snapshot/wal/logFiles';
 import type { LogState } from '../../snapshot/wal/logState';
@@ -53,6 +53,12 @@ export function preventsStart(problem: DirectoryProblem | undefined): boolean {
  * @throws EtcdscopeError `file.unreadable`, `snapshot.unreadable`, `snapshot.changed`, `cancelled`.
  */
 export async function readDataDirectory(name: string, path: string, options: JobOptions): Promise<DataDirectory> {
+  // The log of a running member can get ahead of the database that was read before it.
+  const read = () => readFiles(name, path, options);
+  return await readBesideEtcd(join(path, 'snap', 'db'), read, ({ problem }) => problem !== undefined);
+}
+
+async function readFiles(name: string, path: string, options: JobOptions): Promise<DataDirectory> {
   const names = await readdir(join(path, 'snap')).catch((): string[] => []);
   const database = names.includes('db') ? await readDatabase(join(path, 'snap', 'db'), options) : 'missing';
   const log = await readLog(join(path, 'wal'), options);
