@@ -107,8 +107,9 @@ export class Session {
     }
     const code = isEtcdscopeError(error) ? error.code : error instanceof UsageError ? 'usage' : 'internal';
     const all = this.opened?.all ?? [];
-    // A file has no endpoint by which its error could name it.
-    const connectionId = all.length === 1 && code.startsWith('revision.') ? all[0]?.configuration.id : undefined;
+    // These errors have no endpoint by which they could name their source.
+    const connectionId =
+      all.length === 1 && /^(revision\.|key\.conflict)/.test(code) ? all[0]?.configuration.id : undefined;
     const named = connectionId === undefined ? error : errorAbout(error, { connectionId, prefix: emptyBytes });
     const sentence = error instanceof UsageError ? error.message : plainSentence(named, { all });
     const message = [sentence, hints[code as ErrorCode]].join(' ').trim();

@@ -13,6 +13,7 @@ import type { Deletions, DeletionsOptions } from '../keyspace/history/deletedKey
 import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValues';
 import type { RevisionClock } from '../keyspace/history/revisionClock';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
+import { keyText } from '../keyspace/keyText';
 import { AccessControl } from './accessControl';
 import type { CallSettings, Cluster } from './cluster';
 import { type ClusterHistory, type HistoryMark, isHistoryContinued } from './clusterHistory';
@@ -491,6 +492,7 @@ export class EtcdStore {
     const { revision, conflicts } = await this.guardedWrites.write([write], { signal });
     if (revision === undefined) {
       throw new EtcdscopeError('key.conflict', {
+        key: keyText(write.key),
         expected: write.expectedModRevision,
         actual: conflicts[0]?.modRevision,
       });

@@ -89,6 +89,7 @@ describe('reading and writing keys @newEtcd', function () {
       const { revision } = await store.put(bytes('/a'), bytes('1'));
       const other = await store.put(bytes('/a'), bytes('theirs'));
       await rejectsWith(store.put(bytes('/a'), bytes('mine'), { expectedModRevision: revision }), 'key.conflict', {
+        key: '/a',
         expected: revision,
         actual: other.revision,
       });
