@@ -78,6 +78,8 @@ describe('the writers of an object, with a real API server', function () {
         delete object.metadata.managedFields;
         delete object.metadata.resourceVersion;
       }
+      // Without this, the old status counts as the result of the edit, and `settled` returns during the rollout.
+      direct.metadata.generation++;
       await api.replace(`${deployments}/through?fieldManager=etcdscope`, through);
       assert.match(await run('put', '/registry/deployments/default/direct', JSON.stringify(direct), '--yes'), /Wrote/);
       // The API server rewrites the entries with the next status, and would discard all of them for a malformed one.
