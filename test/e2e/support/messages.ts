@@ -25,15 +25,17 @@ export function bell(page: Page): Locator {
 /** The messages behind the bell, which are all that a window under automation has: it shows no toasts. */
 export async function notificationTexts(page: Page): Promise<string[]> {
   const center = page.locator('.notifications-center.visible');
-  if (!(await center.isVisible())) {
-    // A click of the pointer can be lost while VS Code updates its status bar.
-    await bell(page).dispatchEvent('click');
-    await center.waitFor();
-  }
+  // VS Code closes the list as soon as its last notification ends, such as one that shows progress.
+  await eventually('the list of notifications', async () => {
+    if (!(await center.isVisible())) {
+      // A click of the pointer can be lost while VS Code updates its status bar.
+      await bell(page).dispatchEvent('click');
+    }
+    return await center.isVisible();
+  });
   return await center.locator('.notification-list-item-message').allTextContents();
 }
 
-/** Waits for a message. VS Code closes the list of notifications if it is opened while it is empty. */
 export async function waitForNotification(page: Page, pattern: RegExp): Promise<void> {
   await eventually(`the notification ${pattern}`, async () => {
     const texts = await notificationTexts(page);
