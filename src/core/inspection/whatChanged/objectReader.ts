@@ -11,7 +11,7 @@ import { objectIn } from './writtenObject';
 
 const maxListed = 500;
 
-/** Reads the objects around a harm. What is compacted, not permitted or too large is treated as unknown, because the story is of use without it. */
+/** Reads the objects around a harm. What is compacted or not permitted is treated as unknown, because the story is of use without it. */
 export class ObjectReader {
   /** The newest revision that could not be read because of a compaction; 0n if there is none. */
   compacted = 0n;
@@ -51,16 +51,7 @@ export class ObjectReader {
         this.compacted = revision;
       }
 
-      if (
-        hasCode(
-          error,
-          'revision.compacted',
-          'revision.future',
-          'log.valueMissing',
-          'auth.permissionDenied',
-          'message.tooLarge',
-        )
-      ) {
+      if (hasCode(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied')) {
         return undefined;
       }
       throw error;
