@@ -72,7 +72,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   blame: [{ key: '/registry/secrets/shop/db' }, /stringData\.password`: \(hidden\)/],
   deleted: [{}, /Deleted since revision \d: 0 keys/],
   changes: [{ since: '2' }, /Secret shop\/db was created[\s\S]+1 ConfigMap created/],
-  why: [{ object: '/registry/secrets/shop/db' }, /no trouble with Secret shop\/db/],
+  why: [{ key: '/registry/secrets/shop/db' }, /no trouble with Secret shop\/db/],
   locks: [{}, /has no locks/],
   wal: [{}, /No keys are missing/],
   diff: [{ since: '2' }, /3 created, 0 changed, 0 deleted/],

@@ -142,7 +142,7 @@ describe('the cause of a recorded incident', function () {
   it('is found for one object, through the harm of others', () =>
     withSource(pathOf('dns-busy.db.gz'), async source => {
       const why = async (name: string) =>
-        whyCapability.run(source, { object: keyText((await resolveName(source, name)).key) }, {});
+        whyCapability.run(source, { key: keyText((await resolveName(source, name)).key) }, {});
       const story = await why('svc/login -n accounts');
       assert.deepEqual(
         [keysOf(story, 'likely'), whyCapability.fails?.(story)],

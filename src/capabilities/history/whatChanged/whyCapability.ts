@@ -17,7 +17,7 @@ import { type Story, wholeStory } from './whatChangedView';
 const { since, until, limit } = whatChangedCapability.input.fields;
 
 const input = inputOf({
-  object: objectField(),
+  key: objectField(),
   ...namespaceFields(),
   since: field.text(since?.description ?? ''),
   until: field.text(until?.description ?? ''),
@@ -33,15 +33,15 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
   effect: 'reads',
   usesAuditLog: true,
   input,
-  run: async (source, { object, since, until, limit }, context) => {
+  run: async (source, { key, since, until, limit }, context) => {
     await knownRegistries(source.reader);
-    const focus = keyFromInput(object);
+    const focus = keyFromInput(key);
     const { resource = '', name = '', namespace: own } = objectOfKey(focus, source.etcdPrefixes) ?? {};
     const stored = await readKey(source.reader, focus, { signal: context.signal });
     if (!stored || name === '') {
       throw name === ''
-        ? new EtcdscopeError('input.notOneObject', { name: object })
-        : new EtcdscopeError('key.notFound', { key: object, reason: 'name' });
+        ? new EtcdscopeError('input.notOneObject', { name: key })
+        : new EtcdscopeError('key.notFound', { key, reason: 'name' });
     }
     return {
       isFocusUnread: !wholeObject(decodeValue(focus, stored.value)),

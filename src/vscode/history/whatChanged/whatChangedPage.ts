@@ -252,7 +252,7 @@ async function read(
     };
     return object === undefined
       ? whatChangedCapability.run(source, input, context)
-      : whyCapability.run(source, { object, limit: input.limit }, context);
+      : whyCapability.run(source, { key: object, limit: input.limit }, context);
   });
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
   const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];
