@@ -102,9 +102,15 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
     const isOwn = about.kind !== 'Pod' && about.kind !== 'Node' && !/^FailedToUpdateEndpoint/.test(reason);
     if (!harm && (reason === 'Preempted' || (isOwn && (elapsed(first, last) ?? 0) >= minWarning))) {
       // A workload that has been failing since before the span has no write in it.
-      const place = symptom && isOwn ? placeOf(key, facts.source.etcdPrefixes) : undefined;
+      const place = isOwn ? placeOf(key, facts.source.etcdPrefixes) : undefined;
       const current = place && (await objects.read({ key, revision: facts.until }, without.templates));
-      const isFailing = place && current && signsOf(place)?.(current)?.symptom === symptom;
+      // A controller that keeps failing sends only one Event in five minutes (client-go, tools/record/events_cache.go).
+      const isFailing =
+        place &&
+        current &&
+        (symptom
+          ? signsOf(place)?.(current)?.symptom === symptom
+          : listAt(current, 'status', 'conditions').some(each => textAt(each, 'reason') === reason));
       const isOver = !isFailing && (!isRecent || (symptom !== undefined && !/Job$/.test(object.kind)));
       const state = { count: 1, open: Number(!isOver), end: isOver ? last : undefined, messages: [] };
       harm = {

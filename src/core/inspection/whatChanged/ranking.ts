@@ -42,8 +42,9 @@ export function weightOf(
   const base =
     symptom === 'warning' || symptom === 'terminating' ? 0.4 : symptom === 'noEndpoints' ? 2 : 1 + Math.log2(count) / 4;
   const isOld = (start.time ?? Number.NaN) < (spanStart ?? 0) - 60_000;
-  // An outage of a Service that has ended weighs a little less than that Pod.
-  return (object.kind === 'Node' ? 2.5 : isStopped ? 0.5 : base) * (end ? 1.4 : 3) * (isOld ? 0.2 : 1);
+  const weight = object.kind === 'Node' ? 2.5 : isStopped ? 0.5 : base;
+  // Whatever has ended weighs less than one Pod that is unwell now.
+  return (end ? Math.min(weight, 2.1) * 1.4 : weight * 3) * (isOld ? 0.2 : 1);
 }
 
 /** How many points a cause must have more than the next change to be likely, and how many fewer a possible cause can have. */

@@ -400,10 +400,11 @@ export function observeState(
   const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
   const isLasting = (age ?? 0) >= (sign.symptom === 'notCreated' ? controllerPatience : patience);
   // A slice that has not been written since its creation never had an endpoint, and such a claim can be waiting for its first Pod.
+  // Whoever asks about one object expects it to work.
   const isUnused =
     sign.symptom === 'waiting'
       ? !sign.reason
-      : sign.symptom === 'noEndpoints' && (numberAt(object, 'metadata', 'generation') ?? 2) < 2;
+      : sign.symptom === 'noEndpoints' && !facts.options.focus && (numberAt(object, 'metadata', 'generation') ?? 2) < 2;
   if ((isLasting || !sign.isPending) && !isUnused) {
     addHarm(facts, subject, write, object, sign, start);
   } else if (place && sign.symptom !== 'terminating' && !isUnused) {
