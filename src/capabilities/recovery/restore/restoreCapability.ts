@@ -5,6 +5,7 @@ import { prefixRange } from '../../../core/base/keyValue';
 import type { ShapeType } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import { linksOf } from '../../../core/writes/restoration/objectLinks';
 import { keyFromInput, namesOf, prefixFromInput } from '../../../report/keyInput';
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
@@ -28,6 +29,7 @@ import { definitionContent } from './definitionContent';
 import { fieldRestoration, revisionChoice } from './editedKey';
 import { keyRestoration, readFormerState } from './keyRestoration';
 import { type KeysRestoration, keysRestoration, limitedText, unlistedText } from './keysRestoration';
+import { terminatingNamespaceText } from './restoreCheckTexts';
 import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({
@@ -111,7 +113,9 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const differences = [...(compared?.listed ?? []), ...missing]
       .filter(({ kind }) => !onlyDeleted || kind === 'deleted')
       .sort((a, b) => compareBytes(a.key, b.key));
+    const existing = namespace && !isState ? await readKey(cluster.store, key) : undefined;
     const notes = [
+      existing && linksOf(existing.value).isTerminating && terminatingNamespaceText(),
       unlistedText((compared?.unlisted ?? 0) + total - found.length),
       note,
       (isPrefix || namespace) && (compared ?? deleted)?.isLimited ? limitedText() : undefined,

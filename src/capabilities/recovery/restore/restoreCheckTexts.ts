@@ -127,7 +127,7 @@ function reasonText({ problem, cause, owner, volume = '' }: RestoredFinding): st
   const name = owner ? nameText(`${owner.kind}/${owner.name}`) : '';
   switch (cause) {
     case 'namespace':
-      return l10n.t('The namespace is being deleted. Wait until it is gone, then restore the keys again.');
+      return terminatingNamespaceText();
     case 'definition':
       return l10n.t('The CustomResourceDefinition is being deleted. Restore it first, then the keys again.');
     case 'ownerMissing':
@@ -158,4 +158,8 @@ function reasonText({ problem, cause, owner, volume = '' }: RestoredFinding): st
 function findingLine({ key, owner, volume }: RestoredFinding): string {
   const notes = [owner && `${owner.kind}/${owner.name}`, volume].filter(note => note !== undefined).map(nameText);
   return notes.length > 0 ? `${keyText(key)}  (${notes.join(', ')})` : keyText(key);
+}
+
+export function terminatingNamespaceText(): string {
+  return l10n.t('The namespace is being deleted. Wait until it is gone, then restore the keys again.');
 }

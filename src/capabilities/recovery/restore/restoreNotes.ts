@@ -2,9 +2,10 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { DecodedValue } from '../../../core/kubernetes';
-import { isJsonObject, objectAt, textAt } from '../../../core/kubernetes/json';
+import { isJsonObject, textAt } from '../../../core/kubernetes/json';
 import { corruptions } from '../../../core/kubernetes/problem';
 import { isKnownKind } from '../../../core/kubernetes/references/objectKinds';
+import { isBeingDeleted } from '../../../core/writes/beforeDeletion';
 
 export interface Restoration {
   /** The key and the value to restore. */
@@ -52,10 +53,6 @@ export function restoreNotes(restoration: Restoration): readonly string[] {
       ? l10n.t('The key was deleted after the file was saved: later changes to it are lost.')
       : undefined,
   ].filter(note => note !== undefined);
-}
-
-function isBeingDeleted({ object }: DecodedValue): boolean {
-  return objectAt(object, 'metadata').deletionTimestamp !== undefined;
 }
 
 function leaseNote({ from, current, keepsLease }: Restoration): string | undefined {
