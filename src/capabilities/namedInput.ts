@@ -34,6 +34,10 @@ export async function withResolvedName(
   if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
     throw refusal('scope');
   }
+  if (use === 'query' && typed !== '' && (input.in ?? 'keys') === 'keys') {
+    const { resolveQuery } = await import('./search');
+    return [{ ...input, [id]: await resolveQuery(source, typed, scope !== '', { signal: given.signal }) }, given];
+  }
   if (use === 'query' || (takesNamespace && /^(\/|$)/.test(typed)) || (typed === '' && namespace === undefined)) {
     return [input, given];
   }
@@ -59,6 +63,8 @@ export async function withResolvedName(
   }
   if (result.hidesObjects) {
     given.warn?.(l10n.t("'{0}' is taken as a key. For objects of Kubernetes, add -n or -A.", shortened(text)));
+  } else if (use === 'read' && isRequired && typed.endsWith('/')) {
+    given.warn?.(l10n.t("'{0}' is taken as one key, not as a prefix.", shortened(text)));
   } else if (kind !== 'typed' && scope === '' && !isRequired) {
     given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));
   }

@@ -31,7 +31,8 @@ describe('findings and restores, with a real API server', function () {
     plane = await startControlPlane();
     const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
     const versions = [{ name: 'v1', served: true, storage: true, schema }];
-    const spec = { group: 'example.com', scope: 'Namespaced', names: { plural: 'widgets', kind: 'Widget' }, versions };
+    const names = { plural: 'widgets', kind: 'Widget', shortNames: ['wg'] };
+    const spec = { group: 'example.com', scope: 'Namespaced', names, versions };
     await plane.api.create(definitions, { metadata: { name: 'widgets.example.com' }, spec });
     await served();
   });
@@ -152,6 +153,53 @@ describe('findings and restores, with a real API server', function () {
     await api.delete(`${namespace}/secrets/current`);
     assert.match(await run('restore', 'ns/billing', '--yes', '--wait=0'), /nothing to restore/);
     assert.equal(await api.get(`${namespace}/secrets/revoked`), undefined);
+  });
+
+  it('find deleted objects by a short name, and by the path that people expect', async () => {
+    const { api } = plane;
+    const services = '/api/v1/namespaces/default/services';
+    await createWidget('short');
+    await api.create(services, { metadata: { name: 'gone' }, spec: { ports: [{ port: 80 }] } });
+    assert.match(await run('search', 'wg/short'), /widgets\/default\/short/);
+    assert.match(await run('get', '/registry/example.com/'), /taken as one key, not as a prefix/);
+    await Promise.all([api.delete(`${widgets}/short`), api.delete(`${services}/gone`)]);
+    assert.match(await run('deleted', 'wg', '-n', 'default'), /etcdscope restore KEY\..*widgets\/default\/short/s);
+    assert.match(
+      await run('deleted', '/registry/services/default/gone'),
+      /Did you mean.*services\/specs\/default\/gone/,
+    );
+  });
+
+  it('give no all-clear for a Service that has never had an endpoint', async () => {
+    const spec = { selector: { app: 'wbe' }, ports: [{ port: 80 }] };
+    await plane.api.create('/api/v1/namespaces/default/services', { metadata: { name: 'typo' }, spec });
+    await eventually('the harm', async () =>
+      assert.match(await run('why', 'svc/typo', '-n', 'default'), /Service default\/typo: no ready endpoint/),
+    );
+  });
+
+  it('do not call a warning over while a condition of its object has the same reason', async () => {
+    const { api } = plane;
+    const path = '/api/v1/namespaces/default';
+    const [reason, ago] = ['SyncFailed', (minutes: number) => new Date(Date.now() - minutes * 60_000).toISOString()];
+    await api.create(`${path}/services`, { metadata: { name: 'stuck' }, spec: { ports: [{ port: 80 }] } });
+    await api.create(`${path}/events`, {
+      metadata: { name: 'stuck.1' },
+      involvedObject: { apiVersion: 'v1', kind: 'Service', namespace: 'default', name: 'stuck' },
+      ...{ type: 'Warning', reason, count: 25, firstTimestamp: ago(10), lastTimestamp: ago(4) },
+    });
+    const why = () => run('why', 'svc/stuck', '-n', 'default');
+    assert.match(await why(), /SyncFailed, has ended/);
+    const conditions = [{ type: 'Active', status: 'False', reason, message: '', lastTransitionTime: ago(10) }];
+    await api.patch(`${path}/services/stuck/status`, { status: { conditions } });
+    assert.match(await why(), /warnings \(SyncFailed\)/);
+  });
+
+  it('say that a namespace is still being deleted', async () => {
+    const { api } = plane;
+    await api.create('/api/v1/namespaces', { metadata: { name: 'held', finalizers: ['example.com/hold'] } });
+    await api.delete('/api/v1/namespaces/held');
+    assert.match(await run('restore', 'ns/held', '--yes'), /The namespace is being deleted/);
   });
 
   it('refuse an import that would break a list', async () => {

@@ -1,4 +1,4 @@
 /** The capabilities of this subject, and what `src/vscode/search` uses of their parts. */
-export { resolveName } from './resolveName';
+export { resolveName, resolveQuery } from './resolveName';
 export { searchCapability } from './searchCapability';
 export { allSearched, fieldHint, unsearchedSentences } from './unsearchedTexts';

@@ -107,6 +107,25 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   return { kind: 'object', key: onlyOf(keys, text) };
 }
 
+/**
+ * Returns the text of a search of keys, with the full name of a custom type in place of its short name, which no key contains.
+ * @throws EtcdscopeError `key.notFound` as {@link resolveName}, for a path at which Kubernetes does not store its objects.
+ */
+export async function resolveQuery(source: Source, text: string, hasScope: boolean, options: CallOptions) {
+  if (/^\/[\w./-]+$/.test(text)) {
+    await resolveName(source, text, options);
+  }
+  const query = parseObjectQuery(text);
+  const [path, [reading]] = [objectPathOf(query), query.readings];
+  // A single word is usually part of a name.
+  if (!path || reading?.isBuiltIn || !(hasScope || query.hasSyntax || path.name)) {
+    return text;
+  }
+  const [directory] = await new Lookup([source], options).directoriesOf(path.type);
+  const type = directory && describeRegistryKey(keyFromInput(`${directory.path}name`), source.etcdPrefixes);
+  return type && !reading?.isKindOf(type) ? text.replace(path.type, `${type.resource}.${type.group}`) : text;
+}
+
 /** Returns why a name does not say for certain what to write. */
 function writeRefusal(
   use: NameOptions['use'],
@@ -146,7 +165,7 @@ async function keyMeantBy(text: string, lookup: Lookup): Promise<string | undefi
   const keys = (await lookup.directoriesOf(type))
     .map(({ path }) => path + rest)
     .filter(key => key.startsWith(`${registry}/`));
-  const [meant] = await lookup.those(keys, key => lookup.hasPrefix(key));
+  const [meant] = await lookup.those(keys, async key => (await lookup.hasPrefix(key)) || lookup.wasDeleted(key));
   return meant !== undefined && !(await lookup.wasDeleted(text)) ? meant : undefined;
 }
 

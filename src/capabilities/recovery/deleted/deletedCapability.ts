@@ -155,6 +155,9 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
               ),
             ]
           : []),
+        ...(keys.items.some(({ hasValue }) => hasValue)
+          ? [l10n.t('To restore one, run {0}. From a file, add {1}.', 'etcdscope restore KEY', '--from FILE')]
+          : []),
         ...(keys.items.some(({ hasValue }) => !hasValue) ? [missingValueHint()] : []),
         ...(since > 1n && !source.isKine
           ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')]
