@@ -39,10 +39,10 @@ describe('the first change on a new connection', function () {
     assert.deepEqual(await remove(this, 'first', ['Delete Key']), ['Delete', true]);
   });
 
-  it('can leave the connection read-only', async function () {
+  it('changes no setting with its default button', async function () {
     await cluster.put('/registry/namespaces/shop', '{}');
     await add('second');
     assert.deepEqual(await remove(this, 'second', ['Keep Read-only']), ['Allow', false]);
-    assert.deepEqual([saved()?.readOnly, saved()?.askBeforeFirstChange], [true, undefined]);
+    assert.deepEqual([saved()?.readOnly, saved()?.askBeforeFirstChange], [undefined, true]);
   });
 });

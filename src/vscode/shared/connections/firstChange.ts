@@ -12,8 +12,8 @@ import type { ConnectionSettings } from './connectionSettings';
 const questions = new Map<string, Promise<void>>();
 
 /**
- * Asks whether to allow changes, and saves the answer in the settings. A keyspace without Kubernetes gets no question.
- * @throws EtcdscopeError `store.readOnly` or `cancelled`, unless changes are allowed.
+ * Asks whether to allow changes, and saves a yes in the settings. A keyspace without Kubernetes gets no question.
+ * @throws EtcdscopeError `cancelled`, unless changes are allowed.
  */
 export function allowFirstChange(
   settings: ConnectionSettings,
@@ -36,13 +36,10 @@ async function ask(settings: ConnectionSettings, { id, name }: ConnectionConfigu
     'This etcd holds the state of a Kubernetes cluster. You can change your answer in Edit Connection.',
   );
   const question = l10n.t('Allow changes on {0}?', quotedText(name));
-  // Enter chooses the first button, and the question can appear while the user is typing.
+  // Enter chooses the first button, and the question can appear while the user is typing. So that button changes no setting.
   const answer = await showWarningMessage(question, { modal: true, detail }, keep, allow);
-  if (answer === undefined) {
+  if (answer !== allow) {
     throw new EtcdscopeError('cancelled', {});
   }
-  await settings.update(id, { askBeforeFirstChange: undefined, ...(answer === keep && { readOnly: true }) });
-  if (answer === keep) {
-    throw new EtcdscopeError('store.readOnly', { connectionId: id });
-  }
+  await settings.update(id, { askBeforeFirstChange: undefined });
 }
