@@ -83,6 +83,17 @@ describe('the keys that a search has kept', function () {
     await closeEditors();
   });
 
+  it('are replaced by the reason if the text cannot match', async function () {
+    for (const [query, reason] of [
+      ['po -l app=web', "Of kubectl's options, only -n and -A work here."],
+      ['deploy/web -n shpo', 'The namespace shpo does not exist. Check its spelling.'],
+    ]) {
+      const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query });
+      await eventually('the reason', () => assert.deepEqual(labelsOf(search), [reason]));
+      search.hide();
+    }
+  });
+
   it('can be gone when they are opened, which offers their history', async () => {
     const { showInformationMessage } = vscode.window;
     try {

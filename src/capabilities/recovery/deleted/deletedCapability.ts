@@ -5,7 +5,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import { userWords } from '../../../report/changeWords';
 import { prefixFromInput } from '../../../report/keyInput';
-import { keysText, nameText, numberText } from '../../../report/messageText';
+import { keysText, numberText } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
@@ -14,10 +14,11 @@ import { type Capability, field, inputOf } from '../../capability';
 import { usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
-import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
+import { prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';
 import { keyQuery } from '../../search/keyQuery';
+import { noMatchReason } from '../../search/noMatchReason';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { findDeleted } from './findDeleted';
 import { revisionBeforeDeletions } from './revisionBeforeDeletions';
@@ -84,15 +85,9 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
         all.push({ key, revision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });
       }
     }
-    if (
-      input.namespace &&
-      all.length + expired === 0 &&
-      (await namespaceKeys(source.reader, input.namespace, '')).length === 0
-    ) {
-      context.completeness?.omit(
-        l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(input.namespace)),
-      );
-    }
+    const text = `${input.text ?? ''}${input.namespace ? ` -n ${input.namespace}` : ''}`;
+    const reason = all.length + expired === 0 && (await noMatchReason(source.reader, text));
+    context.completeness?.omit(...(reason ? [reason] : []));
     const keys = await pageOf(
       all.sort((a, b) => Number(a.revision - b.revision)),
       input,

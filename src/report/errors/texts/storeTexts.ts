@@ -36,7 +36,10 @@ export function storeTexts(): ErrorTexts<
       summary: l10n.t('key not found'),
       sentence: ({ cluster, key, fact }) =>
         fact('reason') === 'name'
-          ? withSuggestion(l10n.t("'{0}' does not exist.", fact('key') ?? ''), fact('meant'))
+          ? sentences(
+              withSuggestion(l10n.t("'{0}' does not exist.", fact('key') ?? ''), fact('meant')),
+              l10n.t('If it was deleted, run Show Deleted Keys.'),
+            )
           : l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster }),
     },
     'key.conflict': {

@@ -17,6 +17,7 @@ import {
   type SearchedSource,
 } from '../../../capabilities/recovery';
 import { areSameClusters } from '../../../capabilities/sameCluster';
+import { noMatchReason } from '../../../capabilities/search/noMatchReason';
 import { type Source, withHeldStates } from '../../../capabilities/source';
 import { isOfKine } from '../../../capabilities/sourceFacts';
 import { emptyBytes, startsWithBytes } from '../../../core/base/bytes';
@@ -201,6 +202,7 @@ async function select(
     ...{ ...found, selection, rows, edition: ++editions, isPartlyHeld: held.isFull },
     filter: [keyText(prefix), only?.name, text].filter(Boolean).join(' · '),
     routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
+    reason: reader && (await noMatchReason(reader, text)),
     existing: reader && (await findExisting(reader, text, { signal })),
   };
 }

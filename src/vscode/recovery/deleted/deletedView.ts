@@ -27,6 +27,8 @@ export interface DeletedContent {
   readonly routine?: number;
   /** Present if no deleted key matches the filter, but others do. */
   readonly existing?: ExistingKeys | undefined;
+  /** Set if nothing matches because the filter itself can be wrong. */
+  readonly reason?: string | undefined;
   /** True if the values have not all fitted into memory. */
   readonly isPartlyHeld?: boolean;
   /** When it was searched, in milliseconds since 1970. */
@@ -208,7 +210,7 @@ function verdictOf(content: DeletedContent): ReportView['verdict'] {
 
 /** Returns the verdict if no source has a value. A slip of the finger must not lead to copying a log. */
 function nothingFound(
-  { filter, sources, rows, existing, routine, isKine }: DeletedContent,
+  { filter, sources, rows, existing, reason, routine, isKine }: DeletedContent,
   since: string,
 ): ReportView['verdict'] {
   const earlier =
@@ -260,7 +262,7 @@ function nothingFound(
   const sentence = filter
     ? l10n.t("Nothing that matches '{name}' was deleted since {since} and is still missing", { since, name })
     : l10n.t('Nothing that was deleted since {since} is still missing', { since });
-  return { level: 'information', sentence, detail: earlier };
+  return { level: 'information', sentence, detail: reason ? `${reason} ${earlier}` : earlier };
 }
 
 /** Returns why a source may not be of this cluster; empty if it is. Only the user can know which file is the right one. */

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { keyQuery } from '../../../capabilities/search/keyQuery';
+import { noMatchReason } from '../../../capabilities/search/noMatchReason';
 import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/rankedKeys';
 import { resolveName } from '../../../capabilities/search/resolveName';
 import type { Source } from '../../../capabilities/source';
@@ -326,7 +327,8 @@ class KeyPicker {
       }
     }
     const { keys, hasMore } = found;
-    const last = lastItem(keys, hasMore);
+    const reason = keys.length === 0 && (await noMatchReason(reader, text));
+    const last = reason ? informationItem(reason) : lastItem(keys, hasMore);
     yield { completions, keys, last, readAt: oldest < startedAt ? oldest : undefined };
   }
 
