@@ -95,7 +95,7 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'undoableWrite',
   ],
   recovery: ['logActivity/logProblems'],
-  search: ['keyQuery', 'rankedKeys', 'resolveName'],
+  search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName'],
   values: ['documentFormat', 'encodeDocument', 'reviewWrite'],
 };
 
