@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
+import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { Shape, ShapeType } from '../../core/base/shape';
 import { type Diagnosis, diagnose } from '../../core/diagnosis/diagnose';
 import { jsonText } from '../../report/writers/dataFormats';
@@ -27,7 +27,9 @@ export const diagnoseCapability: Capability<'material', ShapeType<typeof input>,
   run: async (material, { now }, { signal }) => {
     const diagnosis = await diagnose(material, { now: now === undefined ? undefined : Date.parse(now), signal });
     if (diagnosis.cluster.files.length === 0) {
-      throw new EtcdscopeError('input.noMaterial', { reasons: unreadLines(diagnosis).slice(0, 3).join(' ') });
+      // The directory of a running member was found, although it could not be read.
+      const inUse = diagnosis.unread.find(({ error }) => hasCode(error, 'snapshot.changed'))?.error;
+      throw inUse ?? new EtcdscopeError('input.noMaterial', { reasons: unreadLines(diagnosis).slice(0, 3).join(' ') });
     }
     return diagnosis;
   },
