@@ -59,7 +59,7 @@ function verdictText(problem: DirectoryProblem | undefined): string {
       'etcd does not start, because the snap file from which the log continues is missing or corrupted',
     ),
     removed: l10n.t('etcd does not keep running, because this member was removed from its cluster'),
-    logMissing: l10n.t('etcd starts as a new member, because there is no log'),
+    logMissing: l10n.t('etcd starts as a new member, unless its log is in a separate folder (--wal-dir)'),
     logEndsEarly: l10n.t(
       'etcd starts, but can hang or drop writes, because its log lacks entries that it has confirmed',
     ),

@@ -115,7 +115,7 @@ async function withFile<T extends { readonly damage: DamageReport }>(
 /**
  * Reads files that a running etcd may be writing to. They look corrupted then, so a fault only counts if the database has not changed
  * during the read.
- * @throws EtcdscopeError `snapshot.changed` (fact `change` is `inUse`) if it has changed during every attempt.
+ * @throws EtcdscopeError `snapshot.changed` (fact `change` is `duringCheck`) if it has changed during every attempt.
  */
 export async function readBesideEtcd<T>(
   database: string,
@@ -129,7 +129,7 @@ export async function readBesideEtcd<T>(
       return result;
     }
   }
-  throw new EtcdscopeError('snapshot.changed', { path: database, change: 'inUse' });
+  throw new EtcdscopeError('snapshot.changed', { path: database, change: 'duringCheck' });
 }
 
 /**

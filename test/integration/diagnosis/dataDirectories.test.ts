@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
@@ -7,7 +7,7 @@ import { readDataDirectory } from '../../../src/core/diagnosis/files/dataDirecto
 import { runCommandLine } from '../../support/commandLine';
 import { withoutPagesOf } from '../../support/etcd/damagedFiles';
 import { type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
-import { withEtcd } from '../../support/etcd/withEtcd';
+import { type StartedEtcd, withEtcd } from '../../support/etcd/withEtcd';
 import { eventually } from '../../support/eventually';
 import { run } from '../../support/processes';
 import { skip } from '../../support/skip';
@@ -94,25 +94,50 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
   });
 
   it('is never "corrupted" for a member that is writing', () =>
-    withEtcd({}, async ({ etcd, open }) => {
-      const store = await open();
-      const member = join(etcd.members[0]?.dataDirectory ?? '', 'member');
-      let isReading = true;
-      const write = async () => {
-        for (let count = 0; isReading && count < 2000; count++) {
-          await store.put(bytesFromText(`/app/${count % 50}`), Buffer.alloc(50_000));
-        }
-      };
-      const writing = write();
-      const problems = new Set<unknown>();
-      for (let count = 0; count < 5; count++) {
-        const found = await readDataDirectory('m1', member, {}).catch(error => {
-          assert.ok(hasCode(error, 'snapshot.changed'), error);
-        });
-        problems.add(found?.problem);
+    withEtcd({}, async started => assert.deepEqual(await problemsDuringWrites(started), [undefined])));
+
+  it('names a fault in an earlier file of the log although the member is writing', () =>
+    withEtcd({}, async started => {
+      const store = await started.open();
+      // A file of the log has 64 MB.
+      for (let count = 0; count < 70; count++) {
+        await store.put(bytesFromText('/large'), Buffer.alloc(1_000_000, 'a'));
       }
-      isReading = false;
-      await writing;
-      assert.deepEqual([...problems], [undefined]);
+      const folder = join(started.etcd.members[0]?.dataDirectory ?? '', 'member', 'wal');
+      const first = await open(join(folder, '0000000000000000-0000000000000000.wal'), 'r+');
+      await first.write('b', 500_000).finally(() => first.close());
+      // The read of the database can fail first.
+      await eventually('the verdict', async () => (await problemsDuringWrites(started)).includes('logDamaged'));
     }));
+
+  it('does not call a log lost that can be in a separate folder', async () => {
+    const folder = await changed('separate', member => rm(join(member, 'wal'), { recursive: true }));
+    const { causes } = JSON.parse((await runCommandLine(['diagnose', folder, '-o', 'json'])).stdout);
+    assert.equal(causes[0].certainty, 'likely');
+    await writeFile(join(folder, 'etcd.env'), 'ETCD_NAME=m1\nETCD_DATA_DIR=/var/lib/etcd\nETCD_WAL_DIR=/mnt/wal\n');
+    assert.deepEqual(await problemsOf(folder), ['logMissing']);
+  });
 });
+
+/** Returns the different verdicts of five reads beside writes. */
+async function problemsDuringWrites(started: StartedEtcd): Promise<readonly unknown[]> {
+  const store = await started.open();
+  const member = join(started.etcd.members[0]?.dataDirectory ?? '', 'member');
+  let isReading = true;
+  const write = async () => {
+    for (let count = 0; isReading && count < 2000; count++) {
+      await store.put(bytesFromText(`/app/${count % 50}`), Buffer.alloc(50_000));
+    }
+  };
+  const writing = write();
+  const problems = new Set<unknown>();
+  for (let count = 0; count < 5; count++) {
+    const found = await readDataDirectory('m1', member, {}).catch(error => {
+      assert.ok(hasCode(error, 'snapshot.changed'), error);
+    });
+    problems.add(found?.problem);
+  }
+  isReading = false;
+  await writing;
+  return [...problems];
+}

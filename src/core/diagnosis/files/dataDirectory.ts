@@ -53,9 +53,17 @@ export function preventsStart(problem: DirectoryProblem | undefined): boolean {
  * @throws EtcdscopeError `file.unreadable`, `snapshot.unreadable`, `snapshot.changed`, `cancelled`.
  */
 export async function readDataDirectory(name: string, path: string, options: JobOptions): Promise<DataDirectory> {
-  // The log of a running member can get ahead of the database that was read before it.
-  const read = () => readFiles(name, path, options);
-  return await readBesideEtcd(join(path, 'snap', 'db'), read, ({ problem }) => problem !== undefined);
+  return await readBesideEtcd(join(path, 'snap', 'db'), () => readFiles(name, path, options), canComeFromWrites);
+}
+
+/**
+ * A running member changes its database, its snap files and the last file of its log while they are read one after the other. If it has
+ * no log here, that is in a separate folder.
+ */
+function canComeFromWrites({ problem, log }: DataDirectory): boolean {
+  return problem === 'logDamaged'
+    ? log?.damage?.segment === (log?.files.length ?? 0) - 1
+    : problem !== undefined && problem !== 'removed';
 }
 
 async function readFiles(name: string, path: string, options: JobOptions): Promise<DataDirectory> {

@@ -25,7 +25,8 @@ const minSlow = 500;
 const endings: readonly SignalKind[] = ['fault', 'killed', 'exited', 'stopSignal', 'closing'];
 
 /** The fields of `starting an etcd server` that have the name of their flag. */
-const startFields = `name data-dir initial-advertise-peer-urls listen-peer-urls advertise-client-urls initial-cluster
+const startFields =
+  `name data-dir wal-dir initial-advertise-peer-urls listen-peer-urls advertise-client-urls initial-cluster
   quota-backend-bytes`.split(/\s+/);
 
 /** The fields that an excerpt of a line keeps. Requests are not among them: those of the v2 API contain values. */

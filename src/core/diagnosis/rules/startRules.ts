@@ -168,10 +168,13 @@ export const damagedDirectory: Rule = ({ members, files, states }, earlier) =>
           states.get(member) === 'serving' &&
           idOf(member) !== directory?.log?.memberId.toString(16)) ||
         member.files.some(({ directory: other }) => other && !other.problem && !witnessOfRemoval(files, other));
-      return problem === undefined || isEmpty || isOldCopy || isExplained(earlier, member)
+      const isElsewhere = problem === 'logMissing' && flagOf(member, 'wal-dir') !== undefined;
+      // The directory alone does not show whether the member has that flag.
+      const finding = problem === 'logMissing' ? likely : certain;
+      return problem === undefined || isEmpty || isElsewhere || isOldCopy || isExplained(earlier, member)
         ? []
         : [
-            certain(
+            finding(
               directoryCauses[problem],
               [member],
               [lineOf(problem === 'removed' ? (witness?.name ?? name) : name)],

@@ -77,6 +77,11 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
         switch (fact('change')) {
           case 'inUse':
             return l10n.t('etcd is writing to {path}. Copy the folder, and open the copy.', { path });
+          case 'duringCheck':
+            return l10n.t(
+              'Whether {path} is intact is unknown, because etcd is writing to it. Save a snapshot and check that, or stop the member first.',
+              { path },
+            );
           case 'deleted':
             return l10n.t(
               '{path} was deleted or moved after it was opened. It remains readable here until you close it.',
