@@ -1,4 +1,5 @@
 import { textFromBytes } from '../../core/base/bytes';
+import { batchesOf } from '../../core/base/collections';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
@@ -36,25 +37,13 @@ export async function* exportLines(
 /** Returns the events with their previous values. After the first one that cannot be read, no further ones are read. */
 async function* completed(entries: Iterable<EventEntry>, tools: RowTools): AsyncIterableIterator<EventEntry> {
   let { valueBefore } = tools;
-  for (const part of inParts(entries)) {
+  for (const part of batchesOf([...entries], { maxItems: maxReads, maxSize: 0, sizeOf: () => 0 })) {
     const whole = await Promise.all(part.map(entry => withBefore(entry, { valueBefore })));
     if (whole.includes(undefined)) {
       valueBefore = undefined;
     }
     yield* part.map((entry, index) => whole[index] ?? entry);
   }
-}
-
-function* inParts(entries: Iterable<EventEntry>): IterableIterator<readonly EventEntry[]> {
-  let part: EventEntry[] = [];
-  for (const entry of entries) {
-    part.push(entry);
-    if (part.length === maxReads) {
-      yield part;
-      part = [];
-    }
-  }
-  yield part;
 }
 
 function exported(

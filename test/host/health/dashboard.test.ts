@@ -7,8 +7,8 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { ClusterMemory } from '../../../src/vscode/health/dashboard/clusterMemory';
 import { DashboardPanel } from '../../../src/vscode/health/dashboard/dashboardPanel';
-import { StatusDocuments } from '../../../src/vscode/health/dashboard/statusDocuments';
 import type { Connection } from '../../../src/vscode/shared/connections/connection';
+import { showPreview } from '../../../src/vscode/shared/dialogs/showPreview';
 import { Log } from '../../../src/vscode/shared/log';
 import type { Services } from '../../../src/vscode/shared/services';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
@@ -24,7 +24,6 @@ describe('the member dashboard', function () {
   let etcd: RunningEtcd;
   let store: EtcdStore;
   let log: Log;
-  let documents: StatusDocuments;
 
   before(async function () {
     this.timeout(120_000);
@@ -32,7 +31,6 @@ describe('the member dashboard', function () {
     store = await openEtcd({ endpoints: etcd.endpoints });
     // Not disposed of: its channel is that of the extension under development, which goes on writing to it.
     log = new Log();
-    documents = new StatusDocuments();
     await vscode.extensions.getExtension(extensionId)?.activate();
     await setConnections([{ id: connectionId, name: 'Watched', endpoints: etcd.endpoints }]);
     await untilConnected(connectionId);
@@ -40,7 +38,6 @@ describe('the member dashboard', function () {
   after(async () => {
     await closeEditors();
     await setConnections(undefined);
-    documents?.dispose();
     store?.close();
     await etcd?.stop();
   });
@@ -66,7 +63,7 @@ describe('the member dashboard', function () {
         onDidChangeState: () => ({ dispose: () => undefined }),
       },
     } as unknown as Services;
-    return new DashboardPanel(services, connectionId, { documents, memory });
+    return new DashboardPanel(services, connectionId, memory);
   };
 
   it('opens one tab a connection, by the command and by its row @packaged', async () => {
@@ -179,10 +176,8 @@ describe('the member dashboard', function () {
   });
 
   it('shows the status as a document that cannot be edited, and anew', async () => {
-    // Made here, as VS Code asks the latest one first, and the extension may have made its own.
-    const shown = new StatusDocuments();
     for (const text of ['[1]\n', '[2]\n']) {
-      await shown.show(connectionId, 'Watched', text);
+      await showPreview(text, 'Watched status.json');
       await eventually('the text in an editor', () =>
         assert.equal(vscode.window.activeTextEditor?.document.getText(), text),
       );
@@ -191,7 +186,6 @@ describe('the member dashboard', function () {
     assert.equal(document?.languageId, 'json');
     await vscode.commands.executeCommand('type', { text: 'x' });
     assert.equal(document?.isDirty, false);
-    shown.dispose();
   });
 });
 

@@ -16,12 +16,13 @@ import { shortened, textLanguage } from '../../../report/messageText';
 import type { Connection } from '../../shared/connections/connection';
 import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { showErrorMessage } from '../../shared/dialogs/dialogs';
+import { documentName } from '../../shared/dialogs/inertText';
+import { showPreview } from '../../shared/dialogs/showPreview';
 import { Panel } from '../../shared/panels/panel';
 import type { Services } from '../../shared/services';
 import { dashboardIntervalSeconds, healthThresholds } from '../../shared/settings';
 import type { ClusterMemory } from './clusterMemory';
 import { ClusterWatch, type Sample } from './clusterWatch';
-import type { StatusDocuments } from './statusDocuments';
 
 /**
  * The deadline for checking the members, in milliseconds. With the default interval, a member that hangs is shown within
@@ -31,12 +32,6 @@ const deadlineMilliseconds = 2000;
 
 /** Milliseconds during which the answers of several members are collected for one update of the page. */
 const togetherMilliseconds = 50;
-
-/** Objects that outlive a tab. */
-interface Lasting {
-  readonly documents: StatusDocuments;
-  readonly memory: ClusterMemory;
-}
 
 /** The dashboard of a cluster's members in an editor tab. It checks them while it is visible. */
 export class DashboardPanel implements Disposable {
@@ -54,7 +49,7 @@ export class DashboardPanel implements Disposable {
   constructor(
     private readonly services: Services,
     private readonly connectionId: string,
-    private readonly lasting: Lasting,
+    memory: ClusterMemory,
     restoredTab?: vscode.WebviewPanel,
   ) {
     this.mayConnect = restoredTab === undefined;
@@ -63,7 +58,7 @@ export class DashboardPanel implements Disposable {
         collect: sample => this.collect(sample),
         intervalMilliseconds: () => dashboardIntervalSeconds() * 1000,
         generation: () => this.generation,
-        memory: lasting.memory,
+        memory,
       }),
     );
     this.panel = this.disposables.add(
@@ -234,7 +229,7 @@ export class DashboardPanel implements Disposable {
   private async openStatus(): Promise<void> {
     const { state } = this.watch;
     if (state.phase === 'live') {
-      await this.lasting.documents.show(this.connectionId, this.connectionName, statusJson(state.facts));
+      await showPreview(statusJson(state.facts), `${l10n.t('{0} status', documentName(this.connectionName))}.json`);
     }
   }
 

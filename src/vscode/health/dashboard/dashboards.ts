@@ -8,7 +8,6 @@ import type { Services } from '../../shared/services';
 import { isConnectionTarget } from '../../shared/targets/keyTarget';
 import { ClusterMemory } from './clusterMemory';
 import { DashboardPanel } from './dashboardPanel';
-import { StatusDocuments } from './statusDocuments';
 
 /** The state that a tab keeps for the next window. */
 const keptDashboard = record({ connectionId: text(500) });
@@ -18,7 +17,6 @@ export class Dashboards extends DisposableOwner {
   private readonly panels = new Map<string, DashboardPanel>();
   /** Kept after a tab is closed, so that its charts continue when it is opened again. */
   private readonly memories = new Map<string, { readonly endpoints: string; readonly memory: ClusterMemory }>();
-  private readonly documents = this.disposables.add(new StatusDocuments());
 
   constructor(private readonly services: Services) {
     super();
@@ -56,8 +54,8 @@ export class Dashboards extends DisposableOwner {
   }
 
   private open(connectionId: string, restoredTab?: vscode.WebviewPanel): void {
-    const lasting = { documents: this.documents, memory: this.memoryOf(connectionId) };
-    const panel = this.disposables.add(new DashboardPanel(this.services, connectionId, lasting, restoredTab));
+    const memory = this.memoryOf(connectionId);
+    const panel = this.disposables.add(new DashboardPanel(this.services, connectionId, memory, restoredTab));
     this.panels.set(connectionId, panel);
     panel.onDidDispose(() => {
       this.panels.delete(connectionId);

@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
 import { readRegularFile } from '../../../core/base/regularFile';
+import { type JsonValue, listAt, textAt } from '../../../core/kubernetes/json';
 
 export interface FoundConfiguration {
   readonly file: string;
@@ -53,7 +54,7 @@ export async function findConfigurations(root = '/'): Promise<readonly FoundConf
 async function fileNamedByManifest(root: string): Promise<string | undefined> {
   try {
     const text = (await readRegularFile(join(root, manifest), maxManifestBytes)).toString('utf8');
-    const pod: unknown = parse(text, { maxAliasCount: 100 });
+    const pod: JsonValue = parse(text, { maxAliasCount: 100 });
     const file = flagOf(pod);
     return file === undefined || !isAbsolute(file) ? undefined : join(root, onHost(pod, file));
   } catch {
@@ -63,9 +64,9 @@ async function fileNamedByManifest(root: string): Promise<string | undefined> {
 }
 
 /** Returns the value of `--flag=file` or `--flag file` in command or args. */
-function flagOf(pod: unknown): string | undefined {
-  for (const container of listIn(pod, 'spec', 'containers')) {
-    const words = [...listIn(container, 'command'), ...listIn(container, 'args')].map(String);
+function flagOf(pod: JsonValue): string | undefined {
+  for (const container of listAt(pod, 'spec', 'containers')) {
+    const words = [...listAt(container, 'command'), ...listAt(container, 'args')].map(String);
     for (const [index, word] of words.entries()) {
       if (word.startsWith(`${flag}=`)) {
         return word.slice(flag.length + 1);
@@ -79,13 +80,13 @@ function flagOf(pod: unknown): string | undefined {
 }
 
 /** Translates a path of the container to the host, by the longest hostPath mount above it. */
-function onHost(pod: unknown, path: string): string {
-  const volumes = new Map(listIn(pod, 'spec', 'volumes').map(volume => [textIn(volume, 'name'), volume]));
-  const mounts = listIn(pod, 'spec', 'containers')
-    .flatMap(container => listIn(container, 'volumeMounts'))
+function onHost(pod: JsonValue, path: string): string {
+  const volumes = new Map(listAt(pod, 'spec', 'volumes').map(volume => [textAt(volume, 'name'), volume]));
+  const mounts = listAt(pod, 'spec', 'containers')
+    .flatMap(container => listAt(container, 'volumeMounts'))
     .flatMap(mount => {
-      const inside = textIn(mount, 'mountPath')?.replace(/\/$/, '');
-      const outside = textIn(field(volumes.get(textIn(mount, 'name')), 'hostPath'), 'path');
+      const inside = textAt(mount, 'mountPath')?.replace(/\/$/, '');
+      const outside = textAt(volumes.get(textAt(mount, 'name')), 'hostPath', 'path');
       return inside !== undefined && outside !== undefined ? [{ inside, outside }] : [];
     })
     .filter(({ inside }) => path === inside || path.startsWith(`${inside}/`))
@@ -100,18 +101,4 @@ async function isFile(path: string): Promise<boolean> {
   } catch {
     return false;
   }
-}
-
-function field(value: unknown, name: string): unknown {
-  return typeof value === 'object' && value !== null ? (value as Readonly<Record<string, unknown>>)[name] : undefined;
-}
-
-function textIn(value: unknown, name: string): string | undefined {
-  const found = field(value, name);
-  return typeof found === 'string' ? found : undefined;
-}
-
-function listIn(value: unknown, ...path: readonly string[]): readonly unknown[] {
-  const found = path.reduce(field, value);
-  return Array.isArray(found) ? found : [];
 }

@@ -1,5 +1,4 @@
 import type * as vscode from 'vscode';
-import { hasCode } from '../../../core/base/errors';
 import {
   type FieldPlace,
   type LocatedReferences,
@@ -12,7 +11,8 @@ import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { findReferencesInThread } from '../../../core/kubernetes/thread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
-import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
+import type { DocumentTarget } from '../../shared/targets/keyUri';
+import { findTarget } from '../fileSystem/fileOfKey';
 
 /** The references at a position in a document. */
 export interface PointedReferences {
@@ -39,7 +39,7 @@ export async function referencesAtPosition(
   document: vscode.TextDocument,
   position: vscode.Position,
 ): Promise<PointedReferences | undefined> {
-  const target = targetOf(document.uri);
+  const target = findTarget(document.uri);
   if (!target || target.entry || !isReadable(document.languageId)) {
     return undefined;
   }
@@ -66,16 +66,4 @@ export function parse(
     text.length > maxLocated ? Promise.resolve(undefined) : findReferencesInThread(text, key, etcdPrefixes);
   parsed.set(document, { version, located });
   return located;
-}
-
-/** Returns undefined for a URI that is not valid. */
-export function targetOf(uri: vscode.Uri): DocumentTarget | undefined {
-  try {
-    return targetFromUri(uri);
-  } catch (error) {
-    if (hasCode(error, 'key.invalid')) {
-      return undefined;
-    }
-    throw error;
-  }
 }

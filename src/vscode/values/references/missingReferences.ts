@@ -10,7 +10,8 @@ import { shortened } from '../../../report/messageText';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
 import type { Services } from '../../shared/services';
-import { parse, targetOf } from './documentReferences';
+import { findTarget } from '../fileSystem/fileOfKey';
+import { parse } from './documentReferences';
 import { lookUpReferences } from './lookUpReferences';
 
 /**
@@ -39,7 +40,7 @@ export function warnAboutMissingObjects(services: Services): Disposable {
     timer = setTimeout(() => check(round).catch(error => services.log.error('Looking up references', error)), restTime);
   };
   disposables.add(vscode.window.onDidChangeVisibleTextEditors(schedule));
-  disposables.add(vscode.workspace.onDidChangeTextDocument(({ document }) => targetOf(document.uri) && schedule()));
+  disposables.add(vscode.workspace.onDidChangeTextDocument(({ document }) => findTarget(document.uri) && schedule()));
   disposables.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => collection.delete(uri)));
   disposables.add(services.keyChanges.event(schedule));
   disposables.add(services.connections.onDidChangeState(schedule));
@@ -54,7 +55,7 @@ export function warnAboutMissingObjects(services: Services): Disposable {
 }
 
 async function missingIn(services: Services, document: vscode.TextDocument): Promise<readonly vscode.Diagnostic[]> {
-  const target = document.uri.query === '' ? targetOf(document.uri) : undefined;
+  const target = document.uri.query === '' ? findTarget(document.uri) : undefined;
   const reader = readerIfAvailable(services.connections.find(document.uri.authority));
   if (!target || !isObjectKey(target.key, etcdPrefixesOf(services.connections, document.uri.authority)) || !reader) {
     return [];

@@ -17,7 +17,8 @@ import { withoutIcons } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
-import { referencesAtPosition, targetOf } from './documentReferences';
+import { findTarget } from '../fileSystem/fileOfKey';
+import { referencesAtPosition } from './documentReferences';
 import { type FoundUsers, findUsers } from './findUsers';
 
 /** Maximum number of objects whose last result is kept. */
@@ -37,7 +38,7 @@ export function showUsers(services: Services): Disposable {
     changes,
     vscode.workspace.onDidCloseTextDocument(({ uri }) => results.delete(uri.toString())),
     registerCommand(services, commands.showUsers, async uri => {
-      const target = uri instanceof vscode.Uri ? targetOf(uri) : undefined;
+      const target = uri instanceof vscode.Uri ? findTarget(uri) : undefined;
       const locations = target ? await search(target) : [];
       if (locations.length > 0) {
         await vscode.commands.executeCommand('editor.action.showReferences', uri, start, locations);
@@ -47,7 +48,7 @@ export function showUsers(services: Services): Disposable {
       { scheme: keyScheme },
       {
         provideReferences: async (document, position, _context, token) => {
-          const own = targetOf(document.uri);
+          const own = findTarget(document.uri);
           const [pointed, ...others] = (await referencesAtPosition(services, document, position))?.references ?? [];
           // If the cursor is on the name of a different object, the search is for that object.
           const key = (others.length === 0 && !pointed?.isGuess && pointed?.keys[0]) || own?.key;
@@ -72,7 +73,7 @@ export function showUsers(services: Services): Disposable {
         onDidChangeCodeLenses: changes.event,
         provideCodeLenses: ({ uri }) => {
           const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
-          const key = uri.query === '' ? targetOf(uri)?.key : undefined;
+          const key = uri.query === '' ? findTarget(uri)?.key : undefined;
           return key && isObjectKey(key, etcdPrefixes) && !isShortLived(key, etcdPrefixes)
             ? [new vscode.CodeLens(new vscode.Range(start, start), lensOf(uri, results.get(uri.toString())))]
             : [];
