@@ -33,7 +33,7 @@ async function ask(settings: ConnectionSettings, { id, name }: ConnectionConfigu
   }
   const [allow, keep] = [l10n.t('Allow Changes'), l10n.t('Keep Read-only')];
   const detail = l10n.t(
-    'This etcd holds the state of a Kubernetes cluster. You can change your answer in Edit Connection.',
+    'This etcd holds the state of a Kubernetes cluster. You can make the connection read-only again in Edit Connection.',
   );
   const question = l10n.t('Allow changes on {0}?', quotedText(name));
   // Enter chooses the first button, and the question can appear while the user is typing. So that button changes no setting.
