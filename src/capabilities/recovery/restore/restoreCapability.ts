@@ -113,9 +113,12 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const differences = [...(compared?.listed ?? []), ...missing]
       .filter(({ kind }) => !onlyDeleted || kind === 'deleted')
       .sort((a, b) => compareBytes(a.key, b.key));
+    // A state has the namespace from before the request, and overwrites it.
     const existing = namespace && !isState ? await readKey(cluster.store, key) : undefined;
+    if (existing && linksOf(existing.value).isTerminating) {
+      return refusedChange(l10n.t('Nothing was written.'), terminatingNamespaceText());
+    }
     const notes = [
-      existing && linksOf(existing.value).isTerminating && terminatingNamespaceText(),
       unlistedText((compared?.unlisted ?? 0) + total - found.length),
       note,
       (isPrefix || namespace) && (compared ?? deleted)?.isLimited ? limitedText() : undefined,

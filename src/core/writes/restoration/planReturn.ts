@@ -33,6 +33,8 @@ export interface ReturnPlan<T> {
   readonly recreated: readonly T[];
   /** Not to be written: none of their owners exists, or their namespace is being deleted, so that Kubernetes would delete them again. */
   readonly ownerless: readonly T[];
+  /** True if a namespace of the keys is being deleted, and does not return itself. */
+  readonly hasEndingNamespace: boolean;
 }
 
 /** Whose uid others name that do not return with them: a volume that of its claim, a signed token that of its service account. */
@@ -104,6 +106,7 @@ export async function planReturn<T extends ReturningKey>(
     parts: partsOf(withFate('returns'), ofUid),
     recreated: withFate('recreated').map(({ given }) => given),
     ownerless: withFate('ownerless').map(({ given }) => given),
+    hasEndingNamespace: ending.size > 0,
   };
 }
 
