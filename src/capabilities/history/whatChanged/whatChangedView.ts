@@ -80,7 +80,10 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
         level: harm.isOver ? 'information' : 'warning',
         title: [...(harm.time === undefined ? [] : [timeText(harm.time)]), harmText(harm)].join(' · '),
         items: [],
-        paragraphs: messageOf([harm]),
+        paragraphs: [
+          ...messageOf([harm]),
+          ...(harm.selector ? [{ label: l10n.t('It needs ready Pods with these labels'), text: [harm.selector] }] : []),
+        ],
         commands: [],
       })),
     },

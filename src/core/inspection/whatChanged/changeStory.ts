@@ -124,6 +124,8 @@ export interface StoryHarm {
   /** What Kubernetes has recorded. Credentials in the message are replaced. */
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
+  /** Of a Service that has no endpoint now, as for `kubectl -l`. */
+  readonly selector?: string | undefined;
   /** When it began, in milliseconds since 1970. */
   readonly time?: number | undefined;
   readonly isOver: boolean;

@@ -20,7 +20,7 @@ import { checkEndedLeases, takePlain } from './plainChanges';
 import { type RankedChange, rank, weightOf } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
-import { type Harm, idOf, kindOf, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
+import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
 import { serviceSelectors, without } from './writtenObject';
 
@@ -269,6 +269,8 @@ function harmOf({
   end,
   state,
 }: Dependent): StoryHarm {
+  const labels = symptom === 'noEndpoints' && !end ? Object.entries(objectAt(state, 'spec', 'selector')) : [];
+  const selector = labels.map(([name, value]) => `${name}=${textAt(value)}`).join(',');
   return {
     key: keyOf(registry, object) ?? sample.key,
     object,
@@ -276,6 +278,7 @@ function harmOf({
     pods: symptom === 'notCreated' ? (missing ?? 0) : state?.kind === 'Pod' || symptom === 'preempted' ? count : 0,
     reason,
     message,
+    selector: selector.slice(0, maxName) || undefined,
     time: start.time,
     isOver: end !== undefined,
   };
