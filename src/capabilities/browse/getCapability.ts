@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../core/base/errors';
+import { EtcdscopeError, throwUnless } from '../../core/base/errors';
 import { type KeyValue, leaseText } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
+import { countKeys } from '../../core/keyspace/countKeys';
 import { recordFields } from '../../core/keyspace/keyRecord';
 import { isIncompleteAt } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
@@ -13,7 +14,7 @@ import { isJsonObject, objectAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { numberReadings } from '../../core/kubernetes/render/numberReadings';
 import { renderJson, renderYaml } from '../../core/kubernetes/render/renderValue';
-import { keyFromInput } from '../../report/keyInput';
+import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import { keysText, nameText, numberText, textLanguage } from '../../report/messageText';
 import { quantityText } from '../../report/quantityText';
 import type { ReportView } from '../../report/reportView';
@@ -57,8 +58,10 @@ async function run(source: Source, input: Input, context: RunContext): Promise<R
   const { keyValues, revision } = await reader.range({ key }, context);
   const [stored] = keyValues;
   if (!stored) {
+    const below = countKeys(reader, prefixFromInput(input.key.replace(/\/?$/, '/')), context);
     throw new EtcdscopeError('key.notFound', {
       key: input.key,
+      isPrefix: Boolean(await below.catch(error => throwUnless(error, 'auth.permissionDenied'))),
       lastRevision: context.named?.lastRevision,
       isUncertain: isIncompleteAt(reader, revision),
     });

@@ -36,6 +36,9 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
     return `${l10n.t('There are no Kubernetes objects to export here.')} ${facts.omitted}`.trim();
   }
   const key = shortened(String(facts.key ?? ''));
+  if (facts.isPrefix === true) {
+    return l10n.t("'{0}' is no key, but a prefix. To see its keys, run {1}.", key, 'etcdscope list PREFIX');
+  }
   if (facts.lastRevision !== undefined) {
     return l10n.t("'{0}' was deleted. For its last value, add --at {1}.", key, String(facts.lastRevision));
   }
