@@ -5,6 +5,7 @@ import { type KeyspaceReader, maxRangesTogether } from '../core/keyspace/keyspac
 import { prefixesOfBoth } from '../core/kubernetes/registryObjects';
 import { addEtcdPrefixes } from '../core/kubernetes/registryPath';
 import type { Source } from './source';
+import { sourceGaps } from './sourceGaps';
 
 /** By the reader of a store, which is replaced when the connection is opened again. */
 const searches = new WeakMap<KeyspaceReader, Promise<readonly string[]>>();
@@ -66,8 +67,8 @@ export async function learnRegistries(
   addEtcdPrefixes(reader, await registriesAmong(reader, prefixes, signal).catch(() => []));
 }
 
-/** Returns true if Kubernetes has no namespace of this name, so that an empty answer is no all-clear. */
-export async function lacksNamespace(reader: KeyspaceReader, name: string): Promise<boolean> {
-  const keys = await namespaceKeys(reader, name, '').catch(error => throwUnless(error, 'auth.permissionDenied'));
-  return keys?.length === 0;
+/** Returns true if Kubernetes has no namespace of this name, so that an empty answer is no all-clear. An incomplete source cannot show that. */
+export async function lacksNamespace(source: Source, name: string): Promise<boolean> {
+  const keys = await namespaceKeys(source.reader, name, '').catch(error => throwUnless(error, 'auth.permissionDenied'));
+  return keys?.length === 0 && sourceGaps(source).length === 0;
 }

@@ -34,9 +34,10 @@ export async function withResolvedName(
   if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
     throw refusal('scope');
   }
-  if (use === 'query' && typed !== '' && (input.in ?? 'keys') === 'keys') {
-    const { resolveQuery } = await import('./search');
-    return [{ ...input, [id]: await resolveQuery(source, typed, scope !== '', { signal: given.signal }) }, given];
+  // A single word is usually part of a name.
+  if (use === 'query' && typed !== '' && /[ /]/.test(text) && (input.in ?? 'keys') === 'keys') {
+    const { withFullType } = await import('./search');
+    return [{ ...input, [id]: await withFullType(source, typed, { signal: given.signal }) }, given];
   }
   if (use === 'query' || (takesNamespace && /^(\/|$)/.test(typed)) || (typed === '' && namespace === undefined)) {
     return [input, given];

@@ -161,6 +161,10 @@ describe('findings and restores, with a real API server', function () {
     await createWidget('short');
     await api.create(services, { metadata: { name: 'gone' }, spec: { ports: [{ port: 80 }] } });
     assert.match(await run('search', 'wg/short'), /widgets\/default\/short/);
+    assert.match(
+      await run('search', 'wg', '--prefix=/registry/example.com/', '-o', 'name'),
+      /mean widgets\.example\.com/,
+    );
     assert.match(await run('get', '/registry/example.com/'), /taken as one key, not as a prefix/);
     await Promise.all([api.delete(`${widgets}/short`), api.delete(`${services}/gone`)]);
     assert.match(await run('deleted', 'wg', '-n', 'default'), /etcdscope restore KEY\..*widgets\/default\/short/s);
@@ -174,7 +178,7 @@ describe('findings and restores, with a real API server', function () {
     const spec = { selector: { app: 'wbe' }, ports: [{ port: 80 }] };
     await plane.api.create('/api/v1/namespaces/default/services', { metadata: { name: 'typo' }, spec });
     await eventually('the harm', async () =>
-      assert.match(await run('why', 'svc/typo', '-n', 'default'), /Service default\/typo: no ready endpoint/),
+      assert.match(await run('why', 'svc/typo', '-n', 'default'), /default\/typo: no ready endpoint.*labels: app=wbe/s),
     );
   });
 
@@ -198,8 +202,13 @@ describe('findings and restores, with a real API server', function () {
   it('say that a namespace is still being deleted', async () => {
     const { api } = plane;
     await api.create('/api/v1/namespaces', { metadata: { name: 'held', finalizers: ['example.com/hold'] } });
+    const path = '/api/v1/namespaces/held/configmaps';
+    await api.create(path, { metadata: { name: 'settings' } });
     await api.delete('/api/v1/namespaces/held');
-    assert.match(await run('restore', 'ns/held', '--yes'), /The namespace is being deleted/);
+    await eventually('the deletion of its content', async () => !(await api.get(`${path}/settings`)));
+    for (const name of [['ns/held'], ['cm/settings', '-n', 'held'], ['/registry/configmaps/held/', '--prefix']]) {
+      assert.match(await run('restore', ...name, '--yes'), /Nothing was written\. The namespace is being deleted/);
+    }
   });
 
   it('refuse an import that would break a list', async () => {

@@ -7,6 +7,7 @@ import * as vscode from 'vscode';
 import { commands } from '../../src/manifest/commands';
 import type { ReportView } from '../../src/report/reportView';
 import { assertSome, eventually } from '../support/eventually';
+import { acceptUntilEnd } from './connections/quickInput';
 
 const shownItems = new Set<vscode.StatusBarItem>();
 const views = new Map<string, { view: vscode.TreeView<unknown>; provider: vscode.TreeDataProvider<unknown> }>();
@@ -85,6 +86,24 @@ export async function reportAfter(label: string | RegExp): Promise<ReportView> {
   const { page, view: before } = await pressButton(label);
   await eventually(`a new report after ${label}`, () => page.view !== before);
   return page.view as ReportView;
+}
+
+/** Enters a text as the filter of the visible report. */
+export async function reportAfterFilter(value: string): Promise<ReportView> {
+  const { createQuickPick } = vscode.window;
+  const created = new Promise<vscode.QuickPick<vscode.QuickPickItem>>(resolve => {
+    const create = () => {
+      const pick = createQuickPick();
+      resolve(pick);
+      return pick;
+    };
+    Object.assign(vscode.window, { createQuickPick: create });
+  });
+  const filtered = reportAfter('Filter…');
+  (await created).value = value;
+  Object.assign(vscode.window, { createQuickPick });
+  await acceptUntilEnd(filtered);
+  return filtered;
 }
 
 /** Presses a button that opens a list of actions, and picks one. Returns the labels of all. */

@@ -9,7 +9,7 @@ import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search
 /** How well a key matches: by the kind and the whole name of its object, by its kind and parts of its name, or by parts of its text. */
 export type KeyMatch = 'name' | 'kind' | 'text';
 
-interface QueryScope {
+export interface QueryScope {
   readonly namespace?: string | undefined;
   readonly allNamespaces?: boolean | undefined;
 }
@@ -28,9 +28,13 @@ export interface KeyQuery {
   cluesIn(directory: Uint8Array, onlyKinds: boolean): Clues;
 }
 
+export function scopedText(typed: string, { namespace, allNamespaces }: QueryScope): string {
+  return namespace ? `${typed} -n ${namespace}` : allNamespaces ? `${typed} -A` : typed;
+}
+
 /** @param scope The options of kubectl, if they are not in the text. */
 export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: QueryScope = {}): KeyQuery {
-  const text = scope.namespace ? `${typed} -n ${scope.namespace}` : scope.allNamespaces ? `${typed} -A` : typed;
+  const text = scopedText(typed, scope);
   const parsed = parseObjectQuery(text);
   const { words, namespace, hasSyntax, readings } = parsed;
   const hasKind = readings.some(({ isBuiltIn }) => isBuiltIn);

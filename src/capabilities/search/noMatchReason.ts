@@ -1,16 +1,26 @@
 import * as l10n from '@vscode/l10n';
-import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { CallOptions } from '../../core/base/keyValue';
 import { parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 import { nameText } from '../../report/messageText';
 import { lacksNamespace } from '../knownRegistries';
+import type { Source } from '../source';
+import { type QueryScope, scopedText } from './keyQuery';
+import { queryMeantBy } from './resolveName';
 
 /** Returns why a text for `keyQuery` cannot match what the user means, so that an empty list is no all-clear. */
-export async function noMatchReason(reader: KeyspaceReader, text: string): Promise<string | undefined> {
+export async function noMatchReason(
+  source: Source,
+  typed: string,
+  options: CallOptions & QueryScope,
+): Promise<string | undefined> {
+  const text = scopedText(typed, options);
   const { typedWords, namespace, readings } = parseObjectQuery(text);
   if (readings[0]?.isBuiltIn && typedWords.some(word => /^(-l|--[a-z])/.test(word))) {
     return l10n.t("Of kubectl's options, only -n and -A work here.");
   }
-  return namespace !== undefined && (await lacksNamespace(reader, namespace))
-    ? l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(namespace))
-    : undefined;
+  if (namespace !== undefined && (await lacksNamespace(source, namespace))) {
+    return l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(namespace));
+  }
+  const meant = await queryMeantBy(source, text, { signal: options.signal });
+  return meant && l10n.t('Did you mean {0}?', nameText(meant));
 }

@@ -7,7 +7,7 @@ import { walkValues } from '../../core/keyspace/walkValues';
 import { nearestName } from '../../core/kubernetes/encode/nearestName';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { describeRegistryKey, partsOf, registryOfKey } from '../../core/kubernetes/registryPath';
-import { type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
+import { builtInResources, type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import { nameText } from '../../report/messageText';
 import { knownRegistries } from '../knownRegistries';
@@ -109,21 +109,33 @@ export async function resolveName(source: Source, text: string, options: NameOpt
 
 /**
  * Returns the text of a search of keys, with the full name of a custom type in place of its short name, which no key contains.
- * @throws EtcdscopeError `key.notFound` as {@link resolveName}, for a path at which Kubernetes does not store its objects.
+ * @throws what the source throws.
  */
-export async function resolveQuery(source: Source, text: string, hasScope: boolean, options: CallOptions) {
-  if (/^\/[\w./-]+$/.test(text)) {
-    await resolveName(source, text, options);
-  }
+export async function withFullType(source: Source, text: string, options: CallOptions): Promise<string> {
   const query = parseObjectQuery(text);
   const [path, [reading]] = [objectPathOf(query), query.readings];
-  // A single word is usually part of a name.
-  if (!path || reading?.isBuiltIn || !(hasScope || query.hasSyntax || path.name)) {
+  if (!path || reading?.isBuiltIn) {
     return text;
   }
   const [directory] = await new Lookup([source], options).directoriesOf(path.type);
   const type = directory && describeRegistryKey(keyFromInput(`${directory.path}name`), source.etcdPrefixes);
   return type && !reading?.isKindOf(type) ? text.replace(path.type, `${type.resource}.${type.group}`) : text;
+}
+
+/** Returns what a search that has found nothing probably meant: the path that Kubernetes uses, or the type in its proper spelling. */
+export async function queryMeantBy(source: Source, text: string, options: CallOptions): Promise<string | undefined> {
+  const lookup = new Lookup([source], options);
+  const query = parseObjectQuery(text);
+  const { type } = objectPathOf(query) ?? {};
+  if (type === undefined || query.readings[0]?.isBuiltIn) {
+    return /^\/[\w./-]+$/.test(text) ? await keyMeantBy(text, lookup) : undefined;
+  }
+  const full = await withFullType(source, text, options);
+  // A short word is close to too many types.
+  const near = type.length > 5 ? nearestName(type, [...builtInResources]) : undefined;
+  const isTypo =
+    near && (await lookup.directoriesOf(type)).length === 0 && (await lookup.directoriesOf(near)).length > 0;
+  return full !== text ? full : isTypo ? text.replace(type, near) : undefined;
 }
 
 /** Returns why a name does not say for certain what to write. */

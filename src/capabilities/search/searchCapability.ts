@@ -13,16 +13,17 @@ import { type ConditionProblem, fieldQueryOrProblem, type ValueQuery } from '../
 import { hasOpaque } from '../../core/kubernetes/secrets/opaqueText';
 import { hasSecretInThread } from '../../core/kubernetes/thread';
 import { prefixFromInput } from '../../report/keyInput';
-import { keysText, nameText, numberText } from '../../report/messageText';
+import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
-import { lacksNamespace } from '../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { nameField, namespaceFields } from '../nameFields';
+import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
+import { noMatchReason } from './noMatchReason';
 import { allSearched, fieldHint, type Unsearched, unsearchedSentences } from './unsearchedTexts';
 
 const input = inputOf({
@@ -58,8 +59,8 @@ export interface Search {
   readonly unsearched: Unsearched;
   /** True if secrets were hidden before the search. */
   readonly isConcealed: boolean;
-  /** The namespace of the filter, if nothing was found and it does not exist. */
-  readonly unknownNamespace?: string | undefined;
+  /** Set if nothing was found, and the text or the namespace can be wrong. */
+  readonly hint?: string | undefined;
 }
 
 /** The maximum number of lines of a value in a report. */
@@ -162,6 +163,10 @@ function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader
   };
 }
 
+function hintOf(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
+  return noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', { ...input, signal });
+}
+
 export const searchCapability: Capability<'keyspace', Input, Search> = {
   title: l10n.t('Search'),
   description: l10n.t('Finds keys by their names, by a text in their values, or by a field of their objects.'),
@@ -183,31 +188,32 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     const matches = { ...found, items };
     context.completeness?.omit(...unsearchedSentences(unsearched));
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
-    const [{ namespace }, facts] = [input, sourceFacts(source, revision)];
-    const unknownNamespace =
-      namespace && matches.total === 0 && !facts.gap && (await lacksNamespace(reader, namespace))
-        ? namespace
-        : undefined;
-    return { source: facts, in: input.in ?? 'keys', matches, unsearched, isConcealed, unknownNamespace };
+    const hint = matches.total === 0 ? await hintOf(source, input, context) : undefined;
+    return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, isConcealed, hint };
   },
   report: searchView,
   fails: ({ matches }) => matches.total === 0,
   formats: [{ ending: 'json', description: l10n.t('the keys, with their lines that match'), write: jsonText }],
   streams: {
     async *name(source, input, context) {
-      let unsearched = allSearched;
+      let [unsearched, isEmpty] = [allSearched, true];
       const reader = await readerAt(source.reader, input.at, context);
       for await (const { key } of find(reader, input, context, each => {
         unsearched = each;
       })) {
+        isEmpty = false;
         yield `${keyText(key)}\n`;
+      }
+      const hint = isEmpty && (await hintOf(source, input, context));
+      if (hint) {
+        context.warn?.(hint);
       }
       context.completeness?.omit(...unsearchedSentences(unsearched));
     },
   },
 };
 
-function searchView({ source, in: place, matches, unsearched, isConcealed, unknownNamespace }: Search): ReportView {
+function searchView({ source, in: place, matches, unsearched, isConcealed, hint }: Search): ReportView {
   const hidden = isConcealed ? [l10n.t('Secrets and binary values were not searched, because they are hidden.')] : [];
   const items = [...unsearchedSentences(unsearched), ...hidden].map(text => [text]);
   const isPartial = items.length > 0 || source.gap !== undefined;
@@ -222,11 +228,7 @@ function searchView({ source, in: place, matches, unsearched, isConcealed, unkno
           : isPartial
             ? l10n.t('Nothing was found, but not everything was searched')
             : l10n.t('Nothing was found'),
-      detail: unknownNamespace
-        ? `${l10n.t('There is no namespace {0}', nameText(unknownNamespace))}.`
-        : place === 'fields' && matches.total === 0
-          ? fieldHint()
-          : '',
+      detail: hint ?? (place === 'fields' && matches.total === 0 ? fieldHint() : ''),
     },
     sections: [
       ...(items.length > 0 ? [{ title: l10n.t('Not Searched'), items }] : []),

@@ -9,8 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId } from '../../../src/manifest/ids';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { assertIncludes, assertSome, eventually } from '../../support/eventually';
-import { acceptUntilEnd } from '../connections/quickInput';
-import { chooseAction, reportAfter, showComparison } from '../shownParts';
+import { chooseAction, reportAfter, reportAfterFilter, showComparison } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, valueText } from '../testCluster';
 import { connectSoon, setConnections, untilConnected } from '../testConnections';
 
@@ -100,21 +99,6 @@ describe('several selected rows', function () {
     return keyValues.map(({ key: name }) => Buffer.from(name).toString());
   };
 
-  const filter = async (value: string) => {
-    const { createQuickPick } = vscode.window;
-    const created = new Promise<vscode.QuickPick<vscode.QuickPickItem>>(resolve => {
-      const create = () => {
-        const pick = createQuickPick();
-        resolve(pick);
-        return pick;
-      };
-      Object.assign(vscode.window, { createQuickPick: create });
-    });
-    const filtered = reportAfter('Filter…');
-    (await created).value = value;
-    Object.assign(vscode.window, { createQuickPick });
-    await acceptUntilEnd(filtered);
-  };
   const compareWithOther = async () => {
     choosing(/^Other$/);
     Object.assign(vscode.window, { showInputBox: async () => '' });
@@ -259,7 +243,7 @@ describe('several selected rows', function () {
       assert.deepEqual(await exported(), ['one', 'two']);
       await compareWithOther();
       await rm(file);
-      await filter('two');
+      await reportAfterFilter('two');
       await chooseAction('More…', 'Export as YAML for kubectl apply…');
       await eventually('the export', async () => assert.deepEqual(await exported().catch(() => []), ['two']));
     } finally {
@@ -269,7 +253,7 @@ describe('several selected rows', function () {
 
   it('of a comparison are copied to the other side', async function () {
     await compareWithOther();
-    await filter('/b/');
+    await reportAfterFilter('/b/');
     await answering(this, ['Copy'], () => reportAfter('Copy to Other…'));
     assert.deepEqual(await names(other), ['/b/1', '/b/2']);
     await other.put(bytesFromText('/c'), bytesFromText('1'));
@@ -298,7 +282,7 @@ describe('several selected rows', function () {
     choosing(/^Writable at a Revision/);
     Object.assign(vscode.window, { showInputBox: async () => typed.shift() ?? '/' });
     await showComparison({ connectionId: 'writable' });
-    await filter('/b/');
+    await reportAfterFilter('/b/');
     await answering(this, ['Restore 2 Keys'], () => reportAfter('Restore These Keys…'));
     assert.deepEqual(await names(), ['/b/1', '/b/2']);
   });

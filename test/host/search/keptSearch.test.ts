@@ -6,6 +6,7 @@ import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { putTogether } from '../../support/putTogether';
 import { quickPickOf } from '../connections/quickInput';
+import { reportAfterFilter } from '../shownParts';
 import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 
 describe('the keys that a search has kept', function () {
@@ -84,7 +85,9 @@ describe('the keys that a search has kept', function () {
   });
 
   it('are replaced by the reason if the text cannot match', async function () {
+    await cluster.put('/registry/services/specs/shop/web', '{}');
     for (const [query, reason] of [
+      ['deploymnets', 'Did you mean deployments?'],
       ['po -l app=web', "Of kubectl's options, only -n and -A work here."],
       ['deploy/web -n shpo', 'The namespace shpo does not exist. Check its spelling.'],
     ]) {
@@ -92,6 +95,31 @@ describe('the keys that a search has kept', function () {
       await eventually('the reason', () => assert.deepEqual(labelsOf(search), [reason]));
       search.hide();
     }
+  });
+
+  it('include custom resources by their short name, also on the page Deleted', async function () {
+    const spec = { scope: 'Namespaced', names: { kind: 'Widget', shortNames: ['wdg'] } };
+    const definition = { apiVersion: 'apiextensions.k8s.io/v1', kind: 'CustomResourceDefinition', spec };
+    const widgets = '/registry/example.com/widgets/shop';
+    await cluster.put(
+      '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com',
+      JSON.stringify(definition),
+    );
+    await Promise.all(
+      [`${widgets}/here`, `${widgets}/gone`, '/registry/services/specs/shop/old'].map(key => cluster.put(key, '{}')),
+    );
+    await cluster.store.deletePrefix(bytesFromText(`${widgets}/gone`));
+    await cluster.store.deletePrefix(bytesFromText('/registry/services/specs/shop/old'));
+    const search = await quickPickOf(this, commands.searchKeys, { connectionId: 'writable', query: 'wdg -n shop' });
+    await eventually('the object', () => assert.match(labelsOf(search).join(), /here/));
+    search.hide();
+
+    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
+    const found = JSON.stringify(await reportAfterFilter('wdg -n shop'));
+    assert.deepEqual([/gone/.test(found), /shop\/old/.test(found)], [true, false]);
+    const { verdict } = await reportAfterFilter('/registry/services/shop/old');
+    assert.match(verdict.detail ?? '', /^Did you mean \/registry\/services\/specs\/shop\/old\?/);
+    await closeEditors();
   });
 
   it('can be gone when they are opened, which offers their history', async () => {

@@ -118,7 +118,7 @@ export async function readStory(
     sinceTime,
     isUnfolded: all,
     unknownNamespace:
-      namespace && story.lines.length + story.harms.length === 0 && (await lacksNamespace(source.reader, namespace))
+      namespace && story.lines.length + story.harms.length === 0 && (await lacksNamespace(source, namespace))
         ? namespace
         : undefined,
     hasAuditLog: auditLog !== undefined,

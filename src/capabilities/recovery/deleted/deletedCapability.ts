@@ -48,7 +48,6 @@ export interface DeletedKeys {
   readonly keys: Listed<Deleted>;
   /** The first revision that was searched. */
   readonly since: bigint;
-  readonly isComplete: boolean;
   /** When the first and the last of the listed keys were deleted. */
   readonly time?: TimeSpan | undefined;
   /** The number of omitted Events, Leases, and keys that had a lease. */
@@ -85,9 +84,9 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
         all.push({ key, revision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });
       }
     }
-    const text = `${input.text ?? ''}${input.namespace ? ` -n ${input.namespace}` : ''}`;
-    const reason = all.length + expired === 0 && (await noMatchReason(source.reader, text));
-    context.completeness?.omit(...(reason ? [reason] : []));
+    const reason = all.length + expired === 0 && (await noMatchReason(source, input.text ?? '', { ...input, signal }));
+    const gap = !searched.isComplete && l10n.t('There can be more: not all deletions were read.');
+    context.completeness?.omit(...[reason, gap].flatMap(each => each || []));
     const keys = await pageOf(
       all.sort((a, b) => Number(a.revision - b.revision)),
       input,
@@ -98,7 +97,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
         each => each && timeOfRevision(source.reader, each.revision + 1n, { signal, isExact: true }),
       ),
     );
-    const { since, revision, isComplete } = searched;
+    const { since, revision } = searched;
     const time = first && last && { ...last, from: first.from };
     const users = await usersOf(
       keys.items.map(({ key }) => ({ key, action: 'deleted', to: time?.to })),
@@ -115,7 +114,6 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
       source: sourceFacts(source, revision),
       keys: { ...keys, items: keys.items.map((each, index) => ({ ...each, user: users[index] })) },
       since,
-      isComplete,
       time,
       expired,
       remnants: all.filter(({ isRemnant }) => isRemnant).length,
@@ -132,7 +130,7 @@ export function missingValueHint(): string {
   );
 }
 
-function deletedReport({ source, keys, since, isComplete, time, expired, remnants, before }: DeletedKeys): ReportView {
+function deletedReport({ source, keys, since, time, expired, remnants, before }: DeletedKeys): ReportView {
   const names = { keys: keysText(keys.total - remnants), revision: numberText(since) };
   return {
     ...sourceHeader(source),
@@ -141,7 +139,6 @@ function deletedReport({ source, keys, since, isComplete, time, expired, remnant
       level: 'information',
       sentence: l10n.t('Deleted since revision {revision}: {keys}', names),
       detail: [
-        ...(isComplete ? [] : [l10n.t('There can be more: not all deletions were read.')]),
         ...(remnants > 0
           ? [
               l10n.t(

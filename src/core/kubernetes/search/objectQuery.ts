@@ -14,7 +14,7 @@ const shortNames = new Map(
     .map(row => row.split('=') as [string, string]),
 );
 
-const builtIn = new Set([
+export const builtInResources: ReadonlySet<string> = new Set([
   ...[...knownResources].map(([directory, { resource = directory }]) => resource),
   ...shortNames.values(),
 ]);
@@ -79,7 +79,7 @@ function readingOf(words: readonly string[], index: number): KindReading {
       kinds.some(
         ({ resources, group }) => resources.includes(object.resource) && (object.group ?? '').startsWith(group),
       ),
-    isBuiltIn: kinds.some(({ resources }) => resources.some(resource => builtIn.has(resource))),
+    isBuiltIn: kinds.some(({ resources }) => resources.some(resource => builtInResources.has(resource))),
     otherWords: [...words.filter((_, at) => at !== index), ...(name.length > 0 ? [name.join('/')] : [])],
   };
 }

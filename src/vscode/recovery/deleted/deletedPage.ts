@@ -17,7 +17,9 @@ import {
   type SearchedSource,
 } from '../../../capabilities/recovery';
 import { areSameClusters } from '../../../capabilities/sameCluster';
+import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { noMatchReason } from '../../../capabilities/search/noMatchReason';
+import { withFullType } from '../../../capabilities/search/resolveName';
 import { type Source, withHeldStates } from '../../../capabilities/source';
 import { isOfKine } from '../../../capabilities/sourceFacts';
 import { emptyBytes, startsWithBytes } from '../../../core/base/bytes';
@@ -166,12 +168,8 @@ async function clusterOfFile({ all }: Connections, file: Source): Promise<Source
 const knownTimes = new WeakMap<HeldStates, Map<string, TimeSpan | undefined>>();
 let editions = 0;
 
-async function select(
-  { connections }: Services,
-  found: Found,
-  selection: Selection,
-  signal?: AbortSignal,
-): Promise<Page> {
+async function select(services: Services, found: Found, selection: Selection, signal?: AbortSignal): Promise<Page> {
+  const { connections } = services;
   const { etcdPrefixes, held } = found;
   const { prefix, only, openedIn, hasRoutine } = selection;
   const { text = '', matches = () => true } = selection.filter ?? {};
@@ -196,14 +194,18 @@ async function select(
     }
     rows.push({ ...row, time: times.get(id) });
   }
-  const reader =
-    text !== '' && matching.length === 0 ? connections.find(found.connectionId)?.source?.reader : undefined;
+  const source = text !== '' && matching.length === 0 ? connections.find(found.connectionId)?.source : undefined;
+  const full = source ? await withFullType(source, text, { signal }) : text;
+  if (full !== text) {
+    const filter = { text: full, matches: keyQuery(full, etcdPrefixes).matches };
+    return select(services, found, { ...selection, filter }, signal);
+  }
   return {
     ...{ ...found, selection, rows, edition: ++editions, isPartlyHeld: held.isFull },
     filter: [keyText(prefix), only?.name, text].filter(Boolean).join(' · '),
     routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
-    reason: reader && (await noMatchReason(reader, text)),
-    existing: reader && (await findExisting(reader, text, { signal })),
+    reason: source && (await noMatchReason(source, text, { signal })),
+    existing: source && (await findExisting(source.reader, text, { signal })),
   };
 }
 

@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { noMatchReason } from '../../../capabilities/search/noMatchReason';
 import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/rankedKeys';
-import { resolveName } from '../../../capabilities/search/resolveName';
+import { resolveName, withFullType } from '../../../capabilities/search/resolveName';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { DisposableStore } from '../../../core/base/disposable';
@@ -277,6 +277,10 @@ class KeyPicker {
     const among = this.question.among?.filter(key => matches(key));
     if (among) {
       yield { keys: among.slice(0, maxRankedKeys), last: lastItem(among, among.length > maxRankedKeys) };
+      if (among.length === 0) {
+        await sleep(typingPause, undefined, { signal });
+        yield* this.afterNoMatch(text, {}, signal);
+      }
       return;
     }
     if (this.question.tasksFor && !this.found) {
@@ -327,9 +331,25 @@ class KeyPicker {
       }
     }
     const { keys, hasMore } = found;
-    const reason = keys.length === 0 && (await noMatchReason(reader, text));
-    const last = reason ? informationItem(reason) : lastItem(keys, hasMore);
-    yield { completions, keys, last, readAt: oldest < startedAt ? oldest : undefined };
+    const result = {
+      completions,
+      keys,
+      last: lastItem(keys, hasMore),
+      readAt: oldest < startedAt ? oldest : undefined,
+    };
+    yield* keys.length === 0 ? this.afterNoMatch(text, result, signal) : [result];
+  }
+
+  /** Tries the text as the short name of a custom type. That reads all definitions, so it is not done for each letter. */
+  private async *afterNoMatch(text: string, found: Found, signal: AbortSignal): AsyncGenerator<Found> {
+    const source = await this.currentKeyspace();
+    const full = await withFullType(source, text, { signal });
+    if (full !== text) {
+      yield* this.find(full, signal);
+      return;
+    }
+    const reason = await noMatchReason(source, text, { signal });
+    yield { ...found, last: reason ? informationItem(reason) : lastItem([], false) };
   }
 
   private async currentKeyspace(): Promise<Source> {
