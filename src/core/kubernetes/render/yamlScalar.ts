@@ -25,8 +25,8 @@ const timestamp = /^\d{4}-\d{1,2}-\d{1,2}(?:[Tt ]\d{1,2}:\d{1,2}:\d{1,2}(?:\.\d*
 const sexagesimal = /^[-+]?\d[\d_]*(?::[0-5]?\d)+(?:\.[\d_]*)?$/;
 /** What a string without quotes cannot begin with, end with or contain. */
 const notPlain = /^[#,[\]{}&*!|>'"%@`]|^[-?:](?:\s|$)|:(?:\s|$)|\s#|^---|^\.\.\.|^\s|\s$/;
-/** Line breaks other than the line feed, control characters, lone surrogates, the byte order mark. */
-const needsEscapes = /[^\P{Cc}\t\n]|[\p{Cs}\p{Zl}\p{Zp}\ufeff\ufffe\uffff]/u;
+/** Line breaks other than the line feed, control characters, lone surrogates, the byte order mark, and what reorders the text after it. */
+const needsEscapes = /[^\P{Cc}\t\n]|[\p{Cs}\p{Zl}\p{Zp}\ufeff\ufffe\uffff\u202a-\u202e\u2066-\u2069]/u;
 
 /** Returns a string on one line. Also used for keys. */
 export function yamlText(text: string): string {
@@ -104,5 +104,5 @@ function escapeOf(character: string): string {
 
 /** Returns a string in double quotes, the only style that can represent every string. */
 export function doubleQuoted(text: string): string {
-  return `"${text.replace(/["\\\p{Cc}\p{Cs}\p{Zl}\p{Zp}\ufeff\ufffe\uffff]/gu, escapeOf)}"`;
+  return `"${text.replace(/["\\\p{Cc}\p{Cs}\p{Zl}\p{Zp}\ufeff\ufffe\uffff\u202a-\u202e\u2066-\u2069]/gu, escapeOf)}"`;
 }

@@ -131,6 +131,10 @@ const texts = [
 ];
 
 describe('kubernetes: writing YAML and JSON', () => {
+  it('escapes what changes the writing direction', () => {
+    assert.equal(writeYaml({ a: 'x\u202ey', b: 'x\n\u2066y' }), 'a: "x\\u202ey"\nb: "x\\n\\u2066y"\n');
+  });
+
   it('writes any text so that it reads back as that text, under both versions of YAML', () => {
     for (const text of texts) {
       for (const value of [text, { key: text }, [text], { key: [text, { key: text }] }, [[text]]] as JsonValue[]) {
