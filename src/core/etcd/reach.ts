@@ -150,6 +150,9 @@ function tcpProblem(endpoint: Target, error: NodeJS.ErrnoException | undefined):
   switch (error?.code) {
     case 'ECONNREFUSED':
       return new EtcdscopeError('connection.refused', facts, { cause: error });
+    // The system had accepted the connection for a process that has ended since, so the network is not at fault.
+    case 'ECONNRESET':
+      return new EtcdscopeError('connection.lost', { ...facts, stage: 'dial' }, { cause: error });
     case 'ENOTFOUND':
     case 'EAI_AGAIN':
     case 'EAI_FAIL':

@@ -37,7 +37,7 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
   }
   const key = shortened(String(facts.key ?? ''));
   if (facts.isPrefix === true) {
-    return l10n.t("'{0}' is no key, but a prefix. To see its keys, run {1}.", key, 'etcdscope list PREFIX');
+    return l10n.t("'{0}' is a prefix, not a key. To see its keys, run {1}.", key, 'etcdscope list PREFIX');
   }
   if (facts.lastRevision !== undefined) {
     return l10n.t("'{0}' was deleted. For its last value, add --at {1}.", key, String(facts.lastRevision));

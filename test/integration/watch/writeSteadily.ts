@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type EtcdStore, hasCode } from '../../../src/core';
+import type { EtcdStore } from '../../../src/core';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { isOutage } from '../../../src/core/base/errors';
 import type { Write } from './watchRecorder';
 
 /**
@@ -27,7 +28,7 @@ export function writeSteadily(store: EtcdStore, prefix: string, pauseMillisecond
       try {
         await write(index);
       } catch (error) {
-        if (!hasCode(error, 'connection.lost', 'connection.refused', 'call.timeout', 'cluster.noLeader')) {
+        if (!isOutage(error)) {
           throw error;
         }
       }

@@ -1,4 +1,4 @@
-import { hasCode } from '../../../src/core/base/errors';
+import { isOutage } from '../../../src/core/base/errors';
 import { type EtcdOptions, type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { retryWhile } from '../eventually';
 import { type RunningEtcd, type StartEtcdOptions, startEtcd } from './startEtcd';
@@ -39,7 +39,5 @@ export async function withEtcd(
 
 /** Connects to a server that has just been started. It accepts connections some time before it answers them. */
 export function openSoon(endpoint: string): Promise<EtcdStore> {
-  const isEarly = (error: unknown) =>
-    hasCode(error, 'connection.refused', 'connection.timeout', 'cluster.noLeader', 'call.timeout');
-  return retryWhile(`${endpoint} to answer`, isEarly, () => openEtcd({ endpoints: [endpoint] }));
+  return retryWhile(`${endpoint} to answer`, isOutage, () => openEtcd({ endpoints: [endpoint] }));
 }

@@ -3,7 +3,10 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type Server, type Socket } from 'node:net';
+import { hasCode } from '../../../../src/core/base/errors';
 import { openEtcd } from '../../../../src/core/etcd';
+import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
+import { reach } from '../../../../src/core/etcd/reach';
 import { freePorts, makeCertificates, type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 
 const timeouts = { connect: 400, call: 1000 };
@@ -41,6 +44,17 @@ describe('endpoints that are no etcd @anyEtcd', function () {
     await rejectsWith(openEtcd({ endpoints: [endpoint], timeouts }), 'connection.refused', {
       endpoint,
       reason: 'ECONNREFUSED',
+    });
+  });
+
+  it('the port closes while the connection waits to be accepted, as that of a killed member', async () => {
+    const server = createServer();
+    await listening(server, async port => {
+      const [target = assert.fail()] = parseEndpoints([`http://127.0.0.1:${port}`]);
+      const check = reach(target, {}, { timeoutMilliseconds: 10_000 });
+      // Node connects in the next tick, and learns the result only in the next turn of the event loop.
+      process.nextTick(() => server.close());
+      await assert.rejects(check, error => hasCode(error, 'connection.lost', 'connection.refused'));
     });
   });
 
