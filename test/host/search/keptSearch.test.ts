@@ -114,10 +114,14 @@ describe('the keys that a search has kept', function () {
     await eventually('the object', () => assert.match(labelsOf(search).join(), /here/));
     search.hide();
 
-    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
-    const found = JSON.stringify(await reportAfterFilter('wdg -n shop'));
+    const deleted = async (text: string) => {
+      await closeEditors();
+      await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
+      return reportAfterFilter(text);
+    };
+    const found = JSON.stringify(await deleted('wdg -n shop'));
     assert.deepEqual([/gone/.test(found), /shop\/old/.test(found)], [true, false]);
-    const { verdict } = await reportAfterFilter('/registry/services/shop/old');
+    const { verdict } = await deleted('/registry/services/shop/old');
     assert.match(verdict.detail ?? '', /^Did you mean \/registry\/services\/specs\/shop\/old\?/);
     await closeEditors();
   });

@@ -80,7 +80,7 @@ describe('the command line @anyEtcd', function () {
       [1, /Nothing was found/, 'search', 'no-such-name'],
       [1, /Nothing was found.*\s+Only a field that exists/, 'search', 'spec.replcas > 1', '--in=fields'],
       [1, /namespace sohp does not exist/, 'search', 'kind = Pod', '--in=fields', '-n', 'sohp'],
-      [1, /Did you mean deployments -n shop\?/, 'search', 'deploymnets', '-n', 'shop'],
+      [1, /Did you mean "deployments -n shop"/, 'search', 'deploymnets', '-n', 'shop'],
       [1, /is a prefix, not a key.+etcdscope list/, 'get', '/registry/pods'],
       [0, /^\/registry\/pods\/.+\/registry\/apiregistration/s, 'search', 'po', '-o', 'name'],
       [1, /The policy is not met/, 'audit'],

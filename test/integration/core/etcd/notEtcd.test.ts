@@ -50,7 +50,7 @@ describe('endpoints that are no etcd @anyEtcd', function () {
   it('the port closes while the connection waits to be accepted, as that of a killed member', async () => {
     const server = createServer();
     await listening(server, async port => {
-      const [target = assert.fail()] = parseEndpoints([`http://127.0.0.1:${port}`]);
+      const [target = assert.fail()] = parseEndpoints([`http://127.0.0.1:${port}`], false);
       const check = reach(target, {}, { timeoutMilliseconds: 10_000 });
       // Node connects in the next tick, and learns the result only in the next turn of the event loop.
       process.nextTick(() => server.close());
