@@ -36,8 +36,9 @@ export async function withResolvedName(
   }
   // A single word is usually part of a name.
   if (use === 'query' && typed !== '' && /[ /]/.test(text) && (input.in ?? 'keys') === 'keys') {
-    const { withFullType } = await import('./search');
-    return [{ ...input, [id]: await withFullType(source, typed, { signal: given.signal }) }, given];
+    const { meaningOfQuery } = await import('./search');
+    const { full = typed } = await meaningOfQuery(source, typed, { signal: given.signal });
+    return [{ ...input, [id]: full }, given];
   }
   if (use === 'query' || (takesNamespace && /^(\/|$)/.test(typed)) || (typed === '' && namespace === undefined)) {
     return [input, given];
@@ -64,7 +65,7 @@ export async function withResolvedName(
   }
   if (result.hidesObjects) {
     given.warn?.(l10n.t("'{0}' is taken as a key. For objects of Kubernetes, add -n or -A.", shortened(text)));
-  } else if (use === 'read' && isRequired && typed.endsWith('/')) {
+  } else if (use === 'read' && isRequired && !takesDirectory && typed.endsWith('/')) {
     given.warn?.(l10n.t("'{0}' is taken as one key, not as a prefix.", shortened(text)));
   } else if (kind !== 'typed' && scope === '' && !isRequired) {
     given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));

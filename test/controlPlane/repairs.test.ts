@@ -165,12 +165,13 @@ describe('findings and restores, with a real API server', function () {
       await run('search', 'wg', '--prefix=/registry/example.com/', '-o', 'name'),
       /mean widgets\.example\.com/,
     );
-    assert.match(await run('get', '/registry/example.com/'), /taken as one key, not as a prefix/);
+    assert.match(await run('history', '/registry/example.com/'), /taken as one key, not as a prefix/);
+    assert.match(await run('search', '--', '-n wg-tests wg'), /namespace wg-tests does not exist/);
     await Promise.all([api.delete(`${widgets}/short`), api.delete(`${services}/gone`)]);
     assert.match(await run('deleted', 'wg', '-n', 'default'), /etcdscope restore KEY\..*widgets\/default\/short/s);
     assert.match(
       await run('deleted', '/registry/services/default/gone'),
-      /Did you mean.*services\/specs\/default\/gone/,
+      /No key matches\. Did you mean.*services\/specs\/default\/gone/,
     );
   });
 

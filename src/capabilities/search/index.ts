@@ -1,4 +1,4 @@
 /** The capabilities of this subject, and what `src/vscode/search` uses of their parts. */
-export { resolveName, withFullType } from './resolveName';
+export { meaningOfQuery, resolveName } from './resolveName';
 export { searchCapability } from './searchCapability';
 export { allSearched, fieldHint, unsearchedSentences } from './unsearchedTexts';

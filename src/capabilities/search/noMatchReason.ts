@@ -5,22 +5,26 @@ import { nameText } from '../../report/messageText';
 import { lacksNamespace } from '../knownRegistries';
 import type { Source } from '../source';
 import { type QueryScope, scopedText } from './keyQuery';
-import { queryMeantBy } from './resolveName';
+import { meaningOfQuery } from './resolveName';
 
-/** Returns why a text for `keyQuery` cannot match what the user means, so that an empty list is no all-clear. */
+/**
+ * Returns why a text for `keyQuery` cannot match what the user means, so that an empty list is no all-clear.
+ * @returns with `full`, the same search in a spelling that can match. A caller may search for that once instead.
+ */
 export async function noMatchReason(
   source: Source,
   typed: string,
   options: CallOptions & QueryScope,
-): Promise<string | undefined> {
+): Promise<{ readonly reason?: string | undefined; readonly full?: string | undefined }> {
   const text = scopedText(typed, options);
   const { typedWords, namespace, readings } = parseObjectQuery(text);
   if (readings[0]?.isBuiltIn && typedWords.some(word => /^(-l|--[a-z])/.test(word))) {
-    return l10n.t("Of kubectl's options, only -n and -A work here.");
+    return { reason: l10n.t("Of kubectl's options, only -n and -A work here.") };
   }
+  const { full, meant = full } = await meaningOfQuery(source, text, { signal: options.signal });
+  // A deleted namespace still has objects on the page Deleted, so `full` is worth a search.
   if (namespace !== undefined && (await lacksNamespace(source, namespace))) {
-    return l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(namespace));
+    return { reason: l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(namespace)), full };
   }
-  const meant = await queryMeantBy(source, text, { signal: options.signal });
-  return meant && l10n.t('Did you mean {0}?', nameText(meant));
+  return { reason: meant && l10n.t('Did you mean {0}?', nameText(meant)), full };
 }

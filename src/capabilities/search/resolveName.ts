@@ -5,6 +5,7 @@ import type { Deletion } from '../../core/keyspace/history/deletedKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { nearestName } from '../../core/kubernetes/encode/nearestName';
+import { pluralOf } from '../../core/kubernetes/references/objectKinds';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { describeRegistryKey, partsOf, registryOfKey } from '../../core/kubernetes/registryPath';
 import { builtInResources, type ObjectQuery, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
@@ -107,35 +108,34 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   return { kind: 'object', key: onlyOf(keys, text) };
 }
 
-/**
- * Returns the text of a search of keys, with the full name of a custom type in place of its short name, which no key contains.
- * @throws what the source throws.
- */
-export async function withFullType(source: Source, text: string, options: CallOptions): Promise<string> {
-  const query = parseObjectQuery(text);
-  const [path, [reading]] = [objectPathOf(query), query.readings];
-  if (!path || reading?.isBuiltIn) {
-    return text;
-  }
-  const [directory] = await new Lookup([source], options).directoriesOf(path.type);
-  const type = directory && describeRegistryKey(keyFromInput(`${directory.path}name`), source.etcdPrefixes);
-  return type && !reading?.isKindOf(type) ? text.replace(path.type, `${type.resource}.${type.group}`) : text;
+/** What the text of a search of keys stands for. */
+interface QueryMeaning {
+  /** The text with the full name of a custom type in place of its short name, which no key contains. */
+  readonly full?: string | undefined;
+  /** A guess: the text with the path that Kubernetes uses, or with the proper spelling of a type. */
+  readonly meant?: string | undefined;
 }
 
-/** Returns what a search that has found nothing probably meant: the path that Kubernetes uses, or the type in its proper spelling. */
-export async function queryMeantBy(source: Source, text: string, options: CallOptions): Promise<string | undefined> {
+/**
+ * Returns the other spellings of a search. This can read all definitions of custom resources.
+ * @throws what the source throws.
+ */
+export async function meaningOfQuery(source: Source, text: string, options: CallOptions): Promise<QueryMeaning> {
   const lookup = new Lookup([source], options);
   const query = parseObjectQuery(text);
-  const { type } = objectPathOf(query) ?? {};
-  if (type === undefined || query.readings[0]?.isBuiltIn) {
-    return /^\/[\w./-]+$/.test(text) ? await keyMeantBy(text, lookup) : undefined;
+  const [type, [reading]] = [objectPathOf(query)?.type, query.readings];
+  if (type === undefined || reading?.isBuiltIn) {
+    return { meant: /^\/[\w./-]+$/.test(text) ? await keyMeantBy(text, lookup) : undefined };
   }
-  const full = await withFullType(source, text, options);
-  // A short word is close to too many types.
-  const near = type.length > 5 ? nearestName(type, [...builtInResources]) : undefined;
-  const isTypo =
-    near && (await lookup.directoriesOf(type)).length === 0 && (await lookup.directoriesOf(near)).length > 0;
-  return full !== text ? full : isTypo ? text.replace(type, near) : undefined;
+  const withType = (other: string) => text.slice(0, query.start) + other + text.slice(query.start + type.length);
+  const [directory] = await lookup.directoriesOf(type);
+  if (directory) {
+    const found = describeRegistryKey(keyFromInput(`${directory.path}name`), source.etcdPrefixes);
+    return found && !reading?.isKindOf(found) ? { full: withType(`${found.resource}.${found.group}`) } : {};
+  }
+  // Two edits turn ordinary words into types, such as "models" into "nodes".
+  const [near] = [type, pluralOf(type)].flatMap(each => nearestName(each, [...builtInResources], 1) ?? []);
+  return near && type.length > 5 && (await lookup.directoriesOf(near)).length > 0 ? { meant: withType(near) } : {};
 }
 
 /** Returns why a name does not say for certain what to write. */

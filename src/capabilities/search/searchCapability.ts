@@ -163,8 +163,8 @@ function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader
   };
 }
 
-function hintOf(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
-  return noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', { ...input, signal });
+async function hintOf(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
+  return (await noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', { ...input, signal })).reason;
 }
 
 export const searchCapability: Capability<'keyspace', Input, Search> = {

@@ -54,6 +54,8 @@ export interface DeletedKeys {
   readonly expired: number;
   /** The number of all keys with `isRemnant`. */
   readonly remnants: number;
+  /** Why the text cannot match what the user means. */
+  readonly hint?: string | undefined;
   /** The last revision before the first of the listed keys was deleted or marked for deletion, and the files to rebuild it from. */
   readonly before?: { readonly revision: bigint; readonly files: readonly string[] } | undefined;
 }
@@ -84,9 +86,11 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
         all.push({ key, revision: leftRevision, isEstimate: isLikely, hasValue: !isValueMissing, isRemnant });
       }
     }
-    const reason = all.length + expired === 0 && (await noMatchReason(source, input.text ?? '', { ...input, signal }));
-    const gap = !searched.isComplete && l10n.t('There can be more: not all deletions were read.');
-    context.completeness?.omit(...[reason, gap].flatMap(each => each || []));
+    const { reason: hint } =
+      all.length + expired === 0 ? await noMatchReason(source, input.text ?? '', { ...input, signal }) : {};
+    if (!searched.isComplete) {
+      context.completeness?.omit(l10n.t('There can be more: not all deletions were read.'));
+    }
     const keys = await pageOf(
       all.sort((a, b) => Number(a.revision - b.revision)),
       input,
@@ -116,10 +120,12 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
       since,
       time,
       expired,
+      hint,
       remnants: all.filter(({ isRemnant }) => isRemnant).length,
     };
   },
   report: deletedReport,
+  fails: ({ hint }) => hint !== undefined,
   formats: [{ ending: 'json', description: l10n.t('the keys, with their last revisions'), write: jsonText }],
 };
 
@@ -130,14 +136,16 @@ export function missingValueHint(): string {
   );
 }
 
-function deletedReport({ source, keys, since, time, expired, remnants, before }: DeletedKeys): ReportView {
+function deletedReport({ source, keys, since, time, expired, remnants, hint, before }: DeletedKeys): ReportView {
   const names = { keys: keysText(keys.total - remnants), revision: numberText(since) };
   return {
     ...sourceHeader(source),
     title: l10n.t('Deleted'),
     verdict: {
-      level: 'information',
-      sentence: l10n.t('Deleted since revision {revision}: {keys}', names),
+      level: hint ? 'warning' : 'information',
+      sentence: hint
+        ? `${l10n.t('No key matches')}. ${hint}`
+        : l10n.t('Deleted since revision {revision}: {keys}', names),
       detail: [
         ...(remnants > 0
           ? [

@@ -2,8 +2,8 @@
 const maxEdits = 3;
 
 /** Returns the candidate with the fewest edits, or undefined if none is close. Ignores case. */
-export function nearestName(name: string, candidates: readonly string[]): string | undefined {
-  const most = Math.min(maxEdits, Math.ceil(name.length / 3));
+export function nearestName(name: string, candidates: readonly string[], edits = maxEdits): string | undefined {
+  const most = Math.min(edits, Math.ceil(name.length / 3));
   let nearest: string | undefined;
   let fewest = most + 1;
   for (const candidate of candidates) {

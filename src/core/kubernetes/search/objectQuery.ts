@@ -34,6 +34,8 @@ export interface ObjectQuery {
   readonly words: readonly string[];
   /** The same words as they were typed. The names of roles can have capital letters. */
   readonly typedWords: readonly string[];
+  /** The offset of the first word in the text. */
+  readonly start: number;
   readonly namespace: string | undefined;
   /** True if there was a command or an option, so that the text is certainly meant for kubectl. */
   readonly hasSyntax: boolean;
@@ -44,12 +46,13 @@ export interface ObjectQuery {
 const maxKindWords = 8;
 
 export function parseObjectQuery(text: string): ObjectQuery {
-  const all = text.split(' ').filter(token => token !== '');
-  const isCommand = /^(kubectl|k|oc)$/.test(all[0] ?? '') && /^(get|describe|edit|delete)$/.test(all[1] ?? '');
-  const tokens = all.slice(isCommand ? 2 : 0);
+  const matches = [...text.matchAll(/[^ ]+/g)];
+  const tokens = matches.map(([token]) => token);
+  const isCommand = /^(kubectl|k|oc)$/.test(tokens[0] ?? '') && /^(get|describe|edit|delete)$/.test(tokens[1] ?? '');
   const typedWords: string[] = [];
+  let start: number | undefined;
   let namespace: string | undefined;
-  for (let at = 0; at < tokens.length; at++) {
+  for (let at = isCommand ? 2 : 0; at < tokens.length; at++) {
     const token = tokens[at] as string;
     const [, option, attached] = /^(-n|--namespace|-o|--output)(?:=(.+))?$/.exec(token) ?? [];
     const value = option && (attached ?? tokens[++at]);
@@ -57,11 +60,12 @@ export function parseObjectQuery(text: string): ObjectQuery {
       namespace = option.includes('-n') ? value.toLowerCase() : namespace;
     } else if (token !== '-A' && token !== '--all-namespaces') {
       typedWords.push(token);
+      start ??= matches[at]?.index;
     }
   }
   const words = typedWords.map(word => word.toLowerCase());
   const readings = words.slice(0, maxKindWords).map((_, index) => readingOf(words, index));
-  return { words, typedWords, namespace, hasSyntax: words.length < all.length, readings };
+  return { words, typedWords, start: start ?? 0, namespace, hasSyntax: words.length < tokens.length, readings };
 }
 
 /** Reads one word as `kind`, `kind.group` or `kind,kind`, each optionally followed by `/name`. */

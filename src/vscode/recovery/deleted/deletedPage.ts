@@ -19,7 +19,6 @@ import {
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { noMatchReason } from '../../../capabilities/search/noMatchReason';
-import { withFullType } from '../../../capabilities/search/resolveName';
 import { type Source, withHeldStates } from '../../../capabilities/source';
 import { isOfKine } from '../../../capabilities/sourceFacts';
 import { emptyBytes, startsWithBytes } from '../../../core/base/bytes';
@@ -168,7 +167,13 @@ async function clusterOfFile({ all }: Connections, file: Source): Promise<Source
 const knownTimes = new WeakMap<HeldStates, Map<string, TimeSpan | undefined>>();
 let editions = 0;
 
-async function select(services: Services, found: Found, selection: Selection, signal?: AbortSignal): Promise<Page> {
+async function select(
+  services: Services,
+  found: Found,
+  selection: Selection,
+  signal?: AbortSignal,
+  isFull = false,
+): Promise<Page> {
   const { connections } = services;
   const { etcdPrefixes, held } = found;
   const { prefix, only, openedIn, hasRoutine } = selection;
@@ -195,16 +200,16 @@ async function select(services: Services, found: Found, selection: Selection, si
     rows.push({ ...row, time: times.get(id) });
   }
   const source = text !== '' && matching.length === 0 ? connections.find(found.connectionId)?.source : undefined;
-  const full = source ? await withFullType(source, text, { signal }) : text;
-  if (full !== text) {
+  const { full, reason } = source ? await noMatchReason(source, text, { signal }) : {};
+  if (full && !isFull) {
     const filter = { text: full, matches: keyQuery(full, etcdPrefixes).matches };
-    return select(services, found, { ...selection, filter }, signal);
+    return select(services, found, { ...selection, filter }, signal, true);
   }
   return {
     ...{ ...found, selection, rows, edition: ++editions, isPartlyHeld: held.isFull },
     filter: [keyText(prefix), only?.name, text].filter(Boolean).join(' · '),
     routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
-    reason: source && (await noMatchReason(source, text, { signal })),
+    reason,
     existing: source && (await findExisting(source.reader, text, { signal })),
   };
 }

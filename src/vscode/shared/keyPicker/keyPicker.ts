@@ -4,7 +4,7 @@ import * as vscode from 'vscode';
 import { keyQuery } from '../../../capabilities/search/keyQuery';
 import { noMatchReason } from '../../../capabilities/search/noMatchReason';
 import { maxRankedKeys, RankedKeys } from '../../../capabilities/search/rankedKeys';
-import { resolveName, withFullType } from '../../../capabilities/search/resolveName';
+import { resolveName } from '../../../capabilities/search/resolveName';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes';
 import { DisposableStore } from '../../../core/base/disposable';
@@ -266,7 +266,7 @@ class KeyPicker {
   }
 
   /** Yields better and better results. */
-  private async *find(text: string, signal: AbortSignal): AsyncGenerator<Found> {
+  private async *find(text: string, signal: AbortSignal, isFull = false): AsyncGenerator<Found> {
     const problem = prefixProblem(text);
     const completes = this.prefix.length === 0 && !(text === '' && this.question.tasksFor);
     if (problem || (text === '' && !completes)) {
@@ -279,7 +279,7 @@ class KeyPicker {
       yield { keys: among.slice(0, maxRankedKeys), last: lastItem(among, among.length > maxRankedKeys) };
       if (among.length === 0) {
         await sleep(typingPause, undefined, { signal });
-        yield* this.afterNoMatch(text, {}, signal);
+        yield* this.afterNoMatch(text, {}, signal, isFull);
       }
       return;
     }
@@ -337,18 +337,16 @@ class KeyPicker {
       last: lastItem(keys, hasMore),
       readAt: oldest < startedAt ? oldest : undefined,
     };
-    yield* keys.length === 0 ? this.afterNoMatch(text, result, signal) : [result];
+    yield* keys.length === 0 ? this.afterNoMatch(text, result, signal, isFull) : [result];
   }
 
   /** Tries the text as the short name of a custom type. That reads all definitions, so it is not done for each letter. */
-  private async *afterNoMatch(text: string, found: Found, signal: AbortSignal): AsyncGenerator<Found> {
-    const source = await this.currentKeyspace();
-    const full = await withFullType(source, text, { signal });
-    if (full !== text) {
-      yield* this.find(full, signal);
+  private async *afterNoMatch(text: string, found: Found, signal: AbortSignal, isFull: boolean): AsyncGenerator<Found> {
+    const { full, reason } = await noMatchReason(await this.currentKeyspace(), text, { signal });
+    if (full && !isFull) {
+      yield* this.find(full, signal, true);
       return;
     }
-    const reason = await noMatchReason(source, text, { signal });
     yield { ...found, last: reason ? informationItem(reason) : lastItem([], false) };
   }
 
