@@ -22,7 +22,7 @@ import { heldText, takenOverText, takeOver } from '../../keys/runningProcesses';
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
 import type { RestorationOutcome } from './keysRestoration';
-import { terminatingNamespaceText } from './restoreCheckTexts';
+import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { likelyText, remnantText, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import {
@@ -86,7 +86,7 @@ export async function keyRestoration(
   const expectedModRevision = current?.modRevision ?? 0n;
   const plan = await planRestoration(from, store, [{ key, revision: leftRevision, expectedModRevision }]);
   if (plan.hasEndingNamespace && !current) {
-    return refusedChange(l10n.t('Nothing was written.'), terminatingNamespaceText());
+    return terminatingNamespaceRefusal();
   }
   const obstacles = await findObstacles(from, to, plan);
   const adapted = await valueToWrite(from.codec, former, {

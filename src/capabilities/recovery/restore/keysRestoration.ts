@@ -41,7 +41,7 @@ import type { Source } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
 import { isHeld, type KeyRestorePlan, leftOutTexts, lostTexts, planOf, planWithout } from './keyRestorePlan';
-import { terminatingNamespaceText } from './restoreCheckTexts';
+import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { likelyText, remnantText } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import {
@@ -115,7 +115,7 @@ export async function keysRestoration(
   const override = plan.held.length > 0 ? takeOver(planAll) : undefined;
   if (plan.deleted.length + plan.changed.length === 0) {
     if (found.hasEndingNamespace) {
-      return refusedChange(l10n.t('Nothing was written.'), terminatingNamespaceText());
+      return terminatingNamespaceRefusal();
     }
     const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
     const gaps = [...notes, ...(await corruptionLines(source))];

@@ -29,7 +29,7 @@ import { definitionContent } from './definitionContent';
 import { fieldRestoration, revisionChoice } from './editedKey';
 import { keyRestoration, readFormerState } from './keyRestoration';
 import { type KeysRestoration, keysRestoration, limitedText, unlistedText } from './keysRestoration';
-import { terminatingNamespaceText } from './restoreCheckTexts';
+import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { adoptPrefixes, corruptionLines, sidesOf } from './restoreSource';
 
 const input = inputOf({
@@ -116,7 +116,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     // A state has the namespace from before the request, and overwrites it.
     const existing = namespace && !isState ? await readKey(cluster.store, key) : undefined;
     if (existing && linksOf(existing.value).isTerminating) {
-      return refusedChange(l10n.t('Nothing was written.'), terminatingNamespaceText());
+      return terminatingNamespaceRefusal();
     }
     const notes = [
       unlistedText((compared?.unlisted ?? 0) + total - found.length),

@@ -5,6 +5,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { RestorationCheck, RestoredFinding } from '../../../core/writes/restoration/checkRestored';
 import { quoted } from '../../../report/keyInput';
 import { firstTexts, nameText, numberText } from '../../../report/messageText';
+import { type ClusterChange, refusedChange } from '../../clusterChange';
 
 /** Maximum number of keys that each part of the list names. */
 const maxListed = 5000;
@@ -160,6 +161,10 @@ function findingLine({ key, owner, volume }: RestoredFinding): string {
   return notes.length > 0 ? `${keyText(key)}  (${notes.join(', ')})` : keyText(key);
 }
 
-export function terminatingNamespaceText(): string {
+export function terminatingNamespaceRefusal(): ClusterChange<never> {
+  return refusedChange(l10n.t('Nothing was written.'), terminatingNamespaceText());
+}
+
+function terminatingNamespaceText(): string {
   return l10n.t('The namespace is being deleted. Wait until it is gone, then restore the keys again.');
 }
