@@ -66,12 +66,16 @@ export const memberCauseTexts = {
       l10n.t('{0} cannot start: its data directory is empty, but the cluster knows it as a member with data', names),
     () => l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.'),
   ),
-  'raft-log-lost': words => ({
-    ...replaced(names => l10n.t('{0} has lost a part of its write-ahead log, or all of it', names))(words),
-    ...(words.members.some(({ files }) => files.some(({ directory }) => directory?.problem === 'logMissing')) && {
-      meaning: l10n.t('Check first whether it runs with --wal-dir. Then its log is in that folder, and is not lost.'),
-    }),
-  }),
+  'raft-log-lost': words =>
+    (words.members.some(({ files }) => files.some(({ directory }) => directory?.problem === 'logMissing'))
+      ? replaced(
+          names => l10n.t('The data directory of {0} has no write-ahead log', names),
+          () =>
+            l10n.t(
+              'Check first whether it runs with --wal-dir. Then its log is in that folder, and nothing below is needed.',
+            ),
+        )
+      : replaced(names => l10n.t('{0} has lost a part of its write-ahead log, or all of it', names)))(words),
   'db-damaged': replaced(names => l10n.t('The database file of {0} is corrupted', names)),
   'wal-damaged': replaced(names => l10n.t('The write-ahead log or a snap file of {0} is corrupted or missing', names)),
   'db-not-recoverable': words => ({

@@ -150,7 +150,7 @@ function tcpProblem(endpoint: Target, error: NodeJS.ErrnoException | undefined):
   switch (error?.code) {
     case 'ECONNREFUSED':
       return new EtcdscopeError('connection.refused', facts, { cause: error });
-    // The system had accepted the connection for a process that has ended since, so the network is not at fault.
+    // The address has answered: usually for a process that has ended since, or for a proxy whose server has.
     case 'ECONNRESET':
       return new EtcdscopeError('connection.lost', { ...facts, stage: 'dial' }, { cause: error });
     case 'ENOTFOUND':

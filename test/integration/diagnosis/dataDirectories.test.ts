@@ -114,6 +114,7 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
     const folder = await changed('separate', member => rm(join(member, 'wal'), { recursive: true }));
     const { causes } = JSON.parse((await runCommandLine(['diagnose', folder, '-o', 'json'])).stdout);
     assert.equal(causes[0].certainty, 'likely');
+    assert.match((await runCommandLine(['diagnose', folder])).stdout, /has no write-ahead log.*nothing\s+below/s);
     await writeFile(join(folder, 'etcd.env'), 'ETCD_NAME=m1\nETCD_DATA_DIR=/var/lib/etcd\nETCD_WAL_DIR=/mnt/wal\n');
     assert.deepEqual(await problemsOf(folder), ['logMissing']);
   });

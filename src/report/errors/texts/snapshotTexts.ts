@@ -79,7 +79,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
             return l10n.t('etcd is writing to {path}. Copy the folder, and open the copy.', { path });
           case 'duringCheck':
             return l10n.t(
-              '{path} cannot be checked while etcd is writing to it. Check a snapshot instead, or stop the member first.',
+              '{path} cannot be checked while etcd is writing to it. Save a snapshot, and check that instead.',
               { path },
             );
           case 'deleted':
