@@ -110,6 +110,14 @@ describe('an answer from an incomplete source @anyEtcd', function () {
     assert.deepEqual(await silentOn(['--snapshot', path('pages.db')], /Keys can be missing.+pages are corrupted/), []);
   });
 
+  it('does not prove that a namespace is missing', async () => {
+    const saysMissing = async (file: string) =>
+      /namespace gone does not exist/.test(
+        (await runCommandLine(['search', 'cm', '-n', 'gone', '--snapshot', path(file)])).stdout,
+      );
+    assert.deepEqual([await saysMissing('intact.db'), await saysMissing('pages.db')], [true, false]);
+  });
+
   it('is named if an answer has two sources', async () => {
     const { stdout, stderr } = await runCommandLine(['diff', path('pages.db'), '--snapshot', path('intact.db')]);
     assert.match((stdout + stderr).replace(/\s+/g, ' '), /pages\.db'?: Keys can be missing/);

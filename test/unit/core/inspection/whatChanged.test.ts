@@ -190,6 +190,27 @@ describe('the story of an invented incident', () => {
     assert.match((await story()).join('\n'), /^Node .*kubectl-label\)\. Then: 1 Pod deleted$/m);
   });
 
+  it('puts one Pod that is unwell now before a node that has recovered', async () => {
+    for (const isReady of ['False', 'True']) {
+      const conditions = [{ type: 'Ready', status: isReady, lastTransitionTime: cluster.time() }];
+      cluster.edit('/registry/minions/worker-2', 'kubelet', ({ status }) => Object.assign(status, { conditions }));
+      cluster.wait(60);
+    }
+    const containerStatuses = [{ name: 'web', state: { terminated: { reason: 'Error', exitCode: 1 } } }];
+    cluster.edit(pods()[0] ?? '', 'kubelet', ({ status }) =>
+      Object.assign(status, { conditions: [], containerStatuses }),
+    );
+    cluster.wait(30);
+    const { harms } = await whatChanged(cluster, { since: BigInt(quiet.length + 1) });
+    assert.deepEqual(
+      harms.map(({ object, isOver }) => [object.kind, isOver]),
+      [
+        ['Deployment', false],
+        ['Node', true],
+      ],
+    );
+  });
+
   it('finds no harm in a ready Pod that has failed long ago', async () => {
     const terminated = { reason: 'Error', startedAt: '2026-01-01T00:00:00Z', finishedAt: '2026-01-01T00:00:10Z' };
     const containerStatuses = [{ name: 'web', ready: true, restartCount: 7, lastState: { terminated } }];
