@@ -6,6 +6,7 @@ import { hasCode } from '../../../src/core/base/errors';
 import { readDataDirectory } from '../../../src/core/diagnosis/files/dataDirectory';
 import { runCommandLine } from '../../support/commandLine';
 import { withoutPagesOf } from '../../support/etcd/damagedFiles';
+import { fillLogFile } from '../../support/etcd/fillLogFile';
 import { type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
 import { type StartedEtcd, withEtcd } from '../../support/etcd/withEtcd';
 import { eventually } from '../../support/eventually';
@@ -94,20 +95,18 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
   });
 
   it('is never "corrupted" for a member that is writing', () =>
-    withEtcd({}, async started => assert.deepEqual(await problemsDuringWrites(started), [undefined])));
+    withEtcd({}, async started => assert.deepEqual(await problemsDuringWrites(started, { reads: 5, valueBytes: 50_000 }), [undefined])));
 
   it('names a fault in an earlier file of the log although the member is writing', () =>
     withEtcd({}, async started => {
-      const store = await started.open();
-      // A file of the log has 64 MB.
-      for (let count = 0; count < 70; count++) {
-        await store.put(bytesFromText('/large'), Buffer.alloc(1_000_000, 'a'));
-      }
+      await fillLogFile(started.etcd.endpoints[0] ?? '');
       const folder = join(started.etcd.members[0]?.dataDirectory ?? '', 'member', 'wal');
       const first = await open(join(folder, '0000000000000000-0000000000000000.wal'), 'r+');
       await first.write('b', 500_000).finally(() => first.close());
       // The read of the database can fail first.
-      await eventually('the verdict', async () => (await problemsDuringWrites(started)).includes('logDamaged'));
+      await eventually('the verdict', async () =>
+        assert.deepEqual(await problemsDuringWrites(started, { reads: 1, valueBytes: 100 }), ['logDamaged']),
+      );
     }));
 
   it('does not call a log lost that can be in a separate folder', async () => {
@@ -120,19 +119,19 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
   });
 });
 
-/** Returns the different verdicts of five reads beside writes. */
-async function problemsDuringWrites(started: StartedEtcd): Promise<readonly unknown[]> {
+/** Returns the different verdicts of reads beside writes. Large values make each read slower than the one before it. */
+async function problemsDuringWrites(started: StartedEtcd, { reads, valueBytes }: Record<'reads' | 'valueBytes', number>): Promise<readonly unknown[]> {
   const store = await started.open();
   const member = join(started.etcd.members[0]?.dataDirectory ?? '', 'member');
   let isReading = true;
   const write = async () => {
     for (let count = 0; isReading && count < 2000; count++) {
-      await store.put(bytesFromText(`/app/${count % 50}`), Buffer.alloc(50_000));
+      await store.put(bytesFromText(`/app/${count % 50}`), Buffer.alloc(valueBytes));
     }
   };
   const writing = write();
   const problems = new Set<unknown>();
-  for (let count = 0; count < 5; count++) {
+  for (let count = 0; count < reads; count++) {
     const found = await readDataDirectory('m1', member, {}).catch(error => {
       assert.ok(hasCode(error, 'snapshot.changed'), error);
     });
