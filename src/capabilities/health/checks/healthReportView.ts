@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { groupBy } from '../../../core/base/collections';
 import type { CheckId } from '../../../core/health/healthReport';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -199,11 +200,9 @@ function noteSection(views: readonly CheckView[]): readonly ReportSection[] {
 /** Returns the checks without a result, grouped by reason. */
 function unknownSection(views: readonly CheckView[]): readonly ReportSection[] {
   const unknown = views.filter(({ status }) => status === 'unknown');
-  const reasons = new Map<string, string[]>();
-  for (const { name, found } of unknown) {
-    reasons.set(found, [...(reasons.get(found) ?? []), name]);
-  }
-  const items = [...reasons].map(([reason, names]): Prose => [{ strong: `${names.join(', ')}.` }, ' ', reason]);
+  const items = [...groupBy(unknown, ({ found }) => found)].map(
+    ([reason, checks]): Prose => [{ strong: `${checks.map(({ name }) => name).join(', ')}.` }, ' ', reason],
+  );
   const title =
     unknown.length === 1 ? l10n.t('1 unknown') : l10n.t('{count} unknown', { count: numberText(unknown.length) });
   return items.length === 0 ? [] : [{ title, isFolded: true, items }];

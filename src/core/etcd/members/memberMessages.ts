@@ -1,4 +1,5 @@
 /** Messages that one member answers about itself. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto. */
+import { emptyBytes } from '../../base/bytes';
 import { decodeHeader, emptyHeader, type ResponseHeader } from '../header';
 import { BinaryWriter, type Method, readFields, readFieldsAndItems, readInt64, readUint64, writeInt64 } from '../wire';
 
@@ -21,8 +22,6 @@ export interface AuthenticationStatus {
   readonly revision: bigint;
 }
 
-const nothing = new Uint8Array(0);
-
 /** etcd can have at most one alarm of each type for each member. */
 const maxAlarms = 1000;
 
@@ -30,7 +29,7 @@ const maxAlarms = 1000;
 export const alarmListMethod: Method<void, readonly MemberAlarm[]> = {
   path: '/etcdserverpb.Maintenance/Alarm',
   isWrite: false,
-  encode: () => nothing,
+  encode: () => emptyBytes,
   decode: bytes => {
     const alarms: MemberAlarm[] = [];
     readFieldsAndItems(bytes, maxAlarms, (fieldNumber, _wireType, reader) => {
@@ -95,7 +94,7 @@ export const hashKvMethod: Method<bigint, KeyspaceHash> = {
 export const authStatusMethod: Method<void, AuthenticationStatus> = {
   path: '/etcdserverpb.Auth/AuthStatus',
   isWrite: false,
-  encode: () => nothing,
+  encode: () => emptyBytes,
   decode: bytes => {
     const answer = { isEnabled: false, revision: 0n };
     readFields(bytes, (fieldNumber, _wireType, reader) => {

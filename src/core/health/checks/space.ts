@@ -14,6 +14,7 @@ import {
   reported,
   withLargest,
   worstOfMembers,
+  worstStatus,
 } from './checkTools';
 
 export const quotaUse: Check<'quotaUse'> = (facts, thresholds) =>
@@ -46,20 +47,14 @@ export const reclaimableSpace: Check<'reclaimableSpace'> = (facts, thresholds) =
   if (!check) {
     return undefined;
   }
-  const findings = check.members?.map((finding, index) => {
+  const findings = (check.members ?? []).map((finding, index) => {
     const status = members[index]?.status.value;
     const bytes = status ? Number(status.databaseSize - status.databaseSizeInUse) : 0;
     const isNoticeable = grade(bytes, thresholds.noticeableSpace) !== 'ok';
     return finding.status === 'unknown' || isNoticeable ? finding : { ...finding, status: 'ok' as const };
   });
-  const statuses = findings?.map(({ status }) => status) ?? [];
-  const status = statuses.find(each => each === 'critical') ?? statuses.find(each => each === 'warning');
-  return {
-    ...check,
-    status: status ?? (check.measured ? 'ok' : 'unknown'),
-    members: findings ?? [],
-    ...allowanceOf(thresholds.noticeableSpace),
-  };
+  const status = worstStatus(findings.map(finding => finding.status));
+  return { ...check, status, members: findings, ...allowanceOf(thresholds.noticeableSpace) };
 };
 
 function share(part: bigint, whole: bigint): MemberNumber {

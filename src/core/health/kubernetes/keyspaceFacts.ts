@@ -7,6 +7,7 @@ import { keyText } from '../../keyspace/keyText';
 import { listLevel } from '../../keyspace/listLevel';
 import { unavailableApis } from '../../kubernetes/apiServices';
 import { decodeValue } from '../../kubernetes/decodeValue';
+import { timeAt } from '../../kubernetes/json';
 import { largestField } from '../../kubernetes/largestField';
 import {
   type Fact,
@@ -173,24 +174,8 @@ async function revisionWrittenAt(
   const leases = before.filter(({ key, modRevision }) =>
     current.some(lease => equalBytes(lease.key, key) && lease.modRevision > modRevision),
   );
-  if (leases.length === 0) {
-    return undefined;
-  }
-  const times = leases
-    .map(({ key, value }) => renewedAt(decodeValue(key, value).object))
-    .filter(time => Number.isFinite(time));
+  const times = leases.flatMap(({ key, value }) => timeAt(decodeValue(key, value).object, 'spec', 'renewTime') ?? []);
   return times.length > 0 ? Math.max(...times) : undefined;
-}
-
-/** `spec.renewTime` of a Lease (coordination.k8s.io/v1). */
-function renewedAt(object: unknown): number {
-  const spec = fieldOf(object, 'spec');
-  const time = fieldOf(spec, 'renewTime');
-  return typeof time === 'string' ? Date.parse(time) : Number.NaN;
-}
-
-function fieldOf(object: unknown, name: string): unknown {
-  return typeof object === 'object' && object !== null ? (object as Record<string, unknown>)[name] : undefined;
 }
 
 /** The maximum number of prefixes per level. */

@@ -1,6 +1,7 @@
 /** Counts the Kubernetes objects in a store and measures a sample of them, with bounded reads. */
 
 import { bytesFromText } from '../../base/bytes';
+import { groupBy } from '../../base/collections';
 import { prefixRange } from '../../base/keyValue';
 import { Limiter } from '../../base/limiter';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
@@ -60,25 +61,18 @@ async function factsBelow(
 
 /** Adds up resources of the same name, which several API servers have. */
 function merged(resources: readonly ResourceFacts[]): readonly ResourceFacts[] {
-  const byName = new Map<string, ResourceFacts>();
-  for (const next of resources) {
-    const { resource, count, sampled, sampledBytes, estimatedBytes, isAtLeast } = next;
-    const sum = byName.get(resource);
-    byName.set(
+  return [...groupBy(resources, ({ resource }) => resource)].map(([resource, parts]) => {
+    const sumOf = (field: 'count' | 'sampled' | 'sampledBytes' | 'estimatedBytes') =>
+      parts.reduce((sum, part) => sum + part[field], 0);
+    return {
       resource,
-      sum
-        ? {
-            resource,
-            count: sum.count + count,
-            sampled: sum.sampled + sampled,
-            sampledBytes: sum.sampledBytes + sampledBytes,
-            estimatedBytes: sum.estimatedBytes + estimatedBytes,
-            ...((sum.isAtLeast || isAtLeast) && { isAtLeast: true }),
-          }
-        : next,
-    );
-  }
-  return [...byName.values()];
+      count: sumOf('count'),
+      sampled: sumOf('sampled'),
+      sampledBytes: sumOf('sampledBytes'),
+      estimatedBytes: sumOf('estimatedBytes'),
+      ...(parts.some(({ isAtLeast }) => isAtLeast) && { isAtLeast: true }),
+    };
+  });
 }
 
 /** Returns the registry prefixes that have keys, with a trailing slash, the one with the most keys first. */

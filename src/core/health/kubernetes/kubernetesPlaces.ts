@@ -20,12 +20,9 @@ export async function placesBelow(
   signal?: AbortSignal,
 ): Promise<readonly KeyRange[]> {
   const context = { reader, signal };
-  let parts = await countedParts(context, cutSpan(spanOf(directory), fanBoundaries(directory)));
+  let parts = await countedParts(context, cutSpan(prefixRange(directory), fanBoundaries(directory)));
   for (let refinement = 0; parts.length < wanted && refinement < maxRefinements; refinement++) {
-    const largest = parts.reduce<CountedSpan | undefined>(
-      (most, part) => (most && most.count >= part.count ? most : part),
-      undefined,
-    );
+    const [largest] = parts.toSorted((a, b) => b.count - a.count);
     if (!largest || largest.count <= wanted) {
       break;
     }
@@ -65,11 +62,6 @@ async function countedParts({ reader, signal }: Context, spans: readonly Span[])
     const [keyValue] = keyValues;
     return keyValue ? [{ first: keyValue.key, rangeEnd, count }] : [];
   });
-}
-
-function spanOf(directory: Uint8Array): Span {
-  const { key, rangeEnd } = prefixRange(directory);
-  return { key, rangeEnd };
 }
 
 function sharedLength(a: Uint8Array, b: Uint8Array): number {

@@ -1,3 +1,4 @@
+import { batchesOf } from '../../base/collections';
 import { hasCode, throwUnless } from '../../base/errors';
 import { type KeyRange, type KeyValue, prefixRange } from '../../base/keyValue';
 import { Limiter } from '../../base/limiter';
@@ -58,16 +59,8 @@ function packed(directories: readonly Directory[]): readonly (readonly Sample[])
     return { directory, limit: Math.max(1, Math.min(most, directory.count)), isSpread };
   });
   const rank = ({ directory, isSpread }: Sample) => (isSecrets(directory) ? 0 : isSpread ? 1 : 2);
-  const packs: Sample[][] = [];
-  for (const sample of samples.sort((a, b) => rank(a) - rank(b))) {
-    const last = packs.at(-1);
-    if (last && last.reduce((sum, { limit }) => sum + limit, sample.limit) <= objectsTogether) {
-      last.push(sample);
-    } else {
-      packs.push([sample]);
-    }
-  }
-  return packs;
+  samples.sort((a, b) => rank(a) - rank(b));
+  return batchesOf(samples, { maxItems: objectsTogether, maxSize: objectsTogether, sizeOf: ({ limit }) => limit });
 }
 
 /** Reads a bounded number of values, to estimate the size of directories. */

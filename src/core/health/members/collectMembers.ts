@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../base/collections';
 import { throwIfAborted } from '../../base/errors';
 import type { ClusterMember, EtcdStore, UnusableAddress } from '../../etcd';
 import { findRevisionGap, type MemberStanding } from '../clusterFacts';
@@ -246,7 +247,8 @@ class Survey {
     }
     const measures = answer ? await this.measure(member.id, answer, onRead) : unmeasured(isSecure);
     const { value: metrics } = measures.metrics;
-    const earlierMetrics = metrics && memoryOf(this.store).next(member.id, metrics);
+    const memory = getOrCreate(memories, this.store, () => new MetricsMemory());
+    const earlierMetrics = metrics && memory.next(member.id, metrics);
     const facts: MemberFacts = {
       ...member,
       isStarted,
@@ -393,12 +395,6 @@ const memories = new WeakMap<EtcdStore, MetricsMemory>();
 
 /** The last member list of each store. */
 const memberLists = new WeakMap<EtcdStore, readonly ClusterMember[]>();
-
-function memoryOf(store: EtcdStore): MetricsMemory {
-  const memory = memories.get(store) ?? new MetricsMemory();
-  memories.set(store, memory);
-  return memory;
-}
 
 type ResolvedAddress = ReturnType<EtcdStore['memberAccess']['resolve']>;
 
