@@ -1,7 +1,7 @@
 import type { EtcdscopeError } from '../../../core/base/errors';
 import type { HealthFacts } from '../../../core/health/healthFacts';
 import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
-import { wasNotAsked } from '../../../core/health/members/quorum';
+import { isDown } from '../../../core/health/members/quorum';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { jsonText } from '../../../report/writers/dataFormats';
 
@@ -59,10 +59,7 @@ export function takenAtOf(outcome: HealthOutcome): number {
 
 /** Returns true if a member did not respond. Members that were not contacted do not count. */
 export function isAnyMemberDown(outcome: HealthOutcome): boolean {
-  return (
-    outcome.kind === 'unreached' ||
-    outcome.facts.members.some(member => member.endpoint === undefined && !wasNotAsked(member))
-  );
+  return outcome.kind === 'unreached' || outcome.facts.members.some(isDown);
 }
 
 /**

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { failedMemberStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, EndpointFacts, MemberFacts } from '../../../core/health/healthFacts';
-import { unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
+import { highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
@@ -15,7 +15,7 @@ import {
 import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
-import { highestIndexOf, memberIdText, memberKey, memberName } from './memberFacts';
+import { memberIdText, memberKey, memberName } from './memberFacts';
 import { metricsNotes } from './memberNotes';
 import { maxEndpoints, memberView, roleOf, roleText } from './memberView';
 import { quorumView } from './quorumView';
@@ -45,7 +45,7 @@ export interface ClusterViewOptions {
 
 /** Returns the view of a cluster's facts. */
 export function clusterView(facts: ClusterFacts, options: ClusterViewOptions, context: ViewContext): ClusterView {
-  const highestIndex = highestIndexOf(facts.members);
+  const highestIndex = highestOf(facts.members, ({ raftIndex }) => raftIndex);
   const failed = levelOfStatus(failedMemberStatus(facts.members));
   const quorum = quorumView(
     facts,
@@ -102,10 +102,7 @@ function headFacts(
 ): readonly string[] {
   const statuses = members.flatMap(({ status }) => status.value ?? []);
   const versions = [...new Set(statuses.map(({ version }) => version).filter(Boolean))];
-  const revision = statuses.reduce(
-    (highest, { header }) => (header.revision > highest ? header.revision : highest),
-    0n,
-  );
+  const revision = highestOf(members, ({ header }) => header.revision);
   return [
     ...(versions.length === 0
       ? []

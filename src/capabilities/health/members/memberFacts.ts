@@ -44,12 +44,6 @@ export function readProblemOf({ isLearner, linearizableRead }: MemberFacts): Pro
   return isLearner && problem?.code === 'call.unsupported' ? undefined : problem;
 }
 
-/** Returns the highest raft index that a member reported. */
-export function highestIndexOf(members: readonly Pick<MemberFacts, 'status'>[]): bigint {
-  const indexes = members.map(({ status }) => status.value?.raftIndex ?? 0n);
-  return indexes.reduce((highest, next) => (next > highest ? next : highest), 0n);
-}
-
 /**
  * Returns the member that a user has named by its ID, its name or an endpoint.
  * @throws {EtcdscopeError} `operation.badInput` unless that is exactly one.

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { gravestStatus, memberCountStatus, quorumStatus } from '../../../core/health/checks/checkTools';
 import type { ClusterFacts, MemberFacts, QuorumFacts } from '../../../core/health/healthFacts';
-import { hasProvenQuorum, hasSharedEndpoint, wasNotAsked } from '../../../core/health/members/quorum';
+import { hasAlarm, hasProvenQuorum, hasSharedEndpoint, highestOf, isDown } from '../../../core/health/members/quorum';
 import { isLeaderSlow } from '../../../core/health/members/slowLeader';
 import { unreachedPeers } from '../../../core/health/members/unreachedPeers';
 import { proxyReadsText } from '../../../report/intermediaryText';
@@ -11,7 +11,7 @@ import { nameText, numberText, numberTexts, textLanguage } from '../../../report
 import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';
-import { highestIndexOf, memberKey, memberName, readProblemOf } from './memberFacts';
+import { memberKey, memberName, readProblemOf } from './memberFacts';
 import { reachOf, roleOf, roleText } from './memberView';
 import { levelOf, type ViewContext } from './viewContext';
 
@@ -54,10 +54,6 @@ export function quorumView(
 
 type Headline = Pick<QuorumView, 'level' | 'sentence' | 'detail' | 'remedy'>;
 
-function isDown(member: MemberFacts): boolean {
-  return member.endpoint === undefined && !wasNotAsked(member);
-}
-
 function isAnyoneReachable({ members, unmatchedEndpoints }: ClusterFacts): boolean {
   return (
     members.some(({ endpoint }) => endpoint !== undefined) ||
@@ -76,7 +72,7 @@ export function proxyView(facts: ClusterFacts): QuorumView | undefined {
     sentence: `${proxyReadsText(isProven)}.`,
     detail: l10n.t('The proxy does not list the members, so it is unknown how many of them can fail.'),
   };
-  return { ...((isProven && alarmHeadline(facts.members)) || own), needed: 0, voters: [], learners: [], notes: [] };
+  return { ...((isProven && alarmHeadline(facts)) || own), needed: 0, voters: [], learners: [], notes: [] };
 }
 
 /** Returns the view of a cluster without any reachable member. Not even its members are known. */
@@ -124,7 +120,7 @@ function headline(
   const graver =
     own.level === 'bad'
       ? undefined
-      : (alarmHeadline(facts.members) ??
+      : (alarmHeadline(facts) ??
         dataHeadline(facts) ??
         certificateHeadline(facts, context) ??
         slowLeaderHeadline(facts, history, context) ??
@@ -132,9 +128,8 @@ function headline(
   return graver ? { ...graver, detail: `${graver.detail} ${own.sentence}` } : own;
 }
 
-function alarmHeadline(members: readonly MemberFacts[]): Headline | undefined {
-  const types = new Set(members.flatMap(({ alarms }) => alarms.map(({ type }) => type)));
-  if (types.has('CORRUPT')) {
+function alarmHeadline(facts: ClusterFacts): Headline | undefined {
+  if (hasAlarm(facts, 'CORRUPT')) {
     return {
       level: 'bad',
       sentence: l10n.t('CORRUPT alarm: the members disagree about the data.'),
@@ -143,7 +138,7 @@ function alarmHeadline(members: readonly MemberFacts[]): Headline | undefined {
       ),
     };
   }
-  if (types.has('NOSPACE')) {
+  if (hasAlarm(facts, 'NOSPACE')) {
     return {
       level: 'bad',
       sentence: l10n.t('NOSPACE alarm: keys cannot be created or updated.'),
@@ -257,7 +252,7 @@ function learnerNote(learner: MemberFacts, members: readonly MemberFacts[], { th
     return { level: 'warning', text };
   }
   const own = learner.status.value?.raftIndex;
-  const behind = own === undefined ? undefined : highestIndexOf(members) - own;
+  const behind = own === undefined ? undefined : highestOf(members, ({ raftIndex }) => raftIndex) - own;
   const text =
     behind === undefined
       ? l10n.t('The learner {name} has no vote. Its progress is unknown.', { name })
@@ -301,7 +296,7 @@ function slowLeaderHeadline(
   { members, leader: leaderId, takenAt }: ClusterFacts,
   history: HistoryView | undefined,
   { thresholds }: ViewContext,
-): Pick<QuorumView, 'level' | 'sentence' | 'detail' | 'remedy'> | undefined {
+): Headline | undefined {
   const leader = members.find(({ id }) => id === leaderId);
   if (!leader || !history) {
     return undefined;

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { AlarmType, ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
+import { highestOf } from '../../../core/health/members/quorum';
 import type { TileView } from '../../../report/membersView';
 import { numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
@@ -36,8 +37,7 @@ function leaderTile({ members, leader }: ClusterFacts, changes: number | undefin
       : { label, value: l10n.t('None'), detail: l10n.t('the members have not elected one'), level: 'bad' };
   }
   const member = members.find(({ id }) => id === leader);
-  const terms = answering.map(({ status }) => status.value?.raftTerm ?? 0n);
-  const term = terms.reduce((highest, next) => (next > highest ? next : highest), 0n);
+  const term = highestOf(members, ({ raftTerm }) => raftTerm);
   return {
     label,
     value: member ? memberName(member) : memberIdText(leader),

@@ -4,7 +4,7 @@ import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
 import type { CheckId } from '../../../core/health/healthReport';
 import { spaceOf } from '../../../core/health/members/memberSpace';
-import { wasNotAsked } from '../../../core/health/members/quorum';
+import { hasAlarm, wasNotAsked } from '../../../core/health/members/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
 import { millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
@@ -128,8 +128,4 @@ export function spaceTile(
 /** Returns a tile that has its figure, but no verdict yet. */
 function pending(tile: Pick<JudgedTile, 'title' | 'age' | 'actions'>, figure: string): JudgedTile {
   return { ...tile, level: 'unknown', figure, detail: l10n.t('Checking the cluster…') };
-}
-
-function hasAlarm({ members }: ClusterFacts, type: 'NOSPACE' | 'CORRUPT'): boolean {
-  return members.some(({ alarms }) => alarms.some(alarm => alarm.type === type));
 }

@@ -1,5 +1,6 @@
-import { known, type MemberFacts } from '../healthFacts';
 /** Checks whether the members agree on the leader and the term, and how far each has progressed. */
+import { known, type MemberFacts } from '../healthFacts';
+import { highestOf } from '../members/quorum';
 import { type Check, findingOf, firstProblem, hex, mapFact, missingMetric, worstOfMembers } from './checkTools';
 import { perHour, readingsOf } from './latency';
 
@@ -67,10 +68,7 @@ export const raftTerm: Check<'raftTerm'> = ({ members }) => {
 
 /** The lag behind the most advanced member. The members are not asked at exactly the same time. */
 export const raftIndexLag: Check<'raftIndexLag'> = ({ members }, thresholds) => {
-  const furthest = members.reduce((index, { status }) => {
-    const own = status.value?.raftIndex ?? 0n;
-    return own > index ? own : index;
-  }, 0n);
+  const furthest = highestOf(members, ({ raftIndex }) => raftIndex);
   return worstOfMembers('raftIndexLag', 'consensus', thresholds.raftIndexLag, startedOf(members), ({ status }) =>
     mapFact(status, ({ raftIndex }) => known({ value: Number(furthest - raftIndex) })),
   );

@@ -1,5 +1,6 @@
 import { EtcdscopeError, isOutage } from '../../base/errors';
-import type { ClusterFacts, EndpointFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
+import type { MemberStatus } from '../../etcd';
+import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
 
 /** Counts the votes and how many more members can fail. Learners have no vote; a member that never started counts as a voter. */
 export function quorumOf(members: readonly MemberFacts[]): QuorumFacts {
@@ -28,6 +29,21 @@ export function hasProvenQuorum(members: readonly MemberFacts[]): boolean {
  */
 export function wasNotAsked({ isStarted, endpoint, status }: MemberFacts): boolean {
   return isStarted && endpoint === undefined && status.problem?.code === 'notAsked';
+}
+
+/** Returns true for a member that does not answer, unless it {@link wasNotAsked}. */
+export function isDown(member: MemberFacts): boolean {
+  return member.endpoint === undefined && !wasNotAsked(member);
+}
+
+export function hasAlarm({ members }: ClusterFacts, type: AlarmType): boolean {
+  return members.some(({ alarms }) => alarms.some(alarm => alarm.type === type));
+}
+
+/** Returns the highest value in the statuses of the members; 0n if none has reported one. */
+export function highestOf(members: readonly MemberFacts[], numberOf: (status: MemberStatus) => bigint): bigint {
+  const numbers = members.map(({ status }) => (status.value ? numberOf(status.value) : 0n));
+  return numbers.reduce((highest, next) => (next > highest ? next : highest), 0n);
 }
 
 /** Returns true if a call cannot be sent to each member, because the connection leads through a proxy or a load balancer. */
@@ -77,19 +93,17 @@ export interface ClusterCondition {
 const maxMembersNamed = 10;
 
 export function conditionOf(facts: ClusterFacts): ClusterCondition {
-  const unreachable = facts.members
-    .filter(member => !member.endpoint && !wasNotAsked(member))
-    .map(nameOf)
-    .sort();
+  const unreachable = facts.members.filter(isDown).map(nameOf).sort();
   const outage = outageOf(facts, unreachable.slice(0, maxMembersNamed).join(', '));
   const alarm = alarmOf(facts);
   return { unreachable, ...(outage && { outage }), ...(alarm && { alarm }) };
 }
 
-function alarmOf({ members }: ClusterFacts): EtcdscopeError | undefined {
-  const types = new Set(members.flatMap(({ alarms }) => alarms.map(({ type }) => type)));
-  const code = types.has('CORRUPT') ? 'cluster.corrupt' : types.has('NOSPACE') ? 'cluster.noSpace' : undefined;
-  return code && new EtcdscopeError(code);
+function alarmOf(facts: ClusterFacts): EtcdscopeError | undefined {
+  if (hasAlarm(facts, 'CORRUPT')) {
+    return new EtcdscopeError('cluster.corrupt');
+  }
+  return hasAlarm(facts, 'NOSPACE') ? new EtcdscopeError('cluster.noSpace') : undefined;
 }
 
 function outageOf({ members, memberList, quorum }: ClusterFacts, unreachable: string): EtcdscopeError | undefined {
