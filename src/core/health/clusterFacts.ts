@@ -1,5 +1,5 @@
 import { bytesFromText } from '../base/bytes';
-import type { EtcdStore, KeyspaceHash, MemberAccess } from '../etcd/index';
+import type { EtcdStore, KeyspaceHash } from '../etcd/index';
 import {
   type AuthenticationFacts,
   type CompactionFacts,
@@ -12,16 +12,13 @@ import {
   notAsked,
   type RevisionGap,
 } from './healthFacts';
-import type { Deadline } from './members/deadline';
+import type { DeadlineOptions } from './members/deadline';
 import { leaderOf } from './members/quorum';
 
 /** A member's status, or the reason why it has none; further answers are pending. */
 export type MemberStanding = Pick<MemberFacts, 'id' | 'endpoint' | 'isEndpointShared' | 'status'>;
 
-export interface HashOptions {
-  readonly access: MemberAccess;
-  readonly deadline: Deadline;
-  readonly signal?: AbortSignal;
+export interface HashOptions extends DeadlineOptions {
   readonly isSkipped?: boolean | undefined;
 }
 
@@ -51,7 +48,8 @@ interface Asked {
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function hashMembers(members: readonly MemberStanding[], options: HashOptions): Promise<MemberHashes> {
-  const refusal = options.isSkipped ? notAsked('notWanted') : whyNot(members);
+  const { access, deadline, signal, isSkipped } = options;
+  const refusal = isSkipped ? notAsked('notWanted') : whyNot(members);
   if (refusal) {
     return { consistency: refusal, hashes: new Map() };
   }
@@ -63,9 +61,13 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
       (least, each) => (each.revision < least ? each.revision : least),
       asked[0]?.revision ?? 0n,
     );
-    const answers = await Promise.all(asked.map(each => hashOf(each, revision, options)));
+    const answers = await Promise.all(
+      asked.map(({ endpoint }) =>
+        factOf(access.hashKv(endpoint, revision, { timeoutMilliseconds: deadline.left, signal })),
+      ),
+    );
     const isUneven = new Set(answers.map(({ value }) => value?.compactRevision)).size > 1;
-    if (!isUneven || attempt === maxAttempts || options.deadline.hasPassed) {
+    if (!isUneven || attempt === maxAttempts || deadline.hasPassed) {
       return {
         consistency: known({ revision }),
         hashes: new Map(asked.map(({ id }, index) => [id, factsOf(answers[index] as Fact<KeyspaceHash>)])),
@@ -89,7 +91,7 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
  */
 export async function findRevisionGap(
   members: readonly MemberStanding[],
-  { access, deadline, signal }: HashOptions,
+  { access, deadline, signal }: DeadlineOptions,
 ): Promise<RevisionGap | undefined> {
   // Members that follow different leaders can be separate clusters, which a different check reports.
   const leader = leaderOf(members);
@@ -122,14 +124,6 @@ function whyNot(members: readonly MemberStanding[]): ReturnType<typeof notAsked>
   return size > maxHashedBytes ? notAsked('databaseTooLarge', { size, limit: maxHashedBytes }) : undefined;
 }
 
-function hashOf(
-  { endpoint }: Asked,
-  revision: bigint,
-  { access, deadline, signal }: HashOptions,
-): Promise<Fact<KeyspaceHash>> {
-  return factOf(access.hashKv(endpoint, revision, { timeoutMilliseconds: deadline.left, signal }));
-}
-
 function factsOf({ value, problem }: Fact<KeyspaceHash>): Fact<HashFacts> {
   return value ? known({ hash: value.hash, compactRevision: value.compactRevision }) : { problem };
 }
@@ -141,8 +135,7 @@ function factsOf({ value, problem }: Fact<KeyspaceHash>): Fact<HashFacts> {
 export async function authenticationFacts(
   store: EtcdStore,
   endpoint: string,
-  deadline: Deadline,
-  signal: AbortSignal | undefined,
+  { deadline, signal }: DeadlineOptions,
 ): Promise<Fact<AuthenticationFacts>> {
   const { memberAccess } = store;
   if (memberAccess.hasCredentials) {

@@ -11,19 +11,10 @@ import {
   hashMembers,
   type MemberStanding,
 } from './clusterFacts';
-import {
-  type AlarmFacts,
-  type ClusterFacts,
-  type Fact,
-  factOf,
-  type HealthFacts,
-  known,
-  type MemberFacts,
-  notAsked,
-} from './healthFacts';
+import { type ClusterFacts, factOf, type HealthFacts, known, type MemberFacts, notAsked } from './healthFacts';
 import { type SampledKeyspace, sampleKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
-import { Deadline } from './members/deadline';
+import { Deadline, type DeadlineOptions } from './members/deadline';
 import { MemberProbing } from './members/probeMember';
 import { withOtherPorts } from './members/probePorts';
 import { alarmType } from './members/statusAlarms';
@@ -65,7 +56,8 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   const deadline = new Deadline(deadlineMilliseconds);
   const chosen = new FirstOne<ReachedMember>();
   const standings = new FirstOne<readonly MemberStanding[]>();
-  const probing = new MemberProbing({ access: store.memberAccess, deadline, signal, onMember });
+  const asking = { access: store.memberAccess, deadline, signal };
+  const probing = new MemberProbing({ ...asking, onMember });
   const sample = (endpoint: string) => {
     const reader = store.memberAccess.reader(endpoint, () => ({ timeoutMilliseconds: deadline.left, signal }));
     return sampleKeyspace(reader, deadline, signal, isLight ? maxLightBytes : undefined);
@@ -95,12 +87,11 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     chosen.giveUp();
     standings.giveUp();
   });
-  const comparing = { access: store.memberAccess, deadline, signal };
   const [cluster, whole, { consistency, hashes }, revisionGap] = await Promise.all([
     surveying,
-    askCluster(store, chosen.wait, deadline, signal),
-    standings.wait.then((members = []) => hashMembers(members, { ...comparing, isSkipped: isLight })),
-    standings.wait.then((members = []) => findRevisionGap(members, comparing)),
+    askCluster(store, chosen.wait, asking),
+    standings.wait.then((members = []) => hashMembers(members, { ...asking, isSkipped: isLight })),
+    standings.wait.then((members = []) => findRevisionGap(members, asking)),
   ]);
   const counting =
     isLight || cluster.quorum?.isProven === false
@@ -115,7 +106,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   const members = await Promise.all(
     cluster.members.map(async member => {
       const probed = await probing.whole(member);
-      return isLight ? probed : withOtherPorts(probed, comparing);
+      return isLight ? probed : withOtherPorts(probed, asking);
     }),
   );
   const leases = (await counting)?.value;
@@ -182,8 +173,7 @@ function withHash(member: MemberFacts, { members }: ClusterFacts, hash: MemberFa
 async function askCluster(
   store: EtcdStore,
   choosing: Promise<ReachedMember | undefined>,
-  deadline: Deadline,
-  signal: AbortSignal | undefined,
+  options: DeadlineOptions,
 ): Promise<Pick<HealthFacts, 'alarmList' | 'authentication'>> {
   const member = await choosing;
   if (!member) {
@@ -195,22 +185,18 @@ async function askCluster(
     // The list requires a quorum. A member without a leader would wait for one.
     status.value?.leader === 0n
       ? { problem: { code: 'cluster.noLeader' as const, facts: { endpoint } } }
-      : alarmsOf(store, endpoint, deadline, signal),
-    authenticationFacts(store, endpoint, deadline, signal),
+      : alarmsOf(endpoint, options),
+    authenticationFacts(store, endpoint, options),
   ]);
   return { alarmList, authentication };
 }
 
 async function alarmsOf(
-  store: EtcdStore,
   endpoint: string,
-  deadline: Deadline,
-  signal: AbortSignal | undefined,
-): Promise<Fact<readonly AlarmFacts[]>> {
-  const asked = await factOf(store.memberAccess.alarms(endpoint, { timeoutMilliseconds: deadline.left, signal }));
-  return asked.value
-    ? known(asked.value.map(({ memberId, type }) => ({ memberId, type: alarmType(type) })))
-    : { problem: asked.problem };
+  { access, deadline, signal }: DeadlineOptions,
+): Promise<HealthFacts['alarmList']> {
+  const asked = await factOf(access.alarms(endpoint, { timeoutMilliseconds: deadline.left, signal }));
+  return mapFact(asked, alarms => known(alarms.map(({ memberId, type }) => ({ memberId, type: alarmType(type) }))));
 }
 
 /** A value that is found once or not at all. */

@@ -4,8 +4,7 @@
  */
 
 import type { UnavailableApi } from '../kubernetes/apiServices';
-import type { LargestField } from '../kubernetes/largestField';
-import type { BlockedObjects, GatewayState, Problem } from './healthFacts';
+import type { BlockedObjects, GatewayState, KubernetesFacts, LargeObject, Problem, QuorumFacts } from './healthFacts';
 import type { WebhookFacts } from './kubernetes/deadWebhooks';
 
 export type CheckStatus = 'ok' | 'warning' | 'critical' | 'unknown';
@@ -97,17 +96,9 @@ export interface CheckMeasures {
     /** For the only member, which has no peer that would notice: its peer URL on the host of its client URL. */
     readonly moved?: string;
   };
-  readonly quorum: {
-    readonly voters: number;
-    readonly quorum: number;
-    readonly reachable: number;
-    /** Voting members that were not asked and may be healthy. */
-    readonly notAsked: number;
+  readonly quorum: Omit<QuorumFacts, 'learners'> & {
     /** Voting members that were added and never started; absent if there are none. */
     readonly unstarted?: number;
-    readonly tolerance: number;
-    /** Whether a linearizable read succeeded: then there is a quorum, however few members are reachable from here. */
-    readonly isProven: boolean;
   };
   readonly memberCount: { readonly voters: number };
   /** `learners` is how many of them have no vote. */
@@ -204,15 +195,7 @@ export interface CheckMeasures {
   readonly clockSkew: { readonly least: number; readonly most: number };
   readonly authentication: { readonly isEnabled: boolean; readonly acceptsNoCertificate: boolean };
   readonly plainHttp: { readonly endpoints: readonly string[] };
-  readonly secretsEncryption: {
-    readonly count: number;
-    readonly sampled: number;
-    readonly plaintext: number;
-    /** Whether any object is encrypted, of whichever resource. */
-    readonly hasEncrypted: boolean;
-    /** Set if there can be Secrets of further API servers. */
-    readonly hasOtherRegistries?: true;
-  };
+  readonly secretsEncryption: KubernetesFacts['secrets'] & Pick<KubernetesFacts, 'hasEncrypted' | 'hasOtherRegistries'>;
   readonly apiServices: { readonly unavailable: readonly UnavailableApi[] };
   readonly webhooks: WebhookFacts;
   readonly undecodableObjects: {
@@ -244,12 +227,7 @@ export interface CheckMeasures {
     /** Size of the largest value that was read, in bytes. */
     readonly largest: number;
     /** The values over the limit, largest first. */
-    readonly objects: readonly {
-      readonly key: string;
-      readonly resource: string;
-      readonly size: number;
-      readonly largestField?: LargestField;
-    }[];
+    readonly objects: readonly (Omit<LargeObject, 'key'> & { readonly key: string })[];
   };
   readonly largestResource: {
     readonly resource: string;

@@ -13,6 +13,8 @@ export interface ParsedThresholds {
   readonly problems: readonly ThresholdProblem[];
 }
 
+type Limits = { warning?: number; critical?: number };
+
 const levels = ['warning', 'critical'] as const;
 
 /**
@@ -26,7 +28,7 @@ export function parseThresholds(setting: unknown): ParsedThresholds {
   if (!isRecord(setting)) {
     return { changes: {}, problems: [{ path: '', kind: 'notAnObject' }] };
   }
-  const changes: { [Name in ThresholdName]?: { warning?: number; critical?: number } } = {};
+  const changes: { [Name in ThresholdName]?: Limits } = {};
   const problems: ThresholdProblem[] = [];
   for (const [name, given] of Object.entries(setting)) {
     if (!isThresholdName(name)) {
@@ -40,12 +42,8 @@ export function parseThresholds(setting: unknown): ParsedThresholds {
   return { changes, problems };
 }
 
-function limitsOf(
-  name: ThresholdName,
-  given: Record<string, unknown>,
-  problems: ThresholdProblem[],
-): { warning?: number; critical?: number } {
-  const limits: { warning?: number; critical?: number } = {};
+function limitsOf(name: ThresholdName, given: Record<string, unknown>, problems: ThresholdProblem[]): Limits {
+  const limits: Limits = {};
   for (const [field, value] of Object.entries(given)) {
     const level = levels.find(known => known === field);
     if (level === undefined) {
@@ -64,11 +62,8 @@ function limitsOf(
 }
 
 /** Returns true if a value that gets worse reaches the warning threshold before the critical one. */
-function isOrdered(name: ThresholdName, given: { readonly warning?: number; readonly critical?: number }): boolean {
-  const { bad, warning, critical }: { bad: string; warning?: number; critical?: number } = {
-    ...defaultThresholds[name],
-    ...given,
-  };
+function isOrdered(name: ThresholdName, given: Limits): boolean {
+  const { bad, warning, critical }: Limits & { bad: string } = { ...defaultThresholds[name], ...given };
   if (warning === undefined || critical === undefined) {
     return true;
   }

@@ -2,7 +2,7 @@
 
 import { hexFromBytes, textFromBytes } from '../../base/bytes';
 import { type ClusterFacts, type CompactionFacts, type HealthFacts, known } from '../healthFacts';
-import type { CheckOf, CheckStatus, Limit } from '../healthReport';
+import type { CheckMeasures, CheckOf, CheckStatus, Limit } from '../healthReport';
 import { spaceOf } from '../members/memberSpace';
 import {
   allowanceOf,
@@ -89,10 +89,7 @@ export const compaction: Check<'compaction'> = (facts, thresholds) => {
   };
 };
 
-interface Ages {
-  readonly oldestAge?: number;
-  readonly lastCompactionAge?: number;
-}
+type Ages = Pick<CheckMeasures['compaction'], 'oldestAge' | 'lastCompactionAge'>;
 
 function agesOf({ takenAt }: HealthFacts, { oldestRevisionAt, lastCompactionAt }: CompactionFacts): Ages {
   const secondsSince = (moment: number) => Math.max(0, (takenAt - moment) / 1000);

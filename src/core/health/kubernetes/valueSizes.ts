@@ -6,11 +6,9 @@ import { keyText } from '../../keyspace/keyText';
 import { type WalkValuesOptions, walkValues } from '../../keyspace/walkValues';
 import type { KubernetesFacts, LargeObject, ValueSizeFacts } from '../healthFacts';
 import { resourceOf } from './kubernetesFacts';
+import type { SamplingOptions } from './sampling';
 
-export interface ValueSizesOptions {
-  readonly signal?: AbortSignal;
-  /** Once it returns true, no more values are read. */
-  readonly isOver?: () => boolean;
+export interface ValueSizesOptions extends SamplingOptions {
   /** The maximum number of bytes of values to read; {@link defaultMaxBytes} by default. */
   readonly maxBytes?: number | undefined;
 }

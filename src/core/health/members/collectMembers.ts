@@ -15,7 +15,7 @@ import { MetricsMemory } from '../metrics/memberMetrics';
 import { behindBalancer } from './behindBalancer';
 import { Deadline, firstThat, sleep } from './deadline';
 import { measureMember, unmeasured } from './measureMember';
-import { type EndpointAnswer, EndpointAnswers, firstMemberList, unlisted, whyUnreached } from './memberList';
+import { type EndpointAnswer, EndpointAnswers, firstMemberList, headStart, unlisted, whyUnreached } from './memberList';
 import { leaderOf, quorumOf } from './quorum';
 import { statusAlarms } from './statusAlarms';
 
@@ -46,13 +46,6 @@ export interface CollectMembersOptions {
 const defaultDeadlineMilliseconds = 3000;
 /** In addition to the deadline, which a silent member uses up. */
 const comparisonMilliseconds = 1000;
-
-/**
- * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and members
- * are searched for only at these endpoints. After that, all endpoints are asked, and the advertised addresses of missing
- * members are dialed.
- */
-const headStart = 150;
 
 /** Milliseconds that a member has to answer at its own address, after it has answered through a load balancer. */
 const ownAddressMilliseconds = 1000;
@@ -126,11 +119,9 @@ class Survey {
     const asked = this.configured.map(url => this.answers.ask(url));
     const ownAnswers = Promise.all(asked);
     ownAnswers.catch(() => undefined);
-    const memberList = await firstMemberList(this.answers, [...this.configured, ...this.knownAddresses()], {
-      headStart,
-      // For callers that poll every few seconds, a faster member list is not worth a second request.
-      askedFirst: Math.min(this.configured.length, this.options.isBrief ? 1 : 2),
-    });
+    // For callers that poll every few seconds, a faster member list is not worth a second request.
+    const askedFirst = Math.min(this.configured.length, this.options.isBrief ? 1 : 2);
+    const memberList = await firstMemberList(this.answers, [...this.configured, ...this.knownAddresses()], askedFirst);
     if (memberList.value) {
       memberLists.set(this.store, memberList.value);
     }
@@ -272,18 +263,8 @@ class Survey {
   }
 
   private measure(id: bigint, { url, status }: EndpointAnswer, onRead: () => void) {
-    const { isBrief = false, isLinearizableEnough = false, signal } = this.options;
-    return measureMember({
-      access: this.store.memberAccess,
-      id,
-      endpoint: url,
-      status,
-      deadline: this.deadline,
-      isBrief,
-      isLinearizableEnough,
-      signal,
-      onRead,
-    });
+    const { store, deadline, options } = this;
+    return measureMember({ ...options, access: store.memberAccess, deadline, id, endpoint: url, status, onRead });
   }
 
   private take(member: MemberStanding): void {

@@ -1,3 +1,5 @@
+import type { MemberAccess } from '../../etcd';
+
 /** The minimum timeout of a request in milliseconds, so that no request is sent with a timeout of zero. */
 const minMilliseconds = 1;
 
@@ -17,6 +19,13 @@ export class Deadline {
   get hasPassed(): boolean {
     return performance.now() >= this.end;
   }
+}
+
+/** What every step of a check needs to send its requests. */
+export interface DeadlineOptions {
+  readonly access: MemberAccess;
+  readonly deadline: Deadline;
+  readonly signal?: AbortSignal;
 }
 
 /** Resolves after the given time. Does not prevent the process from exiting. */

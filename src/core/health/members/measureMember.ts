@@ -1,22 +1,19 @@
 import { bytesFromText } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
-import type { CertificateDetails, HttpAnswer, MemberAccess, MemberStatus } from '../../etcd';
+import type { CertificateDetails, HttpAnswer, MemberStatus } from '../../etcd';
 import { type ClockOffset, type Fact, factOf, known, type MemberFacts, notAsked, type Problem } from '../healthFacts';
 import { fetchMetrics } from '../metrics/fetchMetrics';
 import { readMemberMetrics } from '../metrics/readMemberMetrics';
-import { type Deadline, sleep } from './deadline';
+import { type DeadlineOptions, sleep } from './deadline';
 
-export interface MeasureOptions {
-  readonly access: MemberAccess;
+export interface MeasureOptions extends DeadlineOptions {
   readonly id: bigint;
   readonly endpoint: string;
   readonly status: Fact<MemberStatus>;
-  readonly deadline: Deadline;
   /** Whether to measure only a linearizable read. */
-  readonly isBrief: boolean;
+  readonly isBrief?: boolean;
   /** Whether to omit the serializable read. */
-  readonly isLinearizableEnough: boolean;
-  readonly signal?: AbortSignal;
+  readonly isLinearizableEnough?: boolean;
   /** Called once, when the reads are complete and further requests may be sent. */
   readonly onRead: () => void;
 }

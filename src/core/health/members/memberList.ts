@@ -12,18 +12,21 @@ import { type EndpointFacts, type Fact, factOf, notAsked, type Problem } from '.
 import { metricsOwnerAt } from '../metrics/fetchMetrics';
 import { type Deadline, firstThat, sleep } from './deadline';
 
-export interface HeadStart {
-  /** The number of endpoints that are asked for the list first. Any member can return it, and a second one may answer sooner. */
-  readonly askedFirst: number;
-  /** Milliseconds after which all endpoints are asked. */
-  readonly headStart: number;
-}
+/**
+ * Milliseconds. During this time, only the first of the connection's endpoints are asked for the member list, and members
+ * are searched for only at these endpoints. After that, all endpoints are asked, and the advertised addresses of missing
+ * members are dialed.
+ */
+export const headStart = 150;
 
-/** Returns the member list from the endpoint that answers first. */
+/**
+ * Returns the member list from the endpoint that answers first.
+ * @param askedFirst The number of endpoints that are asked first. Any member can return the list, and a second one may answer sooner.
+ */
 export async function firstMemberList(
   answers: EndpointAnswers,
   urls: readonly string[],
-  { askedFirst, headStart }: HeadStart,
+  askedFirst: number,
 ): Promise<Fact<readonly ClusterMember[]>> {
   const first = (some: readonly string[]) =>
     firstThat(

@@ -1,5 +1,5 @@
 import { EtcdscopeError } from '../../base/errors';
-import type { HttpAnswer, MemberAccess } from '../../etcd';
+import type { HttpAnswer } from '../../etcd';
 import {
   type ClockOffset,
   type Fact,
@@ -10,17 +10,11 @@ import {
   type ProbeFacts,
   problemOf,
 } from '../healthFacts';
-import type { Deadline } from './deadline';
+import type { DeadlineOptions } from './deadline';
 import { clockOffset } from './measureMember';
 
 /** The maximum size of a probe's response, which has one line of about 50 bytes per part. */
 const maxBytes = 64 * 1024;
-
-export interface ProbeOptions {
-  readonly access: MemberAccess;
-  readonly deadline: Deadline;
-  readonly signal?: AbortSignal;
-}
 
 /** The facts that {@link withProbes} adds to those of a member. */
 export interface Probes extends Pick<MemberFacts, 'health' | 'livez' | 'readyz' | 'acceptsNoCertificate'> {
@@ -38,7 +32,7 @@ async function probeMember(
     isEndpointShared,
     metricsUrl,
   }: Pick<MemberFacts, 'isEndpointShared' | 'metricsUrl'> & { readonly endpoint: string },
-  options: ProbeOptions,
+  options: DeadlineOptions,
 ): Promise<Probes> {
   const { access, deadline, signal } = options;
   // The response to a probe does not name the member that has sent it.
@@ -85,7 +79,7 @@ async function askProbes(get: (path: string) => Promise<Fact<HttpAnswer>>): Prom
 
 async function withoutCertificate(
   endpoint: string,
-  { access, deadline, signal }: ProbeOptions,
+  { access, deadline, signal }: DeadlineOptions,
 ): Promise<Fact<boolean> | undefined> {
   if (!endpoint.startsWith('https:')) {
     return undefined;
@@ -145,7 +139,7 @@ function readHealth({ status, body }: HttpAnswer): ProbeFacts {
   return { isOk: status === 200 && /"health"\s*:\s*"?true/.test(body.toString()), parts: [] };
 }
 
-interface ProbingOptions extends ProbeOptions {
+interface ProbingOptions extends DeadlineOptions {
   /** Called for each member when all of its answers are complete. */
   readonly onMember?: (member: MemberFacts) => void;
 }

@@ -2,7 +2,7 @@
 
 import type { HttpAnswer } from '../../etcd/members/httpGet';
 import { factOf, type GatewayState, type MemberFacts } from '../healthFacts';
-import type { ProbeOptions } from './probeMember';
+import type { DeadlineOptions } from './deadline';
 
 /** A firewall usually drops connections to a peer port, which must not delay the whole check. */
 const maxMilliseconds = 1500;
@@ -13,7 +13,7 @@ const maxMilliseconds = 1500;
  */
 export async function withOtherPorts(
   member: MemberFacts,
-  { access, deadline, signal }: ProbeOptions,
+  { access, deadline, signal }: DeadlineOptions,
 ): Promise<MemberFacts> {
   const {
     endpoint,

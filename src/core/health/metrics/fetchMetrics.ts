@@ -1,16 +1,13 @@
 /** Fetches the /metrics of one member from wherever it serves them, and makes sure that they are its own. */
 import type { HttpAnswer, MemberAccess, MemberCallOptions } from '../../etcd';
 import { type Fact, factOf, notAsked } from '../healthFacts';
-import { type Deadline, firstThat } from '../members/deadline';
+import { type DeadlineOptions, firstThat } from '../members/deadline';
 
-export interface MetricsRequest {
-  readonly access: MemberAccess;
+export interface MetricsRequest extends DeadlineOptions {
   /** 0n if it is unknown. */
   readonly id: bigint;
   /** The address at which the member has answered. */
   readonly endpoint: string;
-  readonly deadline: Deadline;
-  readonly signal?: AbortSignal | undefined;
 }
 
 export interface FetchedMetrics {
