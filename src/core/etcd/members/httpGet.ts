@@ -103,16 +103,11 @@ export class HttpReader {
     return new Promise((resolve, reject) => {
       const sentAt = Date.now();
       const call = this.open(endpoint, path, options);
+      const failure = (error: NodeJS.ErrnoException) =>
+        signal.aborted ? new EtcdscopeError('cancelled', { endpoint: endpoint.url }) : httpProblem(endpoint, error);
       call.on('error', (error: NodeJS.ErrnoException) => {
-        if (signal.aborted) {
-          reject(new EtcdscopeError('cancelled', { endpoint: endpoint.url }));
-        } else {
-          reject(
-            call.reusedSocket && error.code === 'ECONNRESET'
-              ? new StaleConnection(error)
-              : httpProblem(endpoint, error),
-          );
-        }
+        const isStale = !signal.aborted && call.reusedSocket && error.code === 'ECONNRESET';
+        reject(isStale ? new StaleConnection(error) : failure(error));
       });
       call.once('response', (response: IncomingMessage) => {
         const answeredAt = Date.now();
@@ -130,11 +125,7 @@ export class HttpReader {
           }
           chunks.push(chunk);
         });
-        response.once('error', (error: NodeJS.ErrnoException) => {
-          reject(
-            signal.aborted ? new EtcdscopeError('cancelled', { endpoint: endpoint.url }) : httpProblem(endpoint, error),
-          );
-        });
+        response.once('error', error => reject(failure(error)));
         response.once('end', () => {
           resolve({
             status: response.statusCode ?? 0,

@@ -1,5 +1,5 @@
 /** Checks for the alarms that etcd itself raises. */
-import type { AlarmFacts, AlarmType, HashFacts, HealthFacts, MemberFacts } from '../healthFacts';
+import type { AlarmFacts, AlarmType, HealthFacts, MemberFacts } from '../healthFacts';
 import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
 import { enoughSpace, spaceOf } from '../members/memberSpace';
 import { type Check, findingOf, hex, type MemberAnswer, reported, withLargest } from './checkTools';
@@ -97,20 +97,15 @@ export const hashKv: Check<'hashKv'> = ({ consistency, revisionGap, members }) =
   if (!value) {
     return { id: 'hashKv', theme: 'consistency', status: 'unknown', problem: reported(problem) };
   }
-  const groups = new Map<bigint, Set<number>>();
   const hashes = members.flatMap(({ hash }) => hash?.value ?? []);
-  for (const { hash, compactRevision } of hashes) {
-    groups.set(compactRevision, (groups.get(compactRevision) ?? new Set()).add(hash));
-  }
-  const isAlone = ({ compactRevision }: HashFacts) =>
-    hashes.filter(other => other.compactRevision === compactRevision).length < 2;
   const findings = members.map((member): MemberFinding => {
     const { value: own, problem: why } = member.hash ?? {};
     if (!own) {
       return findingOf(member, { status: 'unknown', ...(why && { problem: why }) });
     }
-    const isEqual = groups.get(own.compactRevision)?.size === 1;
-    const status: CheckStatus = isAlone(own) ? 'unknown' : isEqual ? 'ok' : 'critical';
+    const comparable = hashes.filter(({ compactRevision }) => compactRevision === own.compactRevision);
+    const isEqual = comparable.every(({ hash }) => hash === own.hash);
+    const status: CheckStatus = comparable.length < 2 ? 'unknown' : isEqual ? 'ok' : 'critical';
     return findingOf(member, { status, details: [own.hash.toString(), own.compactRevision.toString()] });
   });
   const compared = findings.filter(({ status }) => status !== 'unknown').length;

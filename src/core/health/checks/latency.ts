@@ -1,5 +1,5 @@
-import { type Fact, known, type MemberFacts, notAsked } from '../healthFacts';
-import type { CheckOf, Limit } from '../healthReport';
+import { type ClusterFacts, type Fact, known, type MemberFacts, notAsked } from '../healthFacts';
+import type { CheckOf } from '../healthReport';
 import { isLeaderSlow } from '../members/slowLeader';
 import { countOf, difference, quantile } from '../metrics/histogram';
 import type { Histogram, MemberMetrics } from '../metrics/memberMetrics';
@@ -107,13 +107,11 @@ function slowestPeer(first: MemberMetrics, last: MemberMetrics): Fact<MemberNumb
 }
 
 /** Covers all unary calls. Only an etcd with `--metrics=extensive` reports them. */
-export const requestLatency: Check<'requestLatency'> = ({ members }, thresholds) =>
-  p99Check('requestLatency', thresholds.requestLatency, members, 'requests', 'grpc_server_handling_seconds');
+export const requestLatency = p99Check('requestLatency', 'requests', 'grpc_server_handling_seconds');
 
-export const walFsync: Check<'walFsync'> = ({ members, leader }, thresholds) => {
-  const metric = 'etcd_disk_wal_fsync_duration_seconds';
-  const check = p99Check('walFsync', thresholds.walFsync, members, 'walFsync', metric);
-  return check?.measured && check.status !== 'ok' && isMuchSlowerLeader(check, members, leader)
+export const walFsync: Check<'walFsync'> = (facts, thresholds) => {
+  const check = p99Check('walFsync', 'walFsync', 'etcd_disk_wal_fsync_duration_seconds')(facts, thresholds);
+  return check?.measured && check.status !== 'ok' && isMuchSlowerLeader(check, facts)
     ? { ...check, measured: { ...check.measured, isLeaderSlow: true } }
     : check;
 };
@@ -121,8 +119,7 @@ export const walFsync: Check<'walFsync'> = ({ members, leader }, thresholds) => 
 /** Returns true if a different voting member could lead and needs at most half the time of the leader. */
 function isMuchSlowerLeader(
   { measured, members: findings = [] }: CheckOf<'walFsync'>,
-  members: readonly MemberFacts[],
-  leader: bigint | undefined,
+  { members, leader }: ClusterFacts,
 ): boolean {
   const voters = new Set(members.filter(({ isLearner }) => !isLearner).map(({ id }) => hex(id)));
   const worst = measured?.worst ?? 0;
@@ -133,14 +130,7 @@ function isMuchSlowerLeader(
   );
 }
 
-export const backendCommit: Check<'backendCommit'> = ({ members }, thresholds) =>
-  p99Check(
-    'backendCommit',
-    thresholds.backendCommit,
-    members,
-    'backendCommit',
-    'etcd_disk_backend_commit_duration_seconds',
-  );
+export const backendCommit = p99Check('backendCommit', 'backendCommit', 'etcd_disk_backend_commit_duration_seconds');
 
 type HistogramField = {
   [Field in keyof MemberMetrics]-?: MemberMetrics[Field] extends Histogram | undefined ? Field : never;
@@ -148,12 +138,11 @@ type HistogramField = {
 
 function p99Check<Id extends 'requestLatency' | 'walFsync' | 'backendCommit'>(
   id: Id,
-  limit: Limit,
-  members: readonly MemberFacts[],
   field: HistogramField,
   metric: string,
-): CheckOf<Id> | undefined {
-  return worstOfMembers(id, id === 'requestLatency' ? 'latency' : 'disk', limit, members, member =>
-    mapFact(readingsOf(member), ({ first, last }) => p99(metric, first[field], last[field])),
-  );
+): Check<Id> {
+  return ({ members }, thresholds) =>
+    worstOfMembers(id, id === 'requestLatency' ? 'latency' : 'disk', thresholds[id], members, member =>
+      mapFact(readingsOf(member), ({ first, last }) => p99(metric, first[field], last[field])),
+    );
 }

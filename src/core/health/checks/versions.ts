@@ -1,6 +1,6 @@
 /** Checks of the etcd versions that the members run. */
 import type { HealthFacts, MemberFacts } from '../healthFacts';
-import type { CheckOf, CheckStatus, MemberFinding } from '../healthReport';
+import type { CheckMeasures, CheckOf, CheckStatus, MemberFinding } from '../healthReport';
 import {
   type Advisory,
   advisories,
@@ -30,7 +30,7 @@ export const versionsEqual: Check<'versionsEqual'> = ({ members }) => {
 
 export const versionSupported: Check<'versionSupported'> = ({ members }) => {
   const findings = findingsOf(members, release => ({ status: supportOf(release) }));
-  return { ...summary('versionSupported', findings), ...measured(findings, versions => ({ versions })) };
+  return versionCheck('versionSupported', findings, { versions: versionsOf(findings) });
 };
 
 function supportOf(release: Release): CheckStatus {
@@ -61,15 +61,12 @@ export const versionKnownBad: Check<'versionKnownBad'> = facts => {
     };
   });
   const age = Math.max(0, Math.floor((facts.takenAt - Date.parse(advisoriesCheckedOn)) / day));
-  return {
-    ...summary('versionKnownBad', findings),
-    ...measured(findings, () => ({
-      advisories: idsOf([...found]),
-      notes: idsOf([...found].filter(({ severity }) => severity === 'note')),
-      checkedOn: advisoriesCheckedOn,
-      age,
-    })),
-  };
+  return versionCheck('versionKnownBad', findings, {
+    advisories: idsOf([...found]),
+    notes: idsOf([...found].filter(({ severity }) => severity === 'note')),
+    checkedOn: advisoriesCheckedOn,
+    age,
+  });
 };
 
 const day = 24 * 60 * 60 * 1000;
@@ -112,19 +109,17 @@ function versionsOf(findings: readonly MemberFinding[]): readonly string[] {
   return [...new Set(findings.flatMap(({ details }) => details?.[0] ?? []))].sort();
 }
 
-function summary<Id extends 'versionSupported' | 'versionKnownBad'>(id: Id, findings: readonly MemberFinding[]) {
+/** @param measured Omitted if no member has reported its version. */
+function versionCheck<Id extends 'versionSupported' | 'versionKnownBad'>(
+  id: Id,
+  findings: readonly MemberFinding[],
+  measured: CheckMeasures[Id],
+): CheckOf<Id> {
   return {
     id,
     theme: 'versions',
     status: worstStatus(findings.map(({ status }) => status)),
     members: findings,
-  } as const;
-}
-
-function measured<Measure>(
-  findings: readonly MemberFinding[],
-  measure: (versions: readonly string[]) => Measure,
-): { readonly measured: Measure } | Pick<CheckOf<'versionsEqual'>, 'problem'> {
-  const versions = versionsOf(findings);
-  return versions.length > 0 ? { measured: measure(versions) } : firstProblem(findings);
+    ...(versionsOf(findings).length > 0 ? { measured } : firstProblem(findings)),
+  };
 }

@@ -1,4 +1,3 @@
-import { EtcdscopeError } from '../../base/errors';
 import type { HttpAnswer } from '../../etcd';
 import {
   type ClockOffset,
@@ -8,7 +7,6 @@ import {
   type MemberFacts,
   notAsked,
   type ProbeFacts,
-  problemOf,
 } from '../healthFacts';
 import type { DeadlineOptions } from './deadline';
 import { clockOffset } from './measureMember';
@@ -111,7 +109,7 @@ function probeOf(
   }
   // 503 means that a check failed. Releases before 3.4.29 and 3.5.11 do not have /livez and /readyz.
   if (value.status !== 200 && value.status !== 503) {
-    return { problem: problemOf(new EtcdscopeError('call.unsupported', { endpoint, status: value.status })) };
+    return { problem: { code: 'call.unsupported', facts: { endpoint, status: value.status } } };
   }
   return known(read(value));
 }

@@ -1,5 +1,5 @@
 import { HistogramBuilder } from './histogram';
-import type { Histogram, MemberMetrics, PeerHistogram } from './memberMetrics';
+import type { MemberMetrics, PeerHistogram } from './memberMetrics';
 import { prometheusSamples } from './prometheusText';
 
 /** Metrics without labels. The first name that exists is used, because some metrics were renamed. */
@@ -69,15 +69,20 @@ export function readMemberMetrics(bytes: Buffer, readAt: number): MemberMetrics 
       builder?.addBucket(boundOf(labels.get('le')), value);
     }
   }
+  const started = values.get(startTime);
+  const compacted = values.get(lastCompaction);
+  const fsyncs = builders.get(walFsync)?.build();
+  const commits = builders.get(backendCommit)?.build();
+  const calls = builders.get(requests)?.build();
   return {
     readAt,
     ...figures(values),
-    ...milliseconds('startedAt', values.get(startTime)),
+    ...(started !== undefined && { startedAt: started * 1000 }),
     // Zero until the process has run a compaction.
-    ...milliseconds('lastCompactionAt', values.get(lastCompaction) || undefined),
-    ...histogram('walFsync', builders.get(walFsync)),
-    ...histogram('backendCommit', builders.get(backendCommit)),
-    ...histogram('requests', builders.get(requests)),
+    ...(compacted ? { lastCompactionAt: compacted * 1000 } : {}),
+    ...(fsyncs && { walFsync: fsyncs }),
+    ...(commits && { backendCommit: commits }),
+    ...(calls && { requests: calls }),
     peerRoundTrips: peersOf(builders),
     ...(peers.size > 0 && { activePeers: [...peers].flatMap(([id, connections]) => (connections > 0 ? [id] : [])) }),
   };
@@ -117,18 +122,6 @@ function figures(values: ReadonlyMap<string, number>): Partial<Record<keyof type
     }
   }
   return found;
-}
-
-function milliseconds<Field extends string>(field: Field, seconds: number | undefined): Partial<Record<Field, number>> {
-  return seconds === undefined ? {} : ({ [field]: seconds * 1000 } as Record<Field, number>);
-}
-
-function histogram<Field extends string>(
-  field: Field,
-  builder: HistogramBuilder | undefined,
-): Partial<Record<Field, Histogram>> {
-  const built = builder?.build();
-  return built ? ({ [field]: built } as Record<Field, Histogram>) : {};
 }
 
 function peersOf(builders: ReadonlyMap<string, HistogramBuilder>): readonly PeerHistogram[] {
