@@ -17,16 +17,8 @@ export function healthHeadlines(result: HealthResult, views: readonly CheckView[
   const { verdicts } = result.report;
   const urgent = [...views.filter(({ status }) => isProblem(status)).map(({ id }) => id), ...result.report.notChecked];
   const areas = new Set([...urgent.map(areaOfCheck), ...(Object.keys(verdicts) as HealthArea[])]);
-  return new Map(
-    [...areas].map(area => [
-      area,
-      headlineOf(
-        area,
-        result,
-        views.filter(({ id }) => areaOfCheck(id) === area),
-      ),
-    ]),
-  );
+  const viewsOf = (area: HealthArea) => views.filter(({ id }) => areaOfCheck(id) === area);
+  return new Map([...areas].map(area => [area, headlineOf(area, result, viewsOf(area))]));
 }
 
 function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: readonly CheckView[]): Verdict {

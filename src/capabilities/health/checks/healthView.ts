@@ -120,7 +120,7 @@ function memberView<Id extends CheckId>(
     ...(problem === undefined ? [] : [problemText(problem, wording).summary]),
   ];
   return {
-    name: memberName(name, memberId),
+    name: name || memberId,
     endpoint: endpoint ?? addressOf(facts, memberId),
     status,
     said: [...words.filter(word => word !== ''), ...rest].join(', '),
@@ -142,11 +142,6 @@ function addressesOf(configured: readonly string[], facts: HealthFacts): readonl
 /** Compares names, with numbers by value: etcd-2 comes before etcd-10. */
 export function byName(a: { readonly name: string }, b: { readonly name: string }): number {
   return a.name.localeCompare(b.name, 'en', { numeric: true });
-}
-
-/** Returns the name of a member, or its id if it has not started yet. */
-export function memberName(name: string, memberId: string): string {
-  return name === '' ? memberId : name;
 }
 
 function clusterOf(result: HealthResult): Cluster {

@@ -5,7 +5,7 @@ import { millisecondsText, numberText, textLanguage } from '../../../report/mess
 import type { Prose, ReportSection } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import type { HealthResult } from './healthOutcome';
-import { byName, memberName, type Wording } from './healthView';
+import { byName, type Wording } from './healthView';
 import { bytesText, shareText } from './texts/measureText';
 
 type Figure = (member: MemberFacts, facts: HealthFacts) => Prose[number] | undefined;
@@ -21,11 +21,14 @@ export function codes(names: readonly string[]): Prose {
   return names.slice(0, maxNamed).flatMap((name, index) => [...(index === 0 ? [] : [', ']), { code: name }]);
 }
 
+/** Returns the name of a member, or its id if it has not started yet. */
+function nameOf({ name, id }: Pick<MemberFacts, 'name' | 'id'>): string {
+  return name || id.toString(16);
+}
+
 /** Returns the names of the members that are not reachable. */
 export function absentMembers({ members }: HealthFacts): readonly string[] {
-  return members
-    .filter(({ endpoint }) => endpoint === undefined)
-    .map(({ name, id }) => memberName(name, id.toString(16)));
+  return members.filter(({ endpoint }) => endpoint === undefined).map(nameOf);
 }
 
 /** Returns the facts of the members as a table, one column per member. etcdctl shows only some of them, in three tables. */
@@ -39,7 +42,7 @@ export function memberSection({ facts }: HealthResult, wording: Wording): Report
     .map(([name, figure]) => [name, ...members.map(member => figure(member, facts) ?? nothing)])
     .filter(([, ...cells]) => cells.some(cell => cell !== nothing))
     .map(cells => cells.map((cell): Prose => [cell]));
-  const names = members.map(({ name, id }): Prose => [memberName(name, id.toString(16))]);
+  const names = members.map((member): Prose => [nameOf(member)]);
   return { title, ...unmatched(facts, wording), table: { head: [[l10n.t('Member')], ...names], rows } };
 }
 
@@ -51,7 +54,7 @@ function lastMembers({ lastMemberList = [] }: HealthFacts): Omit<ReportSection, 
         text: [l10n.t('No member is reachable. When one was last reachable, these were the members:')],
         items: lastMemberList
           .slice(0, maxNamed)
-          .map(({ id, name, clientUrls }) => codes([memberName(name, id.toString(16)), ...clientUrls.slice(0, 1)])),
+          .map(member => codes([nameOf(member), ...member.clientUrls.slice(0, 1)])),
       };
 }
 
@@ -76,10 +79,8 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
       value === undefined ? undefined : figure(value);
   const metrics =
     (figure: (metrics: NonNullable<MemberFacts['metrics']['value']>) => string | undefined): Figure =>
-    member => {
-      const { value } = member.metrics;
-      return value === undefined ? undefined : figure(value);
-    };
+    ({ metrics: { value } }) =>
+      value === undefined ? undefined : figure(value);
   const time = (fact: Fact<number>) => (fact.value === undefined ? undefined : millisecondsText(fact.value));
   return [
     [l10n.t('Reachable'), member => (member.status.problem ? summaryOf(member.status, wording) : l10n.t('yes'))],

@@ -5,19 +5,13 @@ import { highestOf, unusedEndpoints, wasNotAsked } from '../../../core/health/me
 import { problemText } from '../../../report/errors/problemText';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
-import {
-  type DashboardView,
-  factNames,
-  type HistoryView,
-  type MemberView,
-  maxMembers,
-} from '../../../report/membersView';
+import { type DashboardView, type HistoryView, type MemberView, maxMembers } from '../../../report/membersView';
 import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
 import { memberIdText, memberKey, memberName } from './memberFacts';
 import { metricsNotes } from './memberNotes';
-import { maxEndpoints, memberView, roleOf, roleText } from './memberView';
+import { maxEndpoints, memberView, noFacts, roleOf, roleText } from './memberView';
 import { quorumView } from './quorumView';
 import { tilesView } from './tilesView';
 import type { ViewContext } from './viewContext';
@@ -132,8 +126,6 @@ function problemOf({ memberList, members }: ClusterFacts, context: ViewContext):
     : `${l10n.t('The list of members is unknown, so only members that answer are shown.')} ${sentence}`;
 }
 
-const nothing = { text: '' };
-
 /** Returns the row of an endpoint that leads to no known member. */
 function endpointView({ url, answeredBy }: EndpointFacts, failed: Level, context: ViewContext): MemberView {
   const problem = answeredBy?.problem && problemText(answeredBy.problem, context);
@@ -153,7 +145,7 @@ function endpointView({ url, answeredBy }: EndpointFacts, failed: Level, context
     reach: 'unreachable',
     reachText: problem?.summary ?? l10n.t('Not a member'),
     reachLevel: level,
-    facts: Object.fromEntries(factNames.map(name => [name, nothing])) as MemberView['facts'],
+    facts: noFacts,
     notes: text === '' ? [] : [{ level, text }],
   };
 }
@@ -182,7 +174,6 @@ function knownMemberView(
   const role = roleText(roleOf(member));
   const version = member.status.value?.version;
   const time = checkedAt === undefined ? undefined : momentText(checkedAt, context);
-  const nothing = { text: '' };
   return {
     key: memberKey(member),
     name: memberName(member),
@@ -195,7 +186,7 @@ function knownMemberView(
     reachText:
       time === undefined ? l10n.t('Not reachable') : l10n.t('Not reachable; last successful check at {time}', { time }),
     facts: {
-      ...(Object.fromEntries(factNames.map(name => [name, nothing])) as MemberView['facts']),
+      ...noFacts,
       ...(version !== undefined &&
         time !== undefined && {
           version: { text: shortened(version), detail: l10n.t('Last known at {time}', { time }) },

@@ -3,7 +3,7 @@ import type { MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
-import type { FactName, FactView, MemberView } from '../../../report/membersView';
+import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';
 import { shortened, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
@@ -39,7 +39,13 @@ export function memberView(member: MemberFacts, surroundings: MemberSurroundings
     roleText: roleText(role),
     ...reachOf(member, context),
     reachLevel: reachLevelOf(member, surroundings),
-    facts: { ...figures(member, highestIndex, context), ...spaceFigures(member, context) },
+    facts: {
+      ...noFacts,
+      ...statusFigures(member, highestIndex, context),
+      ...spaceFigures(member, context),
+      latency: latencyFact(member, context),
+      certificate: certificateFact(member, context),
+    },
     ...(inUse !== undefined &&
       quota !== undefined &&
       size !== undefined && {
@@ -107,35 +113,23 @@ type Figures<Names extends FactName> = Readonly<Record<Names, FactView>>;
 
 const unknown: FactView = { text: '' };
 
-function figures(
-  member: MemberFacts,
+export const noFacts = Object.fromEntries(factNames.map(name => [name, unknown])) as MemberView['facts'];
+
+function statusFigures(
+  { status }: MemberFacts,
   highestIndex: bigint,
-  context: ViewContext,
-): Figures<'version' | 'storage' | 'latency' | 'term' | 'index' | 'lag' | 'applied' | 'certificate'> {
-  const { status } = member;
-  const latency = latencyFact(member, context);
-  const certificate = certificateFact(member, context);
+  { thresholds }: ViewContext,
+): Figures<'version' | 'storage' | 'term' | 'index' | 'lag' | 'applied'> | undefined {
   if (!status.value) {
-    return {
-      version: unknown,
-      storage: unknown,
-      latency,
-      term: unknown,
-      index: unknown,
-      lag: unknown,
-      applied: unknown,
-      certificate,
-    };
+    return undefined;
   }
   const { version, raftTerm, raftIndex, raftAppliedIndex } = status.value;
-  const { thresholds } = context;
   const lag = highestIndex > raftIndex ? highestIndex - raftIndex : 0n;
   // The server reads the two indexes one after the other, so the applied index can be the higher one.
   const waiting = raftIndex > raftAppliedIndex ? raftIndex - raftAppliedIndex : 0n;
   return {
     version: { text: shortened(version) },
     storage: storageFact(status.value),
-    latency,
     term: { text: raftTerm.toLocaleString(textLanguage) },
     index: { text: raftIndex.toLocaleString(textLanguage) },
     lag: {
@@ -150,7 +144,6 @@ function figures(
       }),
       ...concernOf(Number(waiting), thresholds.appliedLag),
     },
-    certificate,
   };
 }
 
@@ -175,10 +168,7 @@ function storageFact({ storageVersion, downgrade }: NonNullable<MemberFacts['sta
     const target = shortened(downgrade.targetVersion);
     return { text: l10n.t('{version}, to {target}', { version: storageVersion ?? '', target }), level: 'warning' };
   }
-  if (storageVersion === undefined || storageVersion === '') {
-    return unknown;
-  }
-  return { text: shortened(storageVersion) };
+  return { text: shortened(storageVersion ?? '') };
 }
 
 function certificateFact({ certificate, endpoint }: MemberFacts, context: ViewContext): FactView {

@@ -1,3 +1,4 @@
+import type { MemberStatus } from '../../../core/etcd';
 import type { ClusterFacts, Problem } from '../../../core/health/healthFacts';
 import { type FactName, factNames, type MemberView } from '../../../report/membersView';
 
@@ -10,35 +11,7 @@ export function statusJson({ members, unmatchedEndpoints }: ClusterFacts): strin
   const rows = [
     ...members.map(({ name, endpoint, endpoints, status }) => ({
       Endpoint: endpoint ?? endpoints[0]?.url ?? '',
-      ...(status.value
-        ? {
-            Status: {
-              header: {
-                cluster_id: status.value.header.clusterId,
-                member_id: status.value.header.memberId,
-                revision: status.value.header.revision,
-                raft_term: status.value.header.raftTerm,
-              },
-              version: status.value.version,
-              dbSize: status.value.databaseSize,
-              leader: status.value.leader,
-              raftIndex: status.value.raftIndex,
-              raftTerm: status.value.raftTerm,
-              raftAppliedIndex: status.value.raftAppliedIndex,
-              ...(status.value.errors.length > 0 && { errors: status.value.errors }),
-              dbSizeInUse: status.value.databaseSizeInUse,
-              ...(status.value.isLearner && { isLearner: true }),
-              ...(status.value.storageVersion !== undefined && { storageVersion: status.value.storageVersion }),
-              ...(status.value.databaseQuota !== undefined && { dbSizeQuota: status.value.databaseQuota }),
-              ...(status.value.downgrade && {
-                downgradeInfo: {
-                  enabled: status.value.downgrade.isEnabled,
-                  targetVersion: status.value.downgrade.targetVersion,
-                },
-              }),
-            },
-          }
-        : { Name: name, Problem: plain(status.problem) }),
+      ...(status.value ? { Status: statusOf(status.value) } : { Name: name, Problem: plain(status.problem) }),
     })),
     ...unmatchedEndpoints.map(({ url, answeredBy }) => ({
       Endpoint: url,
@@ -46,6 +19,30 @@ export function statusJson({ members, unmatchedEndpoints }: ClusterFacts): strin
     })),
   ];
   return `${write(rows, '')}\n`;
+}
+
+/** {@link write} omits the fields that are undefined. */
+function statusOf({ header, downgrade, ...status }: MemberStatus): unknown {
+  return {
+    header: {
+      cluster_id: header.clusterId,
+      member_id: header.memberId,
+      revision: header.revision,
+      raft_term: header.raftTerm,
+    },
+    version: status.version,
+    dbSize: status.databaseSize,
+    leader: status.leader,
+    raftIndex: status.raftIndex,
+    raftTerm: status.raftTerm,
+    raftAppliedIndex: status.raftAppliedIndex,
+    ...(status.errors.length > 0 && { errors: status.errors }),
+    dbSizeInUse: status.databaseSizeInUse,
+    ...(status.isLearner && { isLearner: true }),
+    storageVersion: status.storageVersion,
+    dbSizeQuota: status.databaseQuota,
+    downgradeInfo: downgrade && { enabled: downgrade.isEnabled, targetVersion: downgrade.targetVersion },
+  };
 }
 
 function plain({ code, facts }: Problem): unknown {

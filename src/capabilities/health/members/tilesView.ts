@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { AlarmType, ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
+import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { highestOf } from '../../../core/health/members/quorum';
 import type { TileView } from '../../../report/membersView';
@@ -80,25 +80,21 @@ function alarmTile(members: readonly MemberFacts[]): TileView {
   if (asked === 0) {
     return { label, value: '–', detail: unreportedText(members) };
   }
-  const raised = new Map<string, AlarmType>();
-  for (const { memberId, type } of members.flatMap(({ alarms }) => alarms)) {
-    raised.set(`${memberId} ${type}`, type);
-  }
-  if (raised.size === 0) {
+  const raised = members.flatMap(({ alarms }) => alarms);
+  if (raised.length === 0) {
     return {
       label,
       value: l10n.t('None'),
       detail: asked === 1 ? l10n.t('on 1 member') : l10n.t('on {members} members', { members: numberText(asked) }),
     };
   }
-  const raisers = [...raised.keys()].map(key => {
-    const id = BigInt(key.split(' ')[0] ?? 0);
+  const raisers = raised.map(({ memberId: id }) => {
     const member = members.find(each => each.id === id);
     return member ? memberName(member) : id === 0n ? l10n.t('the whole cluster') : memberIdText(id);
   });
   return {
     label,
-    value: [...new Set(raised.values())].map(type => (type === 'unknown' ? l10n.t('Unknown') : type)).join(', '),
+    value: [...new Set(raised.map(({ type }) => (type === 'unknown' ? l10n.t('Unknown') : type)))].join(', '),
     detail: shortened(l10n.t('raised for {members}', { members: [...new Set(raisers)].join(', ') })),
     level: 'bad',
   };
@@ -113,12 +109,9 @@ function largest(
   members: readonly MemberFacts[],
   measure: (member: MemberFacts) => number | undefined,
 ): { readonly member: MemberFacts; readonly value: number } | undefined {
-  let found: { readonly member: MemberFacts; readonly value: number } | undefined;
-  for (const member of members) {
+  const measured = members.flatMap(member => {
     const value = measure(member);
-    if (value !== undefined && (found === undefined || value > found.value)) {
-      found = { member, value };
-    }
-  }
-  return found;
+    return value === undefined ? [] : [{ member, value }];
+  });
+  return measured.sort((a, b) => b.value - a.value)[0];
 }

@@ -68,8 +68,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   const [first, ...rest] = report?.sections ?? [];
   const findings = (!first?.isFolded && first?.findings) || [];
   const subject = state === 'kine' ? 'kine' : 'etcd';
-  const steppingBack = [taskSection(subject), changeSection(known)];
-  const [tasks, ...lists] = steppingBack.map(section => ({ ...section, isDimmed: isBlocked }));
+  const steppingBack = [taskSection(subject), changeSection(known)].map(each => ({ ...each, isDimmed: isBlocked }));
   // During an outage, the findings are expanded, so that the remedy is visible without a click.
   const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
   const attention: readonly ReportSection[] =
@@ -79,7 +78,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
     // If no member is reachable, these sections contain the remedy and stay expanded.
     isFolded: health?.kind === 'examined',
   }));
-  const main = [...attention, ...(tasks ? [tasks] : []), ...lists];
+  const main = [...attention, ...steppingBack];
   return {
     title: name,
     facts: [
