@@ -39,7 +39,7 @@ export class SampleHistory {
 
   replace({ times, members }: HistoryView): void {
     this.times = [...times];
-    this.members = members.map(({ key, name, series }) => ({ key, name, series: copied(series) }));
+    this.members = members.map(({ key, name, series }) => ({ key, name, series: seriesOf(each => [...series[each]]) }));
   }
 
   /** Adds a new sample. If it is not newer than the last one, because the clock was set back, the history starts again. */
@@ -74,7 +74,7 @@ export class SampleHistory {
       }
       this.members.splice(gone, 1);
     }
-    this.members.push({ key, name, series: emptySeries(this.times.length) });
+    this.members.push({ key, name, series: seriesOf(() => this.times.map(() => null)) });
   }
 
   private trim(): void {
@@ -98,14 +98,6 @@ export class SampleHistory {
       seriesNames.some(name => series[name].some(value => value !== null)),
     );
   }
-}
-
-function emptySeries(length: number): Record<SeriesName, Measures> {
-  return seriesOf(() => new Array<null>(length).fill(null));
-}
-
-function copied(series: Readonly<Record<SeriesName, readonly (number | null)[]>>): Record<SeriesName, Measures> {
-  return seriesOf(name => [...series[name]]);
 }
 
 function seriesOf(measures: (name: SeriesName) => Measures): Record<SeriesName, Measures> {

@@ -73,20 +73,18 @@ export class Health extends DisposableOwner {
       ),
     );
     this.rechecks = this.disposables.add(new Rechecks(connections, id => this.recheck(connections.find(id))));
-    this.disposables.add(this.checks.onDidFinish(finished => this.finish(finished)));
-    this.disposables.add(connections.onDidChangeList(() => this.forgetChanged()));
-    this.disposables.add(
-      connections.onDidChangeState(connection => {
-        this.changes.fire(connection.configuration.id);
-        this.recheck(connection);
-      }),
-    );
     this.outdated = new OutdatedReports(connections, this.checks, async id => {
       const check = this.checkInBackground(id);
       this.changes.fire(id);
       await check;
     });
-    this.disposables.add(
+    this.disposables.addAll(
+      this.checks.onDidFinish(finished => this.finish(finished)),
+      connections.onDidChangeList(() => this.forgetChanged()),
+      connections.onDidChangeState(connection => {
+        this.changes.fire(connection.configuration.id);
+        this.recheck(connection);
+      }),
       connections.onDidChangeCondition(({ configuration: { id } }) => {
         this.rechecks.restart(id);
         void this.outdated.replace(id);
@@ -96,7 +94,8 @@ export class Health extends DisposableOwner {
 
   /** Runs a full check with progress. Connects first if necessary. */
   examine(connectionId: string): Promise<HealthOutcome> {
-    const title = l10n.t('Checking the health of {0}', shortened(this.nameOf(connectionId)));
+    const name = this.services.connections.find(connectionId)?.configuration.name ?? connectionId;
+    const title = l10n.t('Checking the health of {0}', shortened(name));
     if (!this.fullyChecked.has(connectionId)) {
       this.checks.stop(connectionId);
       this.fullyChecked.add(connectionId);
@@ -112,13 +111,8 @@ export class Health extends DisposableOwner {
     const connection = this.services.connections.find(connectionId);
     const last = this.checks.last(connectionId);
     const isKnown = last && (this.fullyChecked.has(connectionId) || Date.now() - takenAtOf(last) < maxGlanceAge);
-    if (!connection || isKnown) {
-      return;
-    }
-    if (isLive(connection)) {
-      await this.checkInBackground(connectionId);
-    } else {
-      this.noteFailure(connection);
+    if (connection && !isKnown) {
+      await this.checkIfLive(connection);
     }
   }
 
@@ -159,15 +153,9 @@ export class Health extends DisposableOwner {
   /** Checks the connected clusters one after the other, because no user is waiting for the results. */
   private async round(signal: AbortSignal): Promise<void> {
     for (const connection of this.services.connections.all) {
-      const { id } = connection.configuration;
       // The result of a running check is shown by the command that started it.
-      if (signal.aborted || this.checks.isRunning(id)) {
-        continue;
-      }
-      if (isLive(connection)) {
-        await this.checkInBackground(id);
-      } else {
-        this.noteFailure(connection);
+      if (!signal.aborted && !this.checks.isRunning(connection.configuration.id)) {
+        await this.checkIfLive(connection);
       }
     }
   }
@@ -175,11 +163,14 @@ export class Health extends DisposableOwner {
   /** Runs a new check if the last verdict may be outdated, or if there is none yet and checks are repeated. */
   recheck(connection: Connection | undefined): void {
     const id = connection?.configuration.id ?? '';
-    if (!connection || this.checks.isRunning(id) || !(this.checks.last(id) || this.rounds.isRunning)) {
-      return;
+    if (connection && !this.checks.isRunning(id) && (this.checks.last(id) || this.rounds.isRunning)) {
+      void this.checkIfLive(connection);
     }
+  }
+
+  private async checkIfLive(connection: Connection): Promise<void> {
     if (isLive(connection)) {
-      void this.checkInBackground(id);
+      await this.checkInBackground(connection.configuration.id);
     } else {
       this.noteFailure(connection);
     }
@@ -190,11 +181,11 @@ export class Health extends DisposableOwner {
     if (state.kind !== 'failed') {
       return;
     }
+    const { id } = configuration;
     if (isOutage(state.error)) {
-      const { id } = configuration;
       this.checks.take(id, { kind: 'unreached', configuration, error: state.error, takenAt: Date.now() });
     } else {
-      this.status.set(configuration.id, unopenedStatus({ configuration }, state.error, this.wording));
+      this.status.set(id, unopenedStatus(id, state.error, this.wording));
     }
   }
 
@@ -246,9 +237,5 @@ export class Health extends DisposableOwner {
         this.changes.fire(configuration.id);
       }
     }
-  }
-
-  private nameOf(connectionId: string): string {
-    return this.services.connections.find(connectionId)?.configuration.name ?? connectionId;
   }
 }

@@ -43,9 +43,8 @@ export class HealthChecks implements Disposable {
 
   /** Takes an outcome that required no check: the connection itself has failed. */
   take(connectionId: string, outcome: HealthOutcome): void {
-    const previous = this.lastOutcomes.get(connectionId);
     this.lastOutcomes.set(connectionId, outcome);
-    this.finished.fire({ connectionId, outcome, previous });
+    this.finished.fire({ connectionId, outcome });
   }
 
   /** Cancels the running check for all callers. */
@@ -90,5 +89,4 @@ export class HealthChecks implements Disposable {
 export interface FinishedCheck {
   readonly connectionId: string;
   readonly outcome: HealthOutcome;
-  readonly previous?: HealthOutcome;
 }

@@ -13,7 +13,6 @@ import { commands } from '../../manifest/commands';
 import { problemText } from '../../report/errors/problemText';
 import { numberText } from '../../report/messageText';
 import type { ClusterVerdict } from '../shared/connections/clusterStatus';
-import type { Connection } from '../shared/connections/connection';
 
 const icons: Readonly<Record<CheckStatus, string>> = {
   ok: 'pass',
@@ -50,11 +49,7 @@ export function healthStatus(outcome: HealthOutcome, views: readonly CheckView[]
 }
 
 /** Returns the status of a cluster that cannot be checked, because connecting fails for a reason other than an outage. */
-export function unopenedStatus(
-  { configuration: { id } }: Pick<Connection, 'configuration'>,
-  error: EtcdscopeError,
-  wording: Wording,
-): ClusterVerdict {
+export function unopenedStatus(connectionId: string, error: EtcdscopeError, wording: Wording): ClusterVerdict {
   const { summary, sentence } = problemText(error, wording);
   return {
     subject: healthSubject(),
@@ -63,7 +58,7 @@ export function unopenedStatus(
     isOutage: false,
     icon: icons.unknown,
     checkedAt: Date.now(),
-    command: reportCommand(id),
+    command: reportCommand(connectionId),
   };
 }
 

@@ -4,7 +4,7 @@ import { type ClusterKnowledge, isHealthOvertaken, overviewView } from '../../ca
 import { type Disposable, DisposableOwner } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
-import { type ConnectionConfiguration, isCluster, sourceKind } from '../../report/connectionConfiguration';
+import { isCluster, sourceKind } from '../../report/connectionConfiguration';
 import { failureSentence } from '../../report/errors/errorSentences';
 import type { ReportView } from '../../report/reportView';
 import { sentencesOf } from '../../report/sentences';
@@ -97,7 +97,8 @@ export class Overviews extends DisposableOwner {
 
   /** Runs a full health check, and shows the Overview. Returns what it shows. */
   async check(target: unknown): Promise<ReportView | undefined> {
-    const configuration = await this.chooseCluster(target, l10n.t('Run Health Check'));
+    const question = { title: l10n.t('Run Health Check'), applies: isCluster };
+    const configuration = (await chooseConnection(this.services, target, question))?.configuration;
     if (!configuration) {
       return undefined;
     }
@@ -111,10 +112,6 @@ export class Overviews extends DisposableOwner {
     if (connectionId !== undefined) {
       await this.show({ connectionId });
     }
-  }
-
-  private async chooseCluster(target: unknown, title: string): Promise<ConnectionConfiguration | undefined> {
-    return (await chooseConnection(this.services, target, { title, applies: isCluster }))?.configuration;
   }
 
   private read(connectionId: string): void {
@@ -135,7 +132,7 @@ export class Overviews extends DisposableOwner {
     const state = connection?.state;
     return {
       name: connection?.configuration.name ?? name,
-      state: stateOf(connection),
+      state: isKine(connection) ? 'kine' : (state?.kind ?? 'disconnected'),
       failure: state?.kind === 'failed' ? failureSentence(state.error, connections) : undefined,
       ...this.health.latest(connectionId),
       ...this.live.last(connectionId),
@@ -173,8 +170,4 @@ export class Overviews extends DisposableOwner {
       ? this.health.copySummary(connectionId)
       : runTask(action, connectionId, isKine(connection) ? 'kine' : 'etcd');
   }
-}
-
-function stateOf(connection: Connection | undefined): ClusterKnowledge['state'] {
-  return isKine(connection) ? 'kine' : (connection?.state.kind ?? 'disconnected');
 }

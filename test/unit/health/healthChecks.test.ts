@@ -23,7 +23,7 @@ describe('the health checks of a window', () => {
       return outcome;
     });
     const finished: unknown[] = [];
-    checks.onDidFinish(({ connectionId, previous }) => finished.push([connectionId, previous]));
+    checks.onDidFinish(check => finished.push([check.connectionId, check.outcome]));
     const both = [checks.run('a'), checks.run('a')];
     end.open();
     assert.deepEqual(await Promise.all(both), [outcome, outcome]);
@@ -31,7 +31,7 @@ describe('the health checks of a window', () => {
     assert.equal(runs, 2);
     assert.equal(checks.last('a'), outcome);
     assert.deepEqual(finished, [
-      ['a', undefined],
+      ['a', outcome],
       ['a', outcome],
     ]);
   });

@@ -144,7 +144,7 @@ export const advertisedAddresses: Check<'advertisedAddresses'> = ({ members }) =
     if (member.endpoint === undefined || member.isEndpointShared || answers.length === 0) {
       return [];
     }
-    const wrong = answers.filter(endpoint => !leadsTo(endpoint, member));
+    const wrong = answers.filter(({ answeredBy }) => answeredBy?.value !== member.id);
     tried += answers.length;
     failed += wrong.length;
     const problem = wrong.find(({ answeredBy }) => answeredBy?.problem)?.answeredBy?.problem;
@@ -181,10 +181,6 @@ export const peerUrls: Check<'peerUrls'> = ({ members }) => {
         members: unreached.map(member => findingOf(member, { status: 'warning', details: member.peerUrls })),
       };
 };
-
-function leadsTo({ answeredBy }: EndpointFacts, { id }: MemberFacts): boolean {
-  return answeredBy?.value === id;
-}
 
 /** Checks whether enough voting members are available, and how many more can fail. */
 export const quorum: Check<'quorum'> = facts => {

@@ -65,29 +65,17 @@ function packed(directories: readonly Directory[]): readonly (readonly Sample[])
 
 /** Reads a bounded number of values, to estimate the size of directories. */
 export class Sampling {
+  wasCutShort = false;
+  hasEncrypted = false;
+  largest: readonly LargeObject[] = [];
   private bytes = 0;
-  private cutShort = false;
   private sampledSecrets = 0;
   private plaintextSecrets = 0;
-  private foundEncrypted = false;
-  private large: LargeObject[] = [];
 
   constructor(
     private readonly reader: KeyspaceReader,
     private readonly options: SamplingOptions,
   ) {}
-
-  get wasCutShort(): boolean {
-    return this.cutShort;
-  }
-
-  get hasEncrypted(): boolean {
-    return this.foundEncrypted;
-  }
-
-  get largest(): readonly LargeObject[] {
-    return this.large;
-  }
 
   secrets(directories: readonly Directory[]): KubernetesFacts['secrets'] {
     const count = directories.filter(isSecrets).reduce((sum, directory) => sum + directory.count, 0);
@@ -118,11 +106,11 @@ export class Sampling {
   }
 
   private look(directory: Directory, { key, value }: KeyValue): void {
-    this.large = [...this.large, { key, resource: directory.resource, size: value.length }]
+    this.largest = [...this.largest, { key, resource: directory.resource, size: value.length }]
       .sort((a, b) => b.size - a.size)
       .slice(0, maxLargeObjects);
     const isPlaintext = isReadableAtRest(value);
-    this.foundEncrypted ||= !isPlaintext;
+    this.hasEncrypted ||= !isPlaintext;
     if (isSecrets(directory)) {
       this.sampledSecrets++;
       this.plaintextSecrets += isPlaintext ? 1 : 0;
@@ -132,7 +120,7 @@ export class Sampling {
   /** Returns the objects of each sample. */
   private async read(samples: readonly Sample[]): Promise<readonly (readonly KeyValue[])[]> {
     if (this.options.isOver?.() || this.bytes >= maxBytes) {
-      this.cutShort = true;
+      this.wasCutShort = true;
       return [];
     }
     const [first] = samples;

@@ -43,16 +43,16 @@ export class MemberSampler {
     const raftIndexRate = this.raftIndexRate(member, takenAt);
     this.countLeaderChanges(member);
     return {
-      readLatency: orNull(member.linearizableRead.value),
-      databaseSize: orNull(spaceOf(member).size),
+      readLatency: member.linearizableRead.value ?? null,
+      databaseSize: spaceOf(member).size ?? null,
       raftIndexRate,
       leaderChanges: member.endpoint === undefined ? null : this.leaderChanges,
       ...percentilesOf(metrics.value, earlier),
-      proposalsPending: orNull(metrics.value?.proposalsPending),
+      proposalsPending: metrics.value?.proposalsPending ?? null,
       proposalsFailed: rateOf('proposalsFailed', metrics.value, earlier),
       slowApplies: rateOf('slowApplies', metrics.value, earlier),
-      watchers: orNull(metrics.value?.watchers),
-      keys: orNull(metrics.value?.keys),
+      watchers: metrics.value?.watchers ?? null,
+      keys: metrics.value?.keys ?? null,
     };
   }
 
@@ -155,10 +155,6 @@ function between(later: Histogram | undefined, earlier: Histogram | undefined): 
 function worst(histograms: readonly (Histogram | undefined)[], share: number): number | null {
   const seconds = histograms.flatMap(histogram => (histogram && quantile(histogram, share)) ?? []);
   return seconds.length === 0 ? null : Math.max(...seconds) * 1000;
-}
-
-function orNull(value: number | undefined): number | null {
-  return value ?? null;
 }
 
 /** Converts successive facts of a cluster into samples. */
