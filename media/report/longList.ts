@@ -34,29 +34,29 @@ export function drawList(list: ReportList, options: ListOptions): LongList {
   const change = (changes: Partial<ListLayout>) => {
     layout = { ...layout, ...changes };
     options.keep(layout);
+    reload();
   };
-  const filterBy = (changes: Partial<ListLayout>) => {
-    change(changes);
+  const reload = () => {
+    table.grid.showSort(layout.sort, layout.descending);
     table.reload();
   };
   const total = element('span', { class: 'muted number', attributes: { 'aria-live': 'polite' } });
   const table = new Table<ListRow, string>({
     label: options.title,
     columns: [stateColumn(list), ...list.columns.map(textColumn)],
-    sort: { column: layout.sort, descending: layout.descending },
-    load: (from, limit, _sort, signal) => options.load({ ...layout, from, limit }, signal),
+    load: (from, limit, signal) => options.load({ ...layout, from, limit }, signal),
     onOpen: row => options.act(list.openAction, row.id),
     actions: list.rowActions.map(({ id, label, icon }) => ({
       label,
       icon: icons[icon],
       onClick: row => options.act(id, row.id),
     })),
-    onSort: ({ column, descending }) => change({ sort: column, descending }),
+    onSort: sort => change({ sort, descending: layout.sort === sort && !layout.descending }),
     onTotal: shown => setText(total, l10n.t('{0} of {1}', shown, list.count)),
     onError: options.onError,
     emptyText: l10n.t('Nothing matches.'),
   });
-  const filter = textField({ label: list.filterLabel, value: layout.text, onInput: text => filterBy({ text }) });
+  const filter = textField({ label: list.filterLabel, value: layout.text, onInput: text => change({ text }) });
   const states = dropdown({
     label: list.stateLabel,
     value: layout.state ?? 'all',
@@ -64,15 +64,15 @@ export function drawList(list: ReportList, options: ListOptions): LongList {
       { value: 'all', label: l10n.t('All') },
       ...Object.entries(list.states).map(([value, { label }]) => ({ value, label })),
     ],
-    onChange: state => filterBy({ state: state === 'all' ? undefined : state }),
+    onChange: state => change({ state: state === 'all' ? undefined : state }),
   });
-  const whole = element('div', {}, element('div', { class: 'filters' }, filter, states, total), table.element);
-  table.reload();
+  const whole = element('div', {}, element('div', { class: 'filters' }, filter, states, total), table.grid.element);
+  reload();
   return {
     element: whole,
     showOnly: state => {
       states.value = state;
-      filterBy({ state });
+      change({ state });
       whole.parentElement?.scrollIntoView({ block: 'start' });
       states.focus();
     },
