@@ -26,6 +26,8 @@ const describedFor = 10_000;
  */
 export class ChartCard {
   readonly element: HTMLElement;
+  /** False if the chart is scrolled out of view and needs no update. */
+  isOnScreen = false;
   private readonly chart: LineChart;
   private readonly frame: HTMLElement;
   private readonly summary = element('span', { class: 'chart-unit' });
@@ -36,14 +38,12 @@ export class ChartCard {
   private looks = '';
   private data: ChartData = { times: [], lines: [], from: 0, to: 1 };
   private pointed: number | undefined;
-  private isSeen = false;
   private describedAt = Number.NEGATIVE_INFINITY;
 
   constructor(private readonly options: ChartCardOptions) {
     const { title, unit } = options;
     this.chart = new LineChart({
       group: 'dashboard',
-      language,
       format: value => this.format(value),
       steps: unit === 'bytes' ? 'binary' : unit === 'count' ? 'whole' : 'any',
       onPoint: index => this.onPoint(index),
@@ -70,39 +70,30 @@ export class ChartCard {
     const heading = element('div', { class: 'chart-heading' }, element('h3', { text: title }), this.summary);
     this.element = element('div', { class: 'chart-card' }, heading, this.frame, this.readouts, this.spoken);
     new IntersectionObserver(entries => {
-      const wasSeen = this.isSeen;
-      this.isSeen = entries.at(-1)?.isIntersecting ?? this.isSeen;
-      if (this.isSeen && !wasSeen) {
+      const wasOnScreen = this.isOnScreen;
+      this.isOnScreen = entries.at(-1)?.isIntersecting ?? wasOnScreen;
+      if (this.isOnScreen && !wasOnScreen) {
         options.onAppear();
       }
     }).observe(this.element);
-  }
-
-  /** False if the chart is scrolled out of view and needs no update. */
-  get isOnScreen(): boolean {
-    return this.isSeen;
   }
 
   /** @param emptyText What to show if the data has no values. */
   show(data: ChartData, emptyText: string): void {
     this.data = data;
     setText(this.empty, emptyText);
-    this.draw();
-  }
-
-  redraw(): void {
-    this.chart.redraw();
-  }
-
-  private draw(): void {
-    const hasValues = this.data.lines.some(({ values }) => values.some(value => value !== null));
+    const hasValues = data.lines.some(({ values }) => values.some(value => value !== null));
     this.empty.hidden = hasValues;
     this.chart.element.style.visibility = hasValues ? 'visible' : 'hidden';
-    this.chart.show(this.data);
+    this.chart.show(data);
     this.drawReadouts();
     if (performance.now() - this.describedAt > describedFor) {
       this.describe();
     }
+  }
+
+  redraw(): void {
+    this.chart.redraw();
   }
 
   private drawReadouts(): void {

@@ -6,7 +6,7 @@ import {
   type MemberView,
 } from '../../src/report/membersView';
 import { iconButton, setPressed } from '../ui/controls';
-import { element, icon, setAttributes, setText } from '../ui/element';
+import { element, icon, keepChildren, setAttributes, setText } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { concernMark, Notes } from './notes';
@@ -44,7 +44,7 @@ const labels = factLabels(l10n);
 export class Members {
   readonly element: HTMLElement;
   private readonly body = element('div', { class: 'member-rows', role: 'rowgroup' });
-  private readonly rows = new Map<string, MemberRow>();
+  private rows = new Map<string, MemberRow>();
 
   constructor(private readonly copy: (key: string) => void) {
     const titles = [l10n.t('Member'), ...columns.map(({ label }) => label)];
@@ -69,20 +69,13 @@ export class Members {
     setAttributes(this.element, { 'data-vscode-context': JSON.stringify({ connectionId, isWritable }) });
     this.element.classList.toggle('read-only', !isWritable);
     this.element.hidden = members.length === 0;
-    const keys = new Set(members.map(({ key }) => key));
-    for (const [key, row] of this.rows) {
-      if (!keys.has(key)) {
-        row.element.remove();
-        this.rows.delete(key);
-      }
-    }
-    for (const [index, member] of members.entries()) {
-      const row = this.rows.get(member.key) ?? new MemberRow(() => this.copy(member.key));
-      this.rows.set(member.key, row);
-      if (this.body.children[index] !== row.element) {
-        this.body.insertBefore(row.element, this.body.children[index] ?? null);
-      }
-      row.show(member);
+    this.rows = new Map(members.map(({ key }) => [key, this.rows.get(key) ?? new MemberRow(() => this.copy(key))]));
+    keepChildren(
+      this.body,
+      [...this.rows.values()].map(row => row.element),
+    );
+    for (const member of members) {
+      this.rows.get(member.key)?.show(member);
     }
   }
 }
@@ -236,7 +229,7 @@ class MemberRow {
     const reclaimable = element('div', { class: 'usage-part reclaimable' });
     inUse.style.width = percent(database.inUse);
     reclaimable.style.width = percent(Math.min(database.reclaimable, 1 - database.inUse));
-    this.bar.className = `usage toned ${database.level}`;
+    this.bar.className = `usage ${database.level}`;
     this.bar.replaceChildren(inUse, reclaimable);
   }
 }

@@ -125,17 +125,13 @@ export class Tiles {
 }
 
 class Tile {
-  readonly element: HTMLElement;
   private readonly label = element('dt', { class: 'tile-label' });
   private readonly mark = element('span', { class: 'tile-mark' });
   private readonly text = element('span', { class: 'tile-text' });
   private readonly value = element('dd', { class: 'tile-value' }, this.mark, this.text);
   private readonly detail = element('dd', { class: 'tile-detail muted' });
   private level: TileView['level'] | 'none' = 'none';
-
-  constructor() {
-    this.element = element('div', {}, this.label, this.value, this.detail);
-  }
+  readonly element = element('div', {}, this.label, this.value, this.detail);
 
   show({ label, value, detail, level }: TileView): void {
     setText(this.label, label);

@@ -13,23 +13,15 @@ import type {
   ReportView,
 } from '../../src/report/reportView';
 import { announcement, button, errorLine, iconButton, progressLine } from '../ui/controls';
-import { element, icon, setText } from '../ui/element';
+import { element, icon, keepChildren, setText } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
+import { levelNames } from '../ui/levelNames';
 import { openPage } from '../ui/page';
-import {
-  commandLines,
-  findingCard,
-  findingList,
-  folded,
-  heading,
-  proseNodes,
-  section,
-  verdictCard,
-} from '../ui/reportParts';
+import { actionLine, commandLines, folded, heading, proseNodes, section, verdictCard } from '../ui/reportParts';
 import { drawLanes } from './lanes';
 import { drawList, type LongList, listLayout } from './longList';
-import { DrawnParts, drawFinder, drawLines, drawTasks, drawTiles, keepChildren } from './overviewParts';
+import { DrawnParts, drawFinder, drawLines, drawTasks, drawTiles, plainButton } from './overviewParts';
 import { drawShares } from './shares';
 import { drawStages } from './stages';
 import { Treemap } from './treemap';
@@ -87,7 +79,7 @@ function show(view: ReportView): void {
 }
 
 function drawVerdict(verdict: ReportView['verdict'], actions: readonly ReportAction[]): HTMLElement {
-  return drawn.of([verdict, actions], () => verdictCard({ ...verdict, buttons: actions.map(actionButton) }));
+  return drawn.of([verdict, actions], () => verdictCard(verdict, actions.map(actionButton)));
 }
 
 function drawSecondVerdict({ level, sentence, detail }: ReportView['verdict']): HTMLElement {
@@ -115,7 +107,7 @@ function keptSection(view: ReportSection): HTMLElement {
 }
 
 function actionButton({ id, isRefresh, ...rest }: ReportAction): HTMLElement {
-  const options = { ...rest, onClick: () => host.post('act', { id }) };
+  const options = { ...rest, onClick: () => act(id) };
   return isRefresh ? iconButton({ ...options, icon: icon(icons.refresh) }) : button(options);
 }
 
@@ -128,12 +120,14 @@ function drawSection(view: ReportSection): HTMLElement {
     ...(shares ? drawShares(shares, title) : []),
     ...(seats ? [element('div', { class: 'seats-rows' }, ...seats.flatMap(drawSeats))] : []),
     ...(steps ? [element('ol', { class: 'steps' }, ...steps.map(drawStep))] : []),
-    ...(findings ? [findingList(findings.map(view.isBrief ? drawBriefFinding : drawFinding))] : []),
+    ...(findings
+      ? [element('div', { class: 'findings' }, ...findings.map(view.isBrief ? drawBriefFinding : drawFinding))]
+      : []),
     ...(view.tasks ? [drawTasks(view.tasks, act)] : []),
     ...(view.lines ? [drawLines(view.lines, act)] : []),
     ...(items ? [drawItems(items)] : []),
     ...(view.lanes ? [drawLanes(view.lanes)] : []),
-    ...(treemap ? [new Treemap(treemap, id => host.post('act', { id })).element] : []),
+    ...(treemap ? [new Treemap(treemap, act).element] : []),
     ...(table ? [drawTable(table, title)] : []),
     ...(list ? [drawLongList(list, title)] : []),
     ...commandLines(commands, copy),
@@ -254,24 +248,24 @@ function drawStep({ state, title, detail }: ReportStep): HTMLElement {
 
 function drawFinding(finding: ReportFinding): HTMLElement {
   const { level, title, items, paragraphs, commands, action, nextActions = [], listedState } = finding;
-  return findingCard({
-    level,
-    title,
-    content: [
-      ...(items.length === 0 ? [] : [drawItems(items, finding.itemActions)]),
-      ...paragraphs.map(({ label, text }) =>
-        paragraph(label === undefined ? text : [{ strong: `${label}:` }, ' ', ...text]),
-      ),
-    ],
-    commands,
-    copy,
-    buttons: [
-      ...[action, ...nextActions].flatMap(each => (each ? [actionButton(each)] : [])),
-      ...(listedState
-        ? [button({ label: l10n.t('Show in Table'), onClick: () => longList?.showOnly(listedState) })]
-        : []),
-    ],
-  });
+  const buttons = [
+    ...[action, ...nextActions].flatMap(each => (each ? [actionButton(each)] : [])),
+    ...(listedState
+      ? [button({ label: l10n.t('Show in Table'), onClick: () => longList?.showOnly(listedState) })]
+      : []),
+  ];
+  const words = element(
+    'div',
+    { class: 'finding-text' },
+    element('h3', {}, element('span', { class: 'announcement', text: `${levelNames[level]}: ` }), title),
+    ...(items.length === 0 ? [] : [drawItems(items, finding.itemActions)]),
+    ...paragraphs.map(({ label, text }) =>
+      paragraph(label === undefined ? text : [{ strong: `${label}:` }, ' ', ...text]),
+    ),
+    ...commandLines(commands, copy),
+    ...actionLine(buttons),
+  );
+  return element('article', { class: `finding ${level}` }, icon(icons[level]), words);
 }
 
 /** Returns a finding that shows only its title until that is clicked. */
@@ -283,8 +277,8 @@ function drawBriefFinding(finding: ReportFinding): HTMLElement {
   return remembered(element('details', { class: `brief ${finding.level}` }, summary, words ?? ''), name);
 }
 
-function drawLink({ id, label }: ReportAction): HTMLElement {
-  return element('button', { class: 'item-link', text: label, on: { click: () => act(id) } });
+function drawLink(action: ReportAction): HTMLElement {
+  return plainButton('item-link', action, act);
 }
 
 function drawItems(items: readonly Prose[], actions: ReportFinding['itemActions'] = []): HTMLElement {
@@ -329,23 +323,12 @@ function drawTable(
       }),
     ),
   );
+  const headRow =
+    head && element('tr', {}, ...head.map(cell('th', 'col')), ...(rowActions.length > 0 ? [element('td')] : []));
   return element(
     'div',
     { class: 'figures', role: 'region', attributes: { tabindex: 0, 'aria-label': title } },
-    element(
-      'table',
-      {},
-      ...(head
-        ? [
-            element(
-              'thead',
-              {},
-              element('tr', {}, ...head.map(cell('th', 'col')), ...(rowActions.length > 0 ? [element('td')] : [])),
-            ),
-          ]
-        : []),
-      element('tbody', {}, ...body),
-    ),
+    element('table', {}, ...(headRow ? [element('thead', {}, headRow)] : []), element('tbody', {}, ...body)),
   );
 }
 

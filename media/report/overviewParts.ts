@@ -1,13 +1,13 @@
 /** The parts of the Overview. Their styles are in overview.css. */
 import type { ReportAction, ReportLine, ReportTile } from '../../src/report/reportView';
-import { element, icon } from '../ui/element';
+import { element, icon, keepChildren } from '../ui/element';
 import { icons } from '../ui/icons';
 import { levelNames } from '../ui/levelNames';
 import { headline } from '../ui/reportParts';
 
 type Act = (id: string) => void;
 
-function plainButton(look: string, { id, label }: ReportAction, act: Act): HTMLElement {
+export function plainButton(look: string, { id, label }: ReportAction, act: Act): HTMLElement {
   return element('button', { class: look, text: label, on: { click: () => act(id) } });
 }
 
@@ -38,18 +38,6 @@ function meter(share: number): HTMLElement {
   const fill = element('span');
   fill.style.width = `${Math.min(1, share) * 100}%`;
   return element('span', { class: 'gauge', attributes: { 'aria-hidden': 'true' } }, fill);
-}
-
-/** Replaces the children of an element, but leaves those in place that it already has. They keep the focus, and a click is not lost. */
-export function keepChildren(parent: HTMLElement, children: readonly HTMLElement[]): void {
-  for (const child of [...parent.children].filter(each => !children.includes(each as HTMLElement))) {
-    child.remove();
-  }
-  for (const [index, child] of children.entries()) {
-    if (parent.children[index] !== child) {
-      parent.insertBefore(child, parent.children[index] ?? null);
-    }
-  }
 }
 
 /** Remembers the elements of one drawing for the next. */

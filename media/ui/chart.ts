@@ -1,6 +1,7 @@
 /** Line charts. This is the only file that uses the chart library. */
 import UPlot from 'uplot';
 import { timeText } from '../../src/report/timeText';
+import { language } from './l10n';
 import type { LineStyle } from './lineStyle';
 import { themeColor, themeFont } from './theme';
 
@@ -23,7 +24,6 @@ export interface ChartData {
 export interface LineChartOptions {
   /** Charts of one group show the pointer at the same time. */
   readonly group: string;
-  readonly language: string;
   readonly format: (value: number) => string;
   /** Steps between the labels of the value axis: any numbers, whole numbers, or powers of two. */
   readonly steps: 'any' | 'whole' | 'binary';
@@ -163,7 +163,7 @@ export class LineChart {
           gap: 6,
           space: 64,
           values: (_plot, times, _axis, _space, step) =>
-            times.map(time => timeText(time, this.options.language, step < 60_000 ? 'seconds' : 'minutes')),
+            times.map(time => timeText(time, language, step < 60_000 ? 'seconds' : 'minutes')),
         },
         {
           font,

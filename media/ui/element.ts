@@ -60,6 +60,18 @@ export function setText(node: Node, text: string): void {
   }
 }
 
+/** Replaces the children of an element, but leaves those in place that it already has. They keep the focus, and a click is not lost. */
+export function keepChildren(parent: HTMLElement, children: readonly HTMLElement[]): void {
+  for (const child of [...parent.children].filter(each => !children.includes(each as HTMLElement))) {
+    child.remove();
+  }
+  for (const [index, child] of children.entries()) {
+    if (parent.children[index] !== child) {
+      parent.insertBefore(child, parent.children[index] ?? null);
+    }
+  }
+}
+
 /** The maximum number of characters at the end that are always shown. */
 const maxEnd = 24;
 const minEnd = 12;

@@ -1,7 +1,7 @@
 /** The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css. */
 import type { Prose } from '../../src/report/reportView';
 import { sentencesOf, withoutPeriod } from '../../src/report/sentences';
-import type { Level } from '../../src/report/verdict';
+import type { Verdict } from '../../src/report/verdict';
 import { iconButton } from './controls';
 import { element, icon, setText } from './element';
 import { icons } from './icons';
@@ -52,15 +52,8 @@ function age(time: number): HTMLElement {
   return made;
 }
 
-export interface VerdictParts {
-  readonly level: Level;
-  readonly sentence: string;
-  readonly detail: string;
-  readonly buttons?: readonly HTMLElement[];
-}
-
 /** Returns the card with the worst thing that is true. */
-export function verdictCard({ level, sentence, detail, buttons = [] }: VerdictParts): HTMLElement {
+export function verdictCard({ level, sentence, detail }: Verdict, buttons: readonly HTMLElement[]): HTMLElement {
   return element(
     'div',
     { class: `verdict ${level}`, attributes: { 'data-level': level } },
@@ -79,36 +72,6 @@ export function verdictCard({ level, sentence, detail, buttons = [] }: VerdictPa
 /** Returns a sentence without its period, unless there are several. */
 export function headline(text: string): string {
   return sentencesOf(text).length > 1 ? text : withoutPeriod(text);
-}
-
-export interface FindingParts {
-  readonly level: Level;
-  readonly title: string;
-  readonly content: readonly HTMLElement[];
-  /** Each has its own Copy button. */
-  readonly commands: readonly string[];
-  readonly copy: (text: string) => void;
-  readonly buttons?: readonly HTMLElement[];
-}
-
-export function findingCard({ level, title, content, commands, copy, buttons = [] }: FindingParts): HTMLElement {
-  return element(
-    'article',
-    { class: `finding ${level}` },
-    icon(icons[level]),
-    element(
-      'div',
-      { class: 'finding-text' },
-      element('h3', {}, element('span', { class: 'announcement', text: `${levelNames[level]}: ` }), title),
-      ...content,
-      ...commandLines(commands, copy),
-      ...actionLine(buttons),
-    ),
-  );
-}
-
-export function findingList(findings: readonly HTMLElement[]): HTMLElement {
-  return element('div', { class: 'findings' }, ...findings);
 }
 
 export function commandLines(commands: readonly string[], copy: (text: string) => void): readonly HTMLElement[] {
@@ -141,6 +104,6 @@ export function proseNodes(prose: Prose): readonly (Node | string)[] {
   });
 }
 
-function actionLine(buttons: readonly HTMLElement[]): readonly HTMLElement[] {
+export function actionLine(buttons: readonly HTMLElement[]): readonly HTMLElement[] {
   return buttons.length === 0 ? [] : [element('div', { class: 'actions' }, ...buttons)];
 }
