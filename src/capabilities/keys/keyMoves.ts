@@ -14,7 +14,7 @@ import {
   moveKeys,
 } from '../../core/writes/moveKeys';
 import { quoted } from '../../report/keyInput';
-import { keysText, numberText } from '../../report/messageText';
+import { firstTexts, keysText } from '../../report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { type ChangedCluster, undoLine, withReason } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';
@@ -64,9 +64,7 @@ export async function keyMove(
           quoted(concatBytes(to, conflicts.first ?? emptyBytes)),
         )
       : undefined,
-    ...(isPrefix && conflicts.count === 0
-      ? [...keys.map(quoted), ...(count > keys.length ? [l10n.t('and {0} more', numberText(count - keys.length))] : [])]
-      : []),
+    ...(isPrefix && conflicts.count === 0 ? firstTexts(keys, maxNamed, quoted, count) : []),
     ...(changed?.notes ?? []),
     changed
       ? l10n.t(

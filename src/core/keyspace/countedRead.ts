@@ -2,6 +2,7 @@ import { compareBytes } from '../base/bytes';
 import { EtcdscopeError, throwIfAborted } from '../base/errors';
 import type { KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
+import { readTogether } from './limitedReader';
 import { type CountedSpan, isBelow, type Span } from './partition';
 
 /** The reader, revision and signal that all calls of one listing or walk share. */
@@ -29,15 +30,8 @@ export async function readCounted(
   const { reader, revision, signal } = context;
   throwIfAborted(signal);
   const requests = reads.map((read): RangeRequest => ({ ...read, keysOnly: true, revision }));
-  const [first] = requests;
-  const results =
-    requests.length === 1 && first
-      ? [await reader.range(first, { signal })]
-      : await reader.ranges(requests, { signal });
+  const results = await readTogether(reader, requests, { signal });
   throwIfAborted(signal);
-  if (results.length !== reads.length) {
-    throw new EtcdscopeError('call.failed', { reason: 'wrong number of answers', asked: reads.length });
-  }
   for (const [index, result] of results.entries()) {
     checkCount(result, reads[index] as CountedRead);
   }

@@ -22,7 +22,7 @@
  * path is not encoded for URIs yet: percent-encode it when you put it into one.
  */
 import { byteFromHex, bytesFromText, concatBytes, emptyBytes } from '../base/bytes';
-import { EtcdscopeError, hasCode } from '../base/errors';
+import { EtcdscopeError, throwUnless } from '../base/errors';
 import { escapedText, spellBytes } from './keyText';
 
 const slash = 0x2f;
@@ -90,10 +90,8 @@ export function prefixFromFolder(path: string): Uint8Array | undefined {
   try {
     return concatBytes(keyFromPath(path), Uint8Array.of(slash));
   } catch (error) {
-    if (hasCode(error, 'key.invalid')) {
-      return undefined;
-    }
-    throw error;
+    throwUnless(error, 'key.invalid');
+    return undefined;
   }
 }
 

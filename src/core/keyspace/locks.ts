@@ -1,4 +1,5 @@
 import { equalBytes, latin1FromBytes } from '../base/bytes';
+import { getOrCreate } from '../base/collections';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { addLeases } from './addLeases';
 import type { KeyspaceReader } from './keyspaceReader';
@@ -68,9 +69,7 @@ export async function findLocks(
       const name = lockOf(keyValue);
       if (name !== undefined) {
         bytes += keyValue.key.length + bytesOfObject;
-        const keys = locks.get(name) ?? [];
-        keys.push(keyValue);
-        locks.set(name, keys);
+        getOrCreate(locks, name, () => []).push(keyValue);
       }
     }
     onProgress?.(walked / Math.max(1, total));

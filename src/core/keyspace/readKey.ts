@@ -1,4 +1,4 @@
-import { hasCode } from '../base/errors';
+import { type ErrorCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 
@@ -21,6 +21,8 @@ export async function readKey(
   return keyValues[0];
 }
 
+const goneCodes: readonly ErrorCode[] = ['revision.compacted', 'log.valueMissing'];
+
 /**
  * Returns a key at an earlier revision, or `compacted` if that revision was compacted, or if its value is not in a write-ahead log.
  * @throws EtcdscopeError whatever else the reader throws.
@@ -33,15 +35,9 @@ export async function readPast(
   try {
     return await readKey(reader, key, options);
   } catch (error) {
-    if (isGone(error)) {
-      return 'compacted';
-    }
-    throw error;
+    throwUnless(error, ...goneCodes);
+    return 'compacted';
   }
-}
-
-function isGone(error: unknown): boolean {
-  return hasCode(error, 'revision.compacted', 'log.valueMissing');
 }
 
 /** A key at a revision. */
@@ -62,9 +58,7 @@ export async function readPastKeys(
   try {
     return (await reader.ranges(requests, { signal })).map(({ keyValues }) => keyValues[0]);
   } catch (error) {
-    if (!isGone(error)) {
-      throw error;
-    }
+    throwUnless(error, ...goneCodes);
   }
   const states: (KeyValue | undefined | 'compacted')[] = [];
   for (const { key, ...request } of requests) {

@@ -139,10 +139,8 @@ async function limitOf(
 ): Promise<readonly Span[] | undefined> {
   const found = await source.permissions().catch(error => {
     // etcd does not know the user name, for example that of a certificate that it does not use for authentication.
-    if (hasCode(error, 'call.failed', 'auth.unknownUser', 'auth.permissionDenied', 'auth.notEnabled')) {
-      return undefined;
-    }
-    throw error;
+    throwUnless(error, 'call.failed', 'auth.unknownUser', 'auth.permissionDenied', 'auth.notEnabled');
+    return undefined;
   });
   const parts = found && !found.isRoot ? unitedSpans(found.permissions.filter(isMeant)) : undefined;
   return parts && isEverything(parts) ? undefined : parts;

@@ -292,9 +292,7 @@ class RevisionWalk {
     const span = { first: known, rangeEnd, count: Number.POSITIVE_INFINITY };
     const pieces = cutBetweenNames(span, key);
     const { counted } = await countSpans({ reader, signal, revision: this.revision }, pieces);
-    if (counted.reduce((sum, piece) => sum + piece.count, 0) !== count) {
-      throw new EtcdscopeError('call.failed', { reason: 'counts of one revision contradict each other' });
-    }
+    checkSameCount({ count: counted.reduce((sum, piece) => sum + piece.count, 0) }, count);
     // Cuts that follow each other without a page must halve the range, so that keys cannot be chosen to make them endless.
     const rests = counted.map(({ first, ...piece }) => ({
       ...piece,

@@ -1,5 +1,5 @@
 import * as vscode from 'vscode';
-import { RecentMap } from '../../core/base/collections';
+import { getOrCreate, RecentMap } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf, isKine } from '../shared/connections/connection';
@@ -106,10 +106,9 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
 
   getParent(node: TreeNode): TreeNode | undefined {
     const group = node.kind === 'connection' && this.connections.find(node.connectionId)?.configuration.group;
-    if (group && !this.groups.has(group)) {
-      this.groups.set(group, { kind: 'group', connectionId: '', group });
-    }
-    return group ? this.groups.get(group) : (this.model.groupOf(node) ?? this.model.parent(node));
+    return group
+      ? getOrCreate(this.groups, group, (): GroupNode => ({ kind: 'group', connectionId: '', group }))
+      : (this.model.groupOf(node) ?? this.model.parent(node));
   }
 
   async getTreeItem(node: TreeNode): Promise<vscode.TreeItem> {

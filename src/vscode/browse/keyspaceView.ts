@@ -1,9 +1,10 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { type Disposable, DisposableOwner } from '../../core/base/disposable';
 import { contextKeys, views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { setContext } from '../shared/commandRegistry';
 import type { Connection } from '../shared/connections/connection';
+import { FollowedConnections } from '../shared/connections/followedConnections';
 import { connectOnStart } from '../shared/connections/resumeConnection';
 import { showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
@@ -57,11 +58,9 @@ interface RevealOptions {
 const rowsBelow = 8;
 
 /** The view in the sidebar, and the methods that change its selection. */
-export class KeyspaceView implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class KeyspaceView extends DisposableOwner {
   private readonly view: vscode.TreeView<TreeNode>;
-  /** By connection ID, the disposable that ends the updates of its condition. */
-  private readonly followed = new Map<string, Disposable>();
+  private readonly followed: FollowedConnections;
   private readonly connecting = new Set<string>();
   private readonly provider: KeyspaceTreeProvider;
   /** The rows that were expanded once, and no longer are. */
@@ -73,7 +72,9 @@ export class KeyspaceView implements Disposable {
     readonly model: KeyspaceModel,
     private readonly services: Services,
   ) {
+    super();
     const { connections } = services;
+    this.followed = this.disposables.add(new FollowedConnections(connections));
     const plain = this.disposables.add(
       new PlainKeyspaces(connections, {
         changed: areAll => setContext(contextKeys.onlyPlainKeyspaces, areAll),
@@ -90,21 +91,17 @@ export class KeyspaceView implements Disposable {
         canSelectMany: true,
       }),
     );
-    this.disposables.add(
+    this.disposables.addAll(
       this.view.onDidChangeSelection(({ selection }) => {
         this.lastSelected = selection;
       }),
-    );
-    this.disposables.add(connections.onDidChangeState(connection => this.openConnection(connection)));
-    this.disposables.add(connections.onDidChangeList(() => this.followShown()));
-    this.disposables.add(this.view.onDidChangeVisibility(() => this.followShown()));
-    this.disposables.add(
+      connections.onDidChangeState(connection => this.openConnection(connection)),
+      connections.onDidChangeList(() => this.followShown()),
+      this.view.onDidChangeVisibility(() => this.followShown()),
       this.view.onDidCollapseElement(({ element }) => {
         this.collapsed.add(element);
         this.provider.expanded.delete(nodeId(element));
       }),
-    );
-    this.disposables.add(
       this.view.onDidExpandElement(({ element }) => {
         this.collapsed.delete(element);
         this.provider.expanded.set(nodeId(element), true);
@@ -115,29 +112,10 @@ export class KeyspaceView implements Disposable {
     this.connectOnceVisible(whenShown);
   }
 
-  dispose(): void {
-    this.disposables.dispose();
-    for (const following of this.followed.values()) {
-      following.dispose();
-    }
-  }
-
   /** Checks the clusters while the view is visible, because the rows of their connections show their condition. */
   private followShown(): void {
-    const { connections } = this.services;
-    const clusters = connections.all.filter(isCluster);
-    const shown = new Set(this.view.visible ? clusters.map(({ configuration }) => configuration.id) : []);
-    for (const [id, following] of this.followed) {
-      if (!shown.has(id)) {
-        following.dispose();
-        this.followed.delete(id);
-      }
-    }
-    for (const id of shown) {
-      if (!this.followed.has(id)) {
-        this.followed.set(id, connections.follow(id));
-      }
-    }
+    const shown = this.view.visible ? this.services.connections.all.filter(isCluster) : [];
+    this.followed.set(new Set(shown.map(({ configuration }) => configuration.id)));
   }
 
   private connectOnceVisible(whenShown: Disposable): void {

@@ -1,6 +1,7 @@
 import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
 import { type ObjectDetails, openDetails } from '../../capabilities/keys/objectDetails';
 import { hexFromBytes } from '../../core/base/bytes';
+import { runsOf } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
 import { nextKey } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
@@ -87,17 +88,6 @@ function nextLimit(limit: number, averageBytes: number): number {
 
 /** Returns groups of object rows without any other row between them, so that the values of each group can be read as a range. */
 export function runsOfObjects(rows: readonly LevelNode[], etcdPrefixes: EtcdPrefixes): KeyNode[][] {
-  const runs: KeyNode[][] = [];
-  let run: KeyNode[] | undefined;
-  for (const row of rows) {
-    if (row.kind !== 'key' || appearanceOfKey(row.key, etcdPrefixes).note === undefined) {
-      run = undefined;
-    } else if (run) {
-      run.push(row);
-    } else {
-      run = [row];
-      runs.push(run);
-    }
-  }
-  return runs;
+  const isObject = (row: LevelNode) => row.kind === 'key' && appearanceOfKey(row.key, etcdPrefixes).note !== undefined;
+  return runsOf(rows, isObject).filter((run): run is KeyNode[] => isObject(run[0] as LevelNode));
 }

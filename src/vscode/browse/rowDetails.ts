@@ -1,4 +1,5 @@
 import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
+import { getOrCreate } from '../../core/base/collections';
 import { hasCode } from '../../core/base/errors';
 import { Limiter } from '../../core/base/limiter';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -67,8 +68,7 @@ export class RowDetails {
     runs: readonly (readonly KeyNode[])[],
     signal: AbortSignal,
   ): Promise<boolean> {
-    const limiter = this.limiters.get(reader) ?? new Limiter(1);
-    this.limiters.set(reader, limiter);
+    const limiter = getOrCreate(this.limiters, reader, () => new Limiter(1));
     const waiting: KeyNode[] = [];
     let shownAt = Date.now();
     const show = () => {

@@ -5,7 +5,7 @@ import { areDifferentClusters } from '../../capabilities/sameCluster';
 import { equalBytes } from '../../core/base/bytes';
 import { type BatchLimits, batchesOf } from '../../core/base/collections';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
-import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
+import { type KeyspaceReader, keysTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
 import { renamedCopies } from '../../core/writes/renamedCopies';
@@ -143,11 +143,7 @@ async function* readDirectories(
 }
 
 /** The keys that are read together. Their values can have 24 MiB. */
-const together: BatchLimits<KeyTarget> = {
-  maxItems: 16,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }) => key.length,
-};
+const together: BatchLimits<KeyTarget> = { ...keysTogether, maxItems: 16 };
 
 async function* readSingle(
   reader: KeyspaceReader,

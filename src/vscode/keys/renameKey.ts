@@ -6,7 +6,7 @@ import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
-import { delimiterAtEnd, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
+import { delimiterAtEnd, delimitersFrom, endingLike, parentOf } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type MoveRequest, obstacleTo } from '../../core/writes/moveKeys';
@@ -133,9 +133,7 @@ async function askName(
   }
   const delimiters = delimitersFrom(delimiterOf(connection.configuration));
   const ending = isPrefix ? delimiterAtEnd(from, delimiters) : undefined;
-  // Without it, a name would be joined to those of the keys.
-  const complete = (name: Uint8Array) =>
-    ending && !delimiterAtEnd(name, delimiters) ? concatBytes(name, ending) : name;
+  const complete = (name: Uint8Array) => (isPrefix ? endingLike(name, from, delimiters) : name);
   const value = keyText(from);
   const start = keyText(parentOf(from, delimiters)).length;
   const end = value.length - (ending ? keyText(ending).length : 0);

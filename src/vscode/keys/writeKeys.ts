@@ -8,7 +8,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { DesiredKey, PlannedChange } from '../../core/writes/changePlan';
 import { changeWords, unreadText } from '../../report/changeWords';
-import { numberText } from '../../report/messageText';
+import { andMore } from '../../report/messageText';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import { showPreview } from '../shared/dialogs/showPreview';
 import type { Services } from '../shared/services';
@@ -66,7 +66,5 @@ async function changeLines(
     ];
     lines.push(`${before ? '~' : '+'} ${keyText(key)}  ${words.filter(Boolean).join(' · ')}`.trimEnd());
   }
-  return changes.length > maxListed
-    ? [...lines, l10n.t('and {0} more', numberText(changes.length - maxListed))]
-    : lines;
+  return [...lines, ...andMore(changes.length - maxListed)];
 }

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { rangeOfRow } from '../shared/targets/selectedRows';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { emptyBytes } from '../../core/base/bytes';
@@ -15,7 +16,7 @@ import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import { targetFromUri } from '../shared/targets/keyUri';
-import { rangeOfScope, scopeText, type WatchScope } from './watchScope';
+import { scopeText, type WatchScope } from './watchScope';
 
 /** Returns what to watch: the row that a command was called on, the key of an editor, or the prefix that the user enters. */
 export async function askScope(services: Services, target: unknown): Promise<WatchScope | undefined> {
@@ -62,7 +63,7 @@ const maxOffered = 100;
  */
 export async function askReadableScope(services: Services, scope: WatchScope): Promise<WatchScope | undefined> {
   const { connectionId } = scope;
-  const range = rangeOfScope(scope);
+  const range = rangeOfRow(scope);
   const parts = await readableParts(services, connectionId);
   if (!parts || isReadable(range, parts)) {
     return scope;

@@ -1,9 +1,9 @@
-import { hasCode } from '../../core/base/errors';
+import { throwUnless } from '../../core/base/errors';
 import { oneOf, optional, record, type Shape, type ShapeType, text } from '../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../core/keyspace/keyPath';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import type { WatchStart } from './watchRun';
-import type { WatchScope } from './watchScope';
+import { bytesOfScope, type WatchScope } from './watchScope';
 
 /**
  * The maximum size of a key in bytes. VS Code stores the state of a tab in a small database, and a key can be larger than a
@@ -41,7 +41,7 @@ type SavedWatch = ShapeType<typeof shape>;
  * key is too long.
  */
 export function savedWatch(scope: WatchScope, start: WatchStart): SavedWatch | undefined {
-  const key = isKeyTarget(scope) ? scope.key : scope.prefix;
+  const key = bytesOfScope(scope);
   if (key.length > maxKeyBytes) {
     return undefined;
   }
@@ -76,10 +76,8 @@ export function watchOf(kept: unknown): { readonly scope: WatchScope; readonly s
     const scope = kept.scope === 'key' ? { connectionId, key } : { connectionId, prefix: key };
     return { scope, start: startOf(kept) };
   } catch (error) {
-    if (hasCode(error, 'key.invalid')) {
-      return undefined;
-    }
-    throw error;
+    throwUnless(error, 'key.invalid');
+    return undefined;
   }
 }
 

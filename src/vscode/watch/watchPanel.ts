@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { rangeOfRow } from '../shared/targets/selectedRows';
 import * as vscode from 'vscode';
 import { timeOfRevision } from '../../capabilities/history/revisionTimes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
@@ -32,7 +33,7 @@ import { readBefore } from './readBefore';
 import { savedWatch } from './savedWatch';
 import { WatchModel } from './watchModel';
 import { type RunState, WatchRun, type WatchStart } from './watchRun';
-import { isWithinLeases, prefixTargetOf, rangeOfScope, scopeName, scopeText, type WatchScope } from './watchScope';
+import { bytesOfScope, isWithinLeases, scopeName, scopeText, type WatchScope } from './watchScope';
 import { watchView } from './watchView';
 
 /** The pace of batches of rows: about one per frame, fewer for a slower page. */
@@ -78,21 +79,22 @@ export class WatchPanel implements Disposable {
     openEarlier: (start: WatchStart) => void,
     restoredTab?: vscode.WebviewPanel,
   ) {
+    const { connectionId } = scope;
     this.mayConnect = restoredTab === undefined;
     // Whoever watches leases wants to see their renewals.
     const filter = { ...noFilter, hasRenewals: isWithinLeases(scope) };
     this.model = new WatchModel(
       { entries: watchEvents(), bytes: maxValueBytes },
-      etcdPrefixesOf(services.connections, scope.connectionId),
+      etcdPrefixesOf(services.connections, connectionId),
       filter,
     );
     this.run = this.disposables.add(
-      new WatchRun({ range: rangeOfScope(scope), model: this.model, open: () => this.open(), clock: Date.now }),
+      new WatchRun({ range: rangeOfRow(scope), model: this.model, open: () => this.open(), clock: Date.now }),
     );
     this.panel = this.disposables.add(
       new Panel(services, {
         name: 'watch',
-        connectionId: scope.connectionId,
+        connectionId,
         title: l10n.t('Watch: {0}', scopeName(scope) || this.connectionName),
         icon: 'eye',
         contract: watch,
@@ -112,7 +114,7 @@ export class WatchPanel implements Disposable {
             pause: () => this.change(() => this.model.pause()),
             resume: () => this.change(() => this.model.resume()),
             clear: () => this.change(() => this.model.clear()),
-            putKey: () => void vscode.commands.executeCommand(commands.newKey, prefixTargetOf(scope)),
+            putKey: () => void vscode.commands.executeCommand(commands.newKey, { connectionId, prefix: bytesOfScope(scope) }),
             earlier: () =>
               this.attempt(
                 'Choosing a start',
@@ -283,7 +285,7 @@ export class WatchPanel implements Disposable {
   }
 
   private async countKeys(): Promise<void> {
-    this.isEmpty = (await this.connectedStore().range({ ...rangeOfScope(this.scope), countOnly: true })).count === 0;
+    this.isEmpty = (await this.connectedStore().range({ ...rangeOfRow(this.scope), countOnly: true })).count === 0;
   }
 
   private change(change: () => void): void {

@@ -1,6 +1,6 @@
 import { compareBytes, equalBytes } from '../../base/bytes';
 import { firstNotBefore } from '../../base/collections';
-import { hasCode } from '../../base/errors';
+import { throwUnless } from '../../base/errors';
 import type { KeyValue } from '../../base/keyValue';
 import { checkOrder, checkSameCount } from '../countedRead';
 import type { KeyspaceReader } from '../keyspaceReader';
@@ -88,10 +88,8 @@ async function read(
     checkOrder(result.keyValues, span);
     return result.keyValues;
   } catch (error) {
-    if (hasCode(error, 'message.tooLarge')) {
-      return undefined;
-    }
-    throw error;
+    throwUnless(error, 'message.tooLarge');
+    return undefined;
   }
 }
 

@@ -5,7 +5,6 @@ import { connectionLine, deletedList, kubernetesLine } from '../../../capabiliti
 import { hexFromBytes } from '../../../core/base/bytes';
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
-import { keyText } from '../../../core/keyspace/keyText';
 import { shortenedKey } from '../../../report/keyInput';
 import { durationText, keysText, numberText, shortened } from '../../../report/messageText';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
@@ -59,12 +58,9 @@ export async function showLeases(services: Services, target: unknown): Promise<v
 }
 
 function leaseItem({ id, remaining, granted, keys: [first, ...others] }: Lease): vscode.QuickPickItem {
-  const more =
-    others.length > 0
-      ? l10n.t('{0} and {1} more', shortened(keyText(first as Uint8Array)), numberText(others.length))
-      : '';
+  const name = first ? shortenedKey(first) : l10n.t('No keys');
   return {
-    label: first === undefined ? l10n.t('No keys') : more || shortenedKey(first),
+    label: others.length > 0 ? l10n.t('{0} and {1} more', name, numberText(others.length)) : name,
     description: l10n.t('expires in {0}', durationText(remaining * 1000)),
     detail: l10n.t('Lease {0}, granted for {1}', leaseText(id), durationText(granted * 1000)),
   };

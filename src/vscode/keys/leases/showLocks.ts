@@ -14,7 +14,7 @@ import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { leaseText } from '../../../core/base/keyValue';
 import { keyText } from '../../../core/keyspace/keyText';
 import { quoted, shortenedKey } from '../../../report/keyInput';
-import { durationText, numberText, shortened } from '../../../report/messageText';
+import { durationText, firstTexts, numberText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -128,13 +128,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
 
 /** Names the lease, and the other keys that show where the client runs. */
 function clientDetail(client: LockClient): string {
-  const { otherKeys } = client;
-  const more = otherKeys.length - maxNamed;
-  return [
-    ...holderTexts(client).slice(1),
-    ...otherKeys.slice(0, maxNamed).map(key => shortenedKey(key)),
-    ...(more > 0 ? [l10n.t('and {0} more', numberText(more))] : []),
-  ].join(' · ');
+  return [...holderTexts(client).slice(1), ...firstTexts(client.otherKeys, maxNamed, shortenedKey)].join(' · ');
 }
 
 function lockRelease(
