@@ -12,20 +12,20 @@ import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type MoveRequest, obstacleTo } from '../../core/writes/moveKeys';
 import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
-import { numberText, shortened } from '../../report/messageText';
+import { shortened } from '../../report/messageText';
 import { etcdPrefixesOf } from '../shared/connections/connection';
 import { writerOf } from '../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
-import { givenTarget } from '../shared/targets/commandTarget';
-import { isPrefixTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
+import { isPrefixTarget } from '../shared/targets/keyTarget';
 import { rangeOfRow } from '../shared/targets/selectedRows';
 import { askToMove } from '../shared/writes/askToMove';
 import { clusterToChange } from '../shared/writes/clusterChanges';
-import { unsavedKey } from '../shared/writes/unsavedKey';
+import { isAllSaved } from '../shared/writes/unsavedKey';
 import { duplicateDirectory } from './duplicateDirectory';
 import { followKeys } from './followEditors';
+import { keyToChange } from './givenKey';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
 
 /**
@@ -46,16 +46,8 @@ async function move(
   row: unknown,
   { isCopy, to: given }: { readonly isCopy: boolean; readonly to: Uint8Array | undefined },
 ): Promise<void> {
-  const target: KeyTarget | PrefixTarget | undefined = isPrefixTarget(row) ? row : givenTarget(row);
+  const target = isPrefixTarget(row) ? row : keyToChange(row);
   if (!target) {
-    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
-    return;
-  }
-  if ('key' in target && target.revision !== undefined) {
-    const revision = numberText(target.revision);
-    void showInformationMessage(
-      l10n.t('This is the key at revision {0}. Earlier revisions cannot be changed.', revision),
-    );
     return;
   }
   const { connectionId } = target;
@@ -105,9 +97,7 @@ export async function askAndMove(
   { mustAsk, preserveFocus, changed }: MoveSettings,
 ): Promise<boolean> {
   const { from, to, isPrefix, isCopy } = request;
-  const unsaved = isCopy ? undefined : unsavedKey(connectionId, isPrefix ? prefixRange(from) : { key: from });
-  if (unsaved) {
-    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
+  if (!isCopy && !isAllSaved(connectionId, [isPrefix ? prefixRange(from) : { key: from }])) {
     return false;
   }
   const cluster = await clusterToChange(services, connectionId);

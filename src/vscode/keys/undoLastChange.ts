@@ -24,7 +24,7 @@ import { selectedTarget } from '../shared/targets/commandTarget';
 import { confirmed, requireGeneration } from '../shared/writes/clusterChanges';
 import type { RecentWrite, RecentWrites } from '../shared/writes/recentWrites';
 import { untilSettled } from '../shared/writes/settleWrites';
-import { unsavedKey } from '../shared/writes/unsavedKey';
+import { isAllSaved } from '../shared/writes/unsavedKey';
 import { followKeys } from './followEditors';
 
 /**
@@ -59,13 +59,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     return;
   }
   const places = write.applied?.map(({ change: { key } }) => ({ key })) ?? [range];
-  const unsaved = places.map(place => unsavedKey(connectionId, place)).find(key => key !== undefined);
-  if (unsaved) {
-    recentWrites.add(write);
-    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
-    return;
-  }
-  if (!(await isConfirmed(configuration, write, isLast))) {
+  if (!isAllSaved(connectionId, places) || !(await isConfirmed(configuration, write, isLast))) {
     // It can still be undone.
     recentWrites.add(write);
     return;

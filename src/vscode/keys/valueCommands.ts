@@ -10,7 +10,6 @@ import { singleWrite } from '../../capabilities/keys/undoableWrite';
 import { reviewWrite } from '../../capabilities/values/reviewWrite';
 import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
-import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import { withIdentities } from '../../core/writes/restoration/identities';
@@ -27,18 +26,18 @@ import {
 } from '../shared/dialogs/dialogs';
 import { writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
-import { givenTarget } from '../shared/targets/commandTarget';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { confirmed } from '../shared/writes/clusterChanges';
 import { confirmObjection } from '../shared/writes/confirmObjection';
+import { existingKey, givenKey } from './givenKey';
 
 /** Milliseconds. */
 const statusTime = 2000;
 
 /** Copies the value of a key as its document shows it: a Kubernetes object as YAML, other text as it is. */
 export async function copyValue(_services: Services, row: unknown): Promise<void> {
-  const target = keyOf(row);
+  const target = givenKey(row);
   if (target) {
     const { revision } = target;
     const bytes = await vscode.workspace.fs.readFile(uriFromKey(target, { revision }));
@@ -50,7 +49,7 @@ export async function copyValue(_services: Services, row: unknown): Promise<void
 
 /** Writes the value of a key to a file: as it is stored, or as its document shows it. */
 export async function saveValue({ connections }: Services, row: unknown): Promise<void> {
-  const target = keyOf(row);
+  const target = givenKey(row);
   if (!target) {
     return;
   }
@@ -85,7 +84,7 @@ export async function saveValue({ connections }: Services, row: unknown): Promis
 /** Replaces the value of a key with the content of a file, after a question. A Kubernetes object is encoded as when its document is saved. */
 export async function loadValue(services: Services, row: unknown): Promise<void> {
   const { connections, recentWrites } = services;
-  const target = keyOf(row);
+  const target = givenKey(row);
   if (!target) {
     return;
   }
@@ -184,20 +183,4 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
     sentence: '',
     ...singleWrite(key, { before, value, revision }),
   });
-}
-
-function keyOf(row: unknown): KeyTarget | undefined {
-  const target = givenTarget(row);
-  if (!target) {
-    void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
-  }
-  return target;
-}
-
-async function existingKey(reader: Parameters<typeof readKey>[0], { key, revision }: KeyTarget): Promise<KeyValue> {
-  const found = await readKey(reader, key, revision === undefined ? {} : { revision });
-  if (!found) {
-    throw new EtcdscopeError('key.notFound', { key: quoted(key) });
-  }
-  return found;
 }

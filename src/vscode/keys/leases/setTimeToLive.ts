@@ -4,9 +4,7 @@ import { errorAbout } from '../../../capabilities/errorAbout';
 import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
 import { connectionLine, kubernetesLine } from '../../../capabilities/keys/changeLines';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
-import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { readKey } from '../../../core/keyspace/readKey';
 import { parseDuration } from '../../../core/kubernetes/encode/readTime';
 import { quoted } from '../../../report/keyInput';
 import { durationText } from '../../../report/messageText';
@@ -15,6 +13,7 @@ import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
+import { existingKey } from '../givenKey';
 
 /** Seconds. etcd refuses longer leases (etcd-io/etcd, server/lease/lessor.go, MaxLeaseTTL). */
 const maxSeconds = 9_000_000_000;
@@ -37,10 +36,7 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
   // Fails before the user types anything.
   const cluster = await clusterToChange(services, connectionId, [{ key }]);
   const { store } = cluster;
-  const current = await readKey(store, key);
-  if (!current) {
-    throw new EtcdscopeError('key.notFound', { key: quoted(key) });
-  }
+  const current = await existingKey(store, { connectionId, key });
   const lease = current.lease === 0n ? undefined : await store.leases.read(current.lease);
   const typed = await showInputBox({
     title: l10n.t('Time to Live: {0}', quoted(key)),

@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { hexFromBytes } from '../../../core/base/bytes';
-import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { Rewrite } from '../../../core/writes/rewriteValues';
-import { quoted } from '../../../report/keyInput';
 import { keysText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
@@ -24,7 +23,7 @@ import { replacementChange } from '../../shared/replacements/writeReplacements';
 import type { Services } from '../../shared/services';
 import { loadMessageTypes } from '../../shared/values/messageTypes';
 import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/clusterChanges';
-import { unsavedKey } from '../../shared/writes/unsavedKey';
+import { isAllSaved } from '../../shared/writes/unsavedKey';
 import type { ValueSearch } from './valueSearch';
 
 /**
@@ -147,13 +146,4 @@ async function askAndWrite(
     notes: skippedSentences(kept),
   });
   return (await confirmAndApply(services, cluster, change)) !== undefined;
-}
-
-/** Returns false, and says why, if a document of some keys has unsaved changes. */
-function isAllSaved(connectionId: string, ranges: readonly KeyRange[]): boolean {
-  const unsaved = ranges.map(range => unsavedKey(connectionId, range)).find(key => key !== undefined);
-  if (unsaved) {
-    void showInformationMessage(l10n.t('Save or undo your changes to {0} first.', quoted(unsaved)));
-  }
-  return unsaved === undefined;
 }
