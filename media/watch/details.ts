@@ -35,7 +35,8 @@ export function drawDetails(
     element(
       'div',
       { class: 'details-actions' },
-      ...(details.canCompare ? [keyButton('compare', true), keyButton('compareWithNow')] : []),
+      keyButton('compare', true),
+      keyButton('compareWithNow'),
       keyButton('open'),
       keyButton('reveal'),
       keyButton('copyKey'),

@@ -10,10 +10,6 @@ export interface Heading {
   showFigures(figures: FiguresView): void;
 }
 
-export interface HeadingActions {
-  readonly continue: () => void;
-}
-
 const continueLabels: Readonly<Record<NonNullable<StateView['next']>, string>> = {
   continue: l10n.t('Continue'),
   tryAgain: l10n.t('Try Again'),
@@ -21,7 +17,7 @@ const continueLabels: Readonly<Record<NonNullable<StateView['next']>, string>> =
 };
 
 /** The scope of the watch, its state and the rate of events. */
-export function createHeading(actions: HeadingActions): Heading {
+export function createHeading(onContinue: () => void): Heading {
   const scope = element('h1', { class: 'scope cut-text' });
   const dot = element('span', { class: 'state-dot', attributes: { 'aria-hidden': true } });
   const label = element('span');
@@ -64,9 +60,7 @@ export function createHeading(actions: HeadingActions): Heading {
       if (view.state.next !== shownNext) {
         shownNext = view.state.next;
         next.replaceChildren(
-          ...(shownNext
-            ? [button({ label: continueLabels[shownNext], isPrimary: true, onClick: actions.continue })]
-            : []),
+          ...(shownNext ? [button({ label: continueLabels[shownNext], isPrimary: true, onClick: onContinue })] : []),
         );
       }
     },

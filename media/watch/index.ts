@@ -37,15 +37,10 @@ const {
   onError: problem.show,
 });
 
-const heading = createHeading({ continue: () => host.post('continue') });
+const heading = createHeading(() => host.post('continue'));
 const toolbar = createToolbar({
   filter: filter => host.post('filter', filter),
-  pause: () => host.post('pause'),
-  resume: () => host.post('resume'),
-  clear: () => host.post('clear'),
-  earlier: () => host.post('earlier'),
-  putKey: () => host.post('putKey'),
-  exportEvents: () => host.post('exportEvents'),
+  run: command => host.post(command),
   follow: () => events.setFollowing(true),
 });
 const events = createEvents({

@@ -5,14 +5,11 @@ import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { changeLabels } from './labels';
 
+type ToolbarCommand = 'pause' | 'resume' | 'clear' | 'earlier' | 'putKey' | 'exportEvents';
+
 export interface ToolbarActions {
   readonly filter: (filter: EventFilter) => void;
-  readonly pause: () => void;
-  readonly resume: () => void;
-  readonly clear: () => void;
-  readonly earlier: () => void;
-  readonly putKey: () => void;
-  readonly exportEvents: () => void;
+  readonly run: (command: ToolbarCommand) => void;
   readonly follow: () => void;
 }
 
@@ -34,16 +31,14 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
     filter = next;
     actions.filter(next);
   };
-  const pause = iconButton({ label: l10n.t('Pause'), icon: icon(icons.pause), onClick: actions.pause });
-  const resume = iconButton({ label: l10n.t('Resume'), icon: icon(icons.resume), onClick: actions.resume });
-  const clear = iconButton({ label: l10n.t('Clear'), icon: icon(icons.clear), onClick: actions.clear });
-  const earlier = iconButton({
-    label: l10n.t('Show Earlier Events…'),
-    icon: icon(icons.history),
-    onClick: actions.earlier,
-  });
-  const put = iconButton({ label: l10n.t('New Key…'), icon: icon(icons.add), onClick: actions.putKey });
-  const save = iconButton({ label: l10n.t('Export…'), icon: icon(icons.export), onClick: actions.exportEvents });
+  const commandButton = (command: ToolbarCommand, label: string, picture: string) =>
+    iconButton({ label, icon: icon(picture), onClick: () => actions.run(command) });
+  const pause = commandButton('pause', l10n.t('Pause'), icons.pause);
+  const resume = commandButton('resume', l10n.t('Resume'), icons.resume);
+  const clear = commandButton('clear', l10n.t('Clear'), icons.clear);
+  const earlier = commandButton('earlier', l10n.t('Show Earlier Events…'), icons.history);
+  const put = commandButton('putKey', l10n.t('New Key…'), icons.add);
+  const save = commandButton('exportEvents', l10n.t('Export…'), icons.export);
   const follow = iconButton({ label: l10n.t('Follow new events'), icon: icon(icons.follow), onClick: actions.follow });
   const text = textField({
     label: l10n.t('Filter by key'),

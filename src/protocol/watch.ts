@@ -142,7 +142,6 @@ export interface DetailsView {
   /** The number of changed fields that `fields` omits. */
   readonly omitted: number;
   readonly isPinned: boolean;
-  readonly canCompare: boolean;
 }
 
 /** The actions for the key of an event, the same as in the tree. */

@@ -28,17 +28,12 @@ export const importCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   run: async (source, { file, overwriteLeased }, context) => {
     const cluster = await writableCluster(source, context);
     const { keys, notes } = await exportedKeys(file);
-    return keyWrites(
-      cluster,
-      keys,
-      { ...importTexts(file, source.configuration), notes },
-      { ...context, overwriteLeased },
-    );
+    return keyWrites(cluster, keys, importTexts(file, source.configuration, notes), { ...context, overwriteLeased });
   },
   report: change => changeReport(importCapability.title, change),
 };
 
-export function importTexts(path: string, { name }: ConnectionConfiguration): WritingTexts {
+export function importTexts(path: string, { name }: ConnectionConfiguration, notes: readonly string[]): WritingTexts {
   return {
     source: shortened(path),
     question: keys => l10n.t('Import {0} into {1}?', keys, shortened(name)),
@@ -46,6 +41,7 @@ export function importTexts(path: string, { name }: ConnectionConfiguration): Wr
     task: l10n.t('Importing keys'),
     done: (keys, all) => l10n.t('Imported {0} of {1}.', keys, all),
     nothing: keys => l10n.t('There is nothing to import: all {0} are already the same.', keys),
+    notes,
   };
 }
 

@@ -1,14 +1,14 @@
 import { throwIfAborted } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { walkSpans } from './walkValues';
+import { type ValuesPage, walkSpans } from './walkValues';
 
 export interface WalkOptions extends CallOptions {
   /** The revision to read at. Defaults to the current revision, which is then used for the whole walk. */
   readonly revision?: bigint;
 }
 
-export interface WalkedPage {
+export interface WalkedPage extends Pick<ValuesPage, 'walked' | 'total'> {
   /** In key order; never empty. */
   readonly keys: readonly Uint8Array[];
   /**
@@ -16,10 +16,6 @@ export interface WalkedPage {
    * meantime.
    */
   readonly revision: bigint;
-  /** The number of keys of this page and all previous ones. */
-  readonly walked: number;
-  /** The number of all keys of the walk, as far as it is known at this revision. */
-  readonly total: number;
 }
 
 /**

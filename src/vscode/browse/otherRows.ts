@@ -5,7 +5,7 @@ import { EtcdscopeError, hasCode, isEtcdscopeError, isOutage } from '../../core/
 import type { Connection } from '../shared/connections/connection';
 import type { Log } from '../shared/log';
 import type { ConnectionTree } from './connectionTree';
-import type { ActionNode, LoadedLevel, ParentNode, Scope, TreeNode } from './treeNode';
+import type { ActionNode, ConnectionNode, LoadedLevel, ParentNode, Scope, TreeNode } from './treeNode';
 
 /** Actions for a cluster that cannot be reached, and for a file that cannot be read. */
 const recoveryActions = {
@@ -73,7 +73,7 @@ export async function rowsOfScope(scope: Scope, log: Pick<Log, 'error'>): Promis
 }
 
 function failureRows(
-  parent: Extract<ParentNode, { kind: 'connection' }>,
+  parent: ConnectionNode,
   error: EtcdscopeError,
   { configuration }: Connection,
 ): readonly TreeNode[] {

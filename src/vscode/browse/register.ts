@@ -21,13 +21,12 @@ const load = () => import('.');
 export function register(services: Services): Disposable {
   const { atRest, connections, keyChanges, log } = services;
   const disposables = new DisposableStore();
-  const logProblem = (what: string, error: unknown) => log.error(what, error);
   const model = disposables.add(
     new KeyspaceModel(connections, {
       delimiterOf,
       pageSize,
       showsRowDetails,
-      logProblem,
+      logProblem: (what, error) => log.error(what, error),
       atRest,
       isVisible: (): boolean => view.tree.visible,
     }),

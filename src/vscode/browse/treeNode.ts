@@ -11,6 +11,7 @@ import type { EtcdscopeError } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import type { LevelCursor } from '../../core/keyspace/level';
 import type { LevelPage } from '../../core/keyspace/listLevel';
+import type { ConnectionTarget } from '../shared/targets/keyTarget';
 
 export interface LoadedLevel {
   readonly parent: ParentNode;
@@ -32,20 +33,16 @@ export interface LoadedLevel {
 /** VS Code's type for dragged rows of this view: its id, which must be in lower case. */
 export const rowMimeType = 'application/vnd.code.tree.etcdscope.keyspace';
 
-interface NodeOfConnection {
-  readonly connectionId: string;
-}
-
 /** The mark that a row shows for a moment after it was added or changed. */
 export type RowMark = 'new' | 'changed';
 
-export interface ConnectionNode extends NodeOfConnection {
+export interface ConnectionNode extends ConnectionTarget {
   readonly kind: 'connection';
   /** Number of times that it was disconnected. VS Code keeps rows with the same ID expanded, and expanding would connect again. */
   disconnects: number;
 }
 
-export interface PrefixNode extends NodeOfConnection {
+export interface PrefixNode extends ConnectionTarget {
   readonly kind: 'prefix';
   /** Ends with the delimiter. */
   readonly prefix: Uint8Array;
@@ -62,7 +59,7 @@ export interface PrefixNode extends NodeOfConnection {
   isResource?: boolean;
 }
 
-export interface KeyNode extends NodeOfConnection {
+export interface KeyNode extends ConnectionTarget {
   readonly kind: 'key';
   readonly key: Uint8Array;
   readonly name: string;
@@ -73,7 +70,7 @@ export interface KeyNode extends NodeOfConnection {
   details?: ObjectDetails | undefined;
 }
 
-export interface LoadMoreNode extends NodeOfConnection {
+export interface LoadMoreNode extends ConnectionTarget {
   readonly kind: 'loadMore';
   readonly parent: ParentNode;
   /** The page to load. */
@@ -84,7 +81,7 @@ export interface LoadMoreNode extends NodeOfConnection {
 }
 
 /** An error below `parent`. Clicking the row tries again. */
-export interface ProblemNode extends NodeOfConnection {
+export interface ProblemNode extends ConnectionTarget {
   readonly kind: 'problem';
   readonly parent: ParentNode;
   /** Set if it is shown below the row of a namespace. */
@@ -93,13 +90,13 @@ export interface ProblemNode extends NodeOfConnection {
 }
 
 /** An action that can solve the problem of a connection that failed, shown below it. */
-export interface ActionNode extends NodeOfConnection {
+export interface ActionNode extends ConnectionTarget {
   readonly kind: 'action';
   readonly parent: ConnectionNode;
   readonly action: 'diagnose' | 'retry' | 'showLog' | 'edit' | 'openAnother' | 'close';
 }
 
-export interface NoticeNode extends NodeOfConnection {
+export interface NoticeNode extends ConnectionTarget {
   readonly kind: 'notice';
   readonly parent: ParentNode;
   /** `unreadableKeyspace` is for a corrupted snapshot, which can have keys that are no longer reachable. */

@@ -29,7 +29,7 @@ export function copyKeys(services: Services, target: CopyTarget): Promise<void> 
 
 async function readAndCopy(services: Services, target: CopyTarget): Promise<void> {
   const { connections } = services;
-  const { rows, to, mapping, notes = [] } = target;
+  const { rows, revision, to, mapping, notes = [] } = target;
   const [first] = rows;
   const source = first && connections.find(first.connectionId);
   const { name = to } = connections.find(to)?.configuration ?? {};
@@ -38,7 +38,10 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
   if (!source) {
     return;
   }
-  const reader = await readerOf(services, target);
+  const reader =
+    revision === undefined
+      ? (await shownSource(connections, first.connectionId)).reader
+      : readerAtRevision(await connections.reader(first.connectionId), revision);
   const all = await read(reader, target).catch(error => {
     throw errorAbout(error, first);
   });
@@ -95,13 +98,6 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
       )),
   };
   await writeKeys(services, to, copies, texts);
-}
-
-async function readerOf({ connections }: Services, { rows, revision }: CopyTarget): Promise<KeyspaceReader> {
-  const [{ connectionId }] = rows as [KeyTarget];
-  return revision === undefined
-    ? (await shownSource(connections, connectionId)).reader
-    : readerAtRevision(await connections.reader(connectionId), revision);
 }
 
 /** Returns undefined if the values are too large to copy together. */

@@ -28,6 +28,6 @@ export async function importKeys(services: Services, row: unknown): Promise<void
   const { keys, notes } = await exportedKeys(file.fsPath);
   const nothing = (cluster: string) => l10n.t('Nothing was imported: {0} did not answer.', cluster);
   await offeringRetry(services, nothing, () =>
-    writeKeys(services, configuration.id, keys, { ...importTexts(file.fsPath, configuration), notes }),
+    writeKeys(services, configuration.id, keys, importTexts(file.fsPath, configuration, notes)),
   );
 }

@@ -73,11 +73,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     const states = recentWrites.statesOf(connectionId);
     await untilSettled(connectionId, store);
     result = await withCancellableProgress(title, undefined, (_report, signal) =>
-      journaled(store, journalOf(write, title), () =>
-        write.rewrite
-          ? takeBackRewrite(services, store, write, { states, signal })
-          : takeBack(store, write, { states, signal, codec: valueCodec(services, connectionId) }),
-      ),
+      journaled(store, journalOf(write, title), () => takeBack(services, store, write, { states, signal })),
     );
   } catch (error) {
     if (!hasCode(error, 'cluster.replaced', 'revision.compacted')) {
@@ -182,30 +178,18 @@ function journalOf({ connectionId, applied = [], deletedPrefix, move }: RecentWr
   return { connectionId, task, ...(createsBelow ? { createsBelow } : { keys }) };
 }
 
-async function takeBackRewrite(
-  { connections }: Services,
-  store: EtcdStore,
-  { connectionId, rewrite }: RecentWrite,
-  options: UndoOptions,
-): Promise<UndoResult> {
-  const reader = await readableReader(connections, connectionId);
-  const { request, report } = rewrite as NonNullable<RecentWrite['rewrite']>;
-  return undoRewrite({ reader, store }, request, report, options);
-}
-
 async function takeBack(
+  services: Services,
   store: EtcdStore,
-  {
-    connectionId,
-    applied = [],
-    deletedPrefix,
-    deletedSample: known,
-    deletionSpared: spared,
-    move,
-    revision,
-  }: RecentWrite,
-  options: UndoOptions,
+  write: RecentWrite,
+  given: UndoOptions,
 ): Promise<UndoResult> {
+  const { connectionId, applied = [], deletedPrefix, move, revision, rewrite } = write;
+  if (rewrite) {
+    const reader = await readableReader(services.connections, connectionId);
+    return undoRewrite({ reader, store }, rewrite.request, rewrite.report, given);
+  }
+  const options = { ...given, codec: valueCodec(services, connectionId) };
   if (move) {
     const { from, to } = move.request;
     const back = { ...move.request, from: to, to: from };
@@ -223,7 +207,7 @@ async function takeBack(
     };
   }
   return deletedPrefix
-    ? undoDeletion(store, deletedPrefix, revision, { ...options, known, spared })
+    ? undoDeletion(store, deletedPrefix, revision, { ...options, known: write.deletedSample, spared: write.deletionSpared })
     : undoChanges(store, { changes: applied }, options);
 }
 

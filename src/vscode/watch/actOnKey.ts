@@ -35,13 +35,8 @@ async function showDiff(left: vscode.Uri, right: vscode.Uri, title: string): Pro
   } satisfies vscode.TextDocumentShowOptions);
 }
 
-interface Sides {
-  readonly before: vscode.Uri;
-  readonly after: vscode.Uri;
-}
-
 /** Returns the documents of both sides, and provides the values that the watch still has. */
-function sidesOf({ heldValues }: Services, connectionId: string, entry: EventEntry): Sides {
+function sidesOf({ heldValues }: Services, connectionId: string, entry: EventEntry) {
   const target = { connectionId, key: entry.key };
   const { change, key, modRevision, createRevision, version, lease } = entry;
   const sideAt = (revision: bigint, value: Uint8Array | undefined) => {

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import { rangeOfRow } from '../shared/targets/selectedRows';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { emptyBytes } from '../../core/base/bytes';
@@ -16,6 +15,7 @@ import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
 import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import { targetFromUri } from '../shared/targets/keyUri';
+import { rangeOfRow } from '../shared/targets/selectedRows';
 import { scopeText, type WatchScope } from './watchScope';
 
 /** Returns what to watch: the row that a command was called on, the key of an editor, or the prefix that the user enters. */
@@ -33,11 +33,7 @@ export async function askScope(services: Services, target: unknown): Promise<Wat
     const { connectionId, key } = targetFromUri(target);
     return { connectionId, key };
   }
-  const connection = await chooseConnection(services, undefined, {
-    title: l10n.t('Watch'),
-    applies: isCluster,
-    none: l10n.t('There is no connection to a cluster. Add one first.'),
-  });
+  const connection = await chooseConnection(services, undefined, { title: l10n.t('Watch'), applies: isCluster });
   const text = connection && keyText(suggestedPrefix(services, connection.configuration.id));
   return connection && pickKey(services, connection.configuration, { title: l10n.t('Watch'), text, use: 'watch' });
 }

@@ -18,32 +18,31 @@ const recent = 5 * 60 * 1000;
 /** Milliseconds to find out whether the times of revisions are known. A watch can also start while the cluster does not respond. */
 const maxWait = 1500;
 
-type Choice = 'recent' | 'oldest' | 'revision';
+interface StartItem extends vscode.QuickPickItem {
+  start(): WatchStart | Promise<WatchStart | undefined>;
+}
 
 /** Asks where to start the watch. Returns undefined if the user closed the list. */
 export async function askStart(services: Services, scope: WatchScope): Promise<WatchStart | undefined> {
   const timed = await timesOf(services, scope.connectionId);
-  const items: readonly (vscode.QuickPickItem & { readonly choice: Choice })[] = [
-    ...(timeProblem(Date.now() - recent, timed) === undefined
-      ? [
-          {
-            choice: 'recent',
-            label: l10n.t('The Last Five Minutes'),
-            detail: l10n.t('Changes before the last compaction are missing.'),
-            iconPath: new vscode.ThemeIcon('history'),
-          } as const,
-        ]
-      : []),
+  const lately: StartItem = {
+    label: l10n.t('The Last Five Minutes'),
+    detail: l10n.t('Changes before the last compaction are missing.'),
+    iconPath: new vscode.ThemeIcon('history'),
+    start: () => startAt(services, scope.connectionId, Date.now() - recent),
+  };
+  const items: readonly StartItem[] = [
+    ...(timeProblem(Date.now() - recent, timed) === undefined ? [lately] : []),
     {
-      choice: 'oldest',
       label: l10n.t('From the Oldest Revision'),
       detail: l10n.t('The full history since the last compaction'),
       iconPath: new vscode.ThemeIcon('archive'),
+      start: () => ({ from: 'oldest' }),
     },
     {
-      choice: 'revision',
       label: timed === undefined ? l10n.t('From a Revision…') : l10n.t('From a Revision or Time…'),
       iconPath: new vscode.ThemeIcon('symbol-number'),
+      start: () => askRevision(services, scope.connectionId, timed),
     },
   ];
   const picked = await showQuickPick(items, {
@@ -52,16 +51,7 @@ export async function askStart(services: Services, scope: WatchScope): Promise<W
     // Otherwise, a panel that is still loading would close the list when it takes the focus.
     ignoreFocusOut: true,
   });
-  switch (picked?.choice) {
-    case 'oldest':
-      return { from: 'oldest' };
-    case 'recent':
-      return startAt(services, scope.connectionId, Date.now() - recent);
-    case 'revision':
-      return askRevision(services, scope.connectionId, timed);
-    default:
-      return undefined;
-  }
+  return picked?.start();
 }
 
 /** See `timesSince`. Undefined also if the cluster does not respond. */

@@ -2,13 +2,12 @@ import type { OpenedValue, OpenOptions } from '../../capabilities/encryption/atR
 import { hasCode, isEtcdscopeError } from '../../core/base/errors';
 import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { DescribedChange, WriteOrigin } from '../../core/kubernetes/diff';
-import type { describeChange, describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
+import { type describeChange, describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { EventEntry } from './listEntry';
 
 export interface DescribeTools {
   readonly describeChange: typeof describeChange;
-  readonly describeDecryptedChange: typeof describeDecryptedChange;
   /** Returns the previous value for an event that came without it; undefined if it is no longer available. */
   readonly valueBefore?: ((entry: EventEntry) => Promise<Uint8Array | undefined>) | undefined;
   /** Returns true if this window wrote the revision. */
@@ -91,5 +90,5 @@ export async function describeOpened(
   const open = async (value: Uint8Array | undefined) => value && (await openValue(key, value, options)).plaintext;
   const [before, after] = [await open(entry.before), await open(entry.after)];
   const value = { key, ...(before && { before }), ...(after && { after }) };
-  return tools.describeDecryptedChange(stored, value, most, etcdPrefixes);
+  return describeDecryptedChange(stored, value, most, etcdPrefixes);
 }

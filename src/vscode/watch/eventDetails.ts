@@ -36,7 +36,6 @@ export async function eventDetails(
     fields: fields.map(field => fieldView(field)),
     omitted: change?.what === 'fields' ? change.omitted : 0,
     isPinned,
-    canCompare: true,
   };
 }
 

@@ -35,7 +35,6 @@ export class WatchModel {
   private readonly ring: EntryRing;
   private readonly rates = new EventRates();
   private readonly pinned = new Map<string, Pin>();
-  private readonly seenNames: SeenNames;
   private list = new EntryList();
   private matches = matchesFilter(noFilter, undefined);
   private currentFilter = noFilter;
@@ -47,6 +46,7 @@ export class WatchModel {
   private renewals = 0;
   private waiting = 0;
   private nextPinId = firstPinId;
+  readonly seenNames: SeenNames;
 
   constructor(
     limits: RingLimits,
@@ -77,15 +77,6 @@ export class WatchModel {
 
   get end(): number {
     return this.list.end;
-  }
-
-  /** The resources of all events so far, up to the size of a menu. */
-  get resources(): readonly string[] {
-    return this.seenNames.resources;
-  }
-
-  get namespaces(): readonly string[] {
-    return this.seenNames.namespaces;
   }
 
   /** The counts of all events since the watch began. */

@@ -1,11 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { rangeOfRow } from '../shared/targets/selectedRows';
 import * as vscode from 'vscode';
 import { timeOfRevision } from '../../capabilities/history/revisionTimes';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import { describeDecryptedChange } from '../../core/kubernetes/diff/describeChange';
 import { commands } from '../../manifest/commands';
 import { maxRows, type WatchStart as StartData, watch } from '../../protocol/watch';
 import { textLanguage } from '../../report/messageText';
@@ -17,7 +15,7 @@ import { saveText } from '../shared/dialogs/saveText';
 import { Panel } from '../shared/panels/panel';
 import type { Services } from '../shared/services';
 import { watchEvents } from '../shared/settings';
-import type { KeyTarget } from '../shared/targets/keyTarget';
+import { rangeOfRow } from '../shared/targets/selectedRows';
 import { loadDescribeChange } from '../shared/values/messageTypes';
 import { actOnKey, type EventAction } from './actOnKey';
 import { askStart } from './askStart';
@@ -28,7 +26,6 @@ import { EntryRows, type RowTools } from './entryRows';
 import { eventDetails } from './eventDetails';
 import { exportLines } from './exportEvents';
 import { LeaseWords } from './leaseWords';
-import type { EventEntry } from './listEntry';
 import { readBefore } from './readBefore';
 import { savedWatch } from './savedWatch';
 import { WatchModel } from './watchModel';
@@ -42,6 +39,8 @@ const pace = { interval: 20, most: 2, patience: 1000 };
 const figuresInterval = 1000;
 /** The maximum size of the values that one watch stores for comparisons, in bytes. */
 const maxValueBytes = 64 * 1024 * 1024;
+/** The number of exported lines between two progress reports. */
+const linesAtOnce = 100;
 
 /** The part of the list that is visible on the page. */
 interface Viewport {
@@ -80,6 +79,7 @@ export class WatchPanel implements Disposable {
     restoredTab?: vscode.WebviewPanel,
   ) {
     const { connectionId } = scope;
+    const name = services.connections.find(connectionId)?.configuration.name ?? connectionId;
     this.mayConnect = restoredTab === undefined;
     // Whoever watches leases wants to see their renewals.
     const filter = { ...noFilter, hasRenewals: isWithinLeases(scope) };
@@ -95,7 +95,7 @@ export class WatchPanel implements Disposable {
       new Panel(services, {
         name: 'watch',
         connectionId,
-        title: l10n.t('Watch: {0}', scopeName(scope) || this.connectionName),
+        title: l10n.t('Watch: {0}', scopeName(scope) || name),
         icon: 'eye',
         contract: watch,
         startData: { language: textLanguage, translations: vscode.l10n.bundle, watch: number } satisfies StartData,
@@ -114,7 +114,8 @@ export class WatchPanel implements Disposable {
             pause: () => this.change(() => this.model.pause()),
             resume: () => this.change(() => this.model.resume()),
             clear: () => this.change(() => this.model.clear()),
-            putKey: () => void vscode.commands.executeCommand(commands.newKey, { connectionId, prefix: bytesOfScope(scope) }),
+            putKey: () =>
+              void vscode.commands.executeCommand(commands.newKey, { connectionId, prefix: bytesOfScope(scope) }),
             earlier: () =>
               this.attempt(
                 'Choosing a start',
@@ -163,8 +164,7 @@ export class WatchPanel implements Disposable {
       generation() === firstGeneration ? timeOfRevision(this.connectedStore(), revision) : undefined;
     this.tools = {
       describeChange,
-      describeDecryptedChange,
-      valueBefore: entry => this.valueBefore(entry),
+      valueBefore: async entry => this.model.valueBefore(entry) ?? readBefore(this.connectedStore(), entry),
       isOwnWrite: revision =>
         this.services.connections.find(connectionId)?.source?.store?.hasWritten(revision) === true,
       openValue: (key, value, options) => atRest.open({ connectionId, key }, value, options),
@@ -202,11 +202,6 @@ export class WatchPanel implements Disposable {
     this.disposables.dispose();
   }
 
-  private get connectionName(): string {
-    const { connectionId } = this.scope;
-    return this.services.connections.find(connectionId)?.configuration.name ?? connectionId;
-  }
-
   private async open() {
     const { connections } = this.services;
     const { connectionId } = this.scope;
@@ -234,15 +229,6 @@ export class WatchPanel implements Disposable {
       throw new EtcdscopeError('connection.closed', { connectionId });
     }
     return store;
-  }
-
-  /** Adds the previous value if it is known. */
-  private whole(entry: EventEntry): EventEntry {
-    return { ...entry, before: this.model.valueBefore(entry) };
-  }
-
-  private async valueBefore(entry: EventEntry): Promise<Uint8Array | undefined> {
-    return this.model.valueBefore(entry) ?? readBefore(this.connectedStore(), entry);
   }
 
   /** Sends the complete state to a new page. */
@@ -342,13 +328,37 @@ export class WatchPanel implements Disposable {
       : {};
   }
 
+  /**
+   * Asks for a file, writes the events to it and opens it. Does nothing if the user closes the dialog.
+   * @throws EtcdscopeError `cancelled`; then nothing was written.
+   */
   private async export(): Promise<void> {
-    if (this.tools) {
-      // A copy, because new events can arrive while these are written.
-      const events = [...this.model.events()];
-      const lines = exportLines(events, this.tools, this.model.etcdPrefixes);
-      await saveEvents({ lines, count: events.length, name: scopeText(this.scope) });
+    const { model, tools } = this;
+    if (!tools) {
+      return;
     }
+    // A copy, because new events can arrive while these are written.
+    const events = [...model.events()];
+    const question = {
+      title: l10n.t('Export Events'),
+      name: `watch-${scopeText(this.scope)}`,
+      ending: 'jsonl',
+      format: l10n.t('JSON lines'),
+    };
+    await saveText(question, () =>
+      withCancellableProgress(l10n.t('Exporting events'), undefined, async (report, signal) => {
+        const made: string[] = [];
+        for await (const line of exportLines(events, tools, model.etcdPrefixes)) {
+          throwIfAborted(signal);
+          made.push(line);
+          await yieldIfDue();
+          if (made.length % linesAtOnce === 0) {
+            report({ share: made.length / events.length, step: l10n.t('Finding out what changed…') });
+          }
+        }
+        return made.join('');
+      }),
+    );
   }
 
   /** Shows an error if the work fails. For work that no request of the page waits for. */
@@ -374,46 +384,9 @@ export class WatchPanel implements Disposable {
       this.change(() => (isToPin ? this.model.pin(key) : this.model.unpin(key)));
       return;
     }
-    const target: KeyTarget = { connectionId: this.scope.connectionId, key };
-    const work = actOnKey(this.services, target, entry?.kind === 'event' ? this.whole(entry) : undefined, action);
+    const event = entry?.kind === 'event' ? { ...entry, before: this.model.valueBefore(entry) } : undefined;
+    const work = actOnKey(this.services, { connectionId: this.scope.connectionId, key }, event, action);
     // VS Code does not always return the focus to a webview after a dialog.
     this.attempt(action, action === 'delete' ? work.then(() => this.panel.reveal()) : work);
   }
-}
-
-/** The number of lines between two progress reports. */
-const linesAtOnce = 100;
-
-export interface EventLines {
-  readonly lines: AsyncIterable<string>;
-  readonly count: number;
-  /** The scope of the events, for the file name. */
-  readonly name: string;
-}
-
-/**
- * Asks for a file, writes the lines to it and opens it. Does nothing if the user closes the dialog.
- * @throws EtcdscopeError `cancelled`; then nothing was written.
- */
-export async function saveEvents({ lines, count, name }: EventLines): Promise<void> {
-  const question = {
-    title: l10n.t('Export Events'),
-    name: `watch-${name}`,
-    ending: 'jsonl',
-    format: l10n.t('JSON lines'),
-  };
-  await saveText(question, () =>
-    withCancellableProgress(l10n.t('Exporting events'), undefined, async (report, signal) => {
-      const made: string[] = [];
-      for await (const line of lines) {
-        throwIfAborted(signal);
-        made.push(line);
-        await yieldIfDue();
-        if (made.length % linesAtOnce === 0) {
-          report({ share: made.length / count, step: l10n.t('Finding out what changed…') });
-        }
-      }
-      return made.join('');
-    }),
-  );
 }

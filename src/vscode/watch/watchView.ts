@@ -39,8 +39,8 @@ export function watchView({ model, state, scope, services, rows, isEmpty }: View
     filter: model.filter,
     isPaused: model.isPaused,
     isWritable: configuration !== undefined && !isReadOnly(connections.find(scope.connectionId)),
-    resources: model.resources,
-    namespaces: model.namespaces,
+    resources: model.seenNames.resources,
+    namespaces: model.seenNames.namespaces,
     pins: model.pins.map(pin => pinView(pin, rows)),
   };
 }

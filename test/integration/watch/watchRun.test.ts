@@ -8,7 +8,7 @@ import { revisionAtTime } from '../../../src/capabilities/history/revisionTimes'
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { describeChange, describeDecryptedChange } from '../../../src/core/kubernetes';
+import { describeChange } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { EntryRows } from '../../../src/vscode/watch/entryRows';
 import { WatchModel } from '../../../src/vscode/watch/watchModel';
@@ -39,7 +39,7 @@ describe('the run of a watch on a real etcd', function () {
     const run = new WatchRun({ range: prefixRange(bytes(prefix)), model, clock: Date.now, open: async () => store });
     const ended = run.start(start);
     const rows = () => {
-      const tools = { describeChange, describeDecryptedChange, clock: () => 0 };
+      const tools = { describeChange, clock: () => 0 };
       return new EntryRows(tools, registryPrefixes)
         .rows(model.rows(model.first, model.end))
         .rows.map(({ event, mark }) => mark?.text ?? `${event?.change} ${event?.name} ${event?.words}`.trim());

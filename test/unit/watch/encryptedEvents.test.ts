@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { describeChange, describeDecryptedChange } from '../../../src/core/kubernetes';
+import { describeChange } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { EntryRows, type RowTools } from '../../../src/vscode/watch/entryRows';
 import { eventDetails } from '../../../src/vscode/watch/eventDetails';
@@ -56,7 +56,6 @@ describe('encrypted events of a watch', () => {
     const { atRest, connectionId } = sealed;
     tools = {
       describeChange,
-      describeDecryptedChange,
       openValue: (of, value, options) => {
         calls++;
         return atRest.open({ connectionId, key: of }, value, options);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../src/core/base/errors';
-import { describeChange, describeDecryptedChange } from '../../../src/core/kubernetes';
+import { describeChange } from '../../../src/core/kubernetes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { EntryRows, type RowTools } from '../../../src/vscode/watch/entryRows';
 import { eventDetails } from '../../../src/vscode/watch/eventDetails';
@@ -10,7 +10,7 @@ import { type EventEntry, entryOfEvent, type ListEntry } from '../../../src/vsco
 import { storedEvents } from '../../support/kubernetesA';
 import { assertBounded } from '../protocol/assertBounded';
 
-const tools: RowTools = { describeChange, describeDecryptedChange, clock: () => 0 };
+const tools: RowTools = { describeChange, clock: () => 0 };
 const time = Date.UTC(2026, 0, 1);
 
 function entry(key: string | Uint8Array, before: string | undefined, after: string | undefined, id = 0): EventEntry {

@@ -80,8 +80,8 @@ describe('the model of a watch', () => {
     assert.deepEqual(filtered({ change: 'created' }), [1]);
     assert.deepEqual(filtered({ resource: 'pods', namespace: 'shop' }), [1]);
     assert.deepEqual(filtered({ namespace: 'shop', change: 'deleted' }), [7]);
-    assert.deepEqual(model.resources, ['pods', 'secrets']);
-    assert.deepEqual(model.namespaces, ['ci', 'shop']);
+    assert.deepEqual(model.seenNames.resources, ['pods', 'secrets']);
+    assert.deepEqual(model.seenNames.namespaces, ['ci', 'shop']);
   });
 
   it('hides renewals of leases until it is asked for them, and counts them', () => {

@@ -7,7 +7,7 @@ import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { clippedTo } from '../limitedReader';
 import { isInRange, reaches, type Span } from '../partition';
-import { walkSpans } from '../walkValues';
+import { type ValuesPage, walkSpans } from '../walkValues';
 import { type CachedKey, CachedPage } from './cachedPage';
 import { type CachedReading, type DatedPage, spanAfter } from './keyCache';
 import { cachedKeysOf, type PageContext, type Summarizer, updatePage } from './updatePage';
@@ -18,15 +18,9 @@ export interface ReadCachedOptions extends CallOptions {
   readonly freshSince?: number;
 }
 
-export interface CachedProgress extends DatedPage {
+export interface CachedProgress extends DatedPage, Pick<ValuesPage, 'walked' | 'total' | 'moves'> {
   /** The keys of the page, if they are already decoded. */
   readonly keys?: readonly CachedKey[];
-  /** The number of keys of this page and all previous ones. */
-  readonly walked: number;
-  /** The number of all keys, as far as it is known. */
-  readonly total: number;
-  /** How often a compaction has forced the read to continue at a newer revision. */
-  readonly moves: number;
 }
 
 /**

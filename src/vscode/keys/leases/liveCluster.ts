@@ -1,4 +1,3 @@
-import * as l10n from '@vscode/l10n';
 import type { EtcdStore } from '../../../core/etcd';
 import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
 import { liveStore } from '../../shared/connections/connectedSource';
@@ -16,11 +15,7 @@ export async function chooseCluster(
   target: unknown,
   title: string,
 ): Promise<LiveCluster | undefined> {
-  const connection = await chooseConnection(services, target, {
-    title,
-    applies: isCluster,
-    none: l10n.t('There is no connection to a cluster. Add one first.'),
-  });
+  const connection = await chooseConnection(services, target, { title, applies: isCluster });
   return (
     connection && {
       configuration: connection.configuration,

@@ -20,8 +20,7 @@ import { type Connections, etcdPrefixesOf } from '../../shared/connections/conne
 import { titleOfDocument } from '../../shared/targets/documentTitle';
 import type { Selection } from '../../shared/targets/focusedRow';
 import { appearanceOfKey } from '../../shared/targets/keyAppearance';
-import type { KeyTarget } from '../../shared/targets/keyTarget';
-import { keepsFocus } from '../../shared/targets/keyTarget';
+import { type KeyTarget, keepsFocus } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { maxFound, type ValueSearch } from './valueSearch';
 
