@@ -67,37 +67,22 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
         choices: changeFilters.map(value => ({ value, label: changeLabels[value] })),
         onChange: value => change({ ...filter, change: value }),
       }),
-      ...(resources.length === 0 && resource === undefined
-        ? []
-        : [
-            nameMenu(l10n.t('Resource'), l10n.t('All resources'), resources, resource, value => {
-              const { resource: _, ...rest } = filter;
-              change(value === undefined ? rest : { ...rest, resource: value });
-            }),
-          ]),
-      ...(namespaces.length === 0 && namespace === undefined
-        ? []
-        : [
-            nameMenu(l10n.t('Namespace'), l10n.t('All namespaces'), namespaces, namespace, value => {
-              const { namespace: _, ...rest } = filter;
-              change(value === undefined ? rest : { ...rest, namespace: value });
-            }),
-          ]),
+      ...nameMenu('resource', l10n.t('Resource'), l10n.t('All resources'), resources),
+      ...nameMenu('namespace', l10n.t('Namespace'), l10n.t('All namespaces'), namespaces),
     );
   };
-  const nameMenu = (
-    label: string,
-    all: string,
-    names: readonly string[],
-    chosen: string | undefined,
-    onChange: (name: string | undefined) => void,
-  ) =>
-    dropdown({
-      label,
-      value: chosen ?? everything,
-      choices: [{ value: everything, label: all }, ...names.map(value => ({ value, label: value }))],
-      onChange: value => onChange(value === everything ? undefined : value),
-    });
+  /** Returns the menu for a field of the filter, or none if there is nothing to choose. */
+  const nameMenu = (field: 'resource' | 'namespace', label: string, all: string, names: readonly string[]) => {
+    if (names.length === 0 && filter[field] === undefined) {
+      return [];
+    }
+    const choices = [{ value: everything, label: all }, ...names.map(value => ({ value, label: value }))];
+    const onChange = (value: string) => {
+      const { [field]: _, ...rest } = filter;
+      change(value === everything ? rest : { ...rest, [field]: value });
+    };
+    return [dropdown({ label, value: filter[field] ?? everything, choices, onChange })];
+  };
   return {
     element: element(
       'div',

@@ -204,16 +204,14 @@ function asKubectl(format: 'json' | 'yaml') {
         count++;
       }
     }
-    context.completeness?.omit(
-      ...(omitted > 0
-        ? [
-            l10n.t(
-              'Not listed, because they are corrupted, or require --encryption-configuration: {0}.',
-              keysText(omitted),
-            ),
-          ]
-        : []),
-    );
+    if (omitted > 0) {
+      context.completeness?.omit(
+        l10n.t(
+          'Not listed, because they are corrupted, or require --encryption-configuration: {0}.',
+          keysText(omitted),
+        ),
+      );
+    }
     const gaps = context.completeness?.sentences ?? [];
     const incomplete = gaps.length > 0 ? `,\n  "incomplete": ${jsonLine(gaps).trim()}` : '';
     yield isJson ? `\n  ]${incomplete}\n}\n` : count > 0 ? '\n' : ' []\n';

@@ -31,23 +31,19 @@ export function leaseNotes(changes: readonly PlannedChange[], times: LeaseTimes)
     (one, other = one) => Math.min(one, other),
     Number.POSITIVE_INFINITY,
   );
+  const deletion = Number.isFinite(first)
+    ? l10n.t(
+        'DELETED when their leases expire: {0}. The first lease expires in {1}.',
+        keysText(expiring),
+        durationText(first * 1000),
+      )
+    : l10n.t('DELETED when their leases expire: {0}.', keysText(expiring));
   return [
-    ...(expiring > 0
-      ? [
-          Number.isFinite(first)
-            ? l10n.t(
-                'DELETED when their leases expire: {0}. The first lease expires in {1}.',
-                keysText(expiring),
-                durationText(first * 1000),
-              )
-            : l10n.t('DELETED when their leases expire: {0}.', keysText(expiring)),
-        ]
-      : []),
-    ...(leased.length > expiring
-      ? [l10n.t('Not written, because their leases do not exist: {0}.', keysText(leased.length - expiring))]
-      : []),
-    ...(lasting.length > 0 ? [l10n.t('No longer expire: {0}.', keysText(lasting.length))] : []),
-  ];
+    expiring > 0 && deletion,
+    leased.length > expiring &&
+      l10n.t('Not written, because their leases do not exist: {0}.', keysText(leased.length - expiring)),
+    lasting.length > 0 && l10n.t('No longer expire: {0}.', keysText(lasting.length)),
+  ].filter(line => line !== false);
 }
 
 /** Returns what a change does to the lease of its key; undefined if it stays the same. */

@@ -25,9 +25,6 @@ export async function recoveryNote(
     const described = describeRegistryKey(state.key, etcdPrefixes);
     return described ? [{ ...state, resource: resourceNameOf(described) }] : [];
   });
-  if (objects.length === 0) {
-    return undefined;
-  }
   const resources = new Set<string>();
   for (const { key, value, resource } of objects) {
     await yieldIfDue();

@@ -43,22 +43,11 @@ function contains(text: string, runs: readonly Piece[][]): boolean {
 /** Splits a word at each `*` into runs of single characters. */
 function parse(word: string): Piece[][] {
   const runs: Piece[][] = [[]];
-  const characters = [...word];
-  const add = (character: string): void => {
-    runs.at(-1)?.push(character.codePointAt(0) ?? anyCharacter);
-  };
-  for (let at = 0; at < characters.length; at++) {
-    const character = characters[at] as string;
-    const next = characters[at + 1];
+  for (const [character, escaped] of word.matchAll(/\\([*?])|./gsu)) {
     if (character === '*') {
       runs.push([]);
-    } else if (character === '?') {
-      runs.at(-1)?.push(anyCharacter);
-    } else if (character === '\\' && (next === '*' || next === '?')) {
-      add(next);
-      at++;
     } else {
-      add(character);
+      runs.at(-1)?.push(character === '?' ? anyCharacter : ((escaped ?? character).codePointAt(0) as Piece));
     }
   }
   return runs;

@@ -52,10 +52,8 @@ function nameOf(parent: ParentNode, { key, isLeaf, name }: LevelChild, delimiter
   if (name !== '') {
     return isLeaf || !ending || ending === delimiters[0] ? name : `${name}${delimiter}`;
   }
-  const isOfParent = isLeaf && parent.kind === 'prefix' && parent.name !== delimiter;
-  return isOfParent && !parent.name.endsWith(delimiter)
-    ? `${parent.name}${delimiter}`
-    : isOfParent
-      ? parent.name
-      : delimiter;
+  if (!isLeaf || parent.kind !== 'prefix') {
+    return delimiter;
+  }
+  return parent.name.endsWith(delimiter) ? parent.name : `${parent.name}${delimiter}`;
 }

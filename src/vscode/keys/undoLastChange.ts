@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { questionOf } from '../../capabilities/clusterChange';
+import { type Lines, questionOf } from '../../capabilities/clusterChange';
 import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec';
 import { recoveryNote } from '../../capabilities/keys';
 import { connectionLine } from '../../capabilities/keys/changeLines';
@@ -207,7 +207,11 @@ async function takeBack(
     };
   }
   return deletedPrefix
-    ? undoDeletion(store, deletedPrefix, revision, { ...options, known: write.deletedSample, spared: write.deletionSpared })
+    ? undoDeletion(store, deletedPrefix, revision, {
+        ...options,
+        known: write.deletedSample,
+        spared: write.deletionSpared,
+      })
     : undoChanges(store, { changes: applied }, options);
 }
 
@@ -219,35 +223,23 @@ function undoneText(restored: number, { range, applied, deletedPrefix }: RecentW
     : l10n.t('Undid the change to {0}.', keys);
 }
 
-function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): readonly string[] {
+function sentencesOf(result: UndoResult, write: RecentWrite, isWhole: boolean): Lines {
   const { restored, conflicts, gone = 0, unknown, firstConflict, leftToKubernetes = 0, emptied = [] } = result;
-  const unreached = unreachedSentence(result);
   const again = result.reason && l10n.t('To finish, run Undo Last Change again.');
   return [
-    ...(restored > 0 ? [undoneText(restored, write)] : []),
-    ...(restored + unknown > 0
-      ? []
-      : [isWhole ? l10n.t('There was nothing left to undo.') : l10n.t('Nothing was undone.')]),
-    ...(unknown > 0
-      ? [
-          l10n.t(
-            'It is unknown whether the change to {0} was undone: the cluster did not confirm it.',
-            keysText(unknown),
-          ),
-        ]
-      : []),
-    ...(conflicts > 0 ? [conflictSentence(conflicts, gone, firstConflict)] : []),
-    ...(unreached ? [unreached] : []),
-    ...(result.withoutOwner ? [withoutOwnerText(result.withoutOwner, again)] : []),
-    ...(emptied.length > 0 ? [emptiedText(emptied)] : []),
-    ...(leftToKubernetes > 0
-      ? [
-          l10n.t(
-            'Not written, because Kubernetes creates them again itself or would delete them again: {0}.',
-            keysText(leftToKubernetes),
-          ),
-        ]
-      : []),
+    restored > 0 && undoneText(restored, write),
+    restored + unknown === 0 && (isWhole ? l10n.t('There was nothing left to undo.') : l10n.t('Nothing was undone.')),
+    unknown > 0 &&
+      l10n.t('It is unknown whether the change to {0} was undone: the cluster did not confirm it.', keysText(unknown)),
+    conflicts > 0 && conflictSentence(conflicts, gone, firstConflict),
+    unreachedSentence(result),
+    result.withoutOwner && withoutOwnerText(result.withoutOwner, again),
+    emptied.length > 0 && emptiedText(emptied),
+    leftToKubernetes > 0 &&
+      l10n.t(
+        'Not written, because Kubernetes creates them again itself or would delete them again: {0}.',
+        keysText(leftToKubernetes),
+      ),
   ];
 }
 

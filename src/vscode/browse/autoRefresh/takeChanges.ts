@@ -31,54 +31,47 @@ export function takeChanges(tree: ConnectionTree, changes: readonly TreeChange[]
   const counted = new Set<PrefixNode>();
   const written = new Map<ParentNode, Set<KeyNode>>();
   const outdated = new Map<ParentNode, Set<string>>();
+  const outdate = (parent: ParentNode) => getOrCreate(outdated, parent, () => new Set<string>());
+  const takeInto = (level: LoadedLevel, row: KeyNode | undefined, { key, isDelete }: TreeChange) => {
+    if (row && isDelete) {
+      outdate(level.parent);
+    } else if (row) {
+      getOrCreate(written, level.parent, () => new Set<KeyNode>()).add(row);
+    } else if (pageTowards(level, key)) {
+      level.hasChangedBeyond = true;
+    } else if (!isDelete) {
+      outdate(level.parent).add(hexFromBytes(key));
+    }
+  };
   for (const change of changes) {
     if (tree.layout?.ignores(change.key)) {
       continue;
     }
     if ((change.isNew || change.isDelete) && tree.layout?.changesGroups(change)) {
-      getOrCreate(outdated, tree.root, () => new Set<string>());
+      outdate(tree.root);
     }
     let parent: ParentNode = tree.root;
     for (let level = tree.loadedLevel(parent); level; level = tree.loadedLevel(parent)) {
       if (level.loading !== undefined) {
         // A listing in progress may be older than the change, and replaces what is changed here.
-        getOrCreate(outdated, parent, () => new Set<string>());
+        outdate(parent);
       }
       const row = rowOfKey(level.rows, change.key);
       if (row?.kind === 'prefix') {
         count(row, change, counted);
         if (row.count === 0) {
-          getOrCreate(outdated, parent, () => new Set<string>());
+          outdate(parent);
         }
         parent = row;
         continue;
       }
       if (change.revision > level.revision) {
-        takeInto(level, row, change, written, outdated);
+        takeInto(level, row, change);
       }
       break;
     }
   }
   return { counted, written, outdated };
-}
-
-function takeInto(
-  level: LoadedLevel,
-  row: KeyNode | undefined,
-  { key, isDelete }: TreeChange,
-  written: Map<ParentNode, Set<KeyNode>>,
-  outdated: Map<ParentNode, Set<string>>,
-): void {
-  if (row && !isDelete) {
-    getOrCreate(written, level.parent, () => new Set<KeyNode>()).add(row);
-  } else if (!row && pageTowards(level, key)) {
-    level.hasChangedBeyond = true;
-  } else if (row || !isDelete) {
-    const fresh = getOrCreate(outdated, level.parent, () => new Set<string>());
-    if (!isDelete) {
-      fresh.add(hexFromBytes(key));
-    }
-  }
 }
 
 function count(row: PrefixNode, change: TreeChange, counted: Set<PrefixNode>): void {

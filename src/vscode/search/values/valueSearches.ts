@@ -63,10 +63,8 @@ export class ValueSearches implements Disposable {
 
   /** Replaces what the last search has found. */
   async replaceValues(): Promise<void> {
-    if (this.current) {
-      if (await replaceValues(this.services, this.current)) {
-        await this.start(this.current.request, this.current.dismissed);
-      }
+    if (this.current && (await replaceValues(this.services, this.current))) {
+      await this.start(this.current.request, this.current.dismissed);
     }
   }
 
