@@ -6,8 +6,8 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { Span } from '../../core/keyspace/partition';
 import { placeOf } from '../connectionConfiguration';
 import { firstNames, shortened, textLanguage } from '../messageText';
-import type { ErrorSubject } from './errorTexts';
 import type { KnownConnection, KnownConnections } from './knownConnections';
+import type { ErrorSubject } from './texts/errorText';
 
 /** Returns the subject of an error, from its facts and from the connection that they refer to. */
 export function errorSubject(error: EtcdscopeError, connections: KnownConnections): ErrorSubject {

@@ -2,14 +2,11 @@ import type { ErrorCode } from '../../core/base/errors';
 import { encryptionTexts } from './texts/encryptionTexts';
 import type { ErrorText } from './texts/errorText';
 import { inputTexts } from './texts/inputTexts';
-import { logTexts } from './texts/logTexts';
 import { operationTexts } from './texts/operationTexts';
 import { reachingTexts } from './texts/reachingTexts';
 import { snapshotTexts } from './texts/snapshotTexts';
 import { storeTexts } from './texts/storeTexts';
 import { userTexts } from './texts/userTexts';
-
-export type { ErrorSubject, ErrorText } from './texts/errorText';
 
 /** Returns the texts of all error codes. A code without texts does not compile. */
 export function errorTexts(): Readonly<Record<ErrorCode, ErrorText>> {
@@ -17,7 +14,6 @@ export function errorTexts(): Readonly<Record<ErrorCode, ErrorText>> {
     ...reachingTexts(),
     ...storeTexts(),
     ...snapshotTexts(),
-    ...logTexts(),
     ...operationTexts(),
     ...encryptionTexts(),
     ...userTexts(),

@@ -33,7 +33,7 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
           ending(fact('line'), line =>
             l10n.t('Check line {line}, column {column}.', { line, column: fact('column') ?? '1' }),
           ),
-          configurationProblemText(fact('reason'), { expected: fact('expected'), bytes: fact('bytes') }),
+          configurationProblemText(fact),
           ending(fact('path'), path => l10n.t('Check {path}.', { path })),
           more === 1 ? l10n.t('There is one more problem.') : undefined,
           more > 1 ? l10n.t('There are {count} more problems.', { count: numberText(more) }) : undefined,
@@ -175,10 +175,9 @@ function kmsFailure(key: string, { fact }: ErrorSubject): string {
  * Returns what is wrong at a place of an EncryptionConfiguration, and what is expected there: one sentence for each
  * code. Undefined for an unknown code.
  */
-function configurationProblemText(
-  code: string | undefined,
-  { expected = '', bytes = '' }: { readonly expected?: string; readonly bytes?: string } = {},
-): string | undefined {
+function configurationProblemText(fact: ErrorSubject['fact']): string | undefined {
+  const code = fact('reason') ?? '';
+  const expected = fact('expected') ?? '';
   const texts: Readonly<Record<ConfigurationProblemCode, string>> = {
     syntax: l10n.t('This is not valid YAML or JSON.'),
     severalDocuments: l10n.t('A second document begins here. The API server would only read the first one.'),
@@ -193,7 +192,10 @@ function configurationProblemText(
     noProvider: l10n.t('No provider is set. For no encryption, use identity: {}.'),
     severalProviders: l10n.t('Several providers share one list item. Use a separate item for each.'),
     badBase64: l10n.t('The secret is not valid base64.'),
-    badKeyLength: l10n.t('The key has {bytes} bytes, but must have {expected}.', { bytes, expected }),
+    badKeyLength: l10n.t('The key has {bytes} bytes, but must have {expected}.', {
+      bytes: fact('bytes') ?? '',
+      expected,
+    }),
     badKmsVersion: l10n.t('The apiVersion of a plugin must be one of: {expected}.', { expected }),
     badKmsName: l10n.t('The name of a plugin must not contain a colon.'),
     duplicateKmsName: l10n.t('Another plugin already has this name.'),
@@ -209,5 +211,5 @@ function configurationProblemText(
     overlappingResources: l10n.t('This includes another resource of the same list.'),
     maskedResource: l10n.t('An earlier entry already includes this resource, so this one has no effect.'),
   };
-  return code !== undefined && Object.hasOwn(texts, code) ? texts[code as ConfigurationProblemCode] : undefined;
+  return Object.hasOwn(texts, code) ? texts[code as ConfigurationProblemCode] : undefined;
 }

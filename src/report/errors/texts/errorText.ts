@@ -1,3 +1,4 @@
+import * as l10n from '@vscode/l10n';
 import type { ErrorCode } from '../../../core/base/errors';
 
 /** The parts of an error that a sentence can name. All of them are ready to be shown. */
@@ -34,14 +35,9 @@ export function ending(fact: string | undefined, sentence: (fact: string) => str
   return fact === undefined ? undefined : sentence(fact);
 }
 
-/** Returns the sentence about the expected and the actual revision, or undefined if one of them is unknown. */
-export function revisionsOf(
-  fact: ErrorSubject['fact'],
-  sentence: (expected: string, actual: string) => string,
-): string | undefined {
-  const expected = fact('expected');
-  const actual = fact('actual');
-  return expected === undefined || actual === undefined ? undefined : sentence(expected, actual);
+/** Returns the sentence about the reason that a server or the system has given, or undefined if there is none. */
+export function reportedReason(fact: string | undefined): string | undefined {
+  return ending(fact, reason => l10n.t('The reported reason is {reason}.', { reason: withoutFullStop(reason) }));
 }
 
 /** Returns a text from a server or library without its full stop, for use inside a sentence. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
+import { type ErrorTexts, ending, reportedReason, sentences } from './errorText';
 import { tunnelReason } from './tunnelTexts';
 
 /** Returns the texts of errors that prevent a connection to a cluster, or access to it. */
@@ -234,9 +234,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
       sentence: ({ cluster, fact }) =>
         sentences(
           l10n.t('Could not establish a TLS connection to {cluster}.', { cluster }),
-          ending(fact('alert', 'reason'), reason =>
-            l10n.t('The reported reason is {reason}.', { reason: withoutFullStop(reason) }),
-          ),
+          reportedReason(fact('alert', 'reason')),
           l10n.t('Check the certificates of the connection and the TLS versions that the server allows.'),
         ),
     },

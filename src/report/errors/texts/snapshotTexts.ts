@@ -1,15 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import { numberText, numberTexts } from '../../messageText';
 import { withOpenFileHint } from '../../notWrittenSentence';
-import { type ErrorSubject, type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
+import { type ErrorSubject, type ErrorTexts, ending, reportedReason, sentences } from './errorText';
 
-/** Returns the texts of errors about snapshot files. */
-export function snapshotTexts(): ErrorTexts<'snapshot'> {
+/** Returns the texts of errors about snapshot files and write-ahead logs. */
+export function snapshotTexts(): ErrorTexts<'snapshot' | 'log'> {
+  const pathOf = (fact: ErrorSubject['fact']) => fact('path') ?? l10n.t('The snapshot file');
   return {
     'snapshot.unreadable': {
       summary: l10n.t('snapshot cannot be read'),
       sentence: ({ fact }) => {
-        const path = fact('path') ?? l10n.t('The snapshot file');
+        const path = pathOf(fact);
         switch (fact('reason')) {
           case 'ENOENT':
             return l10n.t('{path} does not exist on the machine where the extension runs.', { path });
@@ -21,12 +22,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
               path,
             });
           default:
-            return sentences(
-              l10n.t('{path} cannot be read.', { path }),
-              ending(fact('reason'), text =>
-                l10n.t('The reported reason is {reason}.', { reason: withoutFullStop(text) }),
-              ),
-            );
+            return sentences(l10n.t('{path} cannot be read.', { path }), reportedReason(fact('reason')));
         }
       },
     },
@@ -50,7 +46,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
     'snapshot.noKeyBucket': {
       summary: l10n.t('no keys in the file'),
       sentence: ({ fact }) => {
-        const path = fact('path') ?? l10n.t('The snapshot file');
+        const path = pathOf(fact);
         const pages = fact('unreadablePages') ?? '0';
         return pages === '0'
           ? l10n.t('{path} is a database, but not one of etcd: it has no bucket for keys.', { path })
@@ -64,7 +60,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
       summary: l10n.t('snapshot is corrupted'),
       sentence: ({ fact }) =>
         sentences(
-          l10n.t('{path} is corrupted.', { path: fact('path') ?? l10n.t('The snapshot file') }),
+          l10n.t('{path} is corrupted.', { path: pathOf(fact) }),
           ending(fact('unreadablePages'), pages => l10n.t('Unreadable pages: {pages}.', { pages })),
           ending(fact('page'), page => l10n.t('The first is page {page}.', { page })),
           l10n.t('Open it to see what can still be read, or use a different copy.'),
@@ -73,7 +69,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
     'snapshot.changed': {
       summary: l10n.t('snapshot has changed'),
       sentence: ({ fact }) => {
-        const path = fact('path') ?? l10n.t('The snapshot file');
+        const path = pathOf(fact);
         switch (fact('change')) {
           case 'inUse':
             return l10n.t('etcd is writing to {path}. Copy the folder, and open the copy.', { path });
@@ -107,14 +103,12 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
     'snapshot.tooLarge': {
       summary: l10n.t('snapshot is too large'),
       sentence: ({ fact }) =>
-        l10n.t('{path} is too large, or has too many keys and revisions to fit in memory.', {
-          path: fact('path') ?? l10n.t('The snapshot file'),
-        }),
+        l10n.t('{path} is too large, or has too many keys and revisions to fit in memory.', { path: pathOf(fact) }),
     },
     'snapshot.notUnpacked': {
       summary: l10n.t('snapshot cannot be unpacked'),
       sentence: ({ fact }) => {
-        const path = fact('path') ?? l10n.t('The snapshot file');
+        const path = pathOf(fact);
         switch (fact('reason')) {
           case 'damaged':
             return l10n.t('{path} is corrupted or incomplete, so it cannot be unpacked. Use a different copy.', {
@@ -166,19 +160,14 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
               { path },
             );
           default:
-            return sentences(
-              l10n.t('{path} cannot be unpacked.', { path }),
-              ending(fact('reason'), text =>
-                l10n.t('The reported reason is {reason}.', { reason: withoutFullStop(text) }),
-              ),
-            );
+            return sentences(l10n.t('{path} cannot be unpacked.', { path }), reportedReason(fact('reason')));
         }
       },
     },
     'snapshot.notSaved': {
       summary: l10n.t('snapshot was not saved'),
       sentence: ({ cluster, fact }) => {
-        const path = fact('path') ?? l10n.t('The snapshot file');
+        const path = pathOf(fact);
         switch (fact('reason')) {
           case 'noSpace':
             return sentences(
@@ -223,9 +212,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
           default:
             return sentences(
               l10n.t('Nothing was saved: {path} cannot be written.', { path }),
-              ending(fact('reason'), text =>
-                l10n.t('The reported reason is {reason}.', { reason: withoutFullStop(text) }),
-              ),
+              reportedReason(fact('reason')),
             );
         }
       },
@@ -236,10 +223,17 @@ export function snapshotTexts(): ErrorTexts<'snapshot'> {
     },
     'snapshot.closed': {
       summary: l10n.t('snapshot was closed'),
+      sentence: ({ fact }) => l10n.t('{path} was closed during the operation. Open it again.', { path: pathOf(fact) }),
+    },
+    'log.valueMissing': {
+      summary: l10n.t('value is older than the log'),
       sentence: ({ fact }) =>
-        l10n.t('{path} was closed during the operation. Open it again.', {
-          path: fact('path') ?? l10n.t('The snapshot file'),
-        }),
+        sentences(
+          ending(fact('revision'), revision =>
+            l10n.t('The value of revision {revision} is not available.', { revision }),
+          ),
+          l10n.t('It was written before the write-ahead log begins. Add an older snapshot that contains it.'),
+        ),
     },
   };
 }

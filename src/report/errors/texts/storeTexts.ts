@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { kineSentence } from '../../kineSentence';
 import { numberText, withSuggestion } from '../../messageText';
-import { type ErrorTexts, ending, revisionsOf, sentences, withoutFullStop } from './errorText';
+import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
 export function storeTexts(): ErrorTexts<
@@ -59,13 +59,7 @@ export function storeTexts(): ErrorTexts<
         ) ??
         sentences(
           l10n.t('Nothing was written: another client changed {key} in {cluster} in the meantime.', { key, cluster }),
-          revisionsOf(fact, (expected, actual) =>
-            actual === '0'
-              ? l10n.t('It was read at revision {expected} and has been deleted since.', { expected })
-              : expected === '0'
-                ? l10n.t('It did not exist before and was created at revision {actual}.', { actual })
-                : l10n.t('It was read at revision {expected} and is now at revision {actual}.', { expected, actual }),
-          ),
+          revisionsText(fact('expected'), fact('actual')),
           l10n.t('Reload it and try again.'),
         ),
     },
@@ -294,4 +288,17 @@ export function storeTexts(): ErrorTexts<
             l10n.t('A call to {cluster} failed. See the log for details.', { cluster })),
     },
   };
+}
+
+/** Returns the sentence about the expected and the actual revision of a key, or undefined if one of them is unknown. */
+function revisionsText(expected: string | undefined, actual: string | undefined): string | undefined {
+  if (expected === undefined || actual === undefined) {
+    return undefined;
+  }
+  if (actual === '0') {
+    return l10n.t('It was read at revision {expected} and has been deleted since.', { expected });
+  }
+  return expected === '0'
+    ? l10n.t('It did not exist before and was created at revision {actual}.', { actual })
+    : l10n.t('It was read at revision {expected} and is now at revision {actual}.', { expected, actual });
 }
