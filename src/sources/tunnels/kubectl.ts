@@ -1,4 +1,5 @@
 /** Pods, Secrets and port forwards through the kubectl program, with the user's own kubeconfig and its plugins. */
+import { getOrCreate } from '../../core/base/collections';
 import { EtcdscopeError } from '../../core/base/errors';
 import { type JsonValue, listAt } from '../../core/kubernetes/json';
 import type { EtcdPods } from '../../report/connectionConfiguration';
@@ -85,9 +86,7 @@ export async function listEtcdPods(
   for (const line of output.split('\n')) {
     const [namespace = '', name = '', containers = ''] = line.split(/\s+/, 3);
     if (containers.split(',').includes('etcd') && nameGrammar.test(namespace) && nameGrammar.test(name)) {
-      const names = pods.get(namespace) ?? [];
-      names.push(name);
-      pods.set(namespace, names);
+      getOrCreate(pods, namespace, () => []).push(name);
     }
   }
   return pods;

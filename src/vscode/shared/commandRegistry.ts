@@ -51,11 +51,9 @@ export function registerCommands<Name extends CommandName>(
   names: readonly Name[],
   run: (name: Name, ...args: readonly unknown[]) => unknown,
 ): Disposable {
-  const disposables = new DisposableStore();
-  for (const name of names) {
-    disposables.add(registerCommand(services, commands[name], (...args) => run(name, ...args)));
-  }
-  return disposables;
+  return vscode.Disposable.from(
+    ...names.map(name => registerCommand(services, commands[name], (...args) => run(name, ...args))),
+  );
 }
 
 interface Caller {

@@ -1,16 +1,18 @@
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
 import { describeError } from '../../core/base/errors';
 
 /**
  * The output channel. It accepts keys, sizes, revisions, durations and error codes. Values, passwords and tokens are
  * never logged, because no method takes one.
  */
-export class Log implements Disposable {
-  private readonly disposables = new DisposableStore();
+export class Log extends DisposableOwner {
   private readonly channel = this.disposables.add(vscode.window.createOutputChannel('etcdscope', { log: true }));
+
   /** True after the window was closed. Tasks that are still running may fail then, and writing to a closed channel throws. */
-  private isClosed = false;
+  private get isClosed(): boolean {
+    return this.disposables.isDisposed;
+  }
 
   info(message: string): void {
     if (!this.isClosed) {
@@ -26,10 +28,5 @@ export class Log implements Disposable {
 
   show(): void {
     this.channel.show(true);
-  }
-
-  dispose(): void {
-    this.isClosed = true;
-    this.disposables.dispose();
   }
 }

@@ -1,6 +1,8 @@
 /** A new connection to the etcd of Kubernetes changes nothing until the user has allowed it once. */
+
 import * as l10n from '@vscode/l10n';
 import { storesKubernetes } from '../../../capabilities/knownRegistries';
+import { getOrCreate } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
@@ -21,9 +23,7 @@ export function allowFirstChange(
   reader: KeyspaceReader,
 ): Promise<void> {
   const { id } = configuration;
-  const question = questions.get(id) ?? ask(settings, configuration, reader).finally(() => questions.delete(id));
-  questions.set(id, question);
-  return question;
+  return getOrCreate(questions, id, () => ask(settings, configuration, reader).finally(() => questions.delete(id)));
 }
 
 async function ask(settings: ConnectionSettings, { id, name }: ConnectionConfiguration, reader: KeyspaceReader) {

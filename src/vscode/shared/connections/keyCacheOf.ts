@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../core/base/collections';
 import { KeyCache } from '../../../core/keyspace/cache/keyCache';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 
@@ -9,7 +10,5 @@ const kept = new WeakMap<KeyspaceReader, KeyCache>();
 
 /** Returns the cache that searches and inspections of a reader share. */
 export function keyCacheOf(reader: KeyspaceReader): KeyCache {
-  const readings = kept.get(reader) ?? new KeyCache();
-  kept.set(reader, readings);
-  return readings;
+  return getOrCreate(kept, reader, () => new KeyCache());
 }

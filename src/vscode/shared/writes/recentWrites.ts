@@ -1,9 +1,10 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { UndoableWrite } from '../../../capabilities/keys/undoableWrite';
-import { equalBytes } from '../../../core/base/bytes';
+import { emptyBytes, equalBytes } from '../../../core/base/bytes';
+import { getOrCreate } from '../../../core/base/collections';
 import { Emitter } from '../../../core/base/emitter';
-import type { KeyRange } from '../../../core/base/keyValue';
+import { prefixRange } from '../../../core/base/keyValue';
 import { FormerStates } from '../../../core/writes/formerStates';
 import { commands } from '../../../manifest/commands';
 import { showInformationMessage } from '../dialogs/dialogs';
@@ -114,7 +115,7 @@ export class RecentWrites {
       const [first] = joined;
       if (first) {
         const applied = joined.flatMap(write => this.take(write)?.applied ?? []);
-        const range = joined.length === 1 ? first.range : everyKey;
+        const range = joined.length === 1 ? first.range : prefixRange(emptyBytes);
         void this.announce({ ...first, range, applied, sentence: sentence(joined.length) }, note);
       }
     } finally {
@@ -125,9 +126,7 @@ export class RecentWrites {
 
   /** Returns what undoing has brought back on a connection. */
   statesOf(connectionId: string): FormerStates {
-    const states = this.states.get(connectionId) ?? new FormerStates();
-    this.states.set(connectionId, states);
-    return states;
+    return getOrCreate(this.states, connectionId, () => new FormerStates());
   }
 
   /**
@@ -146,5 +145,3 @@ export class RecentWrites {
     return chosen;
   }
 }
-
-const everyKey: KeyRange = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };

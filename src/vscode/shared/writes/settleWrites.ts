@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
 import { emptyBytes, equalBytes } from '../../../core/base/bytes';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import type { Disposable } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
 import type { EtcdStore, GuardedWrite, LostWrite } from '../../../core/etcd';
@@ -54,7 +54,6 @@ export async function untilSettled(connectionId: string, store: EtcdStore): Prom
 
 /** Follows the writes of all connections to clusters. */
 export function followLostWrites(services: Services): Disposable {
-  const disposables = new DisposableStore();
   const followed = new WeakSet<EtcdStore>();
   const follow = ({ configuration: { id }, source }: Connection) => {
     const store = source?.store;
@@ -72,8 +71,7 @@ export function followLostWrites(services: Services): Disposable {
     }
   };
   services.connections.all.forEach(follow);
-  disposables.add(services.connections.onDidChangeState(follow));
-  return disposables;
+  return services.connections.onDidChangeState(follow);
 }
 
 interface Lost {
