@@ -6,7 +6,7 @@ import { noProcessLine } from '../../core/diagnosis/files/pastedOutput';
 import { probePort } from '../../core/diagnosis/probePort';
 import type { MaterialFile } from '../../core/diagnosis/readMaterial';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
-import { type ProgramTools, programError } from '../tunnels/programs';
+import { onlyOf, type ProgramTools, programError } from '../tunnels/programs';
 import { runOnHost } from '../tunnels/ssh';
 
 type Fetched = { readonly name: string; readonly text: string } | MaterialFile;
@@ -80,11 +80,9 @@ export async function* hostMaterial(
   }));
   const filled = files.filter(({ text }) => text.trim() !== '');
   yield* filled;
-  if (files.at(-1)?.name.endsWith('/@onlyRoot') || filled.length === 0) {
-    throw programError(
-      { program: 'ssh', target: host },
-      files.at(-1)?.name.endsWith('/@onlyRoot') ? 'noSudo' : 'nothingFound',
-    );
+  const lacksSudo = files.at(-1)?.name.endsWith('/@onlyRoot');
+  if (lacksSudo || filled.length === 0) {
+    throw programError({ program: 'ssh', target: host }, lacksSudo ? 'noSudo' : 'nothingFound');
   }
 }
 
@@ -95,15 +93,8 @@ export async function* podMaterial(
   signal: AbortSignal,
 ): AsyncGenerator<Fetched, void> {
   const destination = { program: 'kubectl', target: scope.context } as const;
-  const namespaces = [...(await listEtcdPods(scope, tools, signal))];
-  const [[namespace, pods] = ['', []]] = namespaces;
-  if (namespaces.length !== 1) {
-    throw programError(
-      destination,
-      namespaces.length === 0 ? 'nothingFound' : 'severalFound',
-      namespaces.map(([name]) => name).join(', '),
-    );
-  }
+  const namespaces = await listEtcdPods(scope, tools, signal);
+  const [namespace, pods] = onlyOf([...namespaces], [...namespaces.keys()], destination);
   const place = { context: scope.context, namespace };
   for (const pod of pods.slice(0, maxPods)) {
     const [object] = await getObjects(place, 'pods', [pod], tools, signal);

@@ -3,7 +3,7 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import { listEtcdPods, type Scope } from './kubectl';
 import { type FoundEtcd, findOnHost } from './nodeFinder';
 import { findInNamespace } from './podFinder';
-import { type Destination, type ProgramTools, programError } from './programs';
+import { onlyOf, type ProgramTools, programError } from './programs';
 
 export interface FindOptions {
   readonly signal?: AbortSignal;
@@ -46,13 +46,6 @@ export async function connectionThroughKubectl(
     throw programError(destination, 'onlyOnNode');
   }
   return connectionOf(only, `${namespace}/${only.name}`, options);
-}
-
-function onlyOf<T>([first, second]: readonly T[], names: readonly string[], destination: Destination): T {
-  if (first === undefined || second !== undefined) {
-    throw programError(destination, first === undefined ? 'nothingFound' : 'severalFound', names.join(', '));
-  }
-  return first;
 }
 
 function connectionOf({ reach }: FoundEtcd, name: string, { given }: FindOptions): ConnectionConfiguration {

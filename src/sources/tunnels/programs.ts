@@ -59,6 +59,14 @@ export function programError({ program, target }: Destination, reason: TunnelRea
   return new EtcdscopeError(code, { program, target, reason, path });
 }
 
+/** Returns the only thing that a program has found. Throws if there is none, or several. */
+export function onlyOf<T>([first, second]: readonly T[], names: readonly string[], destination: Destination): T {
+  if (first === undefined || second !== undefined) {
+    throw programError(destination, first === undefined ? 'nothingFound' : 'severalFound', names.join(', '));
+  }
+  return first;
+}
+
 /** Returns a name if it matches its grammar. No grammar permits a leading hyphen, which would make the name an option. */
 export function checkedName(program: Destination['program'], name: string, grammar: RegExp): string {
   if (name.length > 1000 || !grammar.test(name)) {
