@@ -8,9 +8,7 @@ import type { ConnectionConfiguration } from '../../../report/connectionConfigur
 import { makeConnectionId, type ParsedConnections, parseConnections } from '../../../sources/settings/parseConnections';
 
 /** The fields of a connection that can be changed. Fields that are present but undefined are removed. */
-export type ConnectionPatch = {
-  readonly [field in keyof Omit<ConnectionConfiguration, 'id'>]?: ConnectionConfiguration[field] | undefined;
-};
+export type ConnectionPatch = Partial<Omit<ConnectionConfiguration, 'id'>>;
 
 /**
  * Reads and writes the setting `etcdscope.connections`. It belongs to the user: every change keeps the other entries
@@ -52,14 +50,10 @@ export class ConnectionSettings extends DisposableOwner {
   /** Changes the fields of the patch. Also writes the id into the setting, because it must stay the same if the name changes. */
   async update(id: string, patch: ConnectionPatch): Promise<void> {
     const position = this.position(id);
-    await this.write(
-      this.entries().map((entry, index) => {
-        const changed = { id, ...(index === position && isRecord(entry) ? entry : {}), ...patch };
-        return index === position
-          ? Object.fromEntries(Object.entries(changed).filter(([, value]) => value !== undefined))
-          : entry;
-      }),
-    );
+    const entries = this.entries();
+    const entry = entries[position];
+    const fields = Object.entries({ id, ...(isRecord(entry) && entry), ...patch });
+    await this.write(entries.with(position, Object.fromEntries(fields.filter(([, value]) => value !== undefined))));
   }
 
   async remove(id: string): Promise<void> {

@@ -25,14 +25,8 @@ export interface ConnectionServices extends Disposable {
   readonly openConnection: OpenConnection;
 }
 
-/** The storages of VS Code that outlive a window. */
-export type ConnectionStorages = Pick<
-  vscode.ExtensionContext,
-  'secrets' | 'globalState' | 'workspaceState' | 'globalStorageUri'
->;
-
 /** Creates the connections from VS Code's settings and storages, and updates their context keys. */
-export function createConnections(log: Log, context: ConnectionStorages): ConnectionServices {
+export function createConnections(log: Log, context: vscode.ExtensionContext): ConnectionServices {
   const disposables = new DisposableStore();
   const connectionSettings = disposables.add(new ConnectionSettings());
   const machine = `${vscode.env.remoteName ?? 'local'} ${hostname()}`;
@@ -101,7 +95,7 @@ function setContexts({ all }: Connections): void {
 function opening(
   log: Log,
   secrets: ConnectionSecrets,
-  { globalStorageUri, globalState }: ConnectionStorages,
+  { globalStorageUri, globalState }: vscode.ExtensionContext,
 ): OpenConnection {
   return async (configuration, options) => {
     if (configuration.file) {

@@ -29,7 +29,7 @@ export function keepClock(memory: vscode.Memento, connectionId: string, opened: 
       try {
         if (!key) {
           const found = (await readable?.parts({ signal }))?.[0]?.key ?? anyKey;
-          await restoreClock(memory, connectionId, { store, key: found, signal });
+          await restoreClock(savedClocks(memory)[connectionId], store, found, signal);
           key = found;
         }
         await store.range({ key, countOnly: true }, { signal });
@@ -53,18 +53,7 @@ export function keepClock(memory: vscode.Memento, connectionId: string, opened: 
   };
 }
 
-interface Restored {
-  readonly store: EtcdStore;
-  readonly key: Uint8Array;
-  readonly signal: AbortSignal;
-}
-
-async function restoreClock(
-  memory: vscode.Memento,
-  connectionId: string,
-  { store, key, signal }: Restored,
-): Promise<void> {
-  const saved = savedClocks(memory)[connectionId];
+async function restoreClock(saved: unknown, store: EtcdStore, key: Uint8Array, signal: AbortSignal): Promise<void> {
   const mark = isRecord(saved) ? markFrom(saved.mark) : undefined;
   if (isRecord(saved) && mark && (await store.continues(mark, { key }, { signal }))) {
     store.clock.restore(saved.clock);

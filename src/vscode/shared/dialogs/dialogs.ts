@@ -262,9 +262,7 @@ export async function withCancellableProgress<T>(
 }
 
 /** Converts a share to the increments in percent that VS Code expects. */
-function increments(
-  progress: vscode.Progress<{ message?: string; increment?: number }>,
-): (report: ProgressReport) => void {
+function increments(progress: vscode.Progress<ProgressStep>): (report: ProgressReport) => void {
   let reported = 0;
   let current = '';
   return ({ share, step = '', hasAmount = false }) => {

@@ -5,20 +5,15 @@ import { isRecord } from '../../../../core/base/isRecord';
 import type { ConnectionConfiguration, LogSources } from '../../../../report/connectionConfiguration';
 
 /** How to decrypt values that are encrypted at rest. Only the path of a configuration is stored, never its keys. */
-export interface SnapshotKeys {
-  readonly encryptionConfigurationFile?: string | undefined;
-  readonly kmsPlugins?: ConnectionConfiguration['kmsPlugins'] | undefined;
-}
+export type SnapshotKeys = Pick<ConnectionConfiguration, 'encryptionConfigurationFile' | 'kmsPlugins'>;
 
 /** A snapshot file, or a write-ahead log, as it is stored between windows. */
-export interface SnapshotEntry {
+export interface SnapshotEntry extends SnapshotKeys {
   /** Derived from the path, so that documents find their file again after a reload. */
   readonly id: string;
   readonly name: string;
   readonly path: string;
   readonly log?: LogSources;
-  readonly encryptionConfigurationFile?: string;
-  readonly kmsPlugins?: ConnectionConfiguration['kmsPlugins'];
 }
 
 /** Maximum number of files in the view. If there are more, the file that was opened first is removed. */
