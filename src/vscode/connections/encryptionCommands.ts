@@ -1,21 +1,16 @@
 /** The commands that give a connection the keys to its encrypted values. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { readConfiguration } from '../../capabilities/encryption/atRest/readConfiguration';
+import { isRecord } from '../../core/base/isRecord';
 import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import type { Connection } from '../shared/connections/connection';
 import type { SnapshotKeys } from '../shared/connections/snapshot/snapshotList';
 import { chosenConnection } from './connectionCommands';
 import type { ConnectionFeatureServices } from './connectionServices';
-import {
-  askPluginName,
-  askSocket,
-  askWhetherToCall,
-  type KmsPlugins,
-  socketPath,
-  withPlugin,
-} from './kmsPluginQuestions';
+import { askPluginName, askSocket, askWhetherToCall, socketPath, withPlugin } from './kmsPluginQuestions';
 
 /** Asks for the EncryptionConfiguration of a connection, and for the sockets of the KMS plugins in it. */
 export async function setEncryptionConfiguration(services: ConnectionFeatureServices, target: unknown): Promise<void> {
@@ -63,7 +58,7 @@ export async function setKmsPlugin(services: ConnectionFeatureServices, target: 
   const names = [...new Set([...named.map(({ name }) => name), ...Object.keys(kmsPlugins ?? {})])];
   const name = pluginIn(target) ?? (await askPluginName(title, names));
   const endpoint = named.find(provider => provider.name === name)?.endpoint ?? '';
-  const socket = name && (await askSocket(title, name, suggestionFor(kmsPlugins, name, endpoint)));
+  const socket = name && (await askSocket(title, name, kmsPlugins?.[name] ?? socketPath(endpoint)));
   if (name && socket !== undefined) {
     await setKeys(services, connection, { kmsPlugins: withPlugin(kmsPlugins, name, socket) });
   }
@@ -78,10 +73,6 @@ async function setKeys(
   await (file ? openSnapshots.setKeys(id, keys) : connectionSettings.update(id, keys));
 }
 
-function suggestionFor(plugins: KmsPlugins | undefined, name: string, endpoint: string): string {
-  return plugins?.[name] ?? socketPath(endpoint);
-}
-
 /** Returns the KMS v2 plugins of a configuration, without duplicates. */
 function pluginsOf({ entries }: EncryptionConfiguration): readonly KmsProvider[] {
   const providers = entries.flatMap(({ providers }) => providers);
@@ -91,7 +82,6 @@ function pluginsOf({ entries }: EncryptionConfiguration): readonly KmsProvider[]
 
 /** Returns the plugin that a command's argument names. The argument is checked, because any extension can call the command. */
 function pluginIn(target: unknown): string | undefined {
-  const plugin: unknown =
-    typeof target === 'object' && target !== null && 'plugin' in target ? target.plugin : undefined;
+  const plugin = isRecord(target) ? target.plugin : undefined;
   return typeof plugin === 'string' && plugin !== '' ? plugin : undefined;
 }

@@ -101,7 +101,8 @@ export class ConnectionManager implements Connections, Disposable {
     const before = this.sessions;
     const after = new Map<string, ConnectionSession>();
     const reconnecting: ConnectionSession[] = [];
-    let changed = !sameOrder([...before.keys()], configurations);
+    const ids = configurations.map(({ id }) => id);
+    let changed = !isSame([...before.keys()], ids);
     for (const configuration of configurations) {
       const session = before.get(configuration.id) ?? this.createSession(configuration);
       after.set(configuration.id, session);
@@ -133,15 +134,15 @@ export class ConnectionManager implements Connections, Disposable {
   }
 
   async reader(id: string): Promise<KeyspaceReader> {
-    return (await this.connected(id)).wholeReader;
+    return (await this.session(id).connect()).wholeReader;
   }
 
   async writer(id: string): Promise<KeyWriter> {
     this.requireWritable(id);
-    await this.connected(id);
+    await this.session(id).connect();
     await this.searches.get(id);
     this.requireWritable(id);
-    const { store, reader } = await this.connected(id);
+    const { store, reader } = await this.session(id).connect();
     if (store === undefined || store.isKine) {
       throw new EtcdscopeError('store.readOnly', { connectionId: id, ...(store && { reason: 'kine' }) });
     }
@@ -231,10 +232,6 @@ export class ConnectionManager implements Connections, Disposable {
     return session;
   }
 
-  private connected(id: string): ReturnType<ConnectionSession['connect']> {
-    return this.session(id).connect();
-  }
-
   private async connectInBackground(session: ConnectionSession): Promise<void> {
     try {
       await session.connect();
@@ -265,10 +262,6 @@ export class ConnectionManager implements Connections, Disposable {
       this.log.info(`Connection ${id} is ${state.kind}${version}`);
     }
   }
-}
-
-function sameOrder(ids: readonly string[], configurations: readonly ConnectionConfiguration[]): boolean {
-  return ids.length === configurations.length && configurations.every(({ id }, index) => id === ids[index]);
 }
 
 /** Parsed configurations have their fields in a fixed order, so that equal ones have equal JSON. */
