@@ -35,9 +35,7 @@ function plainValue(this: Readonly<Record<string, unknown>>, name: string, value
     // An object can claim any time, but RFC 3339 has years of four digits.
     return value >= 0 && value < Date.UTC(10_000, 0) ? new Date(value).toISOString().replace('.000', '') : undefined;
   }
-  return isRecord(value) && !Array.isArray(value)
-    ? Object.fromEntries(Object.entries(value).flatMap(plainFields))
-    : value;
+  return isRecord(value) ? Object.fromEntries(Object.entries(value).flatMap(plainFields)) : value;
 }
 
 /** The fields in which a number is milliseconds since 1970. */

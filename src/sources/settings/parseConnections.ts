@@ -22,10 +22,8 @@ const maxIdLength = 63;
  * reported as problems, and the other entries are used.
  */
 export function parseConnections(setting: unknown): ParsedConnections {
-  if (setting === undefined || setting === null) {
-    return { connections: [], ignored: [], problems: [], positions: new Map() };
-  }
-  if (!Array.isArray(setting)) {
+  const list = setting ?? [];
+  if (!Array.isArray(list)) {
     const problem: ConfigurationProblem = { path: root, kind: 'notAList', isIgnored: true };
     // It can be a single entry, or entries by their names.
     const meant = parseConnections(isRecord(setting) ? [setting, ...Object.values(setting)] : []);
@@ -36,7 +34,7 @@ export function parseConnections(setting: unknown): ParsedConnections {
       positions: new Map(),
     };
   }
-  const entries: readonly unknown[] = setting;
+  const entries: readonly unknown[] = list;
   const parsed = entries.map((entry, index) => parseEntry(entry, `${root}[${index}]`));
   const problems = parsed.map(entry => [...entry.problems]);
 

@@ -7,8 +7,7 @@ import { isReadable } from './foundClusters';
 import { askChoice, askText, type Choice, separator } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, type StepPlace } from './stepSequence';
 
-const fileFields = ['caFile', 'certificateFile', 'keyFile'] as const;
-type FileField = (typeof fileFields)[number];
+type FileField = 'caFile' | 'certificateFile' | 'keyFile';
 type Field = FileField | 'serverName';
 type Action = 'done' | 'source' | Field | `clear ${Field}`;
 
@@ -159,14 +158,8 @@ async function change(tls: TlsDraft, action: Exclude<Action, 'done' | 'source'>,
       const path = await chooseFile(action, tls);
       return path === undefined ? tls : withUsualKey({ ...tls, [action]: path });
     }
-    case 'clear caFile':
-      return { ...tls, caFile: undefined };
-    case 'clear serverName':
-      return { ...tls, serverName: undefined };
-    case 'clear certificateFile':
-      return { ...tls, certificateFile: undefined };
-    case 'clear keyFile':
-      return { ...tls, keyFile: undefined };
+    default:
+      return { ...tls, [action.replace('clear ', '')]: undefined };
   }
 }
 

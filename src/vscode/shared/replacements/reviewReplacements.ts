@@ -162,14 +162,9 @@ class ReviewList extends DisposableOwner implements vscode.TreeDataProvider<Revi
   private choose(node: ReviewNode, isChosen: boolean): void {
     const { key, places } = node.value;
     const name = hexFromBytes(key);
-    if (node.kind === 'value') {
-      this.leftOut.delete(name);
-      if (!isChosen) {
-        this.leftOut.set(name, 'all');
-      }
-      return;
-    }
-    const left = chosenPlace(this.leftOut.get(name), { place: node.place, places, isChosen });
+    const ofValue = isChosen ? undefined : 'all';
+    const left =
+      node.kind === 'value' ? ofValue : chosenPlace(this.leftOut.get(name), { place: node.place, places, isChosen });
     this.leftOut.delete(name);
     if (left) {
       this.leftOut.set(name, left);
