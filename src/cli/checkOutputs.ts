@@ -33,18 +33,9 @@ export async function checkOutputs(
     Object.entries(input.fields).flatMap(
       ([name, field]) => (field.type === type ? (values[name] ?? []) : []) as string[],
     );
-  const { snapshot = [], wal = [], cacert, cert, key, encryptionConfiguration } = options;
+  const { snapshot = [], wal = [], cacert, cert, key, encryptionConfiguration, settings } = options;
   const { ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY } = process.env;
-  const single = [
-    cacert,
-    cert,
-    key,
-    encryptionConfiguration,
-    options.settings,
-    ETCDCTL_CACERT,
-    ETCDCTL_CERT,
-    ETCDCTL_KEY,
-  ];
+  const single = [cacert, cert, key, encryptionConfiguration, settings, ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY];
   const isWriting = effect === 'writesFile';
   const written = [...(isWriting ? ofType('file') : []), ...(out === undefined ? [] : [out])];
   if (written.length === 0) {

@@ -21,14 +21,7 @@ export async function auditLogOf(paths: readonly string[], signal: AbortSignal):
  * @throws UsageError if there is nothing.
  */
 export async function materialOf(paths: readonly string[], { options, signal }: Session): Promise<Sources['material']> {
-  const {
-    connection = [],
-    snapshot = [],
-    wal = [],
-    ssh: hosts = [],
-
-    kubeNamespace: namespace,
-  } = options;
+  const { connection = [], snapshot = [], wal = [], ssh: hosts = [], kubeNamespace: namespace } = options;
   const { gatherMaterial, sourcesOfConnection } = await load();
   const hasNoFiles = [paths, connection, snapshot, wal, hosts].every(list => list.length === 0);
   const context = hasNoFiles ? await contextOf(options, signal) : options.kubeContext;

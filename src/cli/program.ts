@@ -44,7 +44,6 @@ function formatHelp(command: Command, help: Help): string {
 function createProgram(session: Session): { readonly program: Command; readonly definitions: Definitions } {
   const { terminal } = session;
   const program = new Command(programName)
-
     .version(version)
     .exitOverride()
     .helpCommand(false)
