@@ -1,10 +1,12 @@
 /** Messages about members and for authentication. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto. */
-import { decodeHeader, emptyHeader, type ResponseHeader } from './header';
+import { emptyBytes } from '../base/bytes';
+import { headerField, type ResponseHeader } from './header';
 import {
   BinaryWriter,
+  decoderOf,
+  field,
+  listField,
   type Method,
-  readFields,
-  readFieldsAndItems,
   readInt64,
   readText,
   readUint64,
@@ -55,8 +57,6 @@ export interface Members {
   readonly members: readonly ClusterMember[];
 }
 
-const nothing = new Uint8Array(0);
-
 /** etcd recommends at most seven. */
 const maxMembers = 100;
 /** The maximum number of client URLs and peer URLs of one member together. */
@@ -68,18 +68,60 @@ const maxVersionBytes = 100;
 /** A status has less than 1 KiB, and an alarm in it about 50 bytes. */
 const maxStatusBytes = 64 * 1024;
 
+const decodeDowngrade = decoderOf<DowngradeInfo>({
+  isEnabled: field(1, reader => reader.bool(), false),
+  targetVersion: field(2, reader => readText(reader, maxVersionBytes), ''),
+});
+
+const decodeStatus = decoderOf<MemberStatus>(
+  {
+    header: headerField,
+    version: field(2, reader => readText(reader, maxVersionBytes), ''),
+    databaseSize: field(3, readInt64, 0n),
+    databaseSizeInUse: field(9, readInt64, 0n),
+    leader: field(4, readUint64, 0n),
+    raftIndex: field(5, readUint64, 0n),
+    raftTerm: field(6, readUint64, 0n),
+    raftAppliedIndex: field(7, readUint64, 0n),
+    isLearner: field(10, reader => reader.bool(), false),
+    errors: listField(8, readText),
+    storageVersion: field(11, reader => readText(reader, maxVersionBytes), undefined),
+    databaseQuota: field(12, readInt64, undefined),
+    downgrade: field(13, reader => decodeDowngrade(reader.bytes()), undefined),
+  },
+  maxErrors,
+);
+
+const decodeMember = decoderOf<ClusterMember>(
+  {
+    id: field(1, readUint64, 0n),
+    name: field(2, readText, ''),
+    isLearner: field(5, reader => reader.bool(), false),
+    peerUrls: listField(3, readText),
+    clientUrls: listField(4, readText),
+  },
+  maxAddresses,
+);
+
+const decodeMembers = decoderOf<Members>(
+  { header: headerField, members: listField(2, reader => decodeMember(reader.bytes())) },
+  maxMembers,
+);
+
+const decodeAuthenticateResponse = decoderOf({ token: field(2, reader => reader.string(), '') });
+
 export const statusMethod: Method<void, MemberStatus> = {
   path: '/etcdserverpb.Maintenance/Status',
   isWrite: false,
   maxResponseBytes: () => maxStatusBytes,
-  encode: () => nothing,
+  encode: () => emptyBytes,
   decode: decodeStatus,
 };
 
 export const memberListMethod: Method<void, Members> = {
   path: '/etcdserverpb.Cluster/MemberList',
   isWrite: false,
-  encode: () => nothing,
+  encode: () => emptyBytes,
   decode: decodeMembers,
 };
 
@@ -92,149 +134,5 @@ export const authenticateMethod: Method<{ readonly name: string; readonly passwo
     writeText(writer, 2, password);
     return writer.finish();
   },
-  decode: bytes => {
-    let token = '';
-    readFields(bytes, (fieldNumber, _wireType, reader) => {
-      if (fieldNumber === 2) {
-        token = reader.string();
-        return true;
-      }
-      return false;
-    });
-    return token;
-  },
+  decode: bytes => decodeAuthenticateResponse(bytes).token,
 };
-
-function decodeStatus(bytes: Uint8Array): MemberStatus {
-  let header = emptyHeader;
-  let storageVersion: string | undefined;
-  let databaseQuota: bigint | undefined;
-  let downgrade: DowngradeInfo | undefined;
-  const errors: string[] = [];
-  const status = {
-    version: '',
-    databaseSize: 0n,
-    databaseSizeInUse: 0n,
-    leader: 0n,
-    raftIndex: 0n,
-    raftTerm: 0n,
-    raftAppliedIndex: 0n,
-    isLearner: false,
-  };
-  readFieldsAndItems(bytes, maxErrors, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        header = decodeHeader(reader.bytes());
-        return true;
-      case 2:
-        status.version = readText(reader, maxVersionBytes);
-        return true;
-      case 3:
-        status.databaseSize = readInt64(reader);
-        return true;
-      case 4:
-        status.leader = readUint64(reader);
-        return true;
-      case 5:
-        status.raftIndex = readUint64(reader);
-        return true;
-      case 6:
-        status.raftTerm = readUint64(reader);
-        return true;
-      case 7:
-        status.raftAppliedIndex = readUint64(reader);
-        return true;
-      case 8:
-        errors.push(readText(reader));
-        return true;
-      case 9:
-        status.databaseSizeInUse = readInt64(reader);
-        return true;
-      case 10:
-        status.isLearner = reader.bool();
-        return true;
-      case 11:
-        storageVersion = readText(reader, maxVersionBytes);
-        return true;
-      case 12:
-        databaseQuota = readInt64(reader);
-        return true;
-      case 13:
-        downgrade = decodeDowngrade(reader.bytes());
-        return true;
-      default:
-        return false;
-    }
-  });
-  return {
-    header,
-    ...status,
-    errors,
-    ...(storageVersion !== undefined && { storageVersion }),
-    ...(databaseQuota !== undefined && { databaseQuota }),
-    ...(downgrade && { downgrade }),
-  };
-}
-
-function decodeDowngrade(bytes: Uint8Array): DowngradeInfo {
-  const info = { isEnabled: false, targetVersion: '' };
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        info.isEnabled = reader.bool();
-        return true;
-      case 2:
-        info.targetVersion = readText(reader, maxVersionBytes);
-        return true;
-      default:
-        return false;
-    }
-  });
-  return info;
-}
-
-function decodeMembers(bytes: Uint8Array): Members {
-  let header = emptyHeader;
-  const members: ClusterMember[] = [];
-  readFieldsAndItems(bytes, maxMembers, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        header = decodeHeader(reader.bytes());
-        return true;
-      case 2:
-        members.push(decodeMember(reader.bytes()));
-        return true;
-      default:
-        return false;
-    }
-  });
-  return { header, members };
-}
-
-function decodeMember(bytes: Uint8Array): ClusterMember {
-  const member = { id: 0n, name: '', isLearner: false };
-  const peerUrls: string[] = [];
-  const clientUrls: string[] = [];
-  readFieldsAndItems(bytes, maxAddresses, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        member.id = readUint64(reader);
-        return true;
-      case 2:
-        member.name = readText(reader);
-        return true;
-      case 3:
-        peerUrls.push(readText(reader));
-        return true;
-      case 4:
-        clientUrls.push(readText(reader));
-        return true;
-      case 5:
-        member.isLearner = reader.bool();
-        return true;
-      default:
-        return false;
-    }
-  });
-  return { ...member, peerUrls, clientUrls };
-}

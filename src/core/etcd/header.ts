@@ -1,4 +1,4 @@
-import { readFields, readInt64, readUint64 } from './wire';
+import { decoderOf, field, readInt64, readUint64 } from './wire';
 
 /** The member that responded, and the revision of its store (ResponseHeader, etcd-io/etcd, api/etcdserverpb/rpc.proto). */
 export interface ResponseHeader {
@@ -15,25 +15,12 @@ export function headerOf(answer: unknown): ResponseHeader | undefined {
   return (answer as { readonly header?: ResponseHeader }).header;
 }
 
-export function decodeHeader(bytes: Uint8Array): ResponseHeader {
-  const header = { clusterId: 0n, memberId: 0n, revision: 0n, raftTerm: 0n };
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        header.clusterId = readUint64(reader);
-        return true;
-      case 2:
-        header.memberId = readUint64(reader);
-        return true;
-      case 3:
-        header.revision = readInt64(reader);
-        return true;
-      case 4:
-        header.raftTerm = readUint64(reader);
-        return true;
-      default:
-        return false;
-    }
-  });
-  return header;
-}
+export const decodeHeader = decoderOf<ResponseHeader>({
+  clusterId: field(1, readUint64, 0n),
+  memberId: field(2, readUint64, 0n),
+  revision: field(3, readInt64, 0n),
+  raftTerm: field(4, readUint64, 0n),
+});
+
+/** The first field of every response. */
+export const headerField = field(1, reader => decodeHeader(reader.bytes()), emptyHeader);

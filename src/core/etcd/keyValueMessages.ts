@@ -2,16 +2,18 @@
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
 import type { KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
-import { decodeHeader, emptyHeader, type ResponseHeader } from './header';
+import { decodeHeader, emptyHeader, headerField, type ResponseHeader } from './header';
 import {
   type BinaryReader,
   BinaryWriter,
   checkFieldCount,
+  decoderOf,
   defaultMaxResponseBytes,
+  field,
+  listField,
   type Method,
   readBytesToKeep,
   readCount,
-  readFields,
   readFieldsAndItems,
   readInt64,
   skipField,
@@ -117,9 +119,9 @@ export function rangeResult({ keyValues, count, more, memory }: WireRangeRespons
  */
 const relations = { equal: 0, greater: 1, less: 2 } as const;
 const targets = {
-  createRevision: { target: 1, field: 5 },
-  modRevision: { target: 2, field: 6 },
-  value: { target: 3, field: 7 },
+  createRevision: { target: 1, fieldNumber: 5 },
+  modRevision: { target: 2, fieldNumber: 6 },
+  value: { target: 3, fieldNumber: 7 },
 } as const;
 
 /** The maximum number of keys in the response to a range without a limit: decoding them blocks the process for about 0.1 s. */
@@ -149,17 +151,18 @@ export function encodeRange(request: WireRangeRequest): Uint8Array {
   return encode(writer => writeRange(writer, request));
 }
 
+const decodeRangeStreamFields = decoderOf({ part: field(1, reader => reader.bytes(), emptyBytes) });
+
 /** Reads a RangeStreamResponse, which contains a part of a range. */
 export function decodeRangeStreamResponse(bytes: Uint8Array, request: WireRangeRequest): WireRangeResponse {
-  let part: Uint8Array = emptyBytes;
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    if (fieldNumber === 1) {
-      part = reader.bytes();
-    }
-    return fieldNumber === 1;
-  });
+  const { part } = decodeRangeStreamFields(bytes);
   return decodeRangeResponse(part, request, request.sharesMemory ? reader => reader.bytes() : readBytesToKeep);
 }
+
+const decodeDeleteRangeResponse = decoderOf<DeleteRangeResponse>({
+  header: headerField,
+  deleted: field(2, readCount, 0),
+});
 
 export const deleteRangeMethod: Method<DeleteRangeRequest, DeleteRangeResponse> = {
   path: '/etcdserverpb.KV/DeleteRange',
@@ -267,15 +270,15 @@ function encodeTransaction({ comparisons = [], success, failure = [] }: Transact
 }
 
 function writeComparison(writer: BinaryWriter, comparison: Comparison): void {
-  const { target, field } = targets[comparison.target];
+  const { target, fieldNumber } = targets[comparison.target];
   writeNumber(writer, 1, relations[comparison.relation]);
   writeNumber(writer, 2, target);
   writeBytes(writer, 3, comparison.key);
   // Zero and an empty value must be written too, because the member of a oneof is either present or absent.
   if (comparison.target === 'value') {
-    writer.tag(field, WireType.LengthDelimited).bytes(comparison.value);
+    writer.tag(fieldNumber, WireType.LengthDelimited).bytes(comparison.value);
   } else {
-    writer.tag(field, WireType.Varint).int64(comparison.revision);
+    writer.tag(fieldNumber, WireType.Varint).int64(comparison.revision);
   }
   writeBytes(writer, 64, comparison.rangeEnd);
 }
@@ -367,67 +370,28 @@ function decodeRangeResponse(
   return { header, keyValues, more, count };
 }
 
-function decodeDeleteRangeResponse(bytes: Uint8Array): DeleteRangeResponse {
-  let header = emptyHeader;
-  let deleted = 0;
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        header = decodeHeader(reader.bytes());
-        return true;
-      case 2:
-        deleted = readCount(reader);
-        return true;
-      default:
-        return false;
-    }
-  });
-  return { header, deleted };
-}
-
 function decodeTransactionResponse(
   bytes: Uint8Array,
   { success, failure = [] }: TransactionRequest,
 ): TransactionResponse {
-  const maxResults = Math.max(success.length, failure.length);
-  const results: Uint8Array[] = [];
-  let header = emptyHeader;
-  let succeeded = false;
-  readFieldsAndItems(bytes, maxResults, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        header = decodeHeader(reader.bytes());
-        return true;
-      case 2:
-        succeeded = reader.bool();
-        return true;
-      case 3:
-        results.push(reader.bytes());
-        return true;
-      default:
-        return false;
-    }
-  });
+  const fields = {
+    header: headerField,
+    succeeded: field(2, reader => reader.bool(), false),
+    results: listField(3, reader => reader.bytes()),
+  };
+  const { header, succeeded, results } = decoderOf(fields, Math.max(success.length, failure.length))(bytes);
   const operations = succeeded ? success : failure;
   return { header, succeeded, results: results.map((result, index) => decodeResult(result, operations[index])) };
 }
 
+const decodeResultFields = decoderOf({
+  range: field(1, reader => reader.bytes(), undefined),
+  deleted: field(3, reader => reader.bytes(), undefined),
+});
+
 /** @param operation The operation that the result belongs to. */
 function decodeResult(bytes: Uint8Array, operation: Operation | undefined): OperationResult {
-  let range: Uint8Array | undefined;
-  let deleted: Uint8Array | undefined;
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        range = reader.bytes();
-        return true;
-      case 3:
-        deleted = reader.bytes();
-        return true;
-      default:
-        return false;
-    }
-  });
+  const { range, deleted } = decodeResultFields(bytes);
   if (range && operation && 'range' in operation) {
     return { range: decodeRangeResponse(range, operation.range) };
   }

@@ -6,7 +6,7 @@
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
 import type { KeyPermission } from '../keyspace/readableKeyspace';
-import { BinaryWriter, type Method, readBytesToKeep, readFields, readFieldsAndItems, writeText } from './wire';
+import { BinaryWriter, decoderOf, field, listField, type Method, readBytesToKeep, writeText } from './wire';
 
 export interface UserPermissions {
   readonly user: string;
@@ -31,42 +31,25 @@ export const rootRole = 'root';
 
 /** Returns a call of the service Auth that takes a name, or nothing, and returns names. */
 export function namesMethod(call: string, maxNames: number): Method<string, readonly string[]> {
+  const decode = decoderOf({ names: listField(2, reader => reader.string()) }, maxNames);
   return {
     path: `/etcdserverpb.Auth/${call}`,
     isWrite: false,
     encode: encodeName,
-    decode: bytes => {
-      const names: string[] = [];
-      readFieldsAndItems(bytes, maxNames, (fieldNumber, _wireType, reader) => {
-        if (fieldNumber !== 2) {
-          return false;
-        }
-        names.push(reader.string());
-        return true;
-      });
-      return names;
-    },
+    decode: bytes => decode(bytes).names,
   };
 }
 
 /** Returns the names of a user's roles. */
 export const userGetMethod = namesMethod('UserGet', maxRoles);
 
+const decodeRole = decoderOf({ permissions: listField(2, reader => decodePermission(reader.bytes())) }, maxPermissions);
+
 export const roleGetMethod: Method<string, readonly KeyPermission[]> = {
   path: '/etcdserverpb.Auth/RoleGet',
   isWrite: false,
   encode: encodeName,
-  decode: bytes => {
-    const permissions: KeyPermission[] = [];
-    readFieldsAndItems(bytes, maxPermissions, (fieldNumber, _wireType, reader) => {
-      if (fieldNumber !== 2) {
-        return false;
-      }
-      permissions.push(decodePermission(reader.bytes()));
-      return true;
-    });
-    return permissions;
-  },
+  decode: bytes => decodeRole(bytes).permissions,
 };
 
 /**
@@ -97,25 +80,14 @@ function encodeName(name: string): Uint8Array {
   return writer.finish();
 }
 
+const decodePermissionFields = decoderOf({
+  type: field(1, reader => reader.int32(), 0),
+  key: field(2, readBytesToKeep, emptyBytes),
+  rangeEnd: field(3, readBytesToKeep, undefined),
+});
+
 function decodePermission(bytes: Uint8Array): KeyPermission {
-  let type = 0;
-  let key: Uint8Array = emptyBytes;
-  let rangeEnd: Uint8Array | undefined;
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        type = reader.int32();
-        return true;
-      case 2:
-        key = readBytesToKeep(reader);
-        return true;
-      case 3:
-        rangeEnd = readBytesToKeep(reader);
-        return true;
-      default:
-        return false;
-    }
-  });
+  const { type, key, rangeEnd } = decodePermissionFields(bytes);
   return {
     // Old servers can grant a range without a first key, which is not valid in a request.
     key: key.length > 0 ? key : firstKey,

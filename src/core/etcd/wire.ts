@@ -82,6 +82,58 @@ export function readFieldsAndItems(bytes: Uint8Array, maxItems: number, read: Fi
   }
 }
 
+/** One field of a message, for {@link decoderOf}. */
+interface Field<T> {
+  readonly number: number;
+  /** Returns the value for a message that omits the field. */
+  initial(): T;
+  /** @param before The value so far: a field can occur several times. */
+  read(reader: BinaryReader, before: T): T;
+}
+
+/** A field of which the last occurrence counts. If `initial` is undefined, a message without the field has no such property. */
+export function field<T>(number: number, read: (reader: BinaryReader) => T, initial: T): Field<T> {
+  return { number, initial: () => initial, read: reader => read(reader) };
+}
+
+/** A repeated field. */
+export function listField<T>(number: number, read: (reader: BinaryReader) => T): Field<T[]> {
+  return {
+    number,
+    initial: () => [],
+    read: (reader, items) => {
+      items.push(read(reader));
+      return items;
+    },
+  };
+}
+
+/** Returns a function that reads a message with these fields, as {@link readFieldsAndItems} does. */
+export function decoderOf<Message>(
+  fields: { readonly [Name in keyof Message]: Field<Message[Name]> },
+  maxItems = 0,
+): (bytes: Uint8Array) => Message {
+  const named = Object.entries<Field<unknown>>(fields).map(([name, each]) => ({ name, ...each }));
+  const byNumber = new Map(named.map(each => [each.number, each]));
+  return bytes => {
+    const message: Record<string, unknown> = {};
+    for (const { name, initial } of named) {
+      const value = initial();
+      if (value !== undefined) {
+        message[name] = value;
+      }
+    }
+    readFieldsAndItems(bytes, maxItems, (fieldNumber, _wireType, reader) => {
+      const known = byNumber.get(fieldNumber);
+      if (known) {
+        message[known.name] = known.read(reader, message[known.name]);
+      }
+      return known !== undefined;
+    });
+    return message as Message;
+  };
+}
+
 /** Call this before reading another field of a message. */
 export function checkFieldCount(fields: number, maxItems = 0): void {
   if (fields >= maxSingleFields + maxItems) {
