@@ -9,7 +9,8 @@ import { Limiter } from '../base/limiter';
 import { PastKeys, type PastValues, type PastValuesOptions } from '../keyspace/history/pastValues';
 import { walkValues } from '../keyspace/walkValues';
 import { isReadableAtRest } from '../kubernetes/atRest/atRestLabel';
-import { type PastEvent, type PastSource, readEvents } from './pastEvents';
+import { type PastSource, readEvents } from './pastEvents';
+import type { WatchEvent } from './watch/watchUpdate';
 
 /** The maximum number of compactions to tolerate while the history is read. */
 const maxCompactions = 4;
@@ -40,7 +41,7 @@ async function countSince(
   const { prefixes, revision, signal } = options;
   const stored = prefixes.map(() => 0);
   const keys = new PastKeys();
-  const count = ({ key, value }: Pick<PastEvent, 'key' | 'value'>): void => {
+  const count = ({ key, value }: Pick<WatchEvent, 'key' | 'value'>): void => {
     const index = value ? prefixes.findIndex(prefix => startsWithBytes(key, prefix)) : -1;
     if (value && index >= 0 && isReadableAtRest(value)) {
       stored[index] = (stored[index] ?? 0) + 1;

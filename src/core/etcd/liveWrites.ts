@@ -2,7 +2,8 @@ import { emptyBytes, latin1FromBytes } from '../base/bytes';
 import { prefixRange } from '../base/keyValue';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
-import { maxPastRevisions, type PastEvent, type PastSource, readEvents } from './pastEvents';
+import { maxPastRevisions, type PastSource, readEvents } from './pastEvents';
+import type { WatchEvent } from './watch/watchUpdate';
 
 /** Reads the history of a cluster with a watch. If the span is too long, only its end is read. */
 export async function liveWrites(
@@ -16,7 +17,7 @@ export async function liveWrites(
   const oldest = await oldestRevision(source, range.key, revision, { signal });
   const readable = asked.since !== undefined && asked.since > oldest ? asked.since : oldest;
   const since = until - readable > maxPastRevisions ? until - maxPastRevisions : readable;
-  const takeEvent = ({ type, key, value, modRevision, createRevision, lease, previous }: PastEvent): void => {
+  const takeEvent = ({ type, key, value, modRevision, createRevision, lease, previous }: WatchEvent): void => {
     take({
       key,
       id: latin1FromBytes(key),

@@ -2,33 +2,17 @@
 
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
-import { type CallOptions, type KeyRange, type KeyValue, prefixRange } from '../base/keyValue';
+import { type CallOptions, type KeyRange, prefixRange } from '../base/keyValue';
 import { yieldIfDue } from '../base/yieldIfDue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isInRange } from '../keyspace/partition';
-
-export interface PastEvent {
-  readonly type: 'put' | 'delete';
-  readonly key: Uint8Array;
-  readonly value?: Uint8Array;
-  readonly modRevision: bigint;
-  readonly createRevision?: bigint;
-  readonly lease?: bigint;
-  readonly previous?: KeyValue;
-}
+import type { WatchEvent, WatchOptions, WatchUpdate } from './watch/watchUpdate';
 
 /**
  * The maximum number of revisions to search. For a watch in the past, a server reads all of them, of all keys, into memory
  * (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers): a cluster that is never compacted has millions.
  */
 export const maxPastRevisions = 50_000n;
-
-/** The fields of the updates of a watch that are used here. */
-type PastUpdate =
-  | PastEvent
-  | { readonly type: 'live' }
-  | { readonly type: 'progress'; readonly revision: bigint; readonly isBusy?: boolean }
-  | { readonly type: 'reconnecting'; readonly error: EtcdscopeError; readonly attempt: number };
 
 export interface PastRange extends KeyRange {
   readonly startRevision: bigint;
@@ -39,9 +23,7 @@ export interface PastRange extends KeyRange {
 export interface PastSource extends KeyspaceReader {
   /** Returns true if a watch leads through a gRPC proxy, which never reports its progress. */
   isBehindGrpcProxy(options: CallOptions): Promise<boolean>;
-  watch(
-    options: PastRange & { readonly silentMilliseconds: number; readonly signal: AbortSignal },
-  ): AsyncIterable<readonly PastUpdate[]>;
+  watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]>;
 }
 
 const maxReconnects = 3;
@@ -65,7 +47,7 @@ export async function readEvents(
   source: PastSource,
   range: PastRange,
   revision: bigint,
-  take: (event: PastEvent) => void,
+  take: (event: WatchEvent) => void,
   signal?: AbortSignal,
 ): Promise<boolean> {
   if (!(await source.isBehindGrpcProxy({ signal }))) {
@@ -73,7 +55,7 @@ export async function readEvents(
   }
   // Each revision has an event, so a watch of all keys shows its own end. Keys outside a namespace remain hidden.
   const everything = { ...prefixRange(emptyBytes), startRevision: range.startRevision, previous: range.previous };
-  const takeOfRange = (event: PastEvent) => {
+  const takeOfRange = (event: WatchEvent) => {
     if (isInRange(event.key, range) && (event.type === 'delete' || !range.onlyDeletions)) {
       take(event);
     }
@@ -89,7 +71,7 @@ interface WatchReading {
   readonly revision: bigint;
   readonly signal: AbortSignal | undefined;
   readonly maxBusyAnswers: number;
-  take(event: PastEvent): void;
+  take(event: WatchEvent): void;
 }
 
 async function readWatch(
