@@ -317,13 +317,11 @@ async function readLog(ask: Send): Promise<RaftLog | undefined> {
     const { header, raftIndex } = await ask(statusMethod, undefined);
     return { memberId: header.memberId, index: raftIndex };
   } catch (error) {
-    if (hasCode(error, 'auth.permissionDenied', 'call.unsupported', 'connection.notEtcd')) {
-      return undefined;
-    }
-    throw error;
+    throwUnless(error, 'auth.permissionDenied', 'call.unsupported', 'connection.notEtcd');
+    return undefined;
   }
 }
 
-function later<Revision extends bigint | undefined>(one: Revision, other: Revision): Revision {
+export function later<Revision extends bigint | undefined>(one: Revision, other: Revision): Revision {
   return other === undefined || (one !== undefined && one > other) ? one : other;
 }

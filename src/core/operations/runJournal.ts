@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { link, rename, rm, stat, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { EtcdscopeError, hasCode } from '../base/errors';
-import { isRecord } from '../base/isRecord';
+import { count, record, text } from '../base/shape';
 import { readContent, sharedFolder, writeContent } from '../base/workNotes';
 
 export interface JournalEntry {
@@ -132,19 +132,9 @@ async function removeEnded(path: string): Promise<void> {
   }
 }
 
+const isEntry = record({ run: text(), startedAt: count, steps: count, done: count });
+
 async function read(path: string): Promise<StoredEntry | undefined> {
   const entry = await readContent(path);
-  return isEntry(entry) ? entry : undefined;
-}
-
-function isEntry(value: unknown): value is StoredEntry {
-  const isCount = (count: unknown) => Number.isSafeInteger(count) && (count as number) >= 0;
-  return (
-    isRecord(value) &&
-    typeof value.run === 'string' &&
-    isCount(value.steps) &&
-    isCount(value.done) &&
-    isCount(value.startedAt) &&
-    (value.startedAt as number) <= Date.now()
-  );
+  return isEntry(entry) && entry.startedAt <= Date.now() ? entry : undefined;
 }

@@ -11,7 +11,7 @@ import { quotaConcern } from '../../../core/health/spaceConcern';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readTogether } from '../../../core/keyspace/limitedReader';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { isJsonObject, type JsonValue } from '../../../core/kubernetes/json';
+import { objectAt, objectsAt } from '../../../core/kubernetes/json';
 import type { MemberConfiguration, MemberRecords } from '../../../core/operations';
 import { checkEtcdUpgrade } from '../../../core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { textLanguage } from '../../../report/messageText';
@@ -98,15 +98,11 @@ async function memberPods(
     places.map(place => ({ ...prefixRange(bytesFromText(`${registry}/${place}`)), limit: maxPods })),
   );
   const pods = (await readTogether(reader, requests)).flatMap(({ keyValues }) => keyValues);
-  const member = (value: JsonValue | undefined) => (isJsonObject(value) ? value : {});
   return pods.flatMap(({ key, value }) => {
-    const { metadata, spec } = member(decodeValue(key, value).object);
-    const { name, annotations } = member(metadata);
-    const { containers } = member(spec);
-    const isStatic = 'kubernetes.io/config.mirror' in member(annotations);
-    const own = Array.isArray(containers)
-      ? containers.map(member).find(container => container.name === 'etcd')
-      : undefined;
+    const { object } = decodeValue(key, value);
+    const { name, annotations } = objectAt(object, 'metadata');
+    const isStatic = 'kubernetes.io/config.mirror' in objectAt(annotations);
+    const own = objectsAt(object, 'spec', 'containers').find(container => container.name === 'etcd');
     return isStatic && own ? [{ source: String(name), text: JSON.stringify([own.command, own.args, own.env]) }] : [];
   });
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
-import type { PrefixTotals, Totals } from '../../../core/inspection/space/spaceTree';
+import { nothing, type PrefixTotals, type Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
 import { shownKey } from '../../../report/keyInput';
 import { nameText, numberText, textLanguage } from '../../../report/messageText';
@@ -61,8 +61,6 @@ export function grownPrefixes({ report, before }: SpaceAnalysis): ReadonlySet<st
   const changes = before ? changesOf(before, report) : [];
   return new Set(changes.filter(({ bytes }) => bytes > 0).map(({ prefix }) => keyText(prefix)));
 }
-
-const nothing: Totals = { keys: 0, bytes: 0, writes: 0, past: 0 };
 
 function difference(now: Totals, earlier: Totals): Totals {
   return {

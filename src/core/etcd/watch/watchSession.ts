@@ -2,6 +2,7 @@ import { setImmediate as othersRun } from 'node:timers/promises';
 import { EtcdscopeError, hasCode } from '../../base/errors';
 import { onAbort } from '../abort';
 import type { Cluster } from '../cluster';
+import { later } from '../clusterHistory';
 import type { ResponseHeader } from '../header';
 import { rangeMethod } from '../keyValueMessages';
 import { translateUnreadable, translateWords } from '../translateError';
@@ -276,8 +277,4 @@ function wellFormed<T>({ endpoint }: WatchStream, read: () => T): T {
 
 function isRefusal(error: EtcdscopeError): boolean {
   return hasCode(error, 'auth.permissionDenied', 'auth.tokenExpired', 'auth.required');
-}
-
-function later(one: bigint, other: bigint): bigint {
-  return one > other ? one : other;
 }

@@ -1,5 +1,5 @@
 import { latin1FromBytes, textFromBytes } from '../../base/bytes';
-import { BoundedMap } from '../../base/collections';
+import { BoundedMap, getOrCreate } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { timeAt } from '../../kubernetes/json';
@@ -293,9 +293,7 @@ export class LeftoverCollector {
   }
 
   private report(reason: LeftoverReason, cause: string, object: StoredObject): void {
-    const groups = this.found.get(reason) ?? new LeftoverGroups(reason);
-    this.found.set(reason, groups);
-    groups.add(cause, object);
+    getOrCreate(this.found, reason, () => new LeftoverGroups(reason)).add(cause, object);
   }
 }
 
@@ -370,6 +368,6 @@ export class LeftoverGroups {
   }
 
   list(): readonly Leftover[] {
-    return this.groups.values().map(group => ({ reason: this.reason, cause: group.cause, ...group.found() }));
+    return leftoversOf(this.reason, this.groups.values());
   }
 }

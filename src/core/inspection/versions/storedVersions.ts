@@ -1,9 +1,9 @@
-import { BoundedMap } from '../../base/collections';
+import { BoundedMap, groupBy } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { decodeValue } from '../../kubernetes/decodeValue';
-import { objectAt, objectsAt } from '../../kubernetes/json';
+import { listAt, objectAt, objectsAt } from '../../kubernetes/json';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
 import {
   describeRegistryKey,
@@ -146,8 +146,7 @@ class VersionCollector implements SummaryCollector {
     }
     const { apiVersion, kind } = type;
     if (kind === 'CustomResourceDefinition') {
-      const { key: _, ...definition } = definitionFrom(key, plaintext) ?? {};
-      return summaryOf({ ...type, ...('group' in definition && { definition }) });
+      return summaryOf({ ...type, definition: definitionFrom(key, plaintext) });
     }
     if (apiVersion !== this.lastSummary.apiVersion || kind !== this.lastSummary.kind) {
       this.lastSummary = { apiVersion, kind, summary: summaryOf(type) };
@@ -209,11 +208,7 @@ class VersionCollector implements SummaryCollector {
       unknown: { count: unknown.count, keys: unknown.keys },
     }));
     const byName = new Map(resources.map(resource => [resource.resource, resource]));
-    const definitions = new Map<string, Definition[]>();
-    for (const definition of this.definitions) {
-      const resource = `${definition.plural}.${definition.group}`;
-      definitions.set(resource, [...(definitions.get(resource) ?? []), definition]);
-    }
+    const definitions = groupBy(this.definitions, ({ plural, group }) => `${plural}.${group}`);
     const isComplete = inspection.isAtOneRevision && !inspection.isIncomplete && !byName.has(otherResources);
     return {
       resources,
@@ -318,7 +313,7 @@ export interface Definition {
 }
 
 /** Returns undefined for a value that is no readable definition. */
-export function definitionFrom(key: Uint8Array, value: Uint8Array): Definition | undefined {
+function definitionFrom(key: Uint8Array, value: Uint8Array): Omit<Definition, 'key'> | undefined {
   const { object } = decodeValue(key, value);
   const spec = objectAt(object, 'spec');
   const names = objectAt(spec, 'names');
@@ -327,9 +322,7 @@ export function definitionFrom(key: Uint8Array, value: Uint8Array): Definition |
     return undefined;
   }
   const listed = objectsAt(versions);
-  const { storedVersions } = objectAt(object, 'status');
   return {
-    key,
     group,
     plural: names.plural,
     versions:
@@ -343,6 +336,6 @@ export function definitionFrom(key: Uint8Array, value: Uint8Array): Definition |
           typeof version === 'string'
           ? [{ name: version, isServed: true, isStored: true }]
           : [],
-    storedVersions: Array.isArray(storedVersions) ? storedVersions.filter(name => typeof name === 'string') : [],
+    storedVersions: listAt(object, 'status', 'storedVersions').filter(name => typeof name === 'string'),
   };
 }
