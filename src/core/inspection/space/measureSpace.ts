@@ -1,5 +1,5 @@
 import { bytesFromText, emptyBytes, startsWithBytes } from '../../base/bytes';
-import { hasCode } from '../../base/errors';
+import { throwUnless } from '../../base/errors';
 import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { type Delimiters, delimitersFrom } from '../../keyspace/delimiters';
@@ -53,7 +53,7 @@ const maxWithWriter = 20;
  */
 export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions = {}): Promise<SpaceReport> {
   // Sizes need no plaintext, which a plugin may have to decrypt.
-  const { delimiter = '/', decrypt, ...read } = options;
+  const { delimiter = '/', decrypt: _, ...read } = options;
   const { revision, prefixes = [emptyBytes], signal } = read;
   const sizes = revision === undefined ? reader.sizes?.({ signal }) : undefined;
   const collector = new SpaceCollector(delimitersFrom(delimiter || '/'), sizes !== undefined, reader.etcdPrefixes);
@@ -65,13 +65,14 @@ export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions
   }
   const { largest, mostWritten, ...rest } = collector.result();
   const at = readerAtRevision(reader, inspection.revision);
-  const writers = { ...read, ...(decrypt && { decrypt }) };
+  const writerOfKey = ({ key }: RankedKey) => writerOf(at, { key }, options);
+  const writerOfPrefix = ({ prefix }: RankedPrefix) => writerOf(at, prefixRange(prefix), options);
   return {
     ...inspection,
     ...rest,
-    largest: await withWriters(at, largest, writers),
-    mostWritten: await withWriters(at, mostWritten, writers),
-    largestPrefixes: await largestPrefixes(at, rest.prefixes, writers),
+    largest: await withWriters(largest, writerOfKey),
+    mostWritten: await withWriters(mostWritten, writerOfKey),
+    largestPrefixes: await withWriters(largestPrefixes(rest.prefixes), writerOfPrefix),
   };
 }
 
@@ -176,10 +177,8 @@ async function writerOf(
   const first = { ...request, limit: 1, allowsMissingValues: true };
   const { keyValues } = await reader.range(first, { signal }).catch((error: unknown) => {
     // The keys are measured already, and a compaction must not take that away.
-    if (hasCode(error, 'revision.compacted')) {
-      return { keyValues: [] };
-    }
-    throw error;
+    throwUnless(error, 'revision.compacted');
+    return { keyValues: [] };
   });
   const [keyValue] = keyValues;
   const plaintext = keyValue && isEncryptedAtRest(keyValue.value) ? await decrypt?.(keyValue) : keyValue?.value;
@@ -188,37 +187,26 @@ async function writerOf(
   return origin?.kind === 'writer' || origin?.kind === 'lastManager' ? origin.manager.name : undefined;
 }
 
-/** Adds the writer to the first keys of a ranking. One at a time, because the largest values may not fit into a response together. */
-async function withWriters(
-  reader: KeyspaceReader,
-  ranked: readonly RankedKey[],
-  options: ReadOptions,
-): Promise<readonly RankedKey[]> {
-  const found: RankedKey[] = [];
+/** Adds the writer to the first entries of a ranking. One at a time, because the largest values may not fit into a response together. */
+async function withWriters<Entry extends RankedKey | RankedPrefix>(
+  ranked: readonly Entry[],
+  findWriter: (entry: Entry) => Promise<string | undefined>,
+): Promise<readonly Entry[]> {
+  const found: Entry[] = [];
   for (const [index, entry] of ranked.entries()) {
-    const writer = index < maxWithWriter ? await writerOf(reader, { key: entry.key }, options) : undefined;
+    const writer = index < maxWithWriter ? await findWriter(entry) : undefined;
     found.push(writer === undefined ? entry : { ...entry, writer });
   }
   return found;
 }
 
-/** Returns the prefixes with the most bytes whose keys are on one level, such as namespaces, with the writer of their first key. */
-async function largestPrefixes(
-  reader: KeyspaceReader,
-  totals: readonly PrefixTotals[],
-  options: ReadOptions,
-): Promise<readonly RankedPrefix[]> {
+/** Returns the prefixes with the most bytes whose keys are on one level, such as namespaces. */
+function largestPrefixes(totals: readonly PrefixTotals[]): readonly PrefixTotals[] {
   // A prefix comes after those below it, because it ends after them.
   const innermost = totals.filter(
     ({ prefix }, index) => !(index > 0 && startsWithBytes((totals[index - 1] as PrefixTotals).prefix, prefix)),
   );
-  const largest = innermost.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxWithWriter);
-  const found: RankedPrefix[] = [];
-  for (const entry of largest) {
-    const writer = await writerOf(reader, prefixRange(entry.prefix), options);
-    found.push(writer === undefined ? entry : { ...entry, writer });
-  }
-  return found;
+  return innermost.toSorted((a, b) => b.bytes - a.bytes).slice(0, maxWithWriter);
 }
 
 const name = Buffer.from('"managedFields":[');
