@@ -1,12 +1,12 @@
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd';
 import { type ClusterFacts, factOf } from '../health/healthFacts';
-import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
+import type { MemberSpace } from '../health/members/memberSpace';
 import { awaitCluster, type PlanInProgress, stopped } from './awaitCluster';
 import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';
 import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
 import { RunJournal } from './runJournal';
-import { callMilliseconds, compact, endpointOf, runStep } from './runStep';
+import { callMilliseconds, compact, endpointOf, runStep, spaceIn } from './runStep';
 
 export interface RunPlanOptions {
   /** Called once, after the first check and before the first change. The plan is cancelled if it resolves with false. */
@@ -266,9 +266,4 @@ class PlanRun {
     );
     return { outcome, plan, members, startedAt, endedAt: Date.now(), steps, ...(reason && { reason }) };
   }
-}
-
-function spaceIn({ members }: ClusterFacts, id: bigint): MemberSpace | undefined {
-  const member = members.find(each => each.id === id);
-  return member && spaceOf(member);
 }

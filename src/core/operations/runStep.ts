@@ -1,7 +1,7 @@
 /** How each kind of step is carried out. */
 import { hasCode, isEtcdscopeError, throwUnless } from '../base/errors';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
-import { spaceOf } from '../health/members/memberSpace';
+import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import {
   type AwaitOptions,
   awaitCluster,
@@ -209,7 +209,7 @@ async function defragment(
       patienceMilliseconds: longCallMilliseconds,
       signal,
     });
-    if (sizeIn(after, member) >= sizeIn(facts, member)) {
+    if ((spaceIn(after, member)?.size ?? 0) >= (spaceIn(facts, member)?.size ?? 0)) {
       throw error;
     }
   }
@@ -230,7 +230,7 @@ export function endpointOf({ members }: ClusterFacts, id: bigint | undefined): s
   return members.find(member => member.id === id)?.endpoint ?? '';
 }
 
-function sizeIn({ members }: ClusterFacts, id: bigint): number {
+export function spaceIn({ members }: ClusterFacts, id: bigint): MemberSpace | undefined {
   const member = members.find(each => each.id === id);
-  return (member && spaceOf(member).size) ?? 0;
+  return member && spaceOf(member);
 }
