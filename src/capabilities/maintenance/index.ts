@@ -40,7 +40,7 @@ export {
   moveLeaderCapability,
   possibleLeaders,
 } from './operations/stepCapabilities';
-export { planWarnings, type StepWords, stepView } from './operations/stepTexts';
+export { type DescribedPlan, planWarnings, stepView } from './operations/stepTexts';
 export { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './space/spaceAnalysis';
 export { spaceCapability } from './space/spaceCapability';
 export { spaceActions, targetOf } from './space/spaceView';

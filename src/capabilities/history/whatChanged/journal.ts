@@ -52,9 +52,9 @@ export function conditionSentences(before: ClusterCondition | undefined, now: Cl
 
 /** Returns how a step of an operation has ended, with its member. */
 export function stepSentence(report: StepReport, plan: Plan): string {
-  const { title, detail } = stepView(report.step, report, { plan });
+  const { title, detail } = stepView(report.step, report, plan);
   const isPlain = report.outcome === 'done' && !report.unconfirmed?.length;
-  return isPlain ? doneText(report, { plan }) : `${title.join('')}: ${detail.join('')}`;
+  return isPlain ? doneText(report, plan) : `${title.join('')}: ${detail.join('')}`;
 }
 
 export function journalSection(entries: readonly JournalEntry[], timeText: (time: number) => string): ReportSection {

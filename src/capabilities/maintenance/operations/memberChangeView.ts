@@ -41,7 +41,7 @@ export function memberChangeView(state: OperationState<MemberPlan> | undefined, 
     state,
     {
       title: changeLabel(plan.change),
-      verdict: phase === 'ended' && report ? resultVerdict(plan, report, words) : planVerdict(plan),
+      verdict: phase === 'ended' && report ? resultVerdict(plan, report) : planVerdict(plan),
       leftOver: leftOver(plan, steps),
       before: [...(isAwaited ? start : []), ...quorumSection(state)],
       after: isAwaited ? [] : start,
@@ -117,14 +117,14 @@ function planVerdict(plan: MemberPlan): ReportView['verdict'] {
   };
 }
 
-function resultVerdict(plan: MemberPlan, report: PlanReport, words: ViewWords): ReportView['verdict'] {
+function resultVerdict(plan: MemberPlan, report: PlanReport): ReportView['verdict'] {
   const { members } = report;
   const absent = members.filter(({ isAbsent }) => isAbsent).map(({ id }) => memberName(id, { ...plan, members }));
   const last = report.steps.at(-1)?.step;
   const votes = votesOf(members);
   const detail = [
     last?.kind === 'updateMember'
-      ? stepView(last, undefined, { plan, ...words }).detail.join('')
+      ? stepView(last, undefined, plan).detail.join('')
       : l10n.t('It took {time}.', { time: millisecondsText(report.endedAt - report.startedAt) }),
     ...(votes.voters === 2 ? [l10n.t('Two members tolerate no failures. Add a third one.')] : []),
     ...(plan.changesEndpoints ? [l10n.t('Edit the connection, so that its endpoints are those of the members.')] : []),

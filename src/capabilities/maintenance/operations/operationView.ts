@@ -53,14 +53,12 @@ export interface OperationParts {
 }
 
 /** Returns a plan, its progress, or its result as a report. */
-export function operationView(state: OperationState, parts: OperationParts, words: ViewWords): ReportView {
-  const { name } = words;
+export function operationView(state: OperationState, parts: OperationParts, { name }: ViewWords): ReportView {
   const { phase, report, takenAt, plan, steps } = state;
   const isUnfinished = phase === 'ended' && report?.outcome !== 'done';
-  const all = { plan, ...words };
   const stepsSection = {
     title: l10n.t('Steps'),
-    steps: plan.steps.map((step, index) => stepView(step, steps[index], all)),
+    steps: plan.steps.map((step, index) => stepView(step, steps[index], plan)),
   };
   return {
     title: parts.title,
@@ -69,7 +67,7 @@ export function operationView(state: OperationState, parts: OperationParts, word
     ...noticeOf(state),
     verdict:
       phase === 'running'
-        ? progressVerdict(state, words)
+        ? progressVerdict(state)
         : isUnfinished
           ? unfinishedVerdict(state, parts.leftOver)
           : parts.verdict,
@@ -104,9 +102,9 @@ function noticeOf({ interrupted, isReadOnly }: OperationState): Pick<ReportView,
   return { notice: [text] };
 }
 
-function progressVerdict({ steps, plan, isCancelling }: OperationState, words: ViewWords): ReportView['verdict'] {
+function progressVerdict({ steps, plan, isCancelling }: OperationState): ReportView['verdict'] {
   const step = plan.steps[steps.length - 1];
-  const shown = step && stepView(step, steps.at(-1), { plan, ...words });
+  const shown = step && stepView(step, steps.at(-1), plan);
   const { reason } = steps.at(-1)?.waitingFor ?? {};
   const place = l10n.t('Step {step} of {steps}: {title}', {
     step: numberText(steps.length),

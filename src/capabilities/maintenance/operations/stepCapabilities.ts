@@ -18,7 +18,7 @@ import type { ClusterSource } from '../../source';
 import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';
 import { forgottenView, operationView } from './operationView';
 import { historyFields, retentionOf } from './retention';
-import { doneText, memberName, planWarnings, type StepWords } from './stepTexts';
+import { type DescribedPlan, doneText, memberName, planWarnings } from './stepTexts';
 
 /** The steps to carry out, or the reason why there are none. */
 export type ChosenSteps = readonly PlanStep[] | string;
@@ -46,7 +46,7 @@ async function planOfSteps(
   facts: ClusterFacts,
   steps: readonly PlanStep[],
   signal: AbortSignal | undefined,
-): Promise<StepWords['plan']> {
+): Promise<DescribedPlan> {
   const space = facts.members.flatMap(member => {
     const { size, inUse = size } = spaceOf(member);
     return size === undefined || inUse === undefined ? [] : [{ member: member.id, size, inUse, sizeAfter: inUse }];
@@ -79,7 +79,7 @@ export function stepsQuestion(plan: Plan, cluster: string): string {
 
 /** Returns what a run has done; empty if nothing was necessary any more. */
 function stepsDoneText({ plan, steps }: PlanReport): string {
-  return steps.flatMap(step => (step.outcome === 'done' ? [doneText(step, { plan })] : [])).join(' ');
+  return steps.flatMap(step => (step.outcome === 'done' ? [doneText(step, plan)] : [])).join(' ');
 }
 
 /** Returns the members that can take over from the leader. */
@@ -129,7 +129,7 @@ async function chooseSteps(
 }
 
 export interface StepsChange extends PlanChange {
-  readonly plan: StepWords['plan'];
+  readonly plan: DescribedPlan;
 }
 
 /**

@@ -6,15 +6,14 @@ import { millisecondsText, nameText, numberText, textLanguage } from '../../../r
 import { quantityText } from '../../../report/quantityText';
 import type { Prose, ReportStep } from '../../../report/reportView';
 
-export interface StepWords {
-  readonly plan: Plan & Partial<Pick<FreeSpacePlan, 'space' | 'keptHistory'>>;
-}
+/** A plan, with what only some plans know about their steps. */
+export type DescribedPlan = Plan & Partial<Pick<FreeSpacePlan, 'space' | 'keptHistory'>>;
 
 /** Bytes per second. Measured with 3.84 GB: 17 to 21 s (gardener/etcd-backup-restore#1061). */
 const defragmentationSpeed = 200 * 1024 ** 2;
 
 /** Returns a step of the plan, or what is known of it once it has begun. */
-export function stepView(step: PlanStep, report: StepReport | undefined, words: StepWords): ReportStep {
+export function stepView(step: PlanStep, report: StepReport | undefined, plan: DescribedPlan): ReportStep {
   const { outcome } = report ?? {};
   const state = !report
     ? 'planned'
@@ -23,7 +22,7 @@ export function stepView(step: PlanStep, report: StepReport | undefined, words: 
       : outcome === 'done' || outcome === 'fulfilled'
         ? 'done'
         : 'failed';
-  return { state, title: titleOf(step, words), detail: [detailOf(step, report, words)] };
+  return { state, title: titleOf(step, plan), detail: [detailOf(step, report, plan)] };
 }
 
 /**
@@ -50,7 +49,7 @@ function plainName(id: bigint | undefined, { members, steps }: Pick<Plan, 'membe
   return isUnique ? known.name : `${known.name}/${hexadecimal}`;
 }
 
-function titleOf(step: PlanStep, { plan }: StepWords): Prose {
+function titleOf(step: PlanStep, plan: DescribedPlan): Prose {
   const member = memberName('member' in step ? step.member : undefined, plan);
   switch (step.kind) {
     case 'compact':
@@ -84,12 +83,11 @@ function titleOf(step: PlanStep, { plan }: StepWords): Prose {
   }
 }
 
-function detailOf(step: PlanStep, report: StepReport | undefined, words: StepWords): string {
-  const { plan } = words;
+function detailOf(step: PlanStep, report: StepReport | undefined, plan: DescribedPlan): string {
   if (report?.endedAt === undefined) {
     const { reason, member } = report?.waitingFor ?? {};
     const waiting = reason && surpriseText(reason, member === undefined ? undefined : plainName(member, plan));
-    return waiting ? l10n.t('Waiting. {reason}', { reason: waiting }) : expectation(step, words);
+    return waiting ? l10n.t('Waiting. {reason}', { reason: waiting }) : expectation(step, plan);
   }
   const { outcome, sizeBefore, sizeAfter, startedAt, endedAt, added, unconfirmed = [] } = report;
   const time = millisecondsText(endedAt - startedAt);
@@ -119,8 +117,7 @@ function detailOf(step: PlanStep, report: StepReport | undefined, words: StepWor
 }
 
 /** Returns what a step has done, as a sentence. */
-export function doneText(report: StepReport, words: StepWords): string {
-  const { plan } = words;
+export function doneText(report: StepReport, plan: DescribedPlan): string {
   const { step, startedAt, endedAt = startedAt, sizeBefore, sizeAfter } = report;
   const time = millisecondsText(endedAt - startedAt);
   const member = memberName('member' in step ? step.member : undefined, plan);
@@ -146,12 +143,12 @@ export function doneText(report: StepReport, words: StepWords): string {
     case 'proveWrites':
       return l10n.t('Writes work.');
     default:
-      return `${titleOf(step, words).join('')}.`;
+      return `${titleOf(step, plan).join('')}.`;
   }
 }
 
 /** Says what the step will mean for the users of the cluster. */
-function expectation(step: PlanStep, { plan }: StepWords): string {
+function expectation(step: PlanStep, plan: DescribedPlan): string {
   switch (step.kind) {
     case 'compact':
       return [

@@ -35,7 +35,6 @@ const maxRows = 20;
 export function spaceView(analysis: SpaceAnalysis): ReportView {
   const { name, report, time, isPartial } = analysis;
   const { root, revision, isIncomplete, withoutValue } = report;
-  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
   return {
     title: l10n.t('Space'),
     facts: [
@@ -79,10 +78,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
             ...changesSection(analysis),
             causeSection(report),
             prefixSection(report),
-            {
-              title: l10n.t('Largest Keys'),
-              table: rankingTable(report.largest, { action: spaceActions.largest, bytes }),
-            },
+            { title: l10n.t('Largest Keys'), table: rankingTable(report.largest, spaceActions.largest) },
             ...(report.mostWritten.length > 0
               ? [
                   {
@@ -92,7 +88,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
                         'Writes since each key was created. Every write keeps its own copy of the value until the next compaction.',
                       ),
                     ],
-                    table: rankingTable(report.mostWritten, { action: spaceActions.written, bytes }),
+                    table: rankingTable(report.mostWritten, spaceActions.written),
                   },
                 ]
               : []),
@@ -240,20 +236,13 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
   };
 }
 
-function rankingTable(
-  ranked: readonly RankedKey[],
-  {
-    action,
-
-    bytes,
-  }: { readonly action: string; readonly bytes: (value: number) => string },
-): ReportTable {
+function rankingTable(ranked: readonly RankedKey[], action: string): ReportTable {
   const shown = ranked.slice(0, maxRows);
   return {
     head: [[l10n.t('Key')], [l10n.t('Size')], [l10n.t('Writes')], [l10n.t('Last written by')]],
-    rows: shown.map(({ key, bytes: size, writes, writer }) => [
+    rows: shown.map(({ key, bytes, writes, writer }) => [
       [{ code: shownKey(key) }],
-      [bytes(size)],
+      [quantityText(bytes, 'bytes', textLanguage)],
       // kine does not count the writes of a key.
       [writes === 0 ? '' : numberText(writes)],
       [writer === undefined ? '' : nameText(writer)],

@@ -50,7 +50,6 @@ export class FreeSpace implements Disposable {
     const connection = await chooseConnection(this.services, target, {
       title: l10n.t('Free Space'),
       applies: isCluster,
-      none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     if (connection) {
       this.options.delete(connection.configuration.id);

@@ -51,7 +51,6 @@ export class MemberChanges implements Disposable {
     const connection = await chooseConnection(this.services, target, {
       title: changeLabel({ kind }),
       applies: isCluster,
-      none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     if (!connection) {
       return;

@@ -150,9 +150,8 @@ export class OperationTabs<P extends Plan> implements Disposable {
       return;
     }
     const { confirmLabel, message, warning } = this.operation.question(state.plan, shortened(name));
-    const words = { plan: state.plan, name };
     const steps = state.plan.steps.map(
-      (step, index) => `${index + 1}. ${stepView(step, undefined, words).title.join('')}`,
+      (step, index) => `${index + 1}. ${stepView(step, undefined, state.plan).title.join('')}`,
     );
     if (
       !(await confirmDanger({ message, detail: [...steps, '', warning].join('\n').trimEnd(), confirmLabel })) ||

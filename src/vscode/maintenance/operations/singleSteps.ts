@@ -3,13 +3,13 @@ import type { ChangeQuestion } from '../../../capabilities/clusterChange';
 import {
   type ChosenSteps,
   changeOfSteps,
+  type DescribedPlan,
   defragmentSteps,
   disarmSteps,
   factsForSteps,
   leaderSteps,
   planWarnings,
   possibleLeaders,
-  type StepWords,
   stepView,
 } from '../../../capabilities/maintenance';
 import type { EtcdStore } from '../../../core/etcd';
@@ -54,11 +54,7 @@ export const singleSteps = {
 } as const;
 
 async function runSteps(services: Services, target: unknown, title: string, ask: Question): Promise<void> {
-  const connection = await chooseConnection(services, target, {
-    title,
-    applies: isCluster,
-    none: l10n.t('There is no connection to a cluster. Add one first.'),
-  });
+  const connection = await chooseConnection(services, target, { title, applies: isCluster });
   if (!connection) {
     return;
   }
@@ -95,15 +91,15 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   }
 }
 
-function textOf(report: StepReport, plan: StepWords['plan']): string {
-  const { title, detail } = stepView(report.step, report, { plan });
+function textOf(report: StepReport, plan: DescribedPlan): string {
+  const { title, detail } = stepView(report.step, report, plan);
   return `${title.join('')}: ${detail.join('')}`;
 }
 
 /** Returns the steps as lines, because a dialog cannot show the sections of a report. */
-function dialogSection(plan: StepWords['plan']): ReportSection {
+function dialogSection(plan: DescribedPlan): ReportSection {
   const lines = plan.steps.map(step => {
-    const { title: what, detail } = stepView(step, undefined, { plan });
+    const { title: what, detail } = stepView(step, undefined, plan);
     // The question already names the member.
     const isAsked = plan.steps.length === 1 && step.kind === 'defragment';
     return isAsked ? detail.join('') : `${what.join('')}. ${detail.join('')}`;
