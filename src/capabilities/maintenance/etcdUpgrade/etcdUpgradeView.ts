@@ -4,6 +4,7 @@ import type { EtcdUpgradeReport } from '../../../core/operations';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
+import { levelRanks } from '../../../report/levels';
 import { nameText, numberText } from '../../../report/messageText';
 import {
   againAction,
@@ -16,7 +17,7 @@ import {
   type ReportStep,
   type ReportView,
 } from '../../../report/reportView';
-import { goodIfSeen, type Level } from '../../../report/verdict';
+import { goodIfSeen } from '../../../report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import { obstacleFinding } from './obstacleTexts';
 
@@ -34,8 +35,6 @@ export interface EtcdUpgradeCheck {
 
 export const etcdUpgradeActions = { flags: 'flags', records: 'records' } as const;
 
-const levelOrder: readonly Level[] = ['bad', 'warning', 'information', 'good'];
-
 /** Only this upgrade changes where etcd reads its members from, and removes the v2 store. */
 const readsMembersAnew = '3.6';
 
@@ -45,7 +44,8 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
   const { from, to, isDowngrade, obstacles } = report;
   const findings = obstacles
     .map(obstacle => obstacleFinding(obstacle, report))
-    .sort((a, b) => levelOrder.indexOf(a.level) - levelOrder.indexOf(b.level));
+    .sort((a, b) => levelRanks[a.level] - levelRanks[b.level]);
+  const own = verdictOf(check, findings);
   return {
     title: isDowngrade ? l10n.t('etcd Downgrade to {to}', { to }) : l10n.t('etcd Upgrade to {to}', { to }),
     facts: [
@@ -54,7 +54,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
       time,
       l10n.t('releases known as of {date}', { date: checkedOn }),
     ],
-    verdict: withConcern(check, verdictOf(check, findings)),
+    verdict: concernVerdict(check.concern, own, own.level === 'good' ? '' : `${own.sentence}.`),
     sections: [
       ...(findings.length > 0 ? [{ title: l10n.t('Findings'), findings }] : []),
       ...uncheckedSection(check),
@@ -93,10 +93,6 @@ function uncheckedOf({ report }: EtcdUpgradeCheck): readonly ('flags' | 'records
  * Returns the worst thing that is true.
  * @param findings The worst first.
  */
-function withConcern({ concern }: EtcdUpgradeCheck, own: ReportView['verdict']): ReportView['verdict'] {
-  return concernVerdict(concern, own, own.level === 'good' ? '' : `${own.sentence}.`);
-}
-
 function verdictOf(check: EtcdUpgradeCheck, findings: readonly ReportFinding[]): ReportView['verdict'] {
   const { to, isDowngrade } = check.report;
   const [worst, ...others] = findings.filter(({ level }) => level === 'bad');
@@ -171,22 +167,18 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection[] {
       action: undefined,
     },
   };
-  const findings = uncheckedOf(check).map(missing => texts[missing]);
-  return findings.length === 0
-    ? []
-    : [
-        {
-          title: l10n.t('Not Checked Yet'),
-          findings: findings.map(({ title, text, commands, action }) => ({
-            level: 'information' as const,
-            title,
-            items: [],
-            paragraphs: [paragraph(text)],
-            commands,
-            ...(action && { action }),
-          })),
-        },
-      ];
+  const findings = uncheckedOf(check).map((missing): ReportFinding => {
+    const { title, text, commands, action } = texts[missing];
+    return {
+      level: 'information',
+      title,
+      items: [],
+      paragraphs: [paragraph(text)],
+      commands,
+      ...(action && { action }),
+    };
+  });
+  return findings.length === 0 ? [] : [{ title: l10n.t('Not Checked Yet'), findings }];
 }
 
 function checkedSection({ report: { checkedFlags, checkedDatabases, order } }: EtcdUpgradeCheck): ReportSection {

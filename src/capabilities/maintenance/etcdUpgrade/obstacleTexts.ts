@@ -1,16 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import type { RefusedFlag, UpgradeObstacle } from '../../../core/operations';
+import type { EtcdUpgradeReport, RefusedFlag, UpgradeObstacle } from '../../../core/operations';
 import { counted } from '../../../report/foundObjects';
 import { nameText, numberText } from '../../../report/messageText';
 import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
-
-/** The releases of an upgrade or a downgrade. */
-interface Change {
-  readonly from: string;
-  readonly to: string;
-  readonly isDowngrade: boolean;
-}
 
 interface Texts {
   readonly level: Level;
@@ -21,12 +14,12 @@ interface Texts {
 }
 
 /** Returns the finding for an obstacle. */
-export function obstacleFinding(obstacle: UpgradeObstacle, change: Change): ReportFinding {
-  const { level, title, text, items = [], action } = textsOf(obstacle, change);
+export function obstacleFinding(obstacle: UpgradeObstacle, report: EtcdUpgradeReport): ReportFinding {
+  const { level, title, text, items = [], action } = textsOf(obstacle, report);
   return { level, title, items, paragraphs: [paragraph(text)], commands: [], ...(action && { action }) };
 }
 
-function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: Change): Texts {
+function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: EtcdUpgradeReport): Texts {
   const checkHealth = { id: 'runHealthCheck', label: l10n.t('Run Health Check') };
   switch (obstacle.id) {
     case 'membersUnknown':

@@ -14,7 +14,7 @@ import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/regi
 import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
 import { namesOf } from '../../../report/keyInput';
 import { nameText, numberText, quotedText } from '../../../report/messageText';
-import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
+import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
 import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
 import type { Level } from '../../../report/verdict';
 
@@ -91,21 +91,19 @@ export function terminatingFinding(
       ? l10n.t('The namespace {name} was deleted at {since} UTC, but still exists', facts)
       : l10n.t('The namespace {name} is being deleted, which began at {since} UTC', facts),
     items: count > 0 ? [...reported, ...keyItems(namespace)] : [],
-    paragraphs: [
-      ...(isStuck
-        ? [
-            paragraph(
-              unconverted
-                ? l10n.t(
-                    'The API server cannot read the custom resources in it, because their conversion webhook does not answer. `kubectl get` and `kubectl delete` fail for the same reason. Start the webhook again. If it is gone for good, for example because it was in this namespace, turn the conversion off with the command below. After that, Kubernetes completes the deletion.',
-                  )
-                : stateText(namespace, { isWhole, untouched: untouchedCount }),
-            ),
-            ...waiting.flatMap(blockerParagraphs),
-            ...finalizerParagraphs([...waiting.map(({ cause }) => cause), ...finalizers]),
-          ]
-        : [{ text: [l10n.t('This can take a few minutes. Search again later.')] }]),
-    ],
+    paragraphs: isStuck
+      ? [
+          paragraph(
+            unconverted
+              ? l10n.t(
+                  'The API server cannot read the custom resources in it, because their conversion webhook does not answer. `kubectl get` and `kubectl delete` fail for the same reason. Start the webhook again. If it is gone for good, for example because it was in this namespace, turn the conversion off with the command below. After that, Kubernetes completes the deletion.',
+                )
+              : stateText(namespace, { isWhole, untouched: untouchedCount }),
+          ),
+          ...waiting.flatMap(blockerParagraphs),
+          ...finalizerParagraphs([...waiting.map(({ cause }) => cause), ...finalizers]),
+        ]
+      : [{ text: [l10n.t('This can take a few minutes. Search again later.')] }],
     // Until it is stuck, Kubernetes does all of this.
     commands: !isStuck
       ? []
@@ -313,18 +311,13 @@ function finalizerParagraphs(lists: readonly string[]): ReportFinding['paragraph
   const other = l10n.t(
     'The controller that added it removes it after it has cleaned up. Check whether that controller still runs. If it was uninstalled, clean up what it managed, then remove the finalizer yourself.',
   );
+  const withoutFinalizer = l10n.t(
+    'A deleted Pod remains until its node confirms that its containers have ended. If the node no longer exists, `kubectl delete pod --force` removes the Pod.',
+  );
   const names = new Set(lists.flatMap(list => list.split(', ')));
-  return [...names]
-    .slice(0, maxMessages)
-    .map(name =>
-      name === ''
-        ? {
-            text: prose(
-              l10n.t(
-                'A deleted Pod remains until its node confirms that its containers have ended. If the node no longer exists, `kubectl delete pod --force` removes the Pod.',
-              ),
-            ),
-          }
-        : { label: nameText(name), text: prose((Object.hasOwn(usual, name) && usual[name]) || other) },
-    );
+  const paragraphOf = (name: string) =>
+    name === ''
+      ? paragraph(withoutFinalizer)
+      : paragraph((Object.hasOwn(usual, name) && usual[name]) || other, nameText(name));
+  return [...names].slice(0, maxMessages).map(paragraphOf);
 }

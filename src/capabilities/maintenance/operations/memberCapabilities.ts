@@ -15,10 +15,7 @@ import { changeLabel, changeQuestion } from './memberTexts';
 
 export const memberChangeTexts: OperationTexts<MemberPlan> = {
   view: memberChangeView,
-  startCommands: ({ start, runsOnNodes }) => {
-    const section = start && startSection(start, runsOnNodes);
-    return section ? textOfSection(section) : [];
-  },
+  startCommands: ({ start, runsOnNodes }) => (start ? textOfSection(startSection(start, runsOnNodes)) : []),
   question: (plan, name) => ({
     message: changeQuestion(plan, name),
     warning: l10n.t('Each step begins only if the cluster keeps its quorum.'),
