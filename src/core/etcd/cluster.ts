@@ -156,7 +156,7 @@ export class Cluster {
    * @throws {EtcdscopeError} if the member cannot be reached, or the user cannot sign in.
    */
   openStream(member: number, path: string, settings: StreamSettings): Promise<ClusterStream> {
-    const channel = this.channelAt(member);
+    const channel = this.channels[member] as MemberChannel;
     const facts = { endpoint: channel.endpoint.url, ...settings.facts };
     return this.openStreamOver(channel, path, {
       ...settings,
@@ -234,10 +234,6 @@ export class Cluster {
       }
       return send(await this.authentication.current(signal));
     }
-  }
-
-  private channelAt(index: number): MemberChannel {
-    return this.channels[index] as MemberChannel;
   }
 
   /** Finds a member that responds with the agreement of a quorum, so that the next call begins with it. */

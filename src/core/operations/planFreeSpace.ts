@@ -364,22 +364,12 @@ export function defragmentations({ members, leader }: ClusterFacts, chosen: read
   if (leader === undefined || !chosen.includes(leader)) {
     return steps;
   }
-  const successor = successorOf(members, leader, followers);
+  const candidates = members.filter(({ id, isLearner, status }) => id !== leader && !isLearner && status.value);
+  // If possible, one that is defragmented before the leader.
+  const successor = candidates.find(({ id }) => followers.includes(id)) ?? candidates[0];
   return [
     ...steps,
-    ...(successor === undefined ? [] : [{ kind: 'moveLeader', member: leader, to: successor } as const]),
+    ...(successor ? [{ kind: 'moveLeader', member: leader, to: successor.id } as const] : []),
     { kind: 'defragment', member: leader },
   ];
-}
-
-/** A voting member, if possible one that is defragmented before the leader. */
-function successorOf(
-  members: readonly MemberFacts[],
-  leader: bigint,
-  defragmented: readonly bigint[],
-): bigint | undefined {
-  const voters = members
-    .filter(({ id, isLearner, status }) => id !== leader && !isLearner && status.value)
-    .map(({ id }) => id);
-  return voters.find(id => defragmented.includes(id)) ?? voters[0];
 }

@@ -10,7 +10,7 @@ import {
 } from '../../capabilities/maintenance';
 import type { Source } from '../../capabilities/source';
 import { RecentMap } from '../../core/base/collections';
-import type { Area, Totals } from '../../core/inspection/space/spaceTree';
+import type { Area } from '../../core/inspection/space/spaceTree';
 import { type CommandId, commands } from '../../manifest/commands';
 import { shownKey } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
@@ -86,11 +86,8 @@ async function chooseEarlier(services: Services, connectionId: string): Promise<
 
 function earlierOf({ report, database, takenAt, time }: SpaceAnalysis): EarlierAnalysis {
   const { revision, prefixes, root } = report;
-  return { revision, prefixes, whole: totalsOf(root), ...(database && { database }), takenAt, time };
-}
-
-function totalsOf({ keys, bytes, writes, past }: Totals): Totals {
-  return { keys, bytes, writes, past };
+  const { keys, bytes, writes, past } = root;
+  return { revision, prefixes, whole: { keys, bytes, writes, past }, ...(database && { database }), takenAt, time };
 }
 
 interface Choice {
