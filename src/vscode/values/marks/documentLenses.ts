@@ -13,6 +13,7 @@ import { FollowedConnections } from '../../shared/connections/followedConnection
 import { targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates, KeyNews } from '../documentStates';
 import { urisOf } from '../openDocuments';
+import { registerLenses } from './registerLenses';
 
 /** VS Code's own command for a file with unsaved changes. It compares them with the current content of the file. */
 const compareWithSaved = 'workbench.files.action.compareWithSaved';
@@ -36,31 +37,18 @@ export function outageOf(connection: Connection | undefined): EtcdscopeError | u
 }
 
 export function showLenses(connections: Connections, bases: DocumentStates): Disposable {
-  const disposables = new DisposableStore();
-  const changes = disposables.add(new vscode.EventEmitter<void>());
-  const changed = () => changes.fire();
-  disposables.add(followVisibleDocuments(connections));
-  disposables.add(connections.onDidChangeCondition(changed));
-  disposables.add(connections.onDidChangeState(changed));
-  disposables.add(bases.onDidChange(changed));
-  disposables.add(
-    vscode.languages.registerCodeLensProvider(
-      { scheme: keyScheme },
-      {
-        onDidChangeCodeLenses: changes.event,
-        provideCodeLenses: document => {
-          const news = unshownNews(bases, document);
-          const outage = outageOf(connections.find(document.uri.authority));
-          return [
-            ...(news ? [new vscode.CodeLens(firstLine, commandForNews(document.uri, news))] : []),
-            ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
-            ...lensesOfData(bases, document),
-          ];
-        },
-      },
-    ),
+  return vscode.Disposable.from(
+    followVisibleDocuments(connections),
+    registerLenses([connections.onDidChangeCondition, connections.onDidChangeState, bases.onDidChange], document => {
+      const news = unshownNews(bases, document);
+      const outage = outageOf(connections.find(document.uri.authority));
+      return [
+        ...(news ? [new vscode.CodeLens(firstLine, commandForNews(document.uri, news))] : []),
+        ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
+        ...lensesOfData(bases, document),
+      ];
+    }),
   );
-  return disposables;
 }
 
 /**

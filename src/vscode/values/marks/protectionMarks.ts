@@ -4,7 +4,6 @@ import type { Protection } from '../../../capabilities/encryption/atRest/atRestV
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { commands } from '../../../manifest/commands';
-import { keyScheme } from '../../../manifest/ids';
 import { nameText, shortened } from '../../../report/messageText';
 import { StatusBarEntry } from '../../shared/dialogs/dialogs';
 import { withoutIcons } from '../../shared/dialogs/inertText';
@@ -12,6 +11,7 @@ import { targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates } from '../documentStates';
 import { isKeyDocument } from '../openDocuments';
 import type { EditPermissions } from '../saving/editPermissions';
+import { registerLenses } from './registerLenses';
 
 /** To the left of the item of documentStatus.ts, which is at 101. */
 const priority = 102;
@@ -22,22 +22,13 @@ const priority = 102;
  */
 export function markProtection(bases: DocumentStates, permissions: EditPermissions): Disposable {
   const disposables = new DisposableStore();
-  const changes = disposables.add(new vscode.EventEmitter<void>());
   const factsOf = (uri: vscode.Uri) => bases.shownBy(uri.toString())?.facts;
   const protectionOf = (uri: vscode.Uri) => factsOf(uri)?.protection;
-  disposables.add(bases.onDidChange(() => changes.fire()));
-  disposables.add(permissions.onDidChange(() => changes.fire()));
   disposables.add(
-    vscode.languages.registerCodeLensProvider(
-      { scheme: keyScheme },
-      {
-        onDidChangeCodeLenses: changes.event,
-        provideCodeLenses: ({ uri }) => {
-          const facts = factsOf(uri);
-          return facts?.protection ? lensesOf(uri, facts.protection, permissions.needsPermission(uri, facts)) : [];
-        },
-      },
-    ),
+    registerLenses([bases.onDidChange, permissions.onDidChange], ({ uri }) => {
+      const facts = factsOf(uri);
+      return facts?.protection ? lensesOf(uri, facts.protection, permissions.needsPermission(uri, facts)) : [];
+    }),
   );
 
   const name = l10n.t('etcd Value Encrypted at Rest');

@@ -2,12 +2,12 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
-import { keyScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
 import { canWriteKey } from '../../shared/connections/writePermissions';
 import type { DocumentStates } from '../documentStates';
 import { findTarget, isCurrentDocument } from '../fileSystem/fileOfKey';
+import { registerLenses } from '../marks/registerLenses';
 
 /** Returns false if the user is known to have no permission to write the key. */
 export function isWritePermitted(connections: Pick<Connections, 'find'>, uri: vscode.Uri): boolean {
@@ -17,25 +17,11 @@ export function isWritePermitted(connections: Pick<Connections, 'find'>, uri: vs
 
 /** Shows above the text why the document is read-only. VS Code can show a reason only if a whole file system is read-only. */
 export function explainMissingPermission(connections: Pick<Connections, 'find'>, bases: DocumentStates): Disposable {
-  const changes = new vscode.EventEmitter<void>();
-  const listener = bases.onDidChange(() => changes.fire());
-  const provider = vscode.languages.registerCodeLensProvider(
-    { scheme: keyScheme },
-    {
-      onDidChangeCodeLenses: changes.event,
-      provideCodeLenses: ({ uri }) =>
-        !isCurrentDocument(uri) || isWritePermitted(connections, uri)
-          ? []
-          : [new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), lensFor(connections, uri))],
-    },
+  return registerLenses([bases.onDidChange], ({ uri }) =>
+    !isCurrentDocument(uri) || isWritePermitted(connections, uri)
+      ? []
+      : [new vscode.CodeLens(new vscode.Range(0, 0, 0, 0), lensFor(connections, uri))],
   );
-  return {
-    dispose: () => {
-      provider.dispose();
-      listener.dispose();
-      changes.dispose();
-    },
-  };
 }
 
 function lensFor(connections: Pick<Connections, 'find'>, uri: vscode.Uri): vscode.Command {
