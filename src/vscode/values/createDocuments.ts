@@ -25,8 +25,9 @@ import { documentSymbols, setDocumentLanguages } from './opening/documentLanguag
 import { loadDocument, renderKey } from './opening/loadDocument';
 import { ObjectForms } from './opening/objectForms';
 import { connectOpenedFolder } from './opening/openedFolder';
+import { EditCheck } from './problems/editCheck';
 import { EditProblems } from './problems/editProblems';
-import { checkEdits, showStoredProblems } from './problems/showProblems';
+import { showStoredProblems } from './problems/showProblems';
 import { warnAboutMissingObjects } from './references/missingReferences';
 import { provideReferences } from './references/referenceProviders';
 import { showUsers } from './references/showUsers';
@@ -92,11 +93,7 @@ export function createDocuments(
     followSettings(fileSystem),
     followMessageTypes(connections, fileSystem),
     atRest.onDidChange(connectionId =>
-      fileSystem.fireChanges(
-        openDocuments()
-          .filter(({ uri }) => uri.authority === connectionId)
-          .map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })),
-      ),
+      fileSystem.reload(openDocuments().filter(({ uri }) => uri.authority === connectionId)),
     ),
     setDocumentLanguages(bases, error => log.error('Setting the language of a document', error)),
     showDocumentStatus(services, bases),
@@ -112,7 +109,7 @@ export function createDocuments(
     coverStringData(),
     provideReferences(services),
     assistEditing(services, bases),
-    checkEdits({ atRest, connections, log, bases, problems }),
+    new EditCheck({ atRest, connections, log, bases, problems }),
     vscode.languages.registerDocumentSymbolProvider(
       // VS Code has its own outline for JSON.
       ['yaml', 'etcd-yaml', 'etcd-json', 'etcd-secret-yaml', 'etcd-secret-json'].map(language => ({
@@ -135,7 +132,7 @@ function followSettings(fileSystem: KeyFileSystem): Disposable {
   const names = [settings.kubernetesLanguage, settings.kubernetesHideManagedFields, settings.protobufTypes];
   return vscode.workspace.onDidChangeConfiguration(change => {
     if (names.some(name => change.affectsConfiguration(`${settings.section}.${name}`))) {
-      fileSystem.fireChanges(openDocuments().map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
+      fileSystem.reload(openDocuments());
     }
   });
 }

@@ -46,14 +46,14 @@ export class FileWriter extends DisposableOwner {
   constructor(
     private readonly services: Services,
     private readonly parts: KeyFileSystemParts,
-    fireChanges: (changes: readonly vscode.FileChangeEvent[]) => void,
+    reload: (uri: vscode.Uri) => void,
   ) {
     super();
     // VS Code does not reload a document before its save is complete.
     this.disposables.add(
       vscode.workspace.onDidSaveTextDocument(({ uri }) => {
         if (this.readAfterSave.delete(uri.toString())) {
-          fireChanges([{ type: vscode.FileChangeType.Changed, uri }]);
+          reload(uri);
         }
       }),
     );

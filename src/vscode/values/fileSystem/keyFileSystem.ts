@@ -40,7 +40,7 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     private readonly services: Services,
     private readonly parts: KeyFileSystemParts,
   ) {
-    this.writer = new FileWriter(services, parts, changes => this.fireChanges(changes));
+    this.writer = new FileWriter(services, parts, uri => this.reload([{ uri }]));
     this.unreadFolders = new UnreadFolders(services.connections, folder => {
       this.showFolder(folder).catch(error => services.log.error(folder.path, error));
     });
@@ -66,6 +66,11 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     if (changes.length > 0) {
       this.parts.changes.fireChanges([...changes]);
     }
+  }
+
+  /** Reports files as changed, see {@link fireChanges}. */
+  reload(files: readonly { readonly uri: vscode.Uri }[]): void {
+    this.fireChanges(files.map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
   }
 
   stat(uri: vscode.Uri): Promise<vscode.FileStat> {

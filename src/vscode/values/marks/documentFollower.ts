@@ -57,14 +57,13 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
       const folders = (vscode.workspace.workspaceFolders ?? []).filter(
         ({ uri }) => uri.scheme === keyScheme && uri.authority === id,
       );
-      fileSystem.fireChanges(folders.map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
+      fileSystem.reload(folders);
       if (generations.get(id) !== generation) {
         generations.set(id, generation);
         heldValues.forget(id);
-        const ofRevisions = openDocuments().filter(
-          ({ uri }) => uri.authority === id && targetFromUri(uri).revision !== undefined,
+        fileSystem.reload(
+          openDocuments().filter(({ uri }) => uri.authority === id && targetFromUri(uri).revision !== undefined),
         );
-        fileSystem.fireChanges(ofRevisions.map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })));
       }
     }),
   );
@@ -79,15 +78,13 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
     vscode.workspace.onDidChangeTextDocument(({ document }) => {
       // VS Code does not reload a document with unsaved changes, nor one whose changes are undone.
       if (isKeyDocument(document) && !document.isDirty && bases.newsOf(document.uri.toString())?.kind === 'changed') {
-        fileSystem.fireChanges([{ type: vscode.FileChangeType.Changed, uri: document.uri }]);
+        fileSystem.reload([document]);
       }
     }),
     // If a connection becomes read-only, its documents do as well, but only when VS Code requests their stats.
     connections.onDidChangeList(() =>
-      fileSystem.fireChanges(
-        openDocuments()
-          .filter(({ uri }) => connections.find(uri.authority)?.state.kind === 'connected')
-          .map(({ uri }) => ({ type: vscode.FileChangeType.Changed, uri })),
+      fileSystem.reload(
+        openDocuments().filter(({ uri }) => connections.find(uri.authority)?.state.kind === 'connected'),
       ),
     ),
   );

@@ -9,17 +9,12 @@ import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { openDocuments } from '../openDocuments';
 
 /** Reloads the documents of protobuf messages when the file of their type changes. Its imports are not watched. */
-export function followMessageTypes(
-  connections: Connections,
-  fileSystem: Pick<KeyFileSystem, 'fireChanges'>,
-): Disposable {
+export function followMessageTypes(connections: Connections, fileSystem: Pick<KeyFileSystem, 'reload'>): Disposable {
   const reload = (file: string) =>
-    fileSystem.fireChanges(
-      openDocuments().flatMap(({ uri }) => {
+    fileSystem.reload(
+      openDocuments().filter(({ uri }) => {
         const target = findTarget(uri);
-        return target && entryOfKey(target.key, etcdPrefixesOf(connections, target.connectionId))?.file === file
-          ? [{ type: vscode.FileChangeType.Changed, uri }]
-          : [];
+        return target && entryOfKey(target.key, etcdPrefixesOf(connections, target.connectionId))?.file === file;
       }),
     );
   const watchAll = () => {

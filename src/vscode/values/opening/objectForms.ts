@@ -59,20 +59,16 @@ export function toggleManagedFields(
  * be reloaded.
  */
 export function chooseForm(forms: ObjectForms, fileSystem: FileChanges, uri: vscode.Uri, form: ChosenForm): boolean {
-  if (findOpenDocument(uri.with({ query: '' }).toString())?.isDirty) {
+  if (findOpenDocument(idOf(uri))?.isDirty) {
     void showInformationMessage(l10n.t('Save or revert your changes first: the document must be read again.'));
     return false;
   }
   forms.choose(uri, form);
-  fileSystem.fireChanges(
-    openDocuments()
-      .filter(document => document.uri.with({ query: '' }).toString() === uri.with({ query: '' }).toString())
-      .map(document => ({ type: vscode.FileChangeType.Changed, uri: document.uri })),
-  );
+  fileSystem.reload(openDocuments().filter(document => idOf(document.uri) === idOf(uri)));
   return true;
 }
 
 /** What makes VS Code read documents again. */
 export interface FileChanges {
-  fireChanges(changes: readonly vscode.FileChangeEvent[]): void;
+  reload(files: readonly { readonly uri: vscode.Uri }[]): void;
 }

@@ -38,7 +38,7 @@ interface FormatItem extends vscode.QuickPickItem {
 export interface OpenAsParts {
   readonly services: Services;
   readonly forms: ObjectForms;
-  readonly fileSystem: Pick<KeyFileSystem, 'fireChanges'>;
+  readonly fileSystem: Pick<KeyFileSystem, 'reload'>;
 }
 
 /** Lets the user select one of the formats in which a value can be shown, and opens it. */

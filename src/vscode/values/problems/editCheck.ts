@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
 import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { encodeUnrecorded } from '../../../capabilities/values/encodeDocument';
@@ -14,12 +13,14 @@ import { ObjectText } from '../../../core/kubernetes/editing/objectText';
 import { type EditProblem, isEditError } from '../../../core/kubernetes/encode/editError';
 import { prepareValidation } from '../../../core/kubernetes/thread/index';
 import { keyScheme, kubernetesSource } from '../../../manifest/ids';
-import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
+import { etcdPrefixesOf } from '../../shared/connections/connection';
 import { readerIfAvailable } from '../../shared/connections/readerIfAvailable';
-import type { Log } from '../../shared/log';
+import type { Services } from '../../shared/services';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { toEncoding } from '../../shared/values/textEncoding';
 import type { DocumentStates } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
+import { isKeyDocument } from '../openDocuments';
 import type { EditProblems } from './editProblems';
 
 /** What a text is compared with. */
@@ -37,10 +38,7 @@ const maxChecked = 512 * 1024;
 /** Maximum number of documents with unsaved changes whose stored values are kept for checks. */
 const maxKept = 10;
 
-export interface EditCheckParts {
-  readonly atRest: AtRestValues;
-  readonly connections: Connections;
-  readonly log: Log;
+export interface EditCheckParts extends Pick<Services, 'atRest' | 'connections' | 'log'> {
   readonly bases: DocumentStates;
   readonly problems: EditProblems;
 }
@@ -58,7 +56,10 @@ export class EditCheck implements Disposable {
   private readonly stored = new RecentMap<string, StoredValue & { readonly revision: bigint }>(maxKept);
 
   constructor(private readonly parts: EditCheckParts) {
-    this.disposables.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => this.forget(uri.toString())));
+    this.disposables.addAll(
+      vscode.workspace.onDidCloseTextDocument(({ uri }) => this.forget(uri.toString())),
+      vscode.workspace.onDidChangeTextDocument(({ document }) => isKeyDocument(document) && this.look(document)),
+    );
   }
 
   dispose(): void {
@@ -69,7 +70,7 @@ export class EditCheck implements Disposable {
   }
 
   /** Schedules a check after a document changed, or cancels it if the document has no unsaved changes. */
-  look(document: vscode.TextDocument): void {
+  private look(document: vscode.TextDocument): void {
     const id = document.uri.toString();
     const isFirst = !this.timers.has(id) && !this.stored.get(id);
     clearTimeout(this.timers.get(id));
@@ -111,7 +112,7 @@ export class EditCheck implements Disposable {
     }
     this.running.add(id);
     try {
-      const stored = await this.storedValue(id, target.connectionId, target.key, base.revision);
+      const stored = await this.storedValue(id, target, base.revision);
       const isCurrent = () => document.version === version && document.isDirty && !document.isClosed;
       if (stored && isCurrent()) {
         const { isConflict } = stored;
@@ -151,8 +152,7 @@ export class EditCheck implements Disposable {
   /** Returns undefined if there is no connection. */
   private async storedValue(
     id: string,
-    connectionId: string,
-    key: Uint8Array,
+    { connectionId, key }: KeyTarget,
     revision: bigint,
   ): Promise<StoredValue | undefined> {
     const kept = this.stored.get(id);

@@ -6,7 +6,6 @@ import { keyScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument } from '../openDocuments';
-import { EditCheck, type EditCheckParts } from './editCheck';
 import type { IdentityMismatch } from './identityMismatches';
 
 /** Shows in the Problems view in which fields a stored object disagrees with its key, and where JSON is invalid. */
@@ -16,7 +15,12 @@ export function showStoredProblems(bases: DocumentStates): Disposable {
   const look = (document: vscode.TextDocument) => {
     const { mismatches = [], invalidJsonAt } = bases.shownBy(document.uri.toString())?.facts ?? {};
     if ((mismatches.length > 0 || invalidJsonAt !== undefined) && isKeyDocument(document)) {
-      collection.set(document.uri, storedDiagnostics({ mismatches, invalidJsonAt }, document));
+      collection.set(
+        document.uri,
+        invalidJsonAt === undefined
+          ? identityDiagnostics(mismatches, document)
+          : [jsonDiagnostic(invalidJsonAt, document)],
+      );
     } else {
       collection.delete(document.uri);
     }
@@ -24,30 +28,6 @@ export function showStoredProblems(bases: DocumentStates): Disposable {
   disposables.add(vscode.workspace.onDidCloseTextDocument(({ uri }) => collection.delete(uri)));
   disposables.add(followDocuments(bases, look));
   return disposables;
-}
-
-/** Checks the text of documents while they are edited. */
-export function checkEdits(parts: EditCheckParts): Disposable {
-  const check = new EditCheck(parts);
-  return vscode.Disposable.from(
-    check,
-    vscode.workspace.onDidChangeTextDocument(({ document }) => isKeyDocument(document) && check.look(document)),
-  );
-}
-
-interface StoredProblems {
-  readonly mismatches: readonly IdentityMismatch[];
-  readonly invalidJsonAt: number | undefined;
-}
-
-/** Returns a warning for everything that is wrong with a stored value. */
-function storedDiagnostics(
-  { mismatches, invalidJsonAt }: StoredProblems,
-  document: vscode.TextDocument,
-): readonly vscode.Diagnostic[] {
-  return invalidJsonAt === undefined
-    ? identityDiagnostics(mismatches, document)
-    : [jsonDiagnostic(invalidJsonAt, document)];
 }
 
 const places: Readonly<Record<IdentityMismatch['what'], readonly (readonly string[])[]>> = {

@@ -13,7 +13,7 @@ import type { EditPermissions } from './editPermissions';
 
 export interface EditingParts {
   readonly bases: DocumentStates;
-  readonly fileSystem: Pick<KeyFileSystem, 'fireChanges'>;
+  readonly fileSystem: Pick<KeyFileSystem, 'reload'>;
   readonly notice: OnceNotice;
   /** For the editors of single entries. */
   readonly entryNotice: OnceNotice;
@@ -51,7 +51,7 @@ export async function editDecryptedValue(
   }
   permissions.allow(uri);
   // VS Code requests the permissions of a file only after the file has changed.
-  fileSystem.fireChanges([{ type: vscode.FileChangeType.Changed, uri }]);
+  fileSystem.reload([{ uri }]);
 }
 
 /** Matches the kind of the object itself. A `kind` with more indentation belongs to a reference. */
