@@ -18,6 +18,8 @@ export interface ReferenceState {
     | { readonly kind: 'unknown'; readonly summary: string };
 }
 
+const icons = { exists: 'pass', missing: 'warning', notConnected: 'debug-disconnect', unknown: 'question' };
+
 /** Returns the text of a hover. Names and keys come from the cluster, so they are shown as plain text, never as Markdown. */
 export function referenceHover(states: readonly ReferenceState[], now: number): vscode.MarkdownString[] {
   return states.map(({ reference, state }) => {
@@ -33,7 +35,7 @@ export function referenceHover(states: readonly ReferenceState[], now: number): 
       text.appendCodeblock(shortenedKey(key), 'text');
     }
     for (const [index, sentence] of sentencesOf(state, now).entries()) {
-      appendPlainText(text.appendMarkdown(index === 0 ? `$(${iconOf(state)}) ` : ' · '), sentence);
+      appendPlainText(text.appendMarkdown(index === 0 ? `$(${icons[state.kind]}) ` : ' · '), sentence);
     }
     return text;
   });
@@ -42,19 +44,6 @@ export function referenceHover(states: readonly ReferenceState[], now: number): 
 /** Returns true if the object is in the namespace. References to cluster-scoped objects also have a namespace. */
 function keyNames(key: Uint8Array | undefined, namespace: string): boolean {
   return key !== undefined && keyText(key).includes(`/${namespace}/`);
-}
-
-function iconOf({ kind }: ReferenceState['state']): string {
-  switch (kind) {
-    case 'exists':
-      return 'pass';
-    case 'missing':
-      return 'warning';
-    case 'notConnected':
-      return 'debug-disconnect';
-    case 'unknown':
-      return 'question';
-  }
 }
 
 function sentencesOf(state: ReferenceState['state'], now: number): readonly string[] {

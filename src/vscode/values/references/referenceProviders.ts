@@ -34,20 +34,18 @@ async function provideDefinition(
   }
   const { connectionId, revision } = pointed.target;
   const originSelectionRange = rangeOf(document, pointed);
-  const found = await lookingUp(services, token, signal =>
-    lookUpReferences(reader, pointed.references, { revision, signal }),
+  const found = await lookUpReferences(reader, pointed.references, { revision, signal: signalOf(token) }).catch(error =>
+    logFailure(services, error),
   );
-  return found.kind === 'answer'
-    ? found.answer.flatMap(({ key }) =>
-        key === undefined
-          ? []
-          : {
-              originSelectionRange,
-              targetUri: uriFromKey({ connectionId, key }, { revision }),
-              targetRange: new vscode.Range(0, 0, 0, 0),
-            },
-      )
-    : undefined;
+  return found?.flatMap(({ key }) =>
+    key === undefined
+      ? []
+      : {
+          originSelectionRange,
+          targetUri: uriFromKey({ connectionId, key }, { revision }),
+          targetRange: new vscode.Range(0, 0, 0, 0),
+        },
+  );
 }
 
 /** Returns a hover with the keys that a field refers to, whether they exist, and details from the metadata of their objects. */
@@ -79,18 +77,15 @@ async function statesOf(
   if (!reader) {
     return references.map(reference => ({ reference, state: { kind: 'notConnected' } }));
   }
-  const result = await lookingUp(services, token, async signal => {
-    const options = { revision: target.revision, signal };
+  try {
+    const options = { revision: target.revision, signal: signalOf(token) };
     const found = await lookUpReferences(reader, references, options);
-    return describeAll(services, target.connectionId, reader, found, options);
-  });
-  switch (result.kind) {
-    case 'answer':
-      return result.answer;
-    case 'failure':
-      return references.map(reference => ({ reference, state: { kind: 'unknown', summary: result.summary } }));
-    default:
-      return [];
+    return await describeAll(services, target.connectionId, reader, found, options);
+  } catch (error) {
+    logFailure(services, error);
+    return hasCode(error, 'cancelled')
+      ? []
+      : references.map(reference => ({ reference, state: { kind: 'unknown', summary: errorSummary(error) } }));
   }
 }
 
@@ -116,25 +111,10 @@ function describeAll(
   );
 }
 
-type Result<T> =
-  | { readonly kind: 'answer'; readonly answer: T }
-  | { readonly kind: 'failure'; readonly summary: string }
-  | { readonly kind: 'cancelled' };
-
-/** Runs a task until the token cancels it. Errors are logged and not thrown, because the user did not start the task explicitly. */
-async function lookingUp<T>(
-  { log }: Services,
-  token: vscode.CancellationToken,
-  task: (signal: AbortSignal) => Promise<T>,
-): Promise<Result<T>> {
-  try {
-    return { kind: 'answer', answer: await task(signalOf(token)) };
-  } catch (error) {
-    if (hasCode(error, 'cancelled')) {
-      return { kind: 'cancelled' };
-    }
+/** Errors are logged and not thrown, because the user did not start the lookup explicitly. */
+function logFailure({ log }: Services, error: unknown): undefined {
+  if (!hasCode(error, 'cancelled')) {
     log.error('Looking up a reference', error);
-    return { kind: 'failure', summary: errorSummary(error) };
   }
 }
 
