@@ -49,7 +49,7 @@ export class BlameMarks extends DisposableOwner {
   ) {
     super();
     const { window, workspace } = vscode;
-    const listeners = [
+    this.disposables.addAll(
       window.onDidChangeVisibleTextEditors(() => this.redraw()),
       window.onDidChangeTextEditorSelection(({ textEditor }) => {
         if (!this.typing && textEditor.document.uri.scheme === keyScheme) {
@@ -63,10 +63,7 @@ export class BlameMarks extends DisposableOwner {
       }),
       onDidCloseEditors(uri => this.whole.delete(uri.toString())),
       { dispose: () => clearTimeout(this.typing) },
-    ];
-    for (const listener of listeners) {
-      this.disposables.add(listener);
-    }
+    );
     this.redraw();
   }
 

@@ -33,7 +33,7 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
     marks.redraw();
   };
   const timer = setInterval(redraw, ageInterval);
-  const parts = [
+  disposables.addAll(
     { dispose: () => clearInterval(timer) },
     documents.onDidChange(redraw),
     documents.onDidRead(() => lenses.fire()),
@@ -59,10 +59,7 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
             : undefined,
       },
     ),
-  ];
-  for (const part of parts) {
-    disposables.add(part);
-  }
+  );
   return {
     showBlame: async ([uri]) => {
       const document =

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { equalBytes } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import { numberText } from '../../../report/messageText';
 import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates } from '../documentStates';
@@ -18,10 +18,8 @@ export function findTarget(uri: vscode.Uri): DocumentTarget | undefined {
     const target = targetFromUri(uri);
     return target.key.length === 0 ? undefined : target;
   } catch (error) {
-    if (hasCode(error, 'key.invalid')) {
-      return undefined;
-    }
-    throw error;
+    throwUnless(error, 'key.invalid');
+    return undefined;
   }
 }
 

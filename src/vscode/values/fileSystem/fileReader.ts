@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { DisposableStore } from '../../../core/base/disposable';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
@@ -31,10 +31,8 @@ async function connectWithoutAsking(connections: Connections, id: string): Promi
     await connections.connect(id, { mayAsk: false });
     return true;
   } catch (error) {
-    if (hasCode(error, 'cancelled')) {
-      return false;
-    }
-    throw error;
+    throwUnless(error, 'cancelled');
+    return false;
   }
 }
 

@@ -33,12 +33,12 @@ export class PairedReads<T> {
       drop(this.unstated, id);
       return unstated.value;
     }
-    this.dropLeft(id);
+    drop(this.left, id);
     const run = this.join(id);
     run.hasStatReader = true;
     const value = await run.answer;
     if (!run.hasContentReader && !run.isForgotten) {
-      this.dropLeft(id);
+      drop(this.left, id);
       this.left.set(id, { value, timer: setTimeout(() => this.left.delete(id), timeLeft) });
     }
     return value;
@@ -47,7 +47,7 @@ export class PairedReads<T> {
   async forContent(id: string): Promise<T> {
     const left = this.left.get(id);
     if (left && !this.runs.has(id)) {
-      this.dropLeft(id);
+      drop(this.left, id);
       return this.served(id, left.value);
     }
     const run = this.join(id);
@@ -64,7 +64,7 @@ export class PairedReads<T> {
 
   /** Discards the result, and that of a read in progress, because they are outdated. */
   forget(id: string): void {
-    this.dropLeft(id);
+    drop(this.left, id);
     drop(this.unstated, id);
     const run = this.runs.get(id);
     if (run) {
@@ -93,10 +93,6 @@ export class PairedReads<T> {
     };
     run.answer.then(end, end);
     return run;
-  }
-
-  private dropLeft(id: string): void {
-    drop(this.left, id);
   }
 }
 

@@ -66,13 +66,9 @@ export class CopiedFiles implements Disposable {
   private readonly states = new RecentMap<string, KeyState>(maxFiles);
   /** Files that the user is moving and that have not been read since. */
   private moving = new Set<string>();
-  private readonly listener: Disposable;
-
-  constructor() {
-    this.listener = vscode.workspace.onWillRenameFiles(({ files }) => {
-      this.moving = new Set(files.map(({ oldUri }) => oldUri.toString()));
-    });
-  }
+  private readonly listener = vscode.workspace.onWillRenameFiles(({ files }) => {
+    this.moving = new Set(files.map(({ oldUri }) => oldUri.toString()));
+  });
 
   dispose(): void {
     this.listener.dispose();
@@ -122,13 +118,9 @@ export class DeletedFiles implements Disposable {
   private readonly deletions = new RecentMap<string, Deletion>(maxDeleted);
   /** The URIs of the latest request to delete files. */
   private requested: ReadonlySet<string> = new Set();
-  private readonly listener: Disposable;
-
-  constructor() {
-    this.listener = vscode.workspace.onWillDeleteFiles(({ files }) => {
-      this.requested = new Set(files.map(uri => uri.toString()));
-    });
-  }
+  private readonly listener = vscode.workspace.onWillDeleteFiles(({ files }) => {
+    this.requested = new Set(files.map(uri => uri.toString()));
+  });
 
   dispose(): void {
     this.listener.dispose();

@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
 import { isObjectKey, type ObjectForm } from '../../../capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
@@ -81,11 +80,7 @@ function whyLocked(error: unknown, connections: Connections): string {
   return errorSentence(error, connections);
 }
 
-export interface DocumentSources {
-  readonly connections: Connections;
-  readonly atRest: AtRestValues;
-  readonly heldValues: Services['heldValues'];
-  readonly pendingKeys: Services['pendingKeys'];
+export interface DocumentSources extends Pick<Services, 'atRest' | 'connections' | 'heldValues' | 'pendingKeys'> {
   readonly forms: ObjectForms;
 }
 

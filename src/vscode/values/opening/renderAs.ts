@@ -9,10 +9,8 @@ import { renderHex, structureLines } from '../../../core/kubernetes/render/rende
 import { binaryLanguage } from '../../../manifest/ids';
 import type { DocumentFormat } from '../../shared/targets/keyUri';
 import type { RenderedValue } from './loadedDocument';
-import { aboutValue, renderObject } from './renderDocument';
+import { aboutValue, maxDumped, renderObject } from './renderDocument';
 
-/** Maximum number of bytes in a hex dump, whose text is five times as long. */
-const maxDumped = 1024 * 1024;
 /** Length of `k8s\0`, which precedes the envelope. */
 const magicLength = 4;
 

@@ -26,7 +26,7 @@ import type { RenderedValue } from './loadedDocument';
 import { hasTooManyBrackets } from './manyBrackets';
 
 /** Maximum number of bytes in a hex dump, whose text is five times as long. */
-const maxDumped = 1024 * 1024;
+export const maxDumped = 1024 * 1024;
 /** Maximum number of bytes in the hex dump of a value that is too large for a document: enough to identify it. */
 const maxDumpedOfLarge = 256 * 1024;
 

@@ -3,7 +3,7 @@ import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import type { Connections } from '../../shared/connections/connection';
-import { findTarget } from '../fileSystem/fileOfKey';
+import { isCurrentDocument } from '../fileSystem/fileOfKey';
 import { findOpenDocument } from '../openDocuments';
 import type { RenderedValue } from '../opening/loadedDocument';
 import { isWritePermitted } from './missingPermission';
@@ -53,12 +53,11 @@ export class EditPermissions implements Disposable {
   }
 
   private isSavable(uri: vscode.Uri, { isEditable }: EditFacts): boolean {
-    const target = findTarget(uri);
     const connection = this.connections.find(uri.authority);
     const isReadOnly =
       connection?.configuration.readOnly === true ||
       (connection?.source !== undefined && (connection.source.store?.isReadOnly ?? true));
-    return isEditable && target?.revision === undefined && target?.format === undefined && !isReadOnly;
+    return isEditable && isCurrentDocument(uri) && !isReadOnly;
   }
 
   private isHeldBack(uri: vscode.Uri, { protection }: EditFacts): boolean {
