@@ -25,7 +25,8 @@ interface UnpackedWithInfo {
   readonly engine: { readonly bytesWritten: number };
 }
 
-function unpackWhole(
+/** Unpacks with a function of Node.js, see {@link LayerFormat.unpack}. */
+export function unpackWhole(
   unpack: (bytes: Uint8Array, options: ZlibOptions) => unknown,
   bytes: Uint8Array,
   maxSize: number,
@@ -35,13 +36,9 @@ function unpackWhole(
     // Bytes after the end would be lost when the content is packed again.
     return engine.bytesWritten === bytes.length ? buffer : undefined;
   } catch (error) {
-    return undefinedUnlessTooLarge(error);
-  }
-}
-
-/** @throws {LayerTooLargeError} if this is why Node.js did not unpack the bytes. */
-export function undefinedUnlessTooLarge(error: unknown): undefined {
-  if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') {
-    throw new LayerTooLargeError();
+    if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') {
+      throw new LayerTooLargeError();
+    }
+    return undefined;
   }
 }

@@ -6,15 +6,12 @@ import * as nodeZlib from 'node:zlib';
 import { Decompress } from 'fzstd';
 import { joinBytes, startsWithBytes } from '../../base/bytes';
 import { withTimeLimit } from '../search/textPattern';
-import { undefinedUnlessTooLarge } from './deflated';
+import { unpackWhole } from './deflated';
 import { type LayerFormat, LayerTooLargeError } from './layer';
 
 interface NodeZstandard {
   readonly zstdCompressSync?: (bytes: Uint8Array) => Uint8Array;
-  readonly zstdDecompressSync?: (
-    bytes: Uint8Array,
-    options: { readonly info: true; readonly maxOutputLength: number },
-  ) => { readonly buffer: Uint8Array; readonly engine: { readonly bytesWritten: number } };
+  readonly zstdDecompressSync?: (bytes: Uint8Array, options: nodeZlib.ZlibOptions) => unknown;
 }
 
 const { zstdCompressSync, zstdDecompressSync } = nodeZlib as NodeZstandard;
@@ -25,22 +22,9 @@ export const zstandard: LayerFormat = {
   kind: 'zstandard',
   isCertain: true,
   mayHave: bytes => bytes[0] === magic[0] && startsWithBytes(bytes, magic),
-  unpack: zstdDecompressSync ? (bytes, maxSize) => unpackNatively(zstdDecompressSync, bytes, maxSize) : unpackFrame,
+  unpack: zstdDecompressSync ? (bytes, maxSize) => unpackWhole(zstdDecompressSync, bytes, maxSize) : unpackFrame,
   pack: content => zstdCompressSync?.(content) ?? packWithPackage(content),
 };
-
-function unpackNatively(
-  unpack: NonNullable<NodeZstandard['zstdDecompressSync']>,
-  bytes: Uint8Array,
-  maxSize: number,
-): Uint8Array | undefined {
-  try {
-    const { buffer, engine } = unpack(bytes, { info: true, maxOutputLength: maxSize });
-    return engine.bytesWritten === bytes.length ? buffer : undefined;
-  } catch (error) {
-    return undefinedUnlessTooLarge(error);
-  }
-}
 
 /**
  * Milliseconds for contents of a megabyte or more, and for others. The package unpacks so much in that time, but a few thousand blocks without
