@@ -20,13 +20,8 @@ import {
 import { editJsonText } from './jsonText';
 import { matchElements } from './matchElements';
 
-/** The new bytes of a field. */
-interface Replacement {
-  /** The whole field, if the message does not contain it yet. */
-  readonly whole: ByteWriter;
-  /** The new bytes of each occurrence, including new elements that follow it. */
-  readonly inPlace: ReadonlyMap<WireSpan, ByteWriter>;
-}
+/** The new bytes of each occurrence of a field, including new elements that follow it. */
+type Replacement = ReadonlyMap<WireSpan, ByteWriter>;
 
 /**
  * @param bytes contains the message, from `start` to `end`.
@@ -46,28 +41,30 @@ export function mergeMessage(
     return bytes.subarray(start, end);
   }
   const spans = readSpans(bytes, start, end);
-  const replacements = new Map(
-    changed.map(field => {
-      const own = spans.filter(({ number }) => number === field.number);
-      return [field.number, replace(field, bytes, own, fieldValue(field, before), fieldValue(field, after))] as const;
-    }),
-  );
-  const missing = changed.filter(field => !spans.some(({ number }) => number === field.number));
+  const replacements = new Map<number, Replacement>();
+  const missing: FieldType[] = [];
+  for (const field of changed) {
+    const own = spans.filter(({ number }) => number === field.number);
+    if (own.length === 0) {
+      missing.push(field);
+    } else {
+      replacements.set(field.number, replace(field, bytes, own, fieldValue(field, before), fieldValue(field, after)));
+    }
+  }
   const writer = new ByteWriter();
+  const add = (field: FieldType) => encodeField(field, fieldValue(field, after), writer);
   for (const span of spans) {
     while (missing[0] && missing[0].number < span.number) {
-      writer.copy(replacements.get((missing.shift() as FieldType).number)?.whole.finish() ?? new Uint8Array());
+      add(missing.shift() as FieldType);
     }
     const replacement = replacements.get(span.number);
     if (replacement === undefined) {
       writer.copy(bytes, span.start, span.end);
     } else {
-      writer.copy(replacement.inPlace.get(span)?.finish() ?? new Uint8Array());
+      writer.copy(replacement.get(span)?.finish() ?? new Uint8Array());
     }
   }
-  for (const field of missing) {
-    writer.copy(replacements.get(field.number)?.whole.finish() ?? new Uint8Array());
-  }
+  missing.forEach(add);
   return writer.finish();
 }
 
@@ -85,17 +82,12 @@ function replace(
   before: JsonValue | undefined,
   after: JsonValue | undefined,
 ): Replacement {
-  const whole = new ByteWriter();
-  const [first] = spans;
-  if (first === undefined) {
-    encodeField(field, after, whole);
-    return { whole, inPlace: new Map() };
-  }
+  const [first] = spans as readonly [WireSpan, ...WireSpan[]];
   if (field.shape === 'list') {
-    return { whole, inPlace: replaceList(field, bytes, spans, listAt(before), listAt(after)) };
+    return replaceList(field, bytes, spans, listAt(before), listAt(after));
   }
   if (field.shape === 'map') {
-    return { whole, inPlace: replaceMap(field, bytes, spans, objectAt(before), objectAt(after)) };
+    return replaceMap(field, bytes, spans, objectAt(before), objectAt(after));
   }
   const writer = new ByteWriter();
   if (after === undefined || after === null || first.wire !== wireType.bytes || !isMessage(field)) {
@@ -106,7 +98,7 @@ function replace(
     const content = pieces.length === 1 ? (pieces[0] as Uint8Array) : joinBytes(pieces);
     writer.bytesField(field.number, mergeContent(field, content, before, after));
   }
-  return { whole, inPlace: new Map([[first, writer]]) };
+  return new Map([[first, writer]]);
 }
 
 function isMessage({ type }: FieldType): boolean {
@@ -163,7 +155,7 @@ function replaceList(
   spans: readonly WireSpan[],
   before: readonly JsonValue[],
   after: readonly JsonValue[],
-): ReadonlyMap<WireSpan, ByteWriter> {
+): Replacement {
   const [first] = spans as readonly [WireSpan, ...WireSpan[]];
   const inPlace = new Map<WireSpan, ByteWriter>();
   // Elements that a writer packed into one field have no separate positions. They are written one by one, as Kubernetes does.
@@ -196,7 +188,7 @@ function replaceMap(
   spans: readonly WireSpan[],
   before: JsonObject,
   after: JsonObject,
-): ReadonlyMap<WireSpan, ByteWriter> {
+): Replacement {
   const keys = spans.map(span => mapKey(bytes, span));
   const lastOf = new Map(keys.map((key, index) => [key, index]));
   const inPlace = new Map<WireSpan, ByteWriter>();
