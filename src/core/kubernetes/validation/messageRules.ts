@@ -15,7 +15,7 @@ import { networkRules } from './kinds/networkRules';
 import { podRules } from './kinds/podRules';
 import { storageRules } from './kinds/storageRules';
 import { workloadRules } from './kinds/workloadRules';
-import { apply, type Rule, type Rules, type RuleTable, required, words } from './rules';
+import { applyEntries, type Rule, type RuleEntry, type RuleTable, required, words } from './rules';
 
 export const ruleTables: readonly RuleTable[] = [
   metadataRules,
@@ -31,9 +31,7 @@ export const ruleTables: readonly RuleTable[] = [
   definitionRules,
 ];
 
-type Entry = readonly [path: string, rules: Rules];
-
-const byName = new Map<string, Entry[]>();
+const byName = new Map<string, RuleEntry[]>();
 for (const [names, rules] of ruleTables.flatMap(table => Object.entries(table))) {
   for (const name of words(names)) {
     byName.set(name, [...(byName.get(name) ?? []), ...Object.entries(rules)]);
@@ -52,10 +50,10 @@ export function checkedName(message: string): string | undefined {
   return byName.has(tableName(message)) && !formerVersions.test(message) ? tableName(message) : undefined;
 }
 
-const byType = new Map<MessageType, readonly Entry[]>();
+const byType = new Map<MessageType, readonly RuleEntry[]>();
 
 /** Returns the rules of a message and of those that are inline in it, for the fields that its version has. */
-function rulesOf(type: MessageType): readonly Entry[] {
+function rulesOf(type: MessageType): readonly RuleEntry[] {
   return getOrCreate(byType, type, () => {
     const known = fieldsByName(type);
     return [
@@ -65,14 +63,6 @@ function rulesOf(type: MessageType): readonly Entry[] {
       ...type.fields.flatMap(field => (field?.isInline && field.message ? rulesOf(field.message) : [])),
     ];
   });
-}
-
-function applyEntries(entries: readonly Entry[], object: Field): void {
-  for (const [path, rules] of entries) {
-    for (const field of object.all(path)) {
-      apply(rules, field);
-    }
-  }
 }
 
 /** Applies the rules of a kind that is stored as JSON, and so has no protobuf message. */

@@ -25,15 +25,19 @@ export function apply(rules: Rules, field: Field): void {
   }
 }
 
+export type RuleEntry = readonly [path: string, rules: Rules];
+
+export function applyEntries(entries: readonly RuleEntry[], parent: Field): void {
+  for (const [path, rules] of entries) {
+    for (const field of parent.all(path)) {
+      apply(rules, field);
+    }
+  }
+}
+
 export function fields(rules: FieldRules): Rule {
   const entries = Object.entries(rules);
-  return parent => {
-    for (const [path, each] of entries) {
-      for (const field of parent.all(path)) {
-        apply(each, field);
-      }
-    }
-  };
+  return parent => applyEntries(entries, parent);
 }
 
 /** Applies rules to the names of the entries of a map. */
