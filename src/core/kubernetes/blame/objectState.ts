@@ -2,6 +2,7 @@ import type { DecodedValue } from '../decodedValue';
 import { type FieldManager, fieldsEntries, writeOrigin } from '../diff/writeOrigin';
 import { isJsonObject, type JsonValue } from '../json';
 import { decodeContent } from '../layers/decodeContent';
+import { withoutMetadataField } from '../manifests/storedObject';
 import type { EtcdPrefixes } from '../registryPath';
 import { concealValue } from '../secrets/concealValue';
 
@@ -33,7 +34,7 @@ export function objectState(
   etcdPrefixes: EtcdPrefixes,
 ): ObjectState {
   const decoded = plaintext.length > maxDecoded ? undefined : decodeContent(key, plaintext, etcdPrefixes, maxDecoded);
-  const fields = decoded?.problem ? undefined : withoutManagedFields(decoded?.object);
+  const fields = decoded?.problem ? undefined : withoutMetadataField(decoded?.object, 'managedFields');
   let concealed: { readonly object: JsonValue | undefined } | undefined;
   const origin = writeOrigin({ after: decoded, isNew: false });
   return {
@@ -61,14 +62,6 @@ export function objectState(
       return concealed.object;
     },
   };
-}
-
-function withoutManagedFields(object: JsonValue | undefined): JsonValue | undefined {
-  if (!isJsonObject(object) || !isJsonObject(object.metadata)) {
-    return object;
-  }
-  const { managedFields: _, ...metadata } = object.metadata;
-  return { ...object, metadata };
 }
 
 /**

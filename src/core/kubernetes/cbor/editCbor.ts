@@ -92,15 +92,11 @@ const maxWhole = 2n ** 63n - 1n;
 export function checkCborNumbers(node: TextNode, problems: ProblemList): void {
   if (node.kind === 'map') {
     for (const { name, value } of node.entries) {
-      problems.path.push(name);
-      checkCborNumbers(value, problems);
-      problems.path.pop();
+      problems.within(name, () => checkCborNumbers(value, problems));
     }
   } else if (node.kind === 'list') {
     for (const [index, item] of node.items.entries()) {
-      problems.path.push(index);
-      checkCborNumbers(item, problems);
-      problems.path.pop();
+      problems.within(index, () => checkCborNumbers(item, problems));
     }
   } else if (!fits(node.value)) {
     problems.add('outOfRange', node);

@@ -70,16 +70,14 @@ export function checkPlace(
     ['namespace', 'namespaceMismatch'],
   ] as const) {
     const entry = entryOf(metadata?.value, name);
-    const value = textOf(entry);
+    const value = textOfEntry(entry);
     if (
       value !== undefined &&
       !(mayOmit && value === '') &&
       allowed.length > 0 &&
       allowed.every(place => (place[name] ?? '') !== value)
     ) {
-      problems.path.push('metadata');
-      problems.add(code, entry?.value ?? metadata?.range ?? beginning, { name });
-      problems.path.pop();
+      problems.within('metadata', () => problems.add(code, entry?.value ?? metadata?.range ?? beginning, { name }));
     }
   }
 }
@@ -97,20 +95,17 @@ export function checkIdentity(node: MapNode, stored: JsonObject, mustHaveUid: bo
   const metadata = entryOf(node, 'metadata');
   for (const name of identityFields) {
     const entry = entryOf(metadata?.value, name);
-    const text = textOf(entry);
+    const text = textOfEntry(entry);
     const isRemoved = text === '' && name === 'uid' && mustHaveUid;
     if (stored[name] && (isRemoved || (text && text !== stored[name]))) {
-      problems.path.push('metadata');
-      problems.add(isRemoved ? 'uidRemoved' : 'identityChanged', entry?.value ?? metadata?.range ?? beginning, {
-        name,
-      });
-      problems.path.pop();
+      const code = isRemoved ? 'uidRemoved' : 'identityChanged';
+      problems.within('metadata', () => problems.add(code, entry?.value ?? metadata?.range ?? beginning, { name }));
     }
   }
 }
 
 /** Returns an empty string for a missing entry, and undefined for a value that is not a string. */
-function textOf(entry: TextEntry | undefined): string | undefined {
+export function textOfEntry(entry: TextEntry | undefined): string | undefined {
   if (entry === undefined || isNull(entry.value)) {
     return '';
   }

@@ -141,6 +141,14 @@ export class ProblemList {
     }
   }
 
+  /** Reads a field or an element: the problems that are added in the meantime have its path. */
+  within<T>(part: string | number, read: () => T): T {
+    this.path.push(part);
+    const result = read();
+    this.path.pop();
+    return result;
+  }
+
   /** @throws {EditError} if any problem was added. */
   throwIfAny(): void {
     if (this.problems.length > 0) {

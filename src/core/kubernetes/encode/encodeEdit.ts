@@ -3,13 +3,13 @@ import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import type { DecodedValue, ValueFormat } from '../decodedValue';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
-import { groupOf } from '../manifests/storedObject';
+import { groupOf, withoutMetadataField } from '../manifests/storedObject';
 import { corruptions } from '../problem';
 import { describeStoredKey } from '../registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../registryPath';
 import { renderJson, renderYaml } from '../render/renderValue';
 import { findKind } from '../schema/schema';
-import { checkIdentity, checkPlace, placeOfKey, readTypeMeta } from './checkIdentity';
+import { checkIdentity, checkPlace, placeOfKey, readTypeMeta, textOfEntry } from './checkIdentity';
 import { ProblemList } from './editError';
 import { encodeMessage } from './encodeMessage';
 import { writeCompactJson } from './jsonText';
@@ -26,7 +26,7 @@ import {
   replaceMessage,
   storedMessage,
 } from './storedEnvelope';
-import { entryOf, isNull, type MapNode, type TextNode, valueOfNode } from './textNode';
+import { entryOf, type MapNode, type TextNode, valueOfNode } from './textNode';
 
 const editableFormats = new Set<ValueFormat>(['kubernetes-protobuf', 'json', 'yaml', 'cbor']);
 
@@ -264,10 +264,10 @@ export function encodeNew(
   }
   const { apiVersion, kind } = typeMeta;
   const type = storedMessage(apiVersion, kind);
-  const complete = (object: JsonObject) =>
-    place && creation
-      ? completeObject(withoutResourceVersion(object), type, place, creation)
-      : withoutResourceVersion(object);
+  const complete = (given: JsonObject) => {
+    const object = withoutMetadataField(given, 'resourceVersion');
+    return place && creation ? completeObject(object, type, place, creation) : object;
+  };
   if (type === undefined) {
     checkFields(node, typeMeta, undefined, problems);
     problems.throwIfAny();
@@ -284,24 +284,11 @@ export function encodeNew(
 /** Adds a problem if a Service requires an address and has none. Nothing but its creation by an API server would allocate one. */
 function checkClusterIp(node: MapNode, problems: ProblemList): void {
   const spec = entryOf(node, 'spec');
-  const [address, type] = ['clusterIP', 'type'].map(name => entryOf(spec?.value, name)?.value);
-  const isExternal = type?.kind === 'scalar' && type.value === 'ExternalName';
-  if (
-    !isExternal &&
-    (address === undefined || isNull(address) || (address.kind === 'scalar' && address.value === ''))
-  ) {
-    problems.path.push('spec');
-    problems.add('missingClusterIp', address ?? spec?.range ?? { start: 0, end: 0 }, { name: 'clusterIP' });
-    problems.path.pop();
+  const address = entryOf(spec?.value, 'clusterIP');
+  if (textOfEntry(entryOf(spec?.value, 'type')) !== 'ExternalName' && textOfEntry(address) === '') {
+    const place = address?.value ?? spec?.range ?? { start: 0, end: 0 };
+    problems.within('spec', () => problems.add('missingClusterIp', place, { name: 'clusterIP' }));
   }
-}
-
-function withoutResourceVersion(object: JsonObject): JsonObject {
-  if (!isJsonObject(object.metadata)) {
-    return object;
-  }
-  const { resourceVersion: _given, ...metadata } = object.metadata;
-  return { ...object, metadata };
 }
 
 /** Sorts the keys of all objects. The API server holds custom resources as maps, which Go writes in sorted order. */

@@ -49,9 +49,7 @@ class ObjectReader {
     for (const { name, range, value } of node.entries) {
       const field = fields.get(name);
       if (field !== undefined) {
-        this.problems.path.push(name);
-        this.field(field, value, childOf(before, name), object);
-        this.problems.path.pop();
+        this.problems.within(name, () => this.field(field, value, childOf(before, name), object));
       } else if (!otherNames.includes(name) && childOf(before, name) === undefined) {
         const suggestion = this.problems.hasRoom ? nearestName(name, [...fields.keys()]) : undefined;
         this.problems.add('unknownField', range, { name, ...(suggestion !== undefined && { suggestion }) });
@@ -88,12 +86,9 @@ class ObjectReader {
     if (node.kind !== 'list') {
       return this.wrong(node, 'list');
     }
-    const list = node.items.map((item, index) => {
-      this.problems.path.push(index);
-      const value = this.element(field, item, Array.isArray(before) ? before[index] : undefined);
-      this.problems.path.pop();
-      return value;
-    });
+    const list = node.items.map((item, index) =>
+      this.problems.within(index, () => this.element(field, item, childOf(before, index))),
+    );
     return list.length === 0 ? undefined : list;
   }
 
@@ -103,9 +98,7 @@ class ObjectReader {
     }
     const map: MutableObject = {};
     for (const { name, value } of node.entries) {
-      this.problems.path.push(name);
-      setProperty(map, name, this.element(field, value, childOf(before, name)));
-      this.problems.path.pop();
+      this.problems.within(name, () => setProperty(map, name, this.element(field, value, childOf(before, name))));
     }
     return node.entries.length === 0 ? undefined : map;
   }
@@ -195,9 +188,10 @@ class ObjectReader {
       case 'bytes':
         return isGoBase64(text) ? Buffer.from(text, 'base64').toString('base64') : this.refuse('badBase64', node);
       case 'Time':
-        return orElse(canonicalTime(text), () => this.refuse('badTime', node));
-      case 'MicroTime':
-        return orElse(canonicalMicroTime(text), () => this.refuse('badTime', node));
+      case 'MicroTime': {
+        const time = type === 'Time' ? canonicalTime(text) : canonicalMicroTime(text);
+        return time === undefined ? this.refuse('badTime', node) : time;
+      }
       default:
         return canonicalDuration(text) ?? this.refuse('badDuration', node);
     }
@@ -242,10 +236,6 @@ function takes(field: FieldType, node: TextNode): boolean {
   return field.message || field.shape === 'map'
     ? node.kind === 'map'
     : node.kind === 'scalar' && typeof node.value === 'boolean';
-}
-
-function orElse<T>(value: T | undefined, otherwise: () => undefined): T | undefined {
-  return value === undefined ? otherwise() : value;
 }
 
 const fieldsOf = new WeakMap<MessageType, ReadonlyMap<string, FieldType>>();

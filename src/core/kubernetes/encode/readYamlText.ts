@@ -107,9 +107,7 @@ class YamlReader {
         this.problems.add('duplicateKey', range, { name });
       }
       seen.add(name);
-      this.problems.path.push(name);
-      const read = this.node(value, { start: range.end, end: range.end }, depth);
-      this.problems.path.pop();
+      const read = this.problems.within(name, () => this.node(value, { start: range.end, end: range.end }, depth));
       return [{ name, range, value: read }];
     });
   }

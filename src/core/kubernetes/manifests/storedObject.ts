@@ -5,6 +5,18 @@ export function without(object: JsonObject, ...names: readonly string[]): JsonOb
   return fieldsThat(object, name => !names.includes(name));
 }
 
+/** Returns a copy without a field of its metadata; the value itself if it has no metadata. */
+export function withoutMetadataField<Value extends JsonValue | undefined>(
+  value: Value,
+  name: string,
+): Value | JsonObject {
+  if (!isJsonObject(value) || !isJsonObject(value.metadata)) {
+    return value;
+  }
+  const { [name]: _, ...metadata } = value.metadata;
+  return { ...(value as JsonObject), metadata };
+}
+
 /** Returns a copy with the fields whose name and value pass a test. */
 export function fieldsThat(object: JsonObject, passes: (name: string, value: JsonValue) => boolean): JsonObject {
   return Object.fromEntries(Object.entries(object).filter(([name, value]) => passes(name, value)));

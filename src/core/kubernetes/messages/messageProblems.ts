@@ -53,11 +53,6 @@ export function findMessageProblems(
       return false;
     }
   };
-  const within = (name: string | number, check: () => void) => {
-    problems.path.push(name);
-    check();
-    problems.path.pop();
-  };
 
   const checkMessage = (node: TextNode, type: DescMessage) => {
     const isTime = type.typeName === 'google.protobuf.Timestamp';
@@ -87,7 +82,7 @@ export function findMessageProblems(
         problems.add('excludedField', range, { name, declared: rival.name });
       } else if (!isNull(value)) {
         set.add(field);
-        within(name, () => checkField(value, field));
+        problems.within(name, () => checkField(value, field));
       }
     }
     for (const { name } of fields.filter(
@@ -100,11 +95,11 @@ export function findMessageProblems(
   const checkField = (node: TextNode, field: DescField) => {
     if (field.fieldKind === 'list' && node.kind === 'list') {
       for (const [index, item] of node.items.entries()) {
-        within(index, () => checkItem(item, field, value => [value]));
+        problems.within(index, () => checkItem(item, field, value => [value]));
       }
     } else if (field.fieldKind === 'map' && node.kind === 'map') {
       for (const { name, value: item } of node.entries) {
-        within(name, () => checkItem(item, field, value => ({ [name]: value })));
+        problems.within(name, () => checkItem(item, field, value => ({ [name]: value })));
       }
     } else if (field.fieldKind === 'list' || field.fieldKind === 'map') {
       problems.add('wrongType', node, { expected: field.fieldKind === 'list' ? 'list' : 'object' });

@@ -1,5 +1,6 @@
 import type { DecodedValue } from '../decodedValue';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { withoutMetadataField } from '../manifests/storedObject';
 import type { UnknownField } from '../protobuf/decodeMessage';
 import { readStructure } from '../protobuf/structure';
 import { sortedKeys, topLevelKeys } from './fieldOrder';
@@ -38,11 +39,7 @@ export function renderJson(decoded: DecodedValue, options: RenderOptions = {}): 
 }
 
 function shown(object: JsonValue, { hideManagedFields = false }: RenderOptions): JsonValue {
-  if (!hideManagedFields || !isJsonObject(object) || !isJsonObject(object.metadata)) {
-    return object;
-  }
-  const { managedFields: _hidden, ...metadata } = object.metadata;
-  return { ...object, metadata } satisfies JsonObject;
+  return hideManagedFields ? withoutMetadataField(object, 'managedFields') : object;
 }
 
 function problemNotes({ problem, object, atRest }: DecodedValue): string[] {
