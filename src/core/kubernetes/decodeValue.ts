@@ -2,9 +2,9 @@ import { startsWithBytes, textFromBytes } from '../base/bytes';
 import { isEncryptedAtRest, readAtRestNames } from './atRest/atRestNames';
 import { readCbor, selfDescribedCbor } from './cbor/cborReader';
 import type { DecodedValue } from './decodedValue';
-import { isJsonObject, type JsonObject, type JsonValue } from './json';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt } from './json';
 import { parseJson } from './parseJson';
-import { parseStoredYaml } from './parseStoredYaml';
+import { parseStoredYaml, typeMetaOf } from './parseStoredYaml';
 import { problemOf } from './problem';
 import { decodeMessage, decodeMetadata, type OmitsField } from './protobuf/decodeMessage';
 import { type Envelope, hasEnvelope, readEnvelope, readerOfMessage } from './protobuf/envelope';
@@ -182,8 +182,7 @@ function decodeMarked(value: Uint8Array, text: string): DecodedValue | undefined
 }
 
 function asObject(object: JsonValue): Partial<DecodedValue> {
-  const { apiVersion, kind } = isJsonObject(object) ? object : {};
-  return { object, ...(typeof apiVersion === 'string' && { apiVersion }), ...(typeof kind === 'string' && { kind }) };
+  return { object, ...typeMetaOf(objectAt(object)) };
 }
 
 function decodeBinary(value: Uint8Array): DecodedValue {

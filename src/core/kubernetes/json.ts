@@ -9,6 +9,15 @@ export function isJsonObject(value: JsonValue | undefined): value is JsonObject 
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
+/** Like `JSON.parse`, but returns undefined for invalid JSON. Large integers are rounded, unlike with `parseJson`. */
+export function tryParseJson(text: string): JsonValue | undefined {
+  try {
+    return JSON.parse(text) as JsonValue;
+  } catch {
+    return undefined;
+  }
+}
+
 /** The names of fields and the indexes of list elements, from the top of one value. */
 export type FieldPath = readonly (string | number)[];
 

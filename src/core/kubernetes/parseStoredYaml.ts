@@ -63,7 +63,7 @@ function readUsualScalar(source: string): ScalarNode['value'] | undefined {
   return /^(?:null|true|false|0|-?[1-9]\d{0,14})$/.test(source) ? JSON.parse(source) : undefined;
 }
 
-function typeMetaOf({ apiVersion, kind }: JsonObject): { readonly apiVersion?: string; readonly kind?: string } {
+export function typeMetaOf({ apiVersion, kind }: JsonObject): { readonly apiVersion?: string; readonly kind?: string } {
   return { ...(typeof apiVersion === 'string' && { apiVersion }), ...(typeof kind === 'string' && { kind }) };
 }
 

@@ -5,7 +5,7 @@
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../base/errors';
 import type { CallOptions } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
-import { type JsonValue, listAt, numberAt, textAt, timeAt } from '../json';
+import { listAt, numberAt, textAt, timeAt, tryParseJson } from '../json';
 import { kindOfResource, placesOf } from '../references/objectKinds';
 import { describeGroupedKey } from '../registryObjects';
 import type { EtcdPrefixes } from '../registryPath';
@@ -137,11 +137,9 @@ const actions = new Map<unknown, AuditEntry['action']>([
 ]);
 
 function entryOf(line: string): AuditEntry | undefined {
-  let event: JsonValue;
-  try {
-    // `oc adm node-logs` and container runtimes put a prefix before each line.
-    event = JSON.parse(line.slice(line.indexOf('{'))) as JsonValue;
-  } catch {
+  // `oc adm node-logs` and container runtimes put a prefix before each line.
+  const event = tryParseJson(line.slice(line.indexOf('{')));
+  if (event === undefined) {
     return undefined;
   }
   // The copy keeps no slice of the line alive.

@@ -3,8 +3,10 @@
  * and a list element is `k:<JSON of its keys>`, `v:<JSON of its value>` or `i:<index>`. `.` means the enclosing field itself. A member
  * without children is owned with all its content.
  */
+
+import { getOrCreate } from '../../base/collections';
 import { type FieldManager, type FieldsEntry, fieldsEntries, timeOf } from '../diff/writeOrigin';
-import { childOf, type FieldPath, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { childOf, type FieldPath, isJsonObject, type JsonObject, type JsonValue, tryParseJson } from '../json';
 
 export interface FieldOwner {
   readonly manager: FieldManager;
@@ -24,8 +26,7 @@ export function fieldOwners(object: JsonValue | undefined, path: FieldPath): rea
   if (!isJsonObject(object) || path.length === 0) {
     return [];
   }
-  const entries = knownEntries.get(object) ?? fieldsEntries(object);
-  knownEntries.set(object, entries);
+  const entries = getOrCreate(knownEntries, object, () => fieldsEntries(object));
   const owners = (found: readonly { readonly entry: FieldsEntry }[], isLikely: boolean) =>
     found.map(({ entry }) => ({ manager: entry.manager, time: timeOf(entry), isLikely }));
   let found = entries.map(entry => ({ entry, fields: entry.fields }));
@@ -51,9 +52,7 @@ export function fieldOwners(object: JsonValue | undefined, path: FieldPath): rea
 const sizes = new WeakMap<JsonObject, number>();
 
 function sizeOf(fields: JsonObject): number {
-  const size = sizes.get(fields) ?? Object.keys(fields).length;
-  sizes.set(fields, size);
-  return size;
+  return getOrCreate(sizes, fields, () => Object.keys(fields).length);
 }
 
 /** The members of FieldsV1 for the elements of a list, by {@link idOf}. */
@@ -68,8 +67,7 @@ const maxKeys = 16;
 const knownElements = new WeakMap<JsonObject, Elements>();
 
 function elementOf(fields: JsonObject, element: JsonValue | undefined, index: number): JsonValue | undefined {
-  const elements = knownElements.get(fields) ?? readElements(fields);
-  knownElements.set(fields, elements);
+  const elements = getOrCreate(knownElements, fields, () => readElements(fields));
   const ids = isJsonObject(element) ? elements.keys.map(names => idOf(element, names)) : [scalarId(element)];
   return ids.map(id => elements.members.get(id)).find(Boolean) ?? childOf(fields, `i:${index}`);
 }
@@ -78,7 +76,8 @@ function readElements(fields: JsonObject): Elements {
   const keys = new Map<string, readonly string[]>();
   const members = new Map<string, JsonValue>();
   for (const [name, member] of Object.entries(fields)) {
-    const given = /^[kv]:/.test(name) ? parsed(name.slice(2)) : undefined;
+    // An API server writes only valid JSON here, so any other member is ignored.
+    const given = /^[kv]:/.test(name) ? tryParseJson(name.slice(2)) : undefined;
     if (isJsonObject(given)) {
       const names = Object.keys(given).sort().slice(0, maxKeys);
       if (keys.size < maxKeySets) {
@@ -98,13 +97,4 @@ function idOf(element: JsonObject, names: readonly string[]): string {
 
 function scalarId(value: JsonValue | undefined): string {
   return typeof value === 'string' ? `"${value}` : typeof value === 'object' ? '' : String(value);
-}
-
-function parsed(text: string): JsonValue | undefined {
-  try {
-    return JSON.parse(text) as JsonValue;
-  } catch {
-    // An API server writes only valid JSON here, so the member is ignored.
-    return undefined;
-  }
 }

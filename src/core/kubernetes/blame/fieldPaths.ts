@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../base/collections';
 import { identityOf, matchElements } from '../encode/matchElements';
 import { childOf, type FieldPath, isJsonObject, type JsonValue } from '../json';
 
@@ -49,18 +50,13 @@ const maxMatched = 400;
 const knownMatches = new WeakMap<List, WeakMap<List, readonly (number | undefined)[]>>();
 
 function matchesOf(other: List, list: List): readonly (number | undefined)[] {
-  const known = knownMatches.get(list) ?? new WeakMap<List, readonly (number | undefined)[]>();
-  knownMatches.set(list, known);
-  if (!known.has(other)) {
+  const known = getOrCreate(knownMatches, list, () => new WeakMap());
+  return getOrCreate(known, other, () => {
     const matches = Math.max(other.length, list.length) > maxMatched ? [...list.keys()] : matchElements(other, list);
     // An element that has replaced one with a different name does not inherit its history.
     const nameOf = (element: JsonValue | undefined) => identityOf(element ?? null)?.value;
-    known.set(
-      other,
-      matches.map((match, index) =>
-        match !== undefined && nameOf(other[match]) === nameOf(list[index]) ? match : undefined,
-      ),
+    return matches.map((match, index) =>
+      match !== undefined && nameOf(other[match]) === nameOf(list[index]) ? match : undefined,
     );
-  }
-  return known.get(other) ?? [];
+  });
 }

@@ -11,6 +11,7 @@ import {
   listAt,
   objectAt,
   setProperty,
+  tryParseJson,
 } from '../json';
 
 const ownManager = 'etcdscope';
@@ -150,11 +151,7 @@ function membersOf(
 }
 
 function keysIn(member: string): readonly string[] {
-  try {
-    return Object.keys(objectAt(JSON.parse(member.slice(2)) as JsonValue)).sort();
-  } catch {
-    return [];
-  }
+  return Object.keys(objectAt(tryParseJson(member.slice(2)))).sort();
 }
 
 /** Returns the union of two sets of fields. */

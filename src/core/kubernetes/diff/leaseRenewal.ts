@@ -1,4 +1,5 @@
 import { equalBytes } from '../../base/bytes';
+import { readSpans } from '../encode/byteWriter';
 import { ProblemError } from '../problem';
 import { hasEnvelope, readEnvelope } from '../protobuf/envelope';
 import { WireReader, wireType } from '../protobuf/wireReader';
@@ -63,15 +64,7 @@ function lastingFields(value: Uint8Array, start: number, end: number, ignored: I
 }
 
 function fieldsExcept(value: Uint8Array, start: number, end: number, ignored: readonly number[]): Uint8Array[] {
-  const parts: Uint8Array[] = [];
-  const reader = new WireReader(value, start, end);
-  while (reader.hasMore) {
-    const from = reader.position;
-    const tag = reader.tag();
-    reader.skip(tag);
-    if (!ignored.includes(tag >>> 3)) {
-      parts.push(value.subarray(from, reader.position));
-    }
-  }
-  return parts;
+  return readSpans(value, start, end)
+    .filter(({ number }) => !ignored.includes(number))
+    .map(span => value.subarray(span.start, span.end));
 }

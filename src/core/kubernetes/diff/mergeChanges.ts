@@ -1,5 +1,5 @@
 import { identityOf } from '../encode/matchElements';
-import { equalJson, isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
+import { childOf, equalJson, isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
 import { type ChangePath, pathText } from '../secrets/shownValue';
 import { compareObjects, nameOfElement } from './fieldChanges';
 
@@ -56,9 +56,7 @@ function mergeMembers(
 ): JsonObject {
   const merged: Record<string, JsonValue> = {};
   for (const name of new Set([...Object.keys(theirs), ...Object.keys(mine)])) {
-    const [old, own, other] = [before, mine, theirs].map(object =>
-      Object.hasOwn(object, name) ? object[name] : undefined,
-    );
+    const [old, own, other] = [before, mine, theirs].map(object => childOf(object, name));
     const value = merge(conflicts, [...path, name], old, own, other);
     if (value !== undefined) {
       setProperty(merged, name, value);

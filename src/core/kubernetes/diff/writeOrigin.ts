@@ -17,7 +17,17 @@
  * from history has the entries of earlier writes.
  */
 import type { DecodedValue } from '../decodedValue';
-import { isJsonObject, type JsonObject, type JsonValue, textAt, timeAt } from '../json';
+import {
+  childOf,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  listAt,
+  objectAt,
+  textAt,
+  timeAt,
+  tryParseJson,
+} from '../json';
 import { type ChangePath, type PathPart, pathText, shownValue, wholeObject } from '../secrets/shownValue';
 import { compareObjects } from './fieldChanges';
 
@@ -96,8 +106,7 @@ function newest(entries: readonly FieldsEntry[]): FieldsEntry | undefined {
 }
 
 export function timeOf(entry: FieldsEntry | undefined): number | undefined {
-  const time = Date.parse(entry?.time ?? '');
-  return Number.isFinite(time) ? time : undefined;
+  return timeAt(entry?.time);
 }
 
 interface LastManager {
@@ -152,9 +161,8 @@ const gatherers = new Set(['ancient-changes', 'before-first-apply']);
 
 /** Returns the entries of an object that name an actual manager. */
 export function fieldsEntries({ metadata }: JsonObject): readonly FieldsEntry[] {
-  const { managedFields } = isJsonObject(metadata) ? metadata : {};
-  const list: readonly JsonValue[] = Array.isArray(managedFields) ? managedFields.slice(0, maxEntries) : [];
-  return list
+  return listAt(metadata, 'managedFields')
+    .slice(0, maxEntries)
     .filter(isJsonObject)
     .map(entryOf)
     .filter(({ manager }) => manager.name !== '' && !gatherers.has(manager.name));
@@ -168,7 +176,7 @@ function entryOf({ manager, operation, apiVersion, subresource, time, fieldsV1 }
     time: textAt(time) ?? '',
     // The entry of an apply stays the same across API versions.
     identity: [name, textAt(operation), part, operation === 'Apply' ? '' : textAt(apiVersion)].join('\n'),
-    fields: fieldsV1 !== undefined && isJsonObject(fieldsV1) ? fieldsV1 : {},
+    fields: objectAt(fieldsV1),
   };
 }
 
@@ -191,7 +199,7 @@ function ownsField({ fields }: FieldsEntry, path: ChangePath): boolean {
  */
 function memberOf(fields: JsonObject, part: PathPart): JsonValue | undefined {
   if (typeof part === 'string') {
-    return Object.hasOwn(fields, `f:${part}`) ? fields[`f:${part}`] : undefined;
+    return childOf(fields, `f:${part}`);
   }
   const name =
     typeof part === 'object' ? Object.keys(fields).find(member => isElement(member, part.element)) : undefined;
@@ -199,15 +207,6 @@ function memberOf(fields: JsonObject, part: PathPart): JsonValue | undefined {
 }
 
 function isElement(member: string, element: string): boolean {
-  return member.startsWith('k:') && elementKeys(member.slice(2)).some(value => shownValue(String(value)) === element);
-}
-
-function elementKeys(text: string): readonly JsonValue[] {
-  try {
-    const keys = JSON.parse(text) as JsonValue;
-    return isJsonObject(keys) ? Object.values(keys) : [];
-  } catch {
-    // This was not written by an API server.
-    return [];
-  }
+  const keys = member.startsWith('k:') ? objectAt(tryParseJson(member.slice(2))) : {};
+  return Object.values(keys).some(value => shownValue(String(value)) === element);
 }

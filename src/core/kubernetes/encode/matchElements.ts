@@ -1,3 +1,4 @@
+import { groupBy } from '../../base/collections';
 import { equalJson, isJsonObject, type JsonValue } from '../json';
 
 /**
@@ -41,7 +42,7 @@ export function matchElements(before: readonly JsonValue[], after: readonly Json
   }
   const left = range(first, before.length - last);
   const wanted = range(first, after.length - last);
-  pair(left, wanted, matches, (value: JsonValue) => sortedText(value), before, after);
+  pair(left, wanted, matches, sortedText, before, after);
   pair(left, wanted, matches, identityText, before, after);
   pairNeighbours(before.length, matches);
   return matches;
@@ -74,18 +75,8 @@ function pair(
   after: readonly JsonValue[],
 ): void {
   const used = new Set(matches);
-  const byName = new Map<string, number[]>();
-  for (const index of left) {
-    const name = used.has(index) ? undefined : nameOf(before[index] as JsonValue);
-    if (name !== undefined) {
-      const queue = byName.get(name);
-      if (queue) {
-        queue.push(index);
-      } else {
-        byName.set(name, [index]);
-      }
-    }
-  }
+  const free = left.filter(index => !used.has(index));
+  const byName = groupBy(free, index => nameOf(before[index] as JsonValue));
   for (const queue of byName.values()) {
     queue.reverse();
   }

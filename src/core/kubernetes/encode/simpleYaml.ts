@@ -2,6 +2,8 @@
  * Reads the YAML that programs write: block collections, without comments, anchors, tags or empty lines. The package `yaml` takes many times
  * as long, and reads everything else.
  */
+
+import { textAt, tryParseJson } from '../json';
 import type { ScalarNode, TextEntry, TextNode } from './textNode';
 
 /** Returns the value of a scalar without quotes; undefined to leave the text to the package. */
@@ -142,10 +144,6 @@ function unquoted(source: string): string | undefined {
       ? parts.join("'")
       : undefined;
   }
-  try {
-    // YAML has all escapes of JSON, and some more.
-    return JSON.parse(source);
-  } catch {
-    return undefined;
-  }
+  // YAML has all escapes of JSON, and some more.
+  return textAt(tryParseJson(source));
 }

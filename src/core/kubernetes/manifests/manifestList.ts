@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import type { DecodedValue } from '../decodedValue';
 import { objectAt, textAt } from '../json';
@@ -86,12 +87,7 @@ export class ManifestList {
       throw new EtcdscopeError('message.tooLarge', { limit: maxCharacters });
     }
     const place = isHelmConfigMap(value.object) ? placeOfSecrets : placeOfKind(manifest.apiVersion, manifest.kind);
-    const documents = this.documents.get(place);
-    if (documents) {
-      documents.push(document);
-    } else {
-      this.documents.set(place, [document]);
-    }
+    getOrCreate(this.documents, place, () => []).push(document);
     const { name, namespace } = objectAt(manifest.object, 'metadata');
     if (manifest.kind === 'Namespace' && typeof name === 'string') {
       this.defined.add(name);

@@ -7,6 +7,8 @@
  * Objects that have a `kind` or `resource` next to their `name` need no row.
  */
 
+import { groupBy } from '../../base/collections';
+
 export interface FieldRule {
   readonly field: string;
   /** The kind of object that the field refers to. */
@@ -94,9 +96,5 @@ export const objectFields = rulesByField([
 ]);
 
 function rulesByField(rules: readonly FieldRule[]): ReadonlyMap<string, readonly FieldRule[]> {
-  const byField = new Map<string, FieldRule[]>();
-  for (const rule of rules) {
-    byField.set(rule.field, [...(byField.get(rule.field) ?? []), rule]);
-  }
-  return byField;
+  return groupBy(rules, ({ field }) => field);
 }

@@ -1,5 +1,6 @@
 /** The formats of strings in Kubernetes' API. Source: k8s.io/apimachinery, pkg/util/validation, and the RFCs that it names. */
 import { isIP, isIPv4, isIPv6 } from 'node:net';
+import { tryParseJson } from '../json';
 
 const label = /^[a-z0-9](?:[-a-z0-9]*[a-z0-9])?$/;
 const namePart = /^[A-Za-z0-9](?:[-\w.]*[A-Za-z0-9])?$/;
@@ -101,13 +102,7 @@ export const formats = {
   dateTime: text =>
     isDate(text.slice(0, 10)) && /^t(?:[01]\d|2[0-3])(?::[0-5]\d){2}(?:.\d+)?(?:z|[+-]\d\d:\d\d)/i.test(text.slice(10)),
   base64: text => text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text),
-  json: text => {
-    try {
-      return JSON.parse(text) !== undefined;
-    } catch {
-      return false;
-    }
-  },
+  json: text => tryParseJson(text) !== undefined,
 } satisfies Record<string, (text: string) => boolean>;
 
 export type FormatName = keyof typeof formats;
