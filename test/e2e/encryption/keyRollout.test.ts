@@ -3,10 +3,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import {
-  createEncryptionConfiguration,
-  keyNamesOf,
-} from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
+import { allKeyNames } from '../../../src/core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { rolloutStage } from '../../../src/core/encryption/rollout/rolloutStage';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
@@ -164,8 +162,7 @@ describe('rotating an encryption key', () => {
 
   /** The name of the key that a file has in addition to the old one. */
   const newKeyOf = async (path: string) => {
-    const { entries } = parseEncryptionConfiguration(await readFile(path, 'utf8'));
-    const names = entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf));
+    const names = allKeyNames(parseEncryptionConfiguration(await readFile(path, 'utf8')));
     return names.find(name => name !== 'old') ?? '';
   };
   const stageOf = async (path: string) =>

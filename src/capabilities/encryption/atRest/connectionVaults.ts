@@ -5,6 +5,7 @@ import { withFirstKey } from '../../../core/encryption/configuration/createEncry
 import {
   type EncryptionConfiguration,
   type GroupResource,
+  hasKey,
   providersOf,
 } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
@@ -203,10 +204,7 @@ function resourceToSeal(
   if (!stored || !replaces) {
     return own;
   }
-  const isRead = providersOf(configuration, stored)?.providers.some(provider => {
-    const names =
-      'keys' in provider ? provider.keys.map(({ name }) => name) : 'name' in provider ? [provider.name] : [];
-    return provider.kind === replaces.provider && names.includes(replaces.keyName);
-  });
+  const { providers = [] } = providersOf(configuration, stored) ?? {};
+  const isRead = providers.some(provider => provider.kind === replaces.provider && hasKey(provider, replaces.keyName));
   return isRead ? stored : undefined;
 }

@@ -99,7 +99,7 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   const keyIds = configuration && kmsKeyId && (await currentKeyIds(configuration, kmsKeyId, signal));
   const settings: TallySettings = {
     verify: options.verify ?? 'sample',
-    keyNames: configuration ? allKeyNames(configuration) : [],
+    keyNames: configuration ? allKeyNames(configuration).map(bytesFromText) : [],
     ...(configuration && { configuration }),
     ...(keyIds && { keyIds }),
   };

@@ -2,10 +2,12 @@ import { randomBytes } from 'node:crypto';
 import { EtcdscopeError } from '../../base/errors';
 import { type LocalProviderKind, localProviderKinds, localProviders } from '../localProviders';
 import {
+  allKeyNames,
   type ConfigurationEntry,
   type EncryptionConfiguration,
   EncryptionKey,
   type EncryptionProvider,
+  hasKey,
   isLocalProvider,
   type KmsProvider,
   kmsDefaults,
@@ -62,7 +64,7 @@ export function createEncryptionConfiguration(options: CreateConfigurationOption
   const plugin = typeof provider === 'string' ? undefined : provider.name;
   const keyName =
     plugin ?? options.keyName ?? `key-${new Date().toISOString().slice(0, 10)}-${randomBytes(3).toString('hex')}`;
-  const used = previous?.entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf)) ?? [];
+  const used = previous ? allKeyNames(previous) : [];
   if (!soundName.test(keyName) || used.includes(keyName)) {
     throw new EtcdscopeError('encryption.badKeyName', { reason: used.includes(keyName) ? 'inUse' : 'notSound' });
   }
@@ -118,15 +120,6 @@ function newProvider(kind: LocalProviderKind | KmsPlugin, keyName: string): Loca
   }
   const length = localProviders[kind].keyLengths.at(-1) as number;
   return { kind, keys: [new EncryptionKey(keyName, randomBytes(length))] };
-}
-
-/** Returns the names of the keys of a provider, for KMS that of the plugin. */
-export function keyNamesOf(provider: EncryptionProvider): readonly string[] {
-  return isLocalProvider(provider)
-    ? provider.keys.map(({ name }) => name)
-    : provider.kind === 'kms'
-      ? [provider.name]
-      : [];
 }
 
 /**
@@ -203,13 +196,6 @@ export function withFirstKey(
         : { ...entry, providers: [keyFirst(chosen, keyName), ...entry.providers.filter(each => each !== chosen)] };
     }),
   };
-}
-
-/** Returns true if a provider has a key of this name, or is the plugin of this name. */
-export function hasKey(provider: EncryptionProvider, keyName: string): boolean {
-  return isLocalProvider(provider)
-    ? provider.keys.some(({ name }) => name === keyName)
-    : provider.kind === 'kms' && provider.name === keyName;
 }
 
 function keyFirst(provider: EncryptionProvider, keyName: string): EncryptionProvider {

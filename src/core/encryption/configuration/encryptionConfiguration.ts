@@ -1,6 +1,6 @@
 /** The contents of an EncryptionConfiguration (k8s.io/apiserver, pkg/apis/apiserver/v1/types_encryption.go). */
 import { createHash } from 'node:crypto';
-import { bytesFromText, textFromBytes } from '../../base/bytes';
+import { textFromBytes } from '../../base/bytes';
 import { describeGroupedKey, internalRecords } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import type { LocalProviderKind } from '../localProviders';
@@ -121,17 +121,22 @@ export function describeAnyKey(key: Uint8Array, registries?: EtcdPrefixes): Reso
       );
 }
 
-/** Returns the names of all keys and plugins. They prove where the name in a value ends. */
-export function allKeyNames({ entries }: EncryptionConfiguration): readonly Uint8Array[] {
-  const names = entries.flatMap(({ providers }) =>
-    providers.flatMap(provider => {
-      if (isLocalProvider(provider)) {
-        return provider.keys.map(({ name }) => name);
-      }
-      return provider.kind === 'kms' ? [provider.name] : [];
-    }),
-  );
-  return [...new Set(names)].map(bytesFromText);
+/** Returns the names of the keys of a provider, for KMS that of the plugin. */
+export function keyNamesOf(provider: EncryptionProvider): readonly string[] {
+  if (isLocalProvider(provider)) {
+    return provider.keys.map(({ name }) => name);
+  }
+  return provider.kind === 'kms' ? [provider.name] : [];
+}
+
+/** Returns true if a provider has a key of this name, or is the plugin of this name. */
+export function hasKey(provider: EncryptionProvider, keyName: string): boolean {
+  return keyNamesOf(provider).includes(keyName);
+}
+
+/** Returns the names of all keys and plugins, each once. They prove where the name in a value ends. */
+export function allKeyNames({ entries }: EncryptionConfiguration): readonly string[] {
+  return [...new Set(entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf)))];
 }
 
 /** The providers of one resource, and the entries of the configuration that define them. */

@@ -1,4 +1,4 @@
-import { latin1FromBytes } from '../../base/bytes';
+import { bytesFromText, latin1FromBytes } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import type { WatchEvent } from '../../etcd/watch/watchUpdate';
 import { isReadableAtRest, looksStored } from '../../kubernetes/atRest/atRestLabel';
@@ -93,7 +93,7 @@ export class KeyUseTally {
   replacedAt = 0n;
 
   constructor(private readonly options: TallyOptions) {
-    this.keyNames = allKeyNames(options.configuration);
+    this.keyNames = allKeyNames(options.configuration).map(bytesFromText);
   }
 
   /** The first keys, in their order, of objects that have to be written again. */

@@ -1,8 +1,9 @@
-import { configurationText, hasKey, withFirstKey } from '../configuration/createEncryptionConfiguration';
+import { configurationText, withFirstKey } from '../configuration/createEncryptionConfiguration';
 import {
   type ConfigurationEntry,
   type EncryptionConfiguration,
   type EncryptionProvider,
+  hasKey,
   isLocalProvider,
 } from '../configuration/encryptionConfiguration';
 
@@ -18,11 +19,9 @@ export type RolloutStage = 'read' | 'write' | 'only';
  * two with the same name, but everywhere the same socket.
  */
 export function namesOfKey({ entries }: EncryptionConfiguration, keyName: string): readonly string[] {
-  const plugins = entries.flatMap(({ providers }) => providers.filter(({ kind }) => kind === 'kms'));
-  const named = plugins.find(provider => provider.kind === 'kms' && provider.name === keyName);
-  const same = plugins.flatMap(provider =>
-    provider.kind === 'kms' && named?.kind === 'kms' && provider.endpoint === named.endpoint ? [provider.name] : [],
-  );
+  const plugins = entries.flatMap(({ providers }) => providers.filter(provider => provider.kind === 'kms'));
+  const named = plugins.find(({ name }) => name === keyName);
+  const same = plugins.filter(({ endpoint }) => endpoint === named?.endpoint).map(({ name }) => name);
   return [...new Set([keyName, ...same])];
 }
 

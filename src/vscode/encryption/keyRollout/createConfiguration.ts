@@ -8,9 +8,8 @@ import {
   type CreatedConfiguration,
   createEncryptionConfiguration,
   type KmsPlugin,
-  keyNamesOf,
 } from '../../../core/encryption/configuration/createEncryptionConfiguration';
-import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
+import { allKeyNames, type EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
 import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';
@@ -210,8 +209,8 @@ async function secondDraft(): Promise<Draft | undefined> {
     return undefined;
   }
   const previous = await readConfiguration(answer.file);
-  const names = previous.entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf));
-  const choices = [...new Set(names)].filter(name => rolloutStage(previous, name) === 'read').map(label => ({ label }));
+  const names = allKeyNames(previous).filter(name => rolloutStage(previous, name) === 'read');
+  const choices = names.map(label => ({ label }));
   if (choices.length === 0) {
     void showInformationMessage(l10n.t('The file has no key that could encrypt in place of the current one.'));
     return undefined;

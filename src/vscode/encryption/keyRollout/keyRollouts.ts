@@ -11,7 +11,7 @@ import {
 } from '../../../capabilities/encryption';
 import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { DisposableOwner } from '../../../core/base/disposable';
-import { keyNamesOf } from '../../../core/encryption/configuration/createEncryptionConfiguration';
+import { allKeyNames } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { commands } from '../../../manifest/commands';
 import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
@@ -296,8 +296,7 @@ async function askForRollout(memory: RolloutMemory): Promise<Rollout | undefined
     return { path: answer.file, keyName: known };
   }
   const configuration = await readConfiguration(answer.file);
-  const names = configuration.entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf));
-  const choices = [...new Set(names)].map(label => ({
+  const choices = allKeyNames(configuration).map(label => ({
     label,
     description: rolloutStage(configuration, label) === 'read' ? l10n.t('only decrypts') : l10n.t('encrypts'),
   }));

@@ -1,11 +1,7 @@
 import type { RolloutFile } from '../../../capabilities/encryption';
 import { readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { hasKey, keyNamesOf } from '../../../core/encryption/configuration/createEncryptionConfiguration';
-import type {
-  EncryptionConfiguration,
-  EncryptionProvider,
-} from '../../../core/encryption/configuration/encryptionConfiguration';
+import { type EncryptionConfiguration, type EncryptionProvider, hasKey, keyNamesOf } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { namesOfKey, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import type { Rollout } from './rolloutMemory';
 
