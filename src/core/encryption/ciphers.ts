@@ -59,7 +59,7 @@ export function openAesGcm(secret: Uint8Array, body: Uint8Array, etcdKey: Uint8A
   const plaintext = cipher.update(body.subarray(gcmNonceLength, tagStart));
   try {
     cipher.final();
-    return { plaintext: viewOf(plaintext, plaintext.length), authenticated: true };
+    return { plaintext: viewOf(plaintext), authenticated: true };
   } catch {
     return { failure: 'badTag' };
   }
@@ -107,9 +107,9 @@ function cbcName(secret: Uint8Array): string {
   return cbcNames[secret.length as keyof typeof cbcNames];
 }
 
-/** Returns a Uint8Array of the same memory instead of a Buffer, whose `slice` does not copy. */
-function viewOf(buffer: Buffer, length: number): Uint8Array {
-  return new Uint8Array(buffer.buffer, buffer.byteOffset, length);
+/** Returns a Uint8Array of the same memory instead of a Buffer, whose `slice` does not copy, and which the library does not accept. */
+function viewOf(bytes: Uint8Array, length = bytes.length): Uint8Array {
+  return new Uint8Array(bytes.buffer, bytes.byteOffset, length);
 }
 
 /** Decrypts a nonce and a box: XSalsa20-Poly1305 with the tag first, as in NaCl (golang.org/x/crypto/nacl/secretbox). */
@@ -117,9 +117,9 @@ export function openSecretbox(secret: Uint8Array, body: Uint8Array): OpenResult 
   if (body.length < secretboxNonceLength + secretboxTagLength) {
     return { failure: 'badLength' };
   }
-  const cipher = xsalsa20poly1305(secret, plain(body.subarray(0, secretboxNonceLength)));
+  const cipher = xsalsa20poly1305(secret, viewOf(body.subarray(0, secretboxNonceLength)));
   try {
-    return { plaintext: cipher.decrypt(plain(body.subarray(secretboxNonceLength))), authenticated: true };
+    return { plaintext: cipher.decrypt(viewOf(body.subarray(secretboxNonceLength))), authenticated: true };
   } catch {
     // The lengths of key, nonce and box are valid, so only the tag can be wrong.
     return { failure: 'badTag' };
@@ -128,12 +128,7 @@ export function openSecretbox(secret: Uint8Array, body: Uint8Array): OpenResult 
 
 export function sealSecretbox(secret: Uint8Array, plaintext: Uint8Array): Uint8Array {
   const nonce = new Uint8Array(randomBytes(secretboxNonceLength));
-  return concatBytes(nonce, xsalsa20poly1305(secret, nonce).encrypt(plain(plaintext)));
-}
-
-/** Returns a Uint8Array of the same memory, because the library does not accept subclasses. */
-function plain(bytes: Uint8Array): Uint8Array {
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+  return concatBytes(nonce, xsalsa20poly1305(secret, nonce).encrypt(viewOf(plaintext)));
 }
 
 /** The result of an attempt to decrypt. A failure contains no bytes: unauthenticated data is never returned. */

@@ -10,8 +10,8 @@ import {
 } from './configuration/encryptionConfiguration';
 import type { EnvelopeProblem } from './envelope/atRestEnvelope';
 import { isKnownFormat, parseAtRest } from './envelope/parseAtRest';
-import { type Candidate, candidatesFor, keysOfResource, type LocalCandidate, type ResourceKeys } from './keyCandidates';
-import { type KmsDecrypt, openKms } from './kmsDecrypt';
+import { type Candidate, candidateId, candidatesFor, keysOfResource, type LocalCandidate, type ResourceKeys } from './keyCandidates';
+import { factsOfPlugin, type KmsDecrypt, openKms } from './kmsDecrypt';
 import { localProviders } from './localProviders';
 
 export interface DecryptOptions {
@@ -61,7 +61,7 @@ export async function decryptAtRest(
   options: DecryptOptions = {},
 ): Promise<DecryptedValue> {
   throwIfAborted(options.signal);
-  const own = keysOfResource(configuration, options.resource ?? resourceOfKey(key) ?? noResource);
+  const own = keysOfResource(configuration, options.resource ?? resourceOfKey(key));
   if (!isEncryptedAtRest(value)) {
     return plainValue(value, own);
   }
@@ -92,12 +92,18 @@ export async function decryptAtRest(
   };
 }
 
-/** Decrypts with a key from the configuration, never through a plugin. */
-export function openLocally({ kind, key }: LocalCandidate, etcdKey: Uint8Array, body: Uint8Array): OpenResult {
-  return localProviders[kind].open(key.secret(), body, etcdKey);
+/** Returns the plaintext of a value if a key from the configuration is proven to decrypt it. */
+export function provenPlaintext(candidate: LocalCandidate, key: Uint8Array, value: Uint8Array): Uint8Array | undefined {
+  const result = openLocally(candidate, key, value);
+  // About one in 256 wrong keys for AES-CBC yields valid padding, but the result is not a valid object.
+  const isProven = 'plaintext' in result && (result.authenticated || looksStored(result.plaintext));
+  return isProven ? result.plaintext : undefined;
 }
 
-const noResource: GroupResource = { resource: '', group: '' };
+/** Decrypts with a key from the configuration, never through a plugin. */
+function openLocally({ kind, key, prefix }: LocalCandidate, etcdKey: Uint8Array, value: Uint8Array): OpenResult {
+  return localProviders[kind].open(key.secret(), value.subarray(prefix.length), etcdKey);
+}
 
 function plainValue(value: Uint8Array, { writesPlain }: ResourceKeys): DecryptedValue {
   return {
@@ -118,10 +124,6 @@ function otherCandidates(configuration: EncryptionConfiguration, own: ResourceKe
   );
   const secrets = new Set(own.candidates.map(candidateId));
   return all.filter(candidate => !secrets.has(candidateId(candidate)));
-}
-
-function candidateId(candidate: Candidate): unknown {
-  return candidate.kind === 'kms' ? candidate.provider : candidate.key;
 }
 
 interface Opened {
@@ -160,16 +162,14 @@ function open(
   value: Uint8Array,
   { kmsDecrypt, signal }: DecryptOptions,
 ): OpenResult | Promise<OpenResult> {
-  const start = candidate.prefix.length;
   if (candidate.kind !== 'kms') {
-    return openLocally(candidate, etcdKey, value.subarray(start));
+    return openLocally(candidate, etcdKey, value);
   }
-  const { provider } = candidate;
+  const { provider, prefix } = candidate;
   if (!kmsDecrypt) {
-    const { version, name: keyName, endpoint: socket } = provider;
-    throw new EtcdscopeError('encryption.kmsRequired', { provider: 'kms', version, keyName, socket });
+    throw new EtcdscopeError('encryption.kmsRequired', factsOfPlugin(provider));
   }
-  return openKms({ provider, value, start, etcdKey }, kmsDecrypt, signal);
+  return openKms({ provider, value, start: prefix.length, etcdKey }, kmsDecrypt, signal);
 }
 
 function notDecrypted(value: Uint8Array, names: AtRestNames, failure: OpenFailure, tried: number): EtcdscopeError {

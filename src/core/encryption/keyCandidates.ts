@@ -47,8 +47,11 @@ export interface ResourceKeys {
 const maxKept = 256;
 const kept = new WeakMap<EncryptionConfiguration, Map<string, ResourceKeys>>();
 
+/** For a key that belongs to no API server. */
+const noResource: GroupResource = { resource: '', group: '' };
+
 /** Returns the keys of a resource. A resource that the configuration does not cover is read and written as plaintext. */
-export function keysOfResource(configuration: EncryptionConfiguration, resource: GroupResource): ResourceKeys {
+export function keysOfResource(configuration: EncryptionConfiguration, resource = noResource): ResourceKeys {
   const name = groupResourceText(resource);
   const known = kept.get(configuration) ?? new Map<string, ResourceKeys>();
   kept.set(configuration, known);
@@ -89,6 +92,11 @@ function findKeys(configuration: EncryptionConfiguration, resource: GroupResourc
 /** Returns the candidates whose prefix the value has: several if two providers, or two keys, have the same name. */
 export function candidatesFor(candidates: readonly Candidate[], value: Uint8Array): readonly Candidate[] {
   return candidates.filter(({ prefix }) => hasAt(value, 0, value.length, prefix));
+}
+
+/** Returns the key or plugin of a candidate, which is the same object for all resources of its entry. */
+export function candidateId(candidate: Candidate): unknown {
+  return candidate.kind === 'kms' ? candidate.provider : candidate.key;
 }
 
 function prefixOf(kind: string, version: string, name: string): Uint8Array {

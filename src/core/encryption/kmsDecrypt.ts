@@ -55,7 +55,7 @@ async function openFirst(body: KmsBody, kmsDecrypt: KmsDecrypt, signal?: AbortSi
     });
   }
   const ciphertext = value.subarray(start + 2, dataStart);
-  const key = await askPlugin(kmsDecrypt, { plugin: provider, ciphertext, signal });
+  const key = await askPlugin(provider, () => kmsDecrypt({ plugin: provider, ciphertext, signal }));
   checkKeyLength(provider, key, aesKeyLengths.includes(key.length));
   const data = value.subarray(dataStart);
   const result = openAesGcm(key, data, etcdKey);
@@ -72,7 +72,7 @@ async function openSecond(body: KmsBody, kmsDecrypt: KmsDecrypt, signal?: AbortS
     throw new EtcdscopeError('encryption.malformed', { ...factsOfPlugin(provider), reason, offset });
   }
   const { encryptedDekSource: ciphertext, keyId, annotations, encryptedData, dekSourceType } = object;
-  const key = await askPlugin(kmsDecrypt, { plugin: provider, ciphertext, keyId, annotations, signal });
+  const key = await askPlugin(provider, () => kmsDecrypt({ plugin: provider, ciphertext, keyId, annotations, signal }));
   if (dekSourceType === dekSourceTypes.hkdfSha256ExtendedNonceSeed) {
     checkKeyLength(provider, key, key.length >= minSeedLength);
     return openExtendedNonceGcm(key, encryptedData, etcdKey);
@@ -81,18 +81,15 @@ async function openSecond(body: KmsBody, kmsDecrypt: KmsDecrypt, signal?: AbortS
   return openAesGcm(key, encryptedData, etcdKey);
 }
 
-async function askPlugin(kmsDecrypt: KmsDecrypt, request: KmsDecryptRequest): Promise<Uint8Array> {
+/** Runs a call of a plugin. @throws EtcdscopeError those of the call; `encryption.kmsFailed` for any other error. */
+export async function askPlugin<Answer>(plugin: KmsProvider, call: () => Promise<Answer>): Promise<Answer> {
   try {
-    return await kmsDecrypt(request);
+    return await call();
   } catch (error) {
     if (isEtcdscopeError(error)) {
       throw error;
     }
-    throw new EtcdscopeError(
-      'encryption.kmsFailed',
-      { ...factsOfPlugin(request.plugin), reason: 'call' },
-      { cause: error },
-    );
+    throw new EtcdscopeError('encryption.kmsFailed', { ...factsOfPlugin(plugin), reason: 'call' }, { cause: error });
   }
 }
 

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { bytesFromText, concatBytes } from '../base/bytes';
-import { EtcdscopeError, isEtcdscopeError } from '../base/errors';
+import { EtcdscopeError } from '../base/errors';
 import { sealExtendedNonceGcm } from './ciphers';
 import {
   type EncryptionConfiguration,
@@ -11,7 +11,7 @@ import {
 import { minSeedLength } from './envelope/atRestEnvelope';
 import { dekSourceTypes, readEncryptedObject, writeEncryptedObject } from './envelope/encryptedObject';
 import { keysOfResource } from './keyCandidates';
-import { factsOfPlugin } from './kmsDecrypt';
+import { askPlugin, factsOfPlugin } from './kmsDecrypt';
 import { localProviders } from './localProviders';
 
 /** A seed that a KMS plugin has encrypted, with the fields of `EncryptResponse` (k8s.io/kms, apis/v2). */
@@ -48,7 +48,7 @@ export async function sealAtRest(
   key: Uint8Array,
   plaintext: Uint8Array,
   configuration: EncryptionConfiguration,
-  { resource = resourceOfKey(key) ?? { resource: '', group: '' }, kmsEncrypt, signal }: SealOptions = {},
+  { resource = resourceOfKey(key), kmsEncrypt, signal }: SealOptions = {},
 ): Promise<EncryptedValue> {
   const first = keysOfResource(configuration, resource).candidates.find(({ isFirst }) => isFirst);
   if (first?.kind !== 'kms' || first.version === 'v1' || !kmsEncrypt) {
@@ -56,7 +56,7 @@ export async function sealAtRest(
   }
   const { provider, prefix, name: keyName } = first;
   const seed = new Uint8Array(randomBytes(minSeedLength));
-  const { ciphertext, keyId, annotations } = await askPlugin(kmsEncrypt, provider, seed, signal);
+  const { ciphertext, keyId, annotations } = await askPlugin(provider, () => kmsEncrypt(provider, seed, { signal }));
   const body = writeEncryptedObject({
     encryptedData: sealExtendedNonceGcm(seed, plaintext, key),
     keyId,
@@ -69,22 +69,6 @@ export async function sealAtRest(
     throw new EtcdscopeError('encryption.kmsFailed', { ...factsOfPlugin(provider), reason: 'badAnswer' });
   }
   return { value: concatBytes(prefix, body), provider: 'kms', version: 'v2', keyName };
-}
-
-async function askPlugin(
-  kmsEncrypt: KmsEncrypt,
-  plugin: KmsProvider,
-  seed: Uint8Array,
-  signal: AbortSignal | undefined,
-): Promise<KmsEncrypted> {
-  try {
-    return await kmsEncrypt(plugin, seed, { signal });
-  } catch (error) {
-    if (isEtcdscopeError(error)) {
-      throw error;
-    }
-    throw new EtcdscopeError('encryption.kmsFailed', { ...factsOfPlugin(plugin), reason: 'call' }, { cause: error });
-  }
 }
 
 /** The maximum length of a domain name in characters, and the format of its labels (RFC 1123). */
@@ -116,7 +100,7 @@ export function encryptAtRest(
   key: Uint8Array,
   plaintext: Uint8Array,
   configuration: EncryptionConfiguration,
-  resource: GroupResource = resourceOfKey(key) ?? { resource: '', group: '' },
+  resource: GroupResource | undefined = resourceOfKey(key),
 ): EncryptedValue {
   const { candidates, writesPlain } = keysOfResource(configuration, resource);
   const first = candidates.find(({ isFirst }) => isFirst);
@@ -125,7 +109,7 @@ export function encryptAtRest(
   }
   const { kind: provider, version, name: keyName } = first;
   if (first.kind === 'kms') {
-    throw new EtcdscopeError('encryption.kmsRequired', { provider, version, keyName, socket: first.provider.endpoint });
+    throw new EtcdscopeError('encryption.kmsRequired', factsOfPlugin(first.provider));
   }
   const body = localProviders[first.kind].seal(first.key.secret(), plaintext, key);
   return { value: concatBytes(first.prefix, body), provider, version, keyName };

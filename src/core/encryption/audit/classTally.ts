@@ -1,9 +1,8 @@
 import { BoundedMap } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
-import { looksStored } from '../../kubernetes/atRest/atRestLabel';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import type { OpenResult } from '../ciphers';
-import { openLocally } from '../decryptAtRest';
+import { provenPlaintext } from '../decryptAtRest';
 import type { ReadEnvelope } from '../envelope/parseAtRest';
 import { type Candidate, candidatesFor, type ResourceKeys } from '../keyCandidates';
 import { others, type ProviderCount, type UnreadableReason, unreadableEvidence } from './auditReport';
@@ -160,12 +159,9 @@ export class ClassTally {
 
   private open(key: Uint8Array, value: Uint8Array): Uint8Array | undefined {
     for (const candidate of this.candidates) {
-      if (candidate.kind !== 'kms') {
-        const result = openLocally(candidate, key, value.subarray(candidate.prefix.length));
-        // About one in 256 wrong keys for AES-CBC yields valid padding, but the result is not a valid object.
-        if ('plaintext' in result && (result.authenticated || looksStored(result.plaintext))) {
-          return result.plaintext;
-        }
+      const plaintext = candidate.kind === 'kms' ? undefined : provenPlaintext(candidate, key, value);
+      if (plaintext) {
+        return plaintext;
       }
     }
     return undefined;

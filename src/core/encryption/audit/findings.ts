@@ -7,6 +7,7 @@ import {
   isLocalProvider,
   providersOf,
 } from '../configuration/encryptionConfiguration';
+import { candidateId } from '../keyCandidates';
 import { findLocalProvider } from '../localProviders';
 import {
   type AuditFinding,
@@ -269,7 +270,7 @@ function notCovered({ configuration, tallies }: Audited): readonly AuditFinding[
  */
 function unusedKeys({ configuration, tallies, scope }: Audited): readonly AuditFinding[] {
   const used = new Set(
-    tallies.flatMap(tally => tally.tallies().flatMap(({ candidates }) => candidates.map(identityOf))),
+    tallies.flatMap(tally => tally.tallies().flatMap(({ candidates }) => candidates.map(candidateId))),
   );
   return (configuration?.entries ?? []).flatMap(({ resources, providers }) => {
     const isProven = resources.every(resource => wasReadWhole(resource, scope));
@@ -345,7 +346,7 @@ function configuredKeys({ entries }: EncryptionConfiguration, classes: readonly 
   const counts = new Map<unknown, number>();
   for (const { candidates, count } of classes) {
     for (const candidate of candidates) {
-      const id = identityOf(candidate);
+      const id = candidateId(candidate);
       counts.set(id, (counts.get(id) ?? 0) + count);
     }
   }
@@ -388,10 +389,6 @@ function keysOf(provider: EncryptionProvider): readonly ConfiguredKey[] {
   return provider.kind === 'kms'
     ? [{ provider: 'kms', version: provider.version, keyName: provider.name, id: provider }]
     : [];
-}
-
-function identityOf(candidate: ClassTally['candidates'][number]): unknown {
-  return candidate.kind === 'kms' ? candidate.provider : candidate.key;
 }
 
 function findingFrom(

@@ -81,7 +81,7 @@ export class PluginSample {
     const { key, value } = keyValue;
     const { configuration, describeKey, verify } = this.options;
     const resource = describeKey(key);
-    const { candidates } = keysOfResource(configuration, resource ?? { resource: '', group: '' });
+    const { candidates } = keysOfResource(configuration, resource);
     const [candidate] = candidatesFor(candidates, value).filter(({ kind }) => kind === 'kms') as KmsCandidate[];
     if (!candidate) {
       return undefined;

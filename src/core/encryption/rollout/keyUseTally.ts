@@ -1,7 +1,7 @@
 import { bytesFromText, latin1FromBytes } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import type { WatchEvent } from '../../etcd/watch/watchUpdate';
-import { isReadableAtRest, looksStored } from '../../kubernetes/atRest/atRestLabel';
+import { isReadableAtRest } from '../../kubernetes/atRest/atRestLabel';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { type AtRestProvider, others } from '../audit/auditReport';
 import {
@@ -11,7 +11,7 @@ import {
   groupResourceText,
   type ResourceKey,
 } from '../configuration/encryptionConfiguration';
-import { openLocally } from '../decryptAtRest';
+import { provenPlaintext } from '../decryptAtRest';
 import { readEnvelope } from '../envelope/parseAtRest';
 import { type Candidate, candidatesFor, keysOfResource, type ResourceKeys } from '../keyCandidates';
 
@@ -240,9 +240,5 @@ export class KeyUseTally {
 }
 
 function opens(candidate: Candidate, key: Uint8Array, value: Uint8Array): boolean {
-  if (candidate.kind === 'kms') {
-    return true;
-  }
-  const result = openLocally(candidate, key, value.subarray(candidate.prefix.length));
-  return 'plaintext' in result && (result.authenticated || looksStored(result.plaintext));
+  return candidate.kind === 'kms' || provenPlaintext(candidate, key, value) !== undefined;
 }
