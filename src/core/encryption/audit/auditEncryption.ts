@@ -15,16 +15,14 @@ import {
   type AuditedObject,
   type AuditFinding,
   type AuditReport,
-  type AuditScope,
   type AuditVerdict,
-  type EarlierPlaintext,
   others,
   registryOf,
 } from './auditReport';
 import type { Verification } from './classTally';
 import { countEarlierPlaintext } from './earlierPlaintext';
-import { findingsOf } from './findings';
-import { countLoggedPlaintext, type LoggedPlaintext } from './loggedPlaintext';
+import { type Audited, findingsOf } from './findings';
+import { countLoggedPlaintext } from './loggedPlaintext';
 import { currentKeyIds, PluginSample } from './pluginSample';
 import { type EncryptionPolicy, policyResult } from './policy';
 import { ResourceTally, type TallySettings } from './resourceTally';
@@ -100,8 +98,8 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   const settings: TallySettings = {
     verify: options.verify ?? 'sample',
     keyNames: configuration ? allKeyNames(configuration).map(bytesFromText) : [],
-    ...(configuration && { configuration }),
-    ...(keyIds && { keyIds }),
+    configuration,
+    keyIds,
   };
   const { verify } = settings;
   const plugins =
@@ -153,11 +151,13 @@ export async function auditEncryption(reader: KeyspaceReader, options: AuditOpti
   const isIncomplete = lacksValues || isIncompleteAt(reader, state.revision);
   const hasOtherRegistries = !isSearchComplete;
   const isCountedWhole = !all.some(({ name }) => name === others);
-  return reportOf(all, {
-    ...state,
+  const scope = { prefixes, registries, isComplete: !isIncomplete && !hasOtherRegistries && isCountedWhole };
+  const resources = all.map(tally => tally.report());
+  return reportOf(state, resources, {
+    tallies: all,
     configuration,
-    scope: { prefixes, registries, isComplete: !isIncomplete && !hasOtherRegistries && isCountedWhole },
-    policy: options.policy,
+    scope,
+    policy: options.policy && policyResult(options.policy, resources, scope),
     earlier: earlier && isFreshCopy ? { ...earlier, isFreshCopy } : earlier,
     logged,
     isIncomplete,
@@ -182,31 +182,12 @@ function nameOfRange(key: Uint8Array, prefixes: readonly Uint8Array[]): string {
 }
 
 function reportOf(
-  tallies: readonly ResourceTally[],
-  {
-    revision,
-    moves,
-    configuration,
-    scope,
-    policy: wanted,
-    earlier,
-    logged,
-    isIncomplete,
-    hasOtherRegistries,
-  }: ReportContext,
+  { revision, moves }: Pick<AuditReport, 'revision' | 'moves'>,
+  resources: AuditReport['resources'],
+  audited: Audited,
 ): AuditReport {
-  const resources = tallies.map(tally => tally.report());
-  const policy = wanted && policyResult(wanted, resources, scope);
-  const findings = findingsOf({
-    tallies,
-    scope,
-    isIncomplete,
-    hasOtherRegistries,
-    ...(configuration && { configuration }),
-    ...(earlier && { earlier }),
-    ...(logged && { logged }),
-    ...(policy && { policy }),
-  });
+  const { tallies, configuration, policy, earlier, logged, isIncomplete } = audited;
+  const findings = findingsOf(audited);
   const sum = (count: (tally: ResourceTally) => number) => tallies.reduce((total, tally) => total + count(tally), 0);
   const [total, plaintext] = [sum(tally => tally.total), sum(tally => tally.plaintext)];
   const ofClasses = (name: 'stale' | 'unreadable') =>
@@ -227,18 +208,6 @@ function reportOf(
     findings,
     verdict: verdictOf(total, plaintext, findings),
   };
-}
-
-interface ReportContext {
-  readonly revision: bigint;
-  readonly moves: number;
-  readonly configuration: EncryptionConfiguration | undefined;
-  readonly scope: AuditScope;
-  readonly policy: EncryptionPolicy | undefined;
-  readonly earlier: EarlierPlaintext | undefined;
-  readonly logged: LoggedPlaintext | undefined;
-  readonly isIncomplete: boolean;
-  readonly hasOtherRegistries: boolean;
 }
 
 function verdictOf(total: number, plaintext: number, findings: readonly AuditFinding[]): AuditVerdict {

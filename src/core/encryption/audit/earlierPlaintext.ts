@@ -44,29 +44,15 @@ export async function countEarlierPlaintext(
   try {
     const prefixes = ranges.map(({ prefix }) => prefix);
     const values = await reader.countPastValues({ prefixes, revision, signal });
-    return { revision, ...summary(values), resources: countsOf(values, ranges, tallies) };
+    const { compactRevision, isConfirmed, keys, freed, fragments } = values;
+    const pages = { includesFreePages: freed !== undefined, ...(fragments !== undefined && { fragments }) };
+    return { revision, compactRevision, isConfirmed, keys, ...pages, resources: countsOf(values, ranges, tallies) };
   } catch (error) {
     if (hasCode(error, 'cancelled') || !isEtcdscopeError(error)) {
       throw error;
     }
     return { problem: error.code, resources: [] };
   }
-}
-
-function summary({
-  compactRevision,
-  isConfirmed,
-  freed,
-  fragments,
-  keys,
-}: PastValues): Omit<EarlierPlaintext, 'resources'> {
-  return {
-    compactRevision,
-    isConfirmed,
-    keys,
-    includesFreePages: freed !== undefined,
-    ...(fragments !== undefined && { fragments }),
-  };
 }
 
 /** Returns the audited parts of the resources' directories, without overlaps. */

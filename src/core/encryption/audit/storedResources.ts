@@ -48,21 +48,18 @@ export async function findResources(
     const { children, next } = await listLevel(reader, bytesFromText(`${registry}/`), { limit: maxChildren, signal });
     isComplete &&= next === undefined;
     used.push(...(children.length > 0 ? [registry] : []));
-    for (const { key, count, isLeaf } of children) {
-      const resource = isLeaf ? undefined : resourceOf(key, count, registry);
+    for (const { key, count } of children.filter(({ isLeaf }) => !isLeaf)) {
+      const resource = resourceOf(key, count, registry);
       // The directory of an API group has its resources one level below.
-      if (isLeaf || resource) {
-        resources.push(...(resource ? [resource] : []));
+      if (resource) {
+        resources.push(resource);
       } else if (groups++ >= maxGroups) {
         isComplete = false;
       } else {
         const level = await listLevel(reader, key, { limit: maxChildren, signal });
         isComplete &&= level.next === undefined;
-        resources.push(
-          ...level.children.flatMap(child =>
-            child.isLeaf ? [] : (resourceOf(child.key, child.count, registry) ?? []),
-          ),
-        );
+        const directories = level.children.filter(({ isLeaf }) => !isLeaf);
+        resources.push(...directories.flatMap(child => resourceOf(child.key, child.count, registry) ?? []));
       }
     }
   }

@@ -71,7 +71,7 @@ export function createEncryptionConfiguration(options: CreateConfigurationOption
   if (!previous) {
     const encrypting = newProvider(provider, keyName);
     const textWith = (...providers: readonly EncryptionProvider[]) =>
-      textOf([{ resources: resources ?? ['secrets'], providers }]);
+      configurationText({ entries: [{ resources: resources ?? ['secrets'], providers }] });
     const identity: EncryptionProvider = { kind: 'identity' };
     return { text: textWith(encrypting, identity), firstText: textWith(identity, encrypting), keyName };
   }
@@ -85,8 +85,8 @@ export function createEncryptionConfiguration(options: CreateConfigurationOption
     isRotated(entry) ? rotate(entry, keyName, ownName(options.provider)) : { first: entry, second: entry },
   );
   return {
-    text: textOf(rotated.map(({ first }) => first)),
-    firstText: textOf(rotated.map(({ second }) => second)),
+    text: configurationText({ entries: rotated.map(({ first }) => first) }),
+    firstText: configurationText({ entries: rotated.map(({ second }) => second) }),
     keyName,
   };
 }
@@ -107,10 +107,9 @@ function rotate(
     });
     return { first: withKeys(...added.keys, writing, ...older), second: withKeys(writing, ...added.keys, ...older) };
   }
-  const [before, after] = current ? [[current], rest] : [[], rest];
   return {
     first: { resources, providers: [added, ...providers] },
-    second: { resources, providers: [...before, added, ...after] },
+    second: { resources, providers: providers.toSpliced(1, 0, added) },
   };
 }
 
@@ -127,10 +126,6 @@ function newProvider(kind: LocalProviderKind | KmsPlugin, keyName: string): Loca
  * all strings quoted as in JSON, which YAML parses identically.
  */
 export function configurationText({ entries }: EncryptionConfiguration): string {
-  return textOf(entries);
-}
-
-function textOf(entries: readonly ConfigurationEntry[]): string {
   const hasKeys = entries.some(({ providers }) => providers.some(isLocalProvider));
   const lines = [
     ...(hasKeys

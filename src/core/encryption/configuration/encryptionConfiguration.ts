@@ -139,12 +139,10 @@ export function allKeyNames({ entries }: EncryptionConfiguration): readonly stri
   return [...new Set(entries.flatMap(({ providers }) => providers.flatMap(keyNamesOf)))];
 }
 
-/** The providers of one resource, and the entries of the configuration that define them. */
+/** The providers of one resource. */
 export interface ResourceProviders {
   /** In the order in which they are tried. The first one encrypts. */
   readonly providers: readonly EncryptionProvider[];
-  /** The entries that define them: one, unless several name exactly the same resource. */
-  readonly entries: readonly ConfigurationEntry[];
   /** The name in the entries that matches the resource: `secrets`, `*.apps`, `*.*`. */
   readonly matchedBy: string;
 }
@@ -185,7 +183,7 @@ export function providersOf(
     const entries = configuration.entries.filter(entry => entry.resources.some(text => names(text, candidate)));
     if (entries.length > 0) {
       const matchedBy = candidate.resource === '*' ? `*.${candidate.group}` : groupResourceText(candidate);
-      return { providers: entries.flatMap(entry => entry.providers), entries, matchedBy };
+      return { providers: entries.flatMap(entry => entry.providers), matchedBy };
     }
   }
   return undefined;

@@ -80,7 +80,7 @@ export function readEnvelope(value: Uint8Array, knownNames: readonly Uint8Array[
 
 function partsOfNames({ providerEnd, versionEnd, keyNameEnd, bodyStart }: NamePlaces): readonly EnvelopePart[] {
   const start = atRestPrefix.length;
-  const parts = partList([
+  return partList([
     ['prefix', 0, start],
     ['provider', start, providerEnd],
     ['separator', providerEnd, Math.min(providerEnd + 1, bodyStart)],
@@ -89,7 +89,6 @@ function partsOfNames({ providerEnd, versionEnd, keyNameEnd, bodyStart }: NamePl
     ['keyName', versionEnd + 1, keyNameEnd],
     ['separator', keyNameEnd, bodyStart],
   ]);
-  return parts;
 }
 
 function bodyOf({ provider, version, bodyStart }: NamePlaces, value: Uint8Array): Body {
