@@ -8,8 +8,9 @@ import { maxPastKeys } from '../../../core/keyspace/history/pastValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import { numberText, numberTexts } from '../../../report/messageText';
 import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
-import { atRestText, isEncrypted } from './atRestState';
+import { atRestText } from './atRestState';
 import type { AuditRow } from './auditRows';
+import { proofOf } from './auditVerdict';
 import type { AtRestState, AuditView, FindingView, GroupView } from './auditView';
 import type { AuditFigure, SavedVerdict } from './savedVerdict';
 
@@ -100,40 +101,34 @@ export function auditSections(audit: AuditedCluster) {
 function subjectSection({ record, report }: AuditedCluster): ReportSection {
   const { connection, source, isSnapshot, clusterId, prefixes, startedAt, endedAt, tool, configuration } = record;
   const { revision, earlier } = report;
-  const rows: readonly (readonly [string, string])[] = [
+  const since = earlier?.compactRevision?.toString();
+  const all: readonly (readonly [name: string, value: string | undefined])[] = [
     [l10n.t('Connection'), connection],
     [isSnapshot ? l10n.t('Snapshot file') : l10n.t('Endpoints'), source.join(', ')],
-    ...(record.fileSize === undefined ? [] : [[l10n.t('File size in bytes'), String(record.fileSize)] as const]),
-    ...(clusterId === undefined ? [] : [[l10n.t('Cluster ID'), clusterId] as const]),
+    [l10n.t('File size in bytes'), record.fileSize?.toString()],
+    [l10n.t('Cluster ID'), clusterId],
     [l10n.t('Keys'), prefixes.map(keyText).join(', ')],
     [l10n.t('Revision'), String(revision)],
-    ...(earlier?.compactRevision === undefined
-      ? []
-      : [
-          [
-            l10n.t('Older revisions'),
-            l10n.t('since {revision}', { revision: String(earlier.compactRevision) }),
-          ] as const,
-        ]),
+    [l10n.t('Older revisions'), since && l10n.t('since {revision}', { revision: since })],
     [l10n.t('Started'), startedAt.toISOString()],
     [l10n.t('Ended'), endedAt.toISOString()],
-    ...(configuration
-      ? [
-          ['EncryptionConfiguration', configuration.path] as const,
-          [
-            l10n.t('Its fingerprint without the keys, for comparison with other reports'),
-            configuration.digest,
-          ] as const,
-        ]
-      : [['EncryptionConfiguration', l10n.t('none')] as const]),
+    ['EncryptionConfiguration', configuration?.path ?? l10n.t('none')],
+    [l10n.t('Its fingerprint without the keys, for comparison with other reports'), configuration?.digest],
     [l10n.t('Made with'), tool],
     [l10n.t('Made by'), record.author],
   ];
-  return { title: l10n.t('What Was Audited'), table: { rows: rows.map(([name, value]) => [[name], [value]]) } };
+  const rows = all.flatMap(([name, value]) => (value === undefined ? [] : [[[name], [value]]]));
+  return { title: l10n.t('What Was Audited'), table: { rows } };
+}
+
+/** Returns a list of the sentences that apply. */
+function listSection(title: string, sentences: readonly (string | false | undefined)[]): ReportSection {
+  return { title, items: sentences.flatMap(sentence => (sentence ? [[sentence]] : [])) };
 }
 
 function methodSection({ record, report }: AuditedCluster): ReportSection {
-  const items = [
+  const { decrypted, encrypted } = proofOf(report);
+  return listSection(l10n.t('How It Was Audited'), [
     record.isSnapshot
       ? l10n.t('Every value was read from the file, without etcd and without an API server.')
       : record.isFreshCopy
@@ -144,24 +139,12 @@ function methodSection({ record, report }: AuditedCluster): ReportSection {
     l10n.t(
       'A value that an API server has encrypted begins with the name of its provider and its key. Every other value counts as plaintext.',
     ),
-    ...(record.configuration
-      ? [
-          l10n.t(
-            'To prove that a name is not just a label, values were decrypted with the keys of the EncryptionConfiguration: {decrypted} of {encrypted}.',
-            numberTexts(counted(report)),
-          ),
-        ]
-      : []),
-  ];
-  return { title: l10n.t('How It Was Audited'), items: items.map(text => [text]) };
-}
-
-function counted({ resources }: AuditReport): { readonly decrypted: number; readonly encrypted: number } {
-  const providers = resources.flatMap(({ byProvider }) => byProvider).filter(isEncrypted);
-  return {
-    decrypted: providers.reduce((sum, { verified = 0 }) => sum + verified, 0),
-    encrypted: providers.reduce((sum, { count }) => sum + count, 0),
-  };
+    record.configuration &&
+      l10n.t(
+        'To prove that a name is not just a label, values were decrypted with the keys of the EncryptionConfiguration: {decrypted} of {encrypted}.',
+        numberTexts({ decrypted, encrypted }),
+      ),
+  ]);
 }
 
 function resultSection({ view }: AuditedCluster): ReportSection {
@@ -284,103 +267,61 @@ export function reportFinding({ level, title, explanation, objects, commands }: 
 
 /** Says what the result does not prove, and why: an auditor must not take a gap for a success. */
 function proofSection({ record, report }: AuditedCluster): ReportSection {
-  const { earlier, isIncomplete, moves } = report;
-  const { decrypted, encrypted } = counted(report);
-  const items = [
-    ...(encrypted > decrypted
-      ? [
-          record.configuration
-            ? l10n.t('{count} encrypted objects were not decrypted: only their label was checked.', {
-                count: numberText(encrypted - decrypted),
-              })
-            : l10n.t(
-                'No object was decrypted, because no EncryptionConfiguration was given: only labels were checked.',
-              ),
-        ]
-      : []),
-    ...(isIncomplete ? [l10n.t('The snapshot or write-ahead log is incomplete: objects can be missing.')] : []),
-    ...(moves > 0
-      ? [l10n.t('The audited revision was compacted in the meantime, so the result combines several revisions.')]
-      : []),
-    ...(earlier === undefined || earlier.problem !== undefined || earlier.isConfirmed === false
-      ? [l10n.t('Older revisions were not checked completely. They can have plaintext until the next compaction.')]
-      : []),
-    ...(earlier?.includesFreePages
-      ? []
-      : [
-          l10n.t(
-            'Free pages of the database files can have plaintext until the next defragmentation. etcd does not return them.',
-          ),
-        ]),
-    ...(record.configuration
-      ? [l10n.t('The EncryptionConfiguration was read from a file. Check that the API servers run with the same one.')]
-      : []),
-    ...(report.logged && !report.logged.isComplete ? [l10n.t('A part of the write-ahead log could not be read.')] : []),
-    ...(record.isFreshCopy || report.logged
-      ? [
-          l10n.t(
-            'The files of the other members were not read. Each member has its own free pages and write-ahead log.',
-          ),
-        ]
-      : []),
-    report.logged
+  const { earlier, isIncomplete, moves, logged } = report;
+  const { decrypted, encrypted } = proofOf(report);
+  const undecrypted = record.configuration
+    ? l10n.t('{count} encrypted objects were not decrypted: only their label was checked.', {
+        count: numberText(encrypted - decrypted),
+      })
+    : l10n.t('No object was decrypted, because no EncryptionConfiguration was given: only labels were checked.');
+  return listSection(l10n.t('What This Does Not Prove'), [
+    encrypted > decrypted && undecrypted,
+    isIncomplete && l10n.t('The snapshot or write-ahead log is incomplete: objects can be missing.'),
+    moves > 0 && l10n.t('The audited revision was compacted in the meantime, so the result combines several revisions.'),
+    (earlier === undefined || earlier.problem !== undefined || earlier.isConfirmed === false) &&
+      l10n.t('Older revisions were not checked completely. They can have plaintext until the next compaction.'),
+    !earlier?.includesFreePages &&
+      l10n.t('Free pages of the database files can have plaintext until the next defragmentation. etcd does not return them.'),
+    record.configuration &&
+      l10n.t('The EncryptionConfiguration was read from a file. Check that the API servers run with the same one.'),
+    logged && !logged.isComplete && l10n.t('A part of the write-ahead log could not be read.'),
+    (record.isFreshCopy || logged) &&
+      l10n.t('The files of the other members were not read. Each member has its own free pages and write-ahead log.'),
+    logged
       ? l10n.t('Other files were not read: other snapshots, backups, and copies of the disks.')
       : l10n.t('Other files were not read: write-ahead logs, other snapshots, backups, and copies of the disks.'),
     l10n.t('Other resources than the ones listed above were not read.'),
-  ];
-  return { title: l10n.t('What This Does Not Prove'), items: items.map(text => [text]) };
+  ]);
 }
 
 function readerSection({ report }: AuditedCluster): ReportSection {
   const earlier = (report.earlier?.resources ?? []).reduce((sum, { revisions, freed }) => sum + revisions + freed, 0);
   const providers = new Set(report.resources.flatMap(({ byProvider }) => byProvider.map(({ provider }) => provider)));
   const isLocal = ['aescbc', 'aesgcm', 'secretbox'].some(provider => providers.has(provider));
-  const items = [
+  return listSection(l10n.t('Who Can Read the Objects'), [
     l10n.t('Everyone who may read them through the API server, encrypted or not.'),
     l10n.t('Plaintext: everyone with access to etcd, to its data directories, or to a snapshot or backup.'),
-    ...(earlier > 0
-      ? [
-          l10n.t(
-            'The {count} older revisions in plaintext: the same people, although the objects are encrypted or deleted now. Replace these passwords and keys.',
-            { count: numberText(earlier) },
-          ),
-        ]
-      : []),
-    ...(isLocal
-      ? [
-          l10n.t(
-            'Encrypted with aescbc, aesgcm or secretbox: everyone with such access who can also read the EncryptionConfiguration, a file on each node of the control plane.',
-          ),
-        ]
-      : []),
-    ...(providers.has('kms')
-      ? [
-          l10n.t(
-            'Encrypted with kms: everyone with such access who may also use the key in the key management service.',
-          ),
-        ]
-      : []),
-  ];
-  return { title: l10n.t('Who Can Read the Objects'), items: items.map(text => [text]) };
+    earlier > 0 &&
+      l10n.t(
+        'The {count} older revisions in plaintext: the same people, although the objects are encrypted or deleted now. Replace these passwords and keys.',
+        { count: numberText(earlier) },
+      ),
+    isLocal &&
+      l10n.t(
+        'Encrypted with aescbc, aesgcm or secretbox: everyone with such access who can also read the EncryptionConfiguration, a file on each node of the control plane.',
+      ),
+    providers.has('kms') &&
+      l10n.t('Encrypted with kms: everyone with such access who may also use the key in the key management service.'),
+  ]);
 }
 
 function objectSections({ rows, omitted }: AuditedCluster): readonly ReportSection[] {
   return statesToFix.flatMap(state => {
     const found = rows.filter(row => row.state === state);
-    if (found.length === 0) {
-      return [];
-    }
-    const missing = Math.max(0, found.length - maxNamed);
-    const more = l10n.t('More objects are in the CSV export.');
-    return [
-      {
-        title: l10n.t('Objects: {state}', { state: stateText(state) }),
-        items: [
-          ...found.slice(0, maxNamed).map((row): Prose => [{ code: keyText(row.key) }]),
-          ...(missing > 0 || omitted > 0 ? [[more]] : []),
-        ],
-      },
-    ];
+    const title = l10n.t('Objects: {state}', { state: stateText(state) });
+    const named = found.slice(0, maxNamed).map((row): Prose => [{ code: keyText(row.key) }]);
+    const more = found.length > maxNamed || omitted > 0 ? [[l10n.t('More objects are in the CSV export.')]] : [];
+    return found.length === 0 ? [] : [{ title, items: [...named, ...more] }];
   });
 }
 
@@ -395,14 +336,8 @@ function earlierSections({ rows, report }: AuditedCluster): readonly ReportSecti
   );
   const names = keys.map(keyText).filter(name => !current.has(name));
   const more = keys.length < maxPastKeys ? [] : [[l10n.t('There can be more: the list is limited.')]];
-  return names.length === 0
-    ? []
-    : [
-        {
-          title: l10n.t('Objects: encrypted or deleted now, with older revisions in plaintext'),
-          items: [...names.map((name): Prose => [{ code: name }]), ...more],
-        },
-      ];
+  const title = l10n.t('Objects: encrypted or deleted now, with older revisions in plaintext');
+  return names.length === 0 ? [] : [{ title, items: [...names.map((name): Prose => [{ code: name }]), ...more] }];
 }
 
 const groupColumns: readonly { readonly state: string; readonly countOf: (group: GroupView) => number }[] = [

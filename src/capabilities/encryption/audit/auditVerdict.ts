@@ -126,10 +126,7 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
     };
   }
   const earlier = sumOf(report.earlier?.resources ?? [], ({ revisions, freed }) => revisions + freed);
-  const current =
-    total === 0
-      ? l10n.t('No objects were found.')
-      : currentText(report, proof, { only, earlier }, { hasConfiguration });
+  const current = total === 0 ? l10n.t('No objects were found.') : currentText(report, proof, { only, earlier }, { hasConfiguration });
   if (findings.some(({ code }) => code === 'otherRegistries')) {
     const others = l10n.t('There can be objects of other API servers.');
     return { sentence: `${current} ${others}`.trim(), summary: l10n.t('incomplete') };
@@ -207,21 +204,14 @@ function proofText({ total }: AuditReport, proof: Proof, { hasConfiguration }: V
   if (decrypted === encrypted) {
     return l10n.t('All encrypted objects were decrypted with the configuration.');
   }
-  return [
+  const counts = numberTexts({ decrypted, encrypted, unreachable });
+  const sentence =
     untried > 0
-      ? l10n.t(
-          '{decrypted} of {encrypted} encrypted objects were decrypted as a sample.',
-          numberTexts({ decrypted, encrypted }),
-        )
-      : l10n.t('{decrypted} of {encrypted} encrypted objects were decrypted.', numberTexts({ decrypted, encrypted })),
-    ...(unreachable > 0
-      ? [
-          l10n.t('{unreachable} need a KMS plugin that is not reachable from here.', {
-            unreachable: numberText(unreachable),
-          }),
-        ]
-      : []),
-  ].join(' ');
+      ? l10n.t('{decrypted} of {encrypted} encrypted objects were decrypted as a sample.', counts)
+      : l10n.t('{decrypted} of {encrypted} encrypted objects were decrypted.', counts);
+  return unreachable > 0
+    ? `${sentence} ${l10n.t('{unreachable} need a KMS plugin that is not reachable from here.', counts)}`
+    : sentence;
 }
 
 /** Returns which data was not checked and may contain plaintext. */
@@ -253,7 +243,7 @@ function actionsOf({ encrypted, untried }: Proof, { hasConfiguration }: VerdictC
   return hasConfiguration ? (untried > 0 ? ['decryptAll'] : []) : ['chooseConfiguration'];
 }
 
-function proofOf({ resources }: AuditReport): Proof {
+export function proofOf({ resources }: AuditReport): Proof {
   const classes = resources.flatMap(({ byProvider }) => byProvider).filter(isEncrypted);
   const openOf = ({ count, verified = 0, unreadable = 0 }: ProviderCount) => Math.max(0, count - verified - unreadable);
   const isUnreachable = ({ provider, verified = 0 }: ProviderCount) => provider === 'kms' && verified === 0;

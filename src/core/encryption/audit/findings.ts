@@ -88,37 +88,19 @@ function otherRegistries({ hasOtherRegistries }: Audited): readonly AuditFinding
 }
 
 function policyFindings({ policy, scope }: Audited): readonly AuditFinding[] {
-  return (policy?.rules ?? []).flatMap(
-    ({ resource, providers, total, violations, isComplete, isKnown }): readonly AuditFinding[] => {
+  const findings: AuditFinding[] = [];
+  for (const { resource, providers, total, violations, isComplete, isKnown } of policy?.rules ?? []) {
+    if (violations !== 0) {
       const facts = { providers: providers.join(', ') };
-      return [
-        ...(violations === 0
-          ? []
-          : [
-              {
-                code: 'policyViolated',
-                severity: 'critical',
-                resource,
-                count: violations,
-                facts,
-                examples: [],
-              } as const,
-            ]),
-        // If objects can be anywhere, other findings say so.
-        ...(isComplete || (isKnown && !scope.isComplete)
-          ? []
-          : [
-              {
-                code: 'policyNotChecked',
-                severity: 'warning',
-                resource,
-                facts: { isKnown, isFound: total > 0 },
-                examples: [],
-              } as const,
-            ]),
-      ];
-    },
-  );
+      findings.push({ code: 'policyViolated', severity: 'critical', resource, count: violations, facts, examples: [] });
+    }
+    // If objects can be anywhere, other findings say so.
+    if (!isComplete && (!isKnown || scope.isComplete)) {
+      const facts = { isKnown, isFound: total > 0 };
+      findings.push({ code: 'policyNotChecked', severity: 'warning', resource, facts, examples: [] });
+    }
+  }
+  return findings;
 }
 
 function plaintextObjects({ tallies }: Audited): readonly AuditFinding[] {
@@ -199,10 +181,9 @@ function becomePlaintext({ tallies }: Audited): readonly AuditFinding[] {
 
 function earlierKeyIds({ tallies }: Audited): readonly AuditFinding[] {
   return tallies.flatMap(tally => {
-    const plugin = tally.tallies().find(({ currentKeyId, candidates }) => {
-      const isFirst = candidates.some(candidate => candidate.isFirst);
-      return isFirst && currentKeyId !== undefined;
-    });
+    const plugin = tally
+      .tallies()
+      .find(({ currentKeyId, candidates }) => currentKeyId !== undefined && candidates.some(({ isFirst }) => isFirst));
     const facts = { keyId: plugin?.currentKeyId ?? '' };
     const findings = findingFrom(tally, 'earlierKeyId', { code: 'earlierKeyId', severity: 'warning', facts });
     return findings.map(finding => ({ ...finding, ...plugin?.names }));
@@ -296,17 +277,16 @@ function severalKeyIds({ tallies }: Audited): readonly AuditFinding[] {
   return tallies.flatMap(tally =>
     tally.tallies().flatMap(({ names, keyIds, currentKeyId }): readonly AuditFinding[] => {
       const all = keyIds.values();
-      const newest = all.reduce((a, b) => (b.newestModRevision > a.newestModRevision ? b : a), all[0] ?? noKeyId);
+      if (all.length < 2 || currentKeyId !== undefined) {
+        return [];
+      }
+      const newest = all.reduce((a, b) => (b.newestModRevision > a.newestModRevision ? b : a));
       const count = all.reduce((sum, each) => sum + (each === newest ? 0 : each.count), 0);
       const facts = { keyIds: all.length, newest: newest.keyId };
-      return all.length < 2 || currentKeyId !== undefined
-        ? []
-        : [{ code: 'severalKeyIds', severity: 'notice', resource: tally.name, ...names, count, facts, examples: [] }];
+      return [{ code: 'severalKeyIds', severity: 'notice', resource: tally.name, ...names, count, facts, examples: [] }];
     }),
   );
 }
-
-const noKeyId = { keyId: '', count: 0, newestModRevision: 0n };
 
 interface UsedKey {
   readonly provider: string;
