@@ -1,15 +1,11 @@
 import type { Disposable } from '../../../core/base/disposable';
 import type { Event } from '../../../core/base/emitter';
 import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
+import type { AtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
 
 /** How a value was encrypted, according to the names in front of it. */
-export interface Encryption {
-  readonly provider: string;
-  readonly version: string;
-  /** For kms, the name of the plugin. */
-  readonly keyName: string;
-}
+export type Encryption = AtRestNames;
 
 /** Whether an encrypted value could be decrypted, and how it is encrypted. */
 export type Protection =

@@ -17,12 +17,11 @@ export type IsExpected = (resource: string) => boolean;
 
 export function expectationOf(configuration: EncryptionConfiguration | undefined): IsExpected {
   const known = new Map<string, boolean>();
-  return resource => {
-    return getOrCreate(known, resource, () => {
+  return resource =>
+    getOrCreate(known, resource, () => {
       const [first] = (configuration && providersOf(configuration, groupResourceFrom(resource))?.providers) ?? [];
       return resource === 'secrets' || (first !== undefined && first.kind !== 'identity');
     });
-  };
 }
 
 export function stateOf(

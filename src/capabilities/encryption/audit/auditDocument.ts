@@ -11,8 +11,7 @@ import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../r
 import { atRestText } from './atRestState';
 import type { AuditRow } from './auditRows';
 import { proofOf } from './auditVerdict';
-import type { AtRestState, AuditView, FindingView, GroupView } from './auditView';
-import type { AuditFigure, SavedVerdict } from './savedVerdict';
+import type { AtRestState, AuditFigure, AuditView, FindingView, GroupView, SavedVerdict } from './auditView';
 
 /** Where, when and with what an audit was made. */
 export interface AuditRecord {

@@ -11,8 +11,6 @@ import { goodIfSeen } from '../../../report/verdict';
 import { countText, type IsExpected, isEncrypted, plaintext, resourceText } from './atRestState';
 import type { AuditView, FindingAction } from './auditView';
 
-type Verdict = NonNullable<AuditView['verdict']>;
-
 export interface VerdictContext {
   readonly hasConfiguration: boolean;
   readonly isExpected: IsExpected;
@@ -35,7 +33,7 @@ interface Proof {
 }
 
 /** Returns the answer to "Is the data encrypted?", and what it is based on. */
-export function verdictText(report: AuditReport, context: VerdictContext): Verdict {
+export function verdictText(report: AuditReport, context: VerdictContext): AuditView['verdict'] {
   const proof = proofOf(report);
   const wording = {
     ...headlineOf(report, proof, context),

@@ -2,11 +2,6 @@
 
 import type { Level, Verdict } from '../../../report/verdict';
 
-/** The maximum numbers of items that the panel displays at a time. The rest is summarized. */
-export const maxResources = 500;
-export const maxFindings = 200;
-export const maxNamespaces = 1_000;
-
 /**
  * How an object is stored in etcd. `labelled`: the value begins like an encrypted one, but cannot be decrypted without a configuration.
  * `plaintext`: the value should be encrypted, but is not. `plain`: the value is not expected to be encrypted.
@@ -24,7 +19,6 @@ export interface Segment {
 
 export interface ResourceView {
   readonly name: string;
-  readonly total: number;
   readonly segments: readonly Segment[];
 }
 
@@ -57,3 +51,18 @@ export interface AuditView {
   readonly namespaces: readonly GroupView[];
   readonly types: readonly GroupView[];
 }
+
+/** The result of an audit in the status bar. It contains counts, but no names of audited objects. */
+export interface SavedVerdict extends Pick<AuditView['verdict'], 'level' | 'sentence' | 'summary'> {
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  /** How many Secrets are plaintext. Absent if no audit included them. */
+  readonly plaintextSecrets?: number | undefined;
+  /** The result by resource, for comparison with the next audit. */
+  readonly figures?: readonly AuditFigure[];
+  /** Identifies the EncryptionConfiguration that was compared with. */
+  readonly configurationDigest?: string | undefined;
+}
+
+/** The number of objects of a resource that are stored with one provider and key. */
+export type AuditFigure = readonly [resource: string, atRest: string, count: number];

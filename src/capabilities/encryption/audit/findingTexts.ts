@@ -55,21 +55,21 @@ interface Subject extends AuditedSource {
 const maxNamed = 3;
 
 /** Returns a command for the audited cluster, or for one member of it. */
-export type Etcdctl = (args: readonly string[], member?: string) => string;
+type Etcdctl = (args: readonly string[], member?: string) => string;
 
-/** What decides whether advice can be followed. Both are false for a running etcd. */
+/** What decides whether advice can be followed, and how. `isFile` and `isKine` are false for a running etcd. */
 export interface AuditedSource {
   readonly isFile?: boolean;
   readonly isKine?: boolean;
+  readonly etcdctl?: Etcdctl | undefined;
+  /** An address of each member, the leader last; empty if unknown. */
+  readonly members?: readonly string[];
 }
 
 interface FindingContext extends AuditedSource {
   readonly isExpected: IsExpected;
   /** The complete report, because the text of a finding can depend on other findings. */
   readonly report: AuditReport;
-  readonly etcdctl?: Etcdctl | undefined;
-  /** An address of each member, the leader last; empty if unknown. */
-  readonly members?: readonly string[];
 }
 
 export function findingView(

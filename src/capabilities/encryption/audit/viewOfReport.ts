@@ -6,31 +6,18 @@ import {
   type ResourceAudit,
 } from '../../../core/encryption/audit/auditReport';
 import { shortened } from '../../../report/messageText';
-import { atRestText, encryptedState, type IsExpected, plaintext } from './atRestState';
-import { verdictText } from './auditVerdict';
-import {
-  type AtRestState,
-  type AuditView,
-  atRestStates,
-  type GroupView,
-  maxFindings,
-  maxNamespaces,
-  maxResources,
-  type ResourceView,
-  type Segment,
-} from './auditView';
-import { type AuditedSource, type Etcdctl, findingView } from './findingTexts';
+import { atRestText, encryptedState, plaintext } from './atRestState';
+import { type VerdictContext, verdictText } from './auditVerdict';
+import { type AtRestState, type AuditView, atRestStates, type GroupView, type ResourceView, type Segment } from './auditView';
+import { type AuditedSource, findingView } from './findingTexts';
 
 /** What is needed to show a report. */
-export interface AuditContext extends AuditedSource {
-  readonly isExpected: IsExpected;
-  readonly hasConfiguration: boolean;
-  /** Returns a command for the audited cluster, or for one member. */
-  readonly etcdctl?: Etcdctl | undefined;
-  /** An address of each member, the leader last; empty if unknown. */
-  readonly members?: readonly string[];
-}
+type AuditContext = AuditedSource & VerdictContext;
 
+/** The maximum numbers of items that the panel displays at a time. The rest is summarized. */
+const maxResources = 500;
+const maxFindings = 200;
+const maxNamespaces = 1_000;
 /** The maximum number of segments in the bar of a resource. */
 const maxSegments = 200;
 
@@ -48,7 +35,6 @@ export function viewOfReport(report: AuditReport, context: AuditContext): AuditV
 function viewOfResource(audit: ResourceAudit, context: AuditContext): ResourceView {
   return {
     name: shortened(audit.resource),
-    total: audit.total,
     segments: audit.byProvider
       .flatMap(count => segmentsOf(audit.resource, count, context))
       .toSorted((a, b) => severityOf(b) - severityOf(a))

@@ -37,7 +37,7 @@ export class Audits implements Disposable {
   constructor(
     private readonly services: Services,
     private readonly status: ClusterStatus,
-    private readonly verdicts: VerdictMemory | undefined,
+    private readonly verdicts: VerdictMemory,
   ) {
     this.tabs = new ReportTabs<TabAudit>(services, 'encryptionAudit', {
       icon: 'shield',
@@ -78,7 +78,7 @@ export class Audits implements Disposable {
 
   /** Shows the result of an earlier window in the status bar. */
   showSaved(connection: ConnectionConfiguration): void {
-    const kept = this.verdicts?.get(connection);
+    const kept = this.verdicts.get(connection);
     if (kept && !this.status.has(connection.id, auditSubject())) {
       this.status.set(connection.id, auditStatus(connection.id, kept));
       if (kept.plaintextSecrets !== undefined) {
@@ -157,7 +157,7 @@ export class Audits implements Disposable {
 
   private lastVerdict(connectionId: string): SavedVerdict | undefined {
     const configuration = this.services.connections.find(connectionId)?.configuration;
-    return configuration && this.verdicts?.get(configuration);
+    return configuration && this.verdicts.get(configuration);
   }
 
   private judged(
@@ -192,7 +192,7 @@ export class Audits implements Disposable {
         this.status.keep(configuration, 'encryption', kept);
       }
       this.verdicts
-        ?.keep(configuration, kept)
+        .keep(configuration, kept)
         .catch((error: unknown) => this.services.log.error('Keeping the verdict of an audit', error));
     }
   }

@@ -1,10 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { AuditRequest, SavedVerdict, Verdict } from '../../../capabilities/encryption';
+import type { AuditRequest, SavedVerdict } from '../../../capabilities/encryption';
 import { hasCode } from '../../../core/base/errors';
 import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
 import { textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
+import type { Verdict } from '../../../report/verdict';
 
 /** Enough for all resources of a large cluster, with API group names of the usual length. */
 const maxPrefixes = 500;
@@ -47,14 +48,13 @@ export function earlierVerdict(verdict: SavedVerdict | undefined): Verdict {
     'The details were not kept when the window reloaded. Run the audit again to see them and the current state.',
   );
   if (!verdict) {
-    return { level: 'information', sentence: l10n.t('This audit has no result.'), summary: '', detail };
+    return { level: 'information', sentence: l10n.t('This audit has no result.'), detail };
   }
-  const { level, sentence, summary, at } = verdict;
+  const { level, sentence, at } = verdict;
   const time = dateTimeText(at, textLanguage);
   return {
     level: level === 'good' ? 'information' : level,
     sentence: l10n.t('Result of {time}: {sentence}', { time, sentence }),
-    summary,
     detail,
   };
 }
