@@ -67,9 +67,12 @@ export const rolloutActions = {
 
 /** Returns the number of objects with the new key, and of all that should have it. */
 export function objectCounts({ use }: Pick<RolloutFacts, 'use'>): { readonly fresh: number; readonly total: number } {
-  const sum = (uses: KeyUseReport['uses']) => uses.reduce((total, { count }) => total + count, 0);
   const uses = (use?.uses ?? []).filter(({ isRotated }) => isRotated);
-  return { fresh: sum(uses.filter(({ isNew }) => isNew)), total: sum(uses) };
+  return { fresh: sumOf(uses.filter(({ isNew }) => isNew)), total: sumOf(uses) };
+}
+
+export function sumOf(uses: KeyUseReport['uses']): number {
+  return uses.reduce((sum, { count }) => sum + count, 0);
 }
 
 /** Returns true if every API server has proven that it encrypts with the new key. */
@@ -96,20 +99,25 @@ export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
   const isRewritten = isRead && use !== undefined && use.state !== 'counting' && fresh === total;
   const isCompacted =
     isRewritten && isWritten && use.cleanSince !== undefined && (oldestRevision ?? 0n) >= use.cleanSince;
-  const stateOf = (isDone: boolean, hasBegun: boolean) => (isDone ? 'done' : hasBegun ? 'running' : 'planned');
   return [
-    { ...readStep(facts), state: stateOf(isRead, true) },
-    { ...writeStep(facts), state: stateOf(isWritten, isRead) },
+    stepOf(readFinding(facts), isRead, true),
+    stepOf(writeFinding(facts), isWritten, isRead),
     {
-      ...rewriteStep(facts),
-      detail: use ? l10n.t('{fresh} of {total} objects', numberTexts({ fresh, total })) : '',
       // An API server that does not have the key could read nothing any more. A single one has it, or writes with the earlier one.
-      state: stateOf(isRewritten && isWritten, isWritten || (isRead && !areServersChecked(facts))),
+      ...stepOf(rewriteFinding(facts), isRewritten && isWritten, isWritten || (isRead && !areServersChecked(facts))),
+      detail: use ? l10n.t('{fresh} of {total} objects', numberTexts({ fresh, total })) : '',
     },
-    { ...compactStep(file), state: stateOf(isCompacted, isRewritten && isWritten) },
-    // Whether the last file was loaded, etcd does not show.
-    { ...removeStep(facts), state: stateOf(false, file.stage === 'only' || (isCompacted && isWritten)) },
+    stepOf(compactFinding(file), isCompacted, isRewritten && isWritten),
+    {
+      // Whether the last file was loaded, etcd does not show.
+      ...stepOf(removeFinding(facts), false, file.stage === 'only' || (isCompacted && isWritten)),
+      title: l10n.t('Remove the earlier keys'),
+    },
   ];
+}
+
+function stepOf(finding: ReportFinding, isDone: boolean, hasBegun: boolean): RolloutStep {
+  return { title: finding.title, detail: '', finding, state: isDone ? 'done' : hasBegun ? 'running' : 'planned' };
 }
 
 /** Returns true if there are several API servers, which a Secret can check one by one. */
@@ -117,15 +125,9 @@ function areServersChecked({ file, servers }: RolloutFacts): boolean {
   return servers.length > 1 && file.resources.some(resource => ['secrets', '*.', '*.*'].includes(resource));
 }
 
-type StepText = Omit<RolloutStep, 'state'>;
-
-function readStep(facts: RolloutFacts): StepText {
+function readFinding(facts: RolloutFacts): ReportFinding {
   const { file } = facts;
-  const title = l10n.t('Load the new key on every API server');
-  return {
-    title,
-    detail: '',
-    finding: finding(title, {
+  return finding(l10n.t('Load the new key on every API server'), {
       paragraphs: [
         ...backupTexts(file),
         ...placeTexts(file),
@@ -134,18 +136,13 @@ function readStep(facts: RolloutFacts): StepText {
       ],
       commands: loadedCommands(facts),
       action: { id: rolloutActions.nextFile, label: l10n.t('Create the Next File…'), isPrimary: true },
-    }),
-  };
+    });
 }
 
-function writeStep(facts: RolloutFacts): StepText {
+function writeFinding(facts: RolloutFacts): ReportFinding {
   const { file, servers } = facts;
-  const title = l10n.t('Encrypt with the new key on every API server');
   const isChecked = areServersChecked(facts);
-  return {
-    title,
-    detail: '',
-    finding: finding(title, {
+  return finding(l10n.t('Encrypt with the new key on every API server'), {
       paragraphs: [
         ...(objectCounts(facts).fresh === 0 ? backupTexts(file) : []),
         ...placeTexts(file),
@@ -156,35 +153,25 @@ function writeStep(facts: RolloutFacts): StepText {
           : loadedText(file),
       ],
       commands: isChecked ? servers.map(checkCommand) : loadedCommands(facts),
-    }),
-  };
+    });
 }
 
-function rewriteStep({ file, use }: RolloutFacts): StepText {
-  const title = l10n.t('Encrypt the existing objects again');
+function rewriteFinding({ file, use }: RolloutFacts): ReportFinding {
   const resources = use
     ? use.uses.filter(({ isRotated, isNew }) => isRotated && !isNew).map(({ resource }) => resource)
     : file.resources.filter(resource => !resource.includes('*'));
-  return {
-    title,
-    detail: '',
-    finding: finding(title, {
+  return finding(l10n.t('Encrypt the existing objects again'), {
       paragraphs: [
         l10n.t(
           'An object keeps its old key until it is written again. These commands write every object unchanged. If a command reports conflicts, run it again.',
         ),
       ],
       commands: [...new Set(resources)].flatMap(rewriteCommands),
-    }),
-  };
+    });
 }
 
-function compactStep({ hasIdentity }: RolloutFile): StepText {
-  const title = l10n.t('Remove the older revisions');
-  return {
-    title,
-    detail: '',
-    finding: finding(title, {
+function compactFinding({ hasIdentity }: RolloutFile): ReportFinding {
+  return finding(l10n.t('Remove the older revisions'), {
       paragraphs: [
         hasIdentity
           ? l10n.t('etcd can still have earlier values of these objects, some of them in plaintext.')
@@ -194,18 +181,13 @@ function compactStep({ hasIdentity }: RolloutFile): StepText {
         ),
       ],
       action: { id: rolloutActions.compact, label: l10n.t('Compact…') },
-    }),
-  };
+    });
 }
 
-function removeStep(facts: RolloutFacts): StepText {
+function removeFinding(facts: RolloutFacts): ReportFinding {
   const { file, hasOtherRegistries } = facts;
-  const title = l10n.t('Remove the earlier keys');
   if (file.stage === 'only') {
-    return {
-      title,
-      detail: '',
-      finding: finding(l10n.t('Load the last file on every API server'), {
+    return finding(l10n.t('Load the last file on every API server'), {
         paragraphs: [
           ...placeTexts(file),
           l10n.t('Keep the earlier files as long as you keep backups of etcd that need them.'),
@@ -216,13 +198,9 @@ function removeStep(facts: RolloutFacts): StepText {
           ),
         ],
         commands: loadedCommands(facts),
-      }),
-    };
+      });
   }
-  return {
-    title,
-    detail: '',
-    finding: finding(title, {
+  return finding(l10n.t('Remove the earlier keys'), {
       paragraphs: [
         hasOtherRegistries
           ? l10n.t(
@@ -234,8 +212,7 @@ function removeStep(facts: RolloutFacts): StepText {
         ),
       ],
       action: { id: rolloutActions.nextFile, label: l10n.t('Create the Last File…'), isPrimary: true },
-    }),
-  };
+    });
 }
 
 function finding(

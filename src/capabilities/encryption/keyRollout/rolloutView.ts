@@ -3,7 +3,7 @@ import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse
 import type { KeyUse } from '../../../core/encryption/rollout/keyUseTally';
 import { keyText } from '../../../core/keyspace/keyText';
 import { shortenedKey } from '../../../report/keyInput';
-import { andMore, nameText, numberText, shortened } from '../../../report/messageText';
+import { andMore, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
 import {
   checkName,
@@ -14,6 +14,7 @@ import {
   type RolloutStep,
   rolloutActions,
   rolloutSteps,
+  sumOf,
 } from './rolloutSteps';
 
 export interface RolloutWords {
@@ -136,10 +137,7 @@ function verdictOf(
     sentence:
       file.stage === 'read'
         ? l10n.t('The new key is not in use yet.')
-        : l10n.t('With the new key: {fresh} of {total} objects.', {
-            fresh: numberText(fresh),
-            total: numberText(total),
-          }),
+        : l10n.t('With the new key: {fresh} of {total} objects.', numberTexts({ fresh, total })),
     detail: next
       ? l10n.t('Step {number} of {count}: {step}.', {
           number: numberText(steps.indexOf(next) + 1),
@@ -155,10 +153,9 @@ function dangerOf(
   { file, previous }: RolloutFacts,
   { uses, state }: KeyUseReport,
 ): { readonly sentence: string; readonly detail: string } | undefined {
-  const unreadable = sumOf(uses.filter(({ isReadable }) => !isReadable));
-  const missing = uses
-    .filter(({ isReadable }) => !isReadable)
-    .map(use => (use.provider === 'plaintext' ? 'identity' : keyOf(use)));
+  const unreadableUses = uses.filter(({ isReadable }) => !isReadable);
+  const unreadable = sumOf(unreadableUses);
+  const missing = unreadableUses.map(use => (use.provider === 'plaintext' ? 'identity' : keyOf(use)));
   const keys = [...new Set(missing)].slice(0, 5).join(', ');
   if (unreadable > 0) {
     return {
@@ -266,18 +263,13 @@ function serverSections(facts: RolloutFacts): readonly ReportSection[] {
         : l10n.t('not checked');
     return [[{ code: server }], [text]];
   });
-  const text =
-    earlierWrite && !isWrittenByAll(facts)
-      ? {
-          text: [
-            l10n.t('An API server has written {key} without the new key, at revision {revision}.', {
-              key: shortenedKey(earlierWrite.key),
-              revision: String(earlierWrite.revision),
-            }),
-          ],
-        }
-      : {};
-  return [{ title: l10n.t('API Servers'), ...text, table: { rows } }];
+  const title = l10n.t('API Servers');
+  if (!earlierWrite || isWrittenByAll(facts)) {
+    return [{ title, table: { rows } }];
+  }
+  const words = { key: shortenedKey(earlierWrite.key), revision: String(earlierWrite.revision) };
+  const sentence = l10n.t('An API server has written {key} without the new key, at revision {revision}.', words);
+  return [{ title, text: [sentence], table: { rows } }];
 }
 
 function actionsOf({ file, use }: RolloutFacts): readonly ReportAction[] {
@@ -304,8 +296,4 @@ function noteOf(use: KeyUse): string {
     return l10n.t('cannot be read with this file');
   }
   return use.isNew ? l10n.t('new key') : use.isRotated ? '' : l10n.t('not part of this rollout');
-}
-
-function sumOf(uses: readonly KeyUse[]): number {
-  return uses.reduce((sum, { count }) => sum + count, 0);
 }

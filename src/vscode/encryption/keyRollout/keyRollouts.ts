@@ -156,12 +156,8 @@ export class KeyRollouts extends DisposableOwner {
   private viewOf({ connectionId, name }: ReportTab<void>): ReportView {
     // A tab of an earlier window has no run yet.
     const run = this.runs.get(connectionId) ?? this.start(connectionId);
-    const words = {
-      name,
-
-      ...(run?.error !== undefined && { problem: errorSentence(run.error, this.services.connections) }),
-    };
-    return run?.facts ? rolloutView(run.facts, words) : emptyView(name, words.problem, run !== undefined);
+    const problem = run?.error === undefined ? undefined : errorSentence(run.error, this.services.connections);
+    return run?.facts ? rolloutView(run.facts, { name, problem }) : emptyView(name, problem, run !== undefined);
   }
 
   private async act(action: string, tab: ReportTab<void>): Promise<void> {
