@@ -31,7 +31,7 @@ describe('the configuration of a connection', () => {
   });
 
   const resource = async (isForMany: boolean) =>
-    (await vault.configuration(isForMany))?.configuration.entries[0]?.resources[0];
+    (await vault.configuration(isForMany))?.entries[0]?.resources[0];
 
   it('is what its file says now; for many values, what it said a second ago', async () => {
     assert.equal(await resource(true), 'secrets');

@@ -11,16 +11,11 @@ import type { KmsEncrypt } from '../../../core/encryption/sealAtRest';
 import type { KmsPlugin } from '../../../core/etcd';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';
-import { type FileVersion, fileVersion, readConfiguration } from './readConfiguration';
+import { configurationVersion, readConfiguration } from './readConfiguration';
 
-export interface FoundConfiguration {
+interface KeptConfiguration {
   readonly configuration: EncryptionConfiguration;
-  /** False if there are only plugins: they can decrypt values, but nothing defines how to encrypt them. */
-  readonly isFromFile: boolean;
-}
-
-interface KeptConfiguration extends FoundConfiguration {
-  readonly version: FileVersion;
+  readonly version: string;
   /** When the file was last found to have this version. */
   checkedAt: number;
   timer: NodeJS.Timeout;
@@ -50,6 +45,7 @@ export class ConnectionVault implements Disposable {
     private readonly now: () => number = () => performance.now(),
   ) {}
 
+  /** False if there are only plugins: they can decrypt values, but nothing defines how to encrypt them. */
   get hasFile(): boolean {
     return this.connection.encryptionConfigurationFile !== undefined;
   }
@@ -68,34 +64,33 @@ export class ConnectionVault implements Disposable {
    *   many values.
    * @throws EtcdscopeError `file.unreadable`; ConfigurationError.
    */
-  async configuration(isForMany = false): Promise<FoundConfiguration | undefined> {
+  async configuration(isForMany = false): Promise<EncryptionConfiguration | undefined> {
     const { encryptionConfigurationFile: file, kmsPlugins = {} } = this.connection;
     if (file === undefined) {
       const providers = Object.keys(kmsPlugins).map(pluginAlone);
       return providers.length === 0
         ? undefined
-        : { configuration: { entries: [{ resources: ['*.*'], providers }] }, isFromFile: false };
+        : { entries: [{ resources: ['*.*'], providers }] };
     }
     this.watcher ??= this.isDisposed ? undefined : this.watch(fullPath(file));
     if (isForMany && this.kept && this.now() - this.kept.checkedAt < timeUnchecked) {
       this.kept.timer.refresh();
-      return this.kept;
+      return this.kept.configuration;
     }
-    const version = await fileVersion(file);
+    const version = await configurationVersion(file);
     const { kept } = this;
-    if (kept && kept.version.modified === version.modified && kept.version.size === version.size) {
+    if (kept?.version === version) {
       kept.checkedAt = this.now();
       kept.timer.refresh();
-      return kept;
+      return kept.configuration;
     }
     this.forgetKeys();
     const configuration = await readConfiguration(file);
-    const found = { configuration, isFromFile: true };
     if (!this.isDisposed) {
       const timer = setTimeout(() => this.forgetKeys(), timeKept).unref();
-      this.kept = { ...found, version, checkedAt: this.now(), timer };
+      this.kept = { configuration, version, checkedAt: this.now(), timer };
     }
-    return found;
+    return configuration;
   }
 
   /** Ensures that the file is checked before the next value is opened. */

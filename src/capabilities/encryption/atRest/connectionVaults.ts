@@ -83,7 +83,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
         return { plaintext: value, protection: { kind: 'locked', ...encryption } };
       }
       const resource = resourceOf(key, etcdPrefixes) ?? storedResourceOf(key, etcdPrefixes);
-      const opened = await decryptAtRest(key, value, found.configuration, {
+      const opened = await decryptAtRest(key, value, found, {
         kmsDecrypt: vault.kmsDecrypt(budget),
         resource,
         signal,
@@ -94,7 +94,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
         // With AES-CBC, a wrong key occasionally appears to be correct, but the result is not an object.
         throw new EtcdscopeError('encryption.decryptionFailed', { ...used, reason: 'noObject' });
       }
-      const canSeal = found.isFromFile && resourceToSeal(key, found.configuration, used, etcdPrefixes) !== undefined;
+      const canSeal = vault.hasFile && resourceToSeal(key, found, used, etcdPrefixes) !== undefined;
       return {
         plaintext,
         protection: { kind: 'opened', ...used, isAuthenticated: authenticated, isStale, writesPlain, canSeal },
@@ -117,11 +117,11 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     const isOfObject = replaces !== undefined || resourceOf(key, etcdPrefixes) !== undefined;
     const vault = this.vaultOf(connectionId);
     const found = isOfObject ? await vault?.configuration() : undefined;
-    const resource = found && resourceToSeal(key, found.configuration, replaces, etcdPrefixes);
-    if (!resource || !vault || !found.isFromFile) {
+    const resource = found && resourceToSeal(key, found, replaces, etcdPrefixes);
+    if (!resource || !vault || !vault.hasFile) {
       return { value: plaintext };
     }
-    const configuration = keepsKey && replaces ? withFirstKey(found.configuration, replaces) : found.configuration;
+    const configuration = keepsKey && replaces ? withFirstKey(found, replaces) : found;
     const sealed = await sealAtRest(key, plaintext, configuration, { resource, kmsEncrypt: vault.kmsEncrypt, signal });
     const { value, provider, version, keyName } = sealed;
     return provider === 'identity' ? { value } : { value, encryption: { provider, version, keyName } };

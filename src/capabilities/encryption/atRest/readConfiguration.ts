@@ -7,12 +7,6 @@ import { parseEncryptionConfiguration } from '../../../core/encryption/configura
 /** Maximum size in bytes. A real file has a few thousand. */
 const maxBytes = 1024 * 1024;
 
-/** The properties that show whether a file has changed. */
-export interface FileVersion {
-  readonly modified: number;
-  readonly size: number;
-}
-
 /**
  * Reads an EncryptionConfiguration. The result contains keys: use it and drop it, never write or log it.
  *
@@ -37,10 +31,10 @@ export async function readHashedConfiguration(
   };
 }
 
-/** @throws EtcdscopeError `file.unreadable` if the path is not a regular file. */
-export async function fileVersion(path: string): Promise<FileVersion> {
+/** Returns a string that changes when the file does. @throws EtcdscopeError `file.unreadable` if the path is not a regular file. */
+export async function configurationVersion(path: string): Promise<string> {
   const { mtimeMs, size } = await reading(() => statRegularFile(path));
-  return { modified: mtimeMs, size };
+  return `${size} ${mtimeMs}`;
 }
 
 /** Adds the purpose of the file to an error. */
