@@ -3,7 +3,7 @@ export { auditCapability, auditFormats } from './audit/auditCapability';
 export { type AuditedCluster, auditDocument, figuresOf } from './audit/auditDocument';
 export { type AuditInputs, type AuditRequest, AuditRun, type AuditState } from './audit/auditRun';
 export { type AuditAction, finishedView, runningView, unfinishedView } from './audit/auditTabView';
-export type { SavedVerdict } from './audit/auditView';
+export type { AuditFigure, SavedVerdict } from './audit/auditView';
 export { viewOfReport } from './audit/viewOfReport';
 export {
   checkSecretName,

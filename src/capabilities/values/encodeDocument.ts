@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
-import { lineEndAt } from '../../core/base/lines';
+import { startsOfLines } from '../../core/base/lines';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue, LayerKind } from '../../core/kubernetes';
 import { withManager } from '../../core/kubernetes/blame/withManager';
@@ -284,15 +284,6 @@ interface TextPosition {
 export function positionOfByte(content: Uint8Array, offset: number): TextPosition {
   const before = new TextDecoder('utf-8', { ignoreBOM: true }).decode(content.subarray(0, offset));
   const text = before.replace(/^\ufeff/, '');
-  let line = 1;
-  let start = 0;
-  for (let index = 0; index < text.length; index++) {
-    const length = lineEndAt(text, index);
-    if (length > 0) {
-      index += length - 1;
-      start = index + 1;
-      line++;
-    }
-  }
-  return { line, column: text.length - start + 1 };
+  const starts = startsOfLines(text);
+  return { line: starts.length, column: text.length - (starts.at(-1) ?? 0) + 1 };
 }

@@ -1,8 +1,8 @@
-import type { SavedVerdict } from '../../../capabilities/encryption';
+import type { AuditFigure, SavedVerdict } from '../../../capabilities/encryption';
 import { storageNameOf } from '../../../capabilities/health/overview/savedResults';
+import { list, oneOf, optional, record, text } from '../../../core/base/shape';
 import { memoryKeys } from '../../../manifest/ids';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import type { Level } from '../../../report/verdict';
 import type { Memory } from '../../shared/services';
 
 /** The maximum number of figures to keep. Clusters have about a hundred resources. */
@@ -10,7 +10,6 @@ const maxFigures = 500;
 
 /** The maximum number of connections. The one with the oldest audit is dropped first. */
 const maxKept = 100;
-const levels: readonly string[] = ['good', 'information', 'warning', 'bad'] satisfies readonly Level[];
 
 /** Stores the last verdict of each connection for later windows. A connection whose endpoints have changed has none. */
 export class VerdictMemory {
@@ -47,29 +46,20 @@ export class VerdictMemory {
   }
 }
 
-/** Checks a stored verdict, which may come from an earlier version of the extension. */
-function isVerdict(value: unknown): value is SavedVerdict {
-  const { level, sentence, summary, at, plaintextSecrets, figures, configurationDigest } = (value ?? {}) as Partial<
-    Record<keyof SavedVerdict, unknown>
-  >;
-  return (
-    typeof level === 'string' &&
-    levels.includes(level) &&
-    typeof sentence === 'string' &&
-    typeof summary === 'string' &&
-    typeof at === 'number' &&
-    (plaintextSecrets === undefined || typeof plaintextSecrets === 'number') &&
-    (configurationDigest === undefined || typeof configurationDigest === 'string') &&
-    (figures === undefined || (Array.isArray(figures) && figures.every(isFigure)))
-  );
-}
+const anyText = text(Infinity);
+const anyNumber = (value: unknown) => typeof value === 'number';
 
-function isFigure(value: unknown): boolean {
-  return (
-    Array.isArray(value) &&
-    value.length === 3 &&
-    typeof value[0] === 'string' &&
-    typeof value[1] === 'string' &&
-    typeof value[2] === 'number'
-  );
+/** Checks a stored verdict, which may come from an earlier version of the extension. */
+const isVerdict = record({
+  level: oneOf('good', 'information', 'warning', 'bad'),
+  sentence: anyText,
+  summary: anyText,
+  at: anyNumber,
+  plaintextSecrets: optional(anyNumber),
+  configurationDigest: optional(anyText),
+  figures: optional(list(isFigure, Infinity)),
+});
+
+function isFigure(value: unknown): value is AuditFigure {
+  return Array.isArray(value) && value.length === 3 && anyText(value[0]) && anyText(value[1]) && anyNumber(value[2]);
 }

@@ -5,8 +5,8 @@ import {
   type RolloutFile,
   runningServers,
 } from '../../../capabilities/encryption';
-import { fileVersion } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { isOutage } from '../../../core/base/errors';
+import { fileVersion } from '../../../core/base/regularFile';
 import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
 import { currentKeyIds } from '../../../core/encryption/audit/pluginSample';
 import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
@@ -144,17 +144,12 @@ export class RolloutRun {
 
   private async watchFile(): Promise<void> {
     const { path } = this.rollout;
-    const versionOf = () =>
-      fileVersion(path).then(
-        ({ modified, size }) => `${modified} ${size}`,
-        () => 'unreadable',
-      );
-    const version = await versionOf();
+    const version = await fileVersion(path);
     const { signal } = this.controller;
     signal.throwIfAborted();
     this.filePoller = new Poller({
       work: async round => {
-        if ((await versionOf()) !== version && !round.aborted) {
+        if ((await fileVersion(path)) !== version && !round.aborted) {
           this.onFileChange();
         }
       },

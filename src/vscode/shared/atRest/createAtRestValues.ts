@@ -1,6 +1,7 @@
 import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
 import { DisposableStore } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
+import { onFirstUse } from '../commandRegistry';
 import type { Connections } from '../connections/connection';
 import type { Log } from '../log';
 
@@ -8,18 +9,14 @@ import type { Log } from '../log';
 export function createAtRestValues(services: { readonly connections: Connections; readonly log: Log }): AtRestValues {
   const disposables = new DisposableStore();
   const changes = disposables.add(new Emitter<string>());
-  let loading: Promise<Omit<AtRestValues, 'onDidChange'>> | undefined;
   const create = async () => {
     const [{ ConnectionVaults }, { watchFile }] = await Promise.all([
       import('../../../capabilities/encryption/atRest'),
       import('../afterActivation'),
     ]);
-    return disposables.add(new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id)));
+    return new ConnectionVaults({ ...services, watchFile }, id => changes.fire(id));
   };
-  const load = () => {
-    loading ??= create();
-    return loading;
-  };
+  const load = disposables.add(onFirstUse(create)).get;
   return {
     onDidChange: changes.event,
     open: async (target, value, options) => (await load()).open(target, value, options),
