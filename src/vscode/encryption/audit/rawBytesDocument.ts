@@ -103,40 +103,27 @@ const colors: Readonly<Record<Tone, string | undefined>> = {
   other: undefined,
 };
 
-let types: Readonly<Record<Tone, vscode.TextEditorDecorationType>> | undefined;
+let types: ReadonlyMap<Tone, vscode.TextEditorDecorationType> | undefined;
 
 /** Colors the parts of the value. Their descriptions contain the same information. */
 export function decorateRawBytes(editors: readonly vscode.TextEditor[], disposables: DisposableStore): void {
-  types ??= createTypes(disposables);
+  types ??= new Map(toneNames.map(tone => [tone, disposables.add(createType(tone))]));
   for (const editor of editors) {
     const ranges = rangesByUri.get(editor.document.uri.toString()) ?? [];
-    for (const tone of toneNames) {
+    for (const [tone, type] of types) {
       const shown = ranges.filter(range => range.tone === tone);
       editor.setDecorations(
-        types[tone],
+        type,
         shown.map(({ line, start, end }) => new vscode.Range(line, start, line, end)),
       );
     }
   }
 }
 
-function createTypes(disposables: DisposableStore): Readonly<Record<Tone, vscode.TextEditorDecorationType>> {
-  const create = (tone: Tone) => {
-    const color = colors[tone];
-    return disposables.add(
-      vscode.window.createTextEditorDecorationType({
-        ...(color !== undefined && { color: new vscode.ThemeColor(color) }),
-        ...(tone === 'readable' && { fontWeight: 'bold', overviewRulerColor: new vscode.ThemeColor('charts.red') }),
-      }),
-    );
-  };
-  return {
-    name: create('name'),
-    nonce: create('nonce'),
-    tag: create('tag'),
-    key: create('key'),
-    ciphertext: create('ciphertext'),
-    readable: create('readable'),
-    other: create('other'),
-  };
+function createType(tone: Tone): vscode.TextEditorDecorationType {
+  const color = colors[tone];
+  return vscode.window.createTextEditorDecorationType({
+    ...(color !== undefined && { color: new vscode.ThemeColor(color) }),
+    ...(tone === 'readable' && { fontWeight: 'bold', overviewRulerColor: new vscode.ThemeColor('charts.red') }),
+  });
 }
