@@ -102,18 +102,10 @@ async function* readTarget(
   } else if ('key' in target) {
     yield* readKeys(reader, [target.key], signal);
   } else {
-    yield* readPrefix(reader, target.prefix, signal);
-  }
-}
-
-async function* readPrefix(
-  reader: KeyspaceReader,
-  prefix: Uint8Array,
-  signal: AbortSignal | undefined,
-): AsyncGenerator<ManifestPage, void, undefined> {
-  const pages = walkValues(reader, [prefix], { signal, allowsMissingValues: true });
-  for await (const { keyValues, walked, total } of pages) {
-    yield pageOf(keyValues, total === 0 ? 1 : walked / total);
+    const pages = walkValues(reader, [target.prefix], { signal, allowsMissingValues: true });
+    for await (const { keyValues, walked, total } of pages) {
+      yield pageOf(keyValues, total === 0 ? 1 : walked / total);
+    }
   }
 }
 

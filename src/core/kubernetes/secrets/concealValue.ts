@@ -310,14 +310,13 @@ function secrecyOf(object: JsonObject, name: string, secrecy: Secrecy, isKuberne
   }
 }
 
-function hasSecretContent(value: JsonValue & object): boolean {
-  const kind = isJsonObject(value) ? value.kind : undefined;
+function hasSecretContent(value: JsonObject): boolean {
   // An owner reference or a role also names the kind, but has no content.
-  const hasContent = isJsonObject(value) && !('uid' in value || 'name' in value);
+  const hasContent = !('uid' in value || 'name' in value);
   // `kty` marks a JSON Web Key (RFC 7517).
   return (
     'kty' in value ||
     isHelmConfigMap(value) ||
-    (isSecretKind(kind) && (hasContent || 'data' in value || 'stringData' in value))
+    (isSecretKind(value.kind) && (hasContent || 'data' in value || 'stringData' in value))
   );
 }
