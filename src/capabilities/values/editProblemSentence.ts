@@ -28,24 +28,24 @@ export function editProblemSentence(problem: EditProblem): string {
     namespaceMismatch: l10n.t('The namespace must match the key.'),
     identityChanged: l10n.t("'{field}' of a stored object cannot be changed. Undo this edit.", { field }),
     uidRemoved: l10n.t(
-        "'{field}' cannot be removed: Kubernetes recognizes the object by it, and would delete what the object owns. Undo this edit, or load a manifest without it with Load Value from File….",
-        { field },
-      ),
+      "'{field}' cannot be removed: Kubernetes recognizes the object by it, and would delete what the object owns. Undo this edit, or load a manifest without it with Load Value from File….",
+      { field },
+    ),
     missingClusterIp: l10n.t(
-        "'{field}' is missing, and only the API server can allocate an address. Write None for a headless Service, or create it with kubectl.",
-        { field },
-      ),
+      "'{field}' is missing, and only the API server can allocate an address. Write None for a headless Service, or create it with kubectl.",
+      { field },
+    ),
     notEditable: l10n.t('This value cannot be stored as an object.'),
     notHexadecimal: l10n.t('Write each byte as two hexadecimal digits.'),
     notBase64: l10n.t('This is not valid base64.'),
     notOfType: field
-        ? l10n.t("'{field}' must be a valid {declared}.", { field, declared })
-        : l10n.t('The text is not a valid {declared}.', { declared }),
+      ? l10n.t("'{field}' must be a valid {declared}.", { field, declared })
+      : l10n.t('The text is not a valid {declared}.', { declared }),
     notInEnum: l10n.t("'{field}' must be one of {declared}.", { field, declared }),
     excludedField: l10n.t("'{field}' and '{declared}' are in the same oneof. Remove one of them.", { field, declared }),
     lostField: l10n.t("Saving would lose the field '{declared}' of the current value. Is the .proto file up to date?", {
-        declared,
-      }),
+      declared,
+    }),
     missingField: l10n.t("The required field '{field}' is missing.", { field }),
   };
   return sentences[problem.code];

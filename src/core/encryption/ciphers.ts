@@ -107,7 +107,7 @@ function cbcName(secret: Uint8Array): string {
   return cbcNames[secret.length as keyof typeof cbcNames];
 }
 
-/** Returns a Uint8Array of the same memory instead of a Buffer, whose `slice` does not copy, and which the library does not accept. */
+/** Returns a Uint8Array of the same memory instead of a Buffer, whose `slice` does not copy, and which @noble/ciphers does not accept. */
 function viewOf(bytes: Uint8Array, length = bytes.length): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, length);
 }

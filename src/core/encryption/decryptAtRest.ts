@@ -10,7 +10,14 @@ import {
 } from './configuration/encryptionConfiguration';
 import type { EnvelopeProblem } from './envelope/atRestEnvelope';
 import { isKnownFormat, parseAtRest } from './envelope/parseAtRest';
-import { type Candidate, candidateId, candidatesFor, keysOfResource, type LocalCandidate, type ResourceKeys } from './keyCandidates';
+import {
+  type Candidate,
+  candidateId,
+  candidatesFor,
+  keysOfResource,
+  type LocalCandidate,
+  type ResourceKeys,
+} from './keyCandidates';
 import { factsOfPlugin, type KmsDecrypt, openKms } from './kmsDecrypt';
 import { localProviders } from './localProviders';
 

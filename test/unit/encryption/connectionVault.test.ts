@@ -30,8 +30,7 @@ describe('the configuration of a connection', () => {
     await rm(directory, { recursive: true, force: true });
   });
 
-  const resource = async (isForMany: boolean) =>
-    (await vault.configuration(isForMany))?.entries[0]?.resources[0];
+  const resource = async (isForMany: boolean) => (await vault.configuration(isForMany))?.entries[0]?.resources[0];
 
   it('is what its file says now; for many values, what it said a second ago', async () => {
     assert.equal(await resource(true), 'secrets');

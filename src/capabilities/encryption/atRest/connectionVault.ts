@@ -68,9 +68,7 @@ export class ConnectionVault implements Disposable {
     const { encryptionConfigurationFile: file, kmsPlugins = {} } = this.connection;
     if (file === undefined) {
       const providers = Object.keys(kmsPlugins).map(pluginAlone);
-      return providers.length === 0
-        ? undefined
-        : { entries: [{ resources: ['*.*'], providers }] };
+      return providers.length === 0 ? undefined : { entries: [{ resources: ['*.*'], providers }] };
     }
     this.watcher ??= this.isDisposed ? undefined : this.watch(fullPath(file));
     if (isForMany && this.kept && this.now() - this.kept.checkedAt < timeUnchecked) {

@@ -83,11 +83,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
         return { plaintext: value, protection: { kind: 'locked', ...encryption } };
       }
       const resource = resourceOf(key, etcdPrefixes) ?? storedResourceOf(key, etcdPrefixes);
-      const opened = await decryptAtRest(key, value, found, {
-        kmsDecrypt: vault.kmsDecrypt(budget),
-        resource,
-        signal,
-      });
+      const opened = await decryptAtRest(key, value, found, { kmsDecrypt: vault.kmsDecrypt(budget), resource, signal });
       const { plaintext, authenticated, looksStored, isStale, writesPlain } = opened;
       const used = { provider: opened.provider, version: opened.version, keyName: opened.keyName };
       if (!authenticated && !looksStored) {
@@ -118,7 +114,7 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     const vault = this.vaultOf(connectionId);
     const found = isOfObject ? await vault?.configuration() : undefined;
     const resource = found && resourceToSeal(key, found, replaces, etcdPrefixes);
-    if (!resource || !vault || !vault.hasFile) {
+    if (!resource || !vault?.hasFile) {
       return { value: plaintext };
     }
     const configuration = keepsKey && replaces ? withFirstKey(found, replaces) : found;

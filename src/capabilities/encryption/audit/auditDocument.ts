@@ -276,11 +276,14 @@ function proofSection({ record, report }: AuditedCluster): ReportSection {
   return listSection(l10n.t('What This Does Not Prove'), [
     encrypted > decrypted && undecrypted,
     isIncomplete && l10n.t('The snapshot or write-ahead log is incomplete: objects can be missing.'),
-    moves > 0 && l10n.t('The audited revision was compacted in the meantime, so the result combines several revisions.'),
+    moves > 0 &&
+      l10n.t('The audited revision was compacted in the meantime, so the result combines several revisions.'),
     (earlier === undefined || earlier.problem !== undefined || earlier.isConfirmed === false) &&
       l10n.t('Older revisions were not checked completely. They can have plaintext until the next compaction.'),
     !earlier?.includesFreePages &&
-      l10n.t('Free pages of the database files can have plaintext until the next defragmentation. etcd does not return them.'),
+      l10n.t(
+        'Free pages of the database files can have plaintext until the next defragmentation. etcd does not return them.',
+      ),
     record.configuration &&
       l10n.t('The EncryptionConfiguration was read from a file. Check that the API servers run with the same one.'),
     logged && !logged.isComplete && l10n.t('A part of the write-ahead log could not be read.'),

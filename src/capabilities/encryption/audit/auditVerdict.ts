@@ -124,7 +124,10 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
     };
   }
   const earlier = sumOf(report.earlier?.resources ?? [], ({ revisions, freed }) => revisions + freed);
-  const current = total === 0 ? l10n.t('No objects were found.') : currentText(report, proof, { only, earlier }, { hasConfiguration });
+  const current =
+    total === 0
+      ? l10n.t('No objects were found.')
+      : currentText(report, proof, { only, earlier }, { hasConfiguration });
   if (findings.some(({ code }) => code === 'otherRegistries')) {
     const others = l10n.t('There can be objects of other API servers.');
     return { sentence: `${current} ${others}`.trim(), summary: l10n.t('incomplete') };

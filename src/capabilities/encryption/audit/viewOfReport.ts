@@ -8,7 +8,14 @@ import {
 import { shortened } from '../../../report/messageText';
 import { atRestText, encryptedState, plaintext } from './atRestState';
 import { type VerdictContext, verdictText } from './auditVerdict';
-import { type AtRestState, type AuditView, atRestStates, type GroupView, type ResourceView, type Segment } from './auditView';
+import {
+  type AtRestState,
+  type AuditView,
+  atRestStates,
+  type GroupView,
+  type ResourceView,
+  type Segment,
+} from './auditView';
 import { type AuditedSource, findingView } from './findingTexts';
 
 /** What is needed to show a report. */

@@ -128,32 +128,32 @@ function areServersChecked({ file, servers }: RolloutFacts): boolean {
 function readFinding(facts: RolloutFacts): ReportFinding {
   const { file } = facts;
   return finding(l10n.t('Load the new key on every API server'), {
-      paragraphs: [
-        ...backupTexts(file),
-        ...placeTexts(file),
-        l10n.t('Until then, no API server must encrypt with the new key: the others could not read what it writes.'),
-        loadedText(file),
-      ],
-      commands: loadedCommands(facts),
-      action: { id: rolloutActions.nextFile, label: l10n.t('Create the Next File…'), isPrimary: true },
-    });
+    paragraphs: [
+      ...backupTexts(file),
+      ...placeTexts(file),
+      l10n.t('Until then, no API server must encrypt with the new key: the others could not read what it writes.'),
+      loadedText(file),
+    ],
+    commands: loadedCommands(facts),
+    action: { id: rolloutActions.nextFile, label: l10n.t('Create the Next File…'), isPrimary: true },
+  });
 }
 
 function writeFinding(facts: RolloutFacts): ReportFinding {
   const { file, servers } = facts;
   const isChecked = areServersChecked(facts);
   return finding(l10n.t('Encrypt with the new key on every API server'), {
-      paragraphs: [
-        ...(objectCounts(facts).fresh === 0 ? backupTexts(file) : []),
-        ...placeTexts(file),
-        isChecked
-          ? l10n.t(
-              'Then create a Secret through each API server, and delete it again. This page shows with which key each server has encrypted it. Every API server must be running: one that returns later with an earlier file cannot read what the others have written.',
-            )
-          : loadedText(file),
-      ],
-      commands: isChecked ? servers.map(checkCommand) : loadedCommands(facts),
-    });
+    paragraphs: [
+      ...(objectCounts(facts).fresh === 0 ? backupTexts(file) : []),
+      ...placeTexts(file),
+      isChecked
+        ? l10n.t(
+            'Then create a Secret through each API server, and delete it again. This page shows with which key each server has encrypted it. Every API server must be running: one that returns later with an earlier file cannot read what the others have written.',
+          )
+        : loadedText(file),
+    ],
+    commands: isChecked ? servers.map(checkCommand) : loadedCommands(facts),
+  });
 }
 
 function rewriteFinding({ file, use }: RolloutFacts): ReportFinding {
@@ -161,58 +161,56 @@ function rewriteFinding({ file, use }: RolloutFacts): ReportFinding {
     ? use.uses.filter(({ isRotated, isNew }) => isRotated && !isNew).map(({ resource }) => resource)
     : file.resources.filter(resource => !resource.includes('*'));
   return finding(l10n.t('Encrypt the existing objects again'), {
-      paragraphs: [
-        l10n.t(
-          'An object keeps its old key until it is written again. These commands write every object unchanged. If a command reports conflicts, run it again.',
-        ),
-      ],
-      commands: [...new Set(resources)].flatMap(rewriteCommands),
-    });
+    paragraphs: [
+      l10n.t(
+        'An object keeps its old key until it is written again. These commands write every object unchanged. If a command reports conflicts, run it again.',
+      ),
+    ],
+    commands: [...new Set(resources)].flatMap(rewriteCommands),
+  });
 }
 
 function compactFinding({ hasIdentity }: RolloutFile): ReportFinding {
   return finding(l10n.t('Remove the older revisions'), {
-      paragraphs: [
-        hasIdentity
-          ? l10n.t('etcd can still have earlier values of these objects, some of them in plaintext.')
-          : l10n.t('etcd can still have earlier values of these objects, with the earlier key.'),
-        l10n.t(
-          'API servers compact etcd every 5 minutes, so this step completes automatically within about 10 minutes.',
-        ),
-      ],
-      action: { id: rolloutActions.compact, label: l10n.t('Compact…') },
-    });
+    paragraphs: [
+      hasIdentity
+        ? l10n.t('etcd can still have earlier values of these objects, some of them in plaintext.')
+        : l10n.t('etcd can still have earlier values of these objects, with the earlier key.'),
+      l10n.t('API servers compact etcd every 5 minutes, so this step completes automatically within about 10 minutes.'),
+    ],
+    action: { id: rolloutActions.compact, label: l10n.t('Compact…') },
+  });
 }
 
 function removeFinding(facts: RolloutFacts): ReportFinding {
   const { file, hasOtherRegistries } = facts;
   if (file.stage === 'only') {
     return finding(l10n.t('Load the last file on every API server'), {
-        paragraphs: [
-          ...placeTexts(file),
-          l10n.t('Keep the earlier files as long as you keep backups of etcd that need them.'),
-          loadedText(file),
-          l10n.t(
-            'Defragment every member with {command}, so that its file no longer contains values with earlier keys. Then export the report, and choose **Stop Following**.',
-            { command: code('etcd: Defragment…') },
-          ),
-        ],
-        commands: loadedCommands(facts),
-      });
-  }
-  return finding(l10n.t('Remove the earlier keys'), {
       paragraphs: [
-        hasOtherRegistries
-          ? l10n.t(
-              'None of the counted objects needs them. There can be objects of other API servers, which were not counted: check first that no other API server uses this file.',
-            )
-          : l10n.t('No object and no revision needs them.'),
+        ...placeTexts(file),
+        l10n.t('Keep the earlier files as long as you keep backups of etcd that need them.'),
+        loadedText(file),
         l10n.t(
-          'Create a file that has only the new key. Keep this one as long as you keep backups of etcd that need it.',
+          'Defragment every member with {command}, so that its file no longer contains values with earlier keys. Then export the report, and choose **Stop Following**.',
+          { command: code('etcd: Defragment…') },
         ),
       ],
-      action: { id: rolloutActions.nextFile, label: l10n.t('Create the Last File…'), isPrimary: true },
+      commands: loadedCommands(facts),
     });
+  }
+  return finding(l10n.t('Remove the earlier keys'), {
+    paragraphs: [
+      hasOtherRegistries
+        ? l10n.t(
+            'None of the counted objects needs them. There can be objects of other API servers, which were not counted: check first that no other API server uses this file.',
+          )
+        : l10n.t('No object and no revision needs them.'),
+      l10n.t(
+        'Create a file that has only the new key. Keep this one as long as you keep backups of etcd that need it.',
+      ),
+    ],
+    action: { id: rolloutActions.nextFile, label: l10n.t('Create the Last File…'), isPrimary: true },
+  });
 }
 
 function finding(

@@ -283,7 +283,9 @@ function severalKeyIds({ tallies }: Audited): readonly AuditFinding[] {
       const newest = all.reduce((a, b) => (b.newestModRevision > a.newestModRevision ? b : a));
       const count = all.reduce((sum, each) => sum + (each === newest ? 0 : each.count), 0);
       const facts = { keyIds: all.length, newest: newest.keyId };
-      return [{ code: 'severalKeyIds', severity: 'notice', resource: tally.name, ...names, count, facts, examples: [] }];
+      return [
+        { code: 'severalKeyIds', severity: 'notice', resource: tally.name, ...names, count, facts, examples: [] },
+      ];
     }),
   );
 }

@@ -9,7 +9,10 @@ import {
   createEncryptionConfiguration,
   type KmsPlugin,
 } from '../../../core/encryption/configuration/createEncryptionConfiguration';
-import { allKeyNames, type EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
+import {
+  allKeyNames,
+  type EncryptionConfiguration,
+} from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 import { type LocalProviderKind, localProviderKinds, localProviders } from '../../../core/encryption/localProviders';
 import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';

@@ -1,7 +1,12 @@
 import type { RolloutFile } from '../../../capabilities/encryption';
 import { readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { EtcdscopeError } from '../../../core/base/errors';
-import { type EncryptionConfiguration, type EncryptionProvider, hasKey, keyNamesOf } from '../../../core/encryption/configuration/encryptionConfiguration';
+import {
+  type EncryptionConfiguration,
+  type EncryptionProvider,
+  hasKey,
+  keyNamesOf,
+} from '../../../core/encryption/configuration/encryptionConfiguration';
 import { namesOfKey, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import type { Rollout } from './rolloutMemory';
 
