@@ -7,7 +7,7 @@ import { isRecord } from '../base/isRecord';
 import { type CallOptions, type KeyValue, nextKey, prefixRange } from '../base/keyValue';
 import { leftNotes, type Note, sharedFolder, writeNote } from '../base/workNotes';
 import type { EtcdStore, HistoryMark } from '../etcd';
-import { keysTogether } from '../keyspace/keyspaceReader';
+import { withCurrentStates } from './changePlan';
 import type { MoveRequest } from './moveKeys';
 
 type KeyState = Pick<KeyValue, 'key' | 'modRevision'>;
@@ -128,14 +128,10 @@ export async function writtenKeys(
   options: CallOptions = {},
 ): Promise<WrittenKeys> {
   const written: Uint8Array[] = [];
-  for (const batch of batchesOf(keys, keysTogether)) {
-    const states = await store.ranges(
-      batch.map(({ key }) => ({ key, keysOnly: true })),
-      options,
-    );
-    const isWritten = ({ modRevision }: KeyState, index: number) =>
-      (states[index]?.keyValues[0]?.modRevision ?? 0n) !== modRevision;
-    written.push(...batch.filter(isWritten).map(({ key }) => key));
+  for await (const [{ key, modRevision }, state] of withCurrentStates(store, keys, { ...options, keysOnly: true })) {
+    if ((state?.modRevision ?? 0n) !== modRevision) {
+      written.push(key);
+    }
   }
   let range = createsBelow && prefixRange(createsBelow);
   for (let page = 0; range && page < maxPages; page++) {

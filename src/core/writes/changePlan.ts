@@ -6,7 +6,7 @@ import { emptyBytes, equalBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf } from '../base/collections';
 import { throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
-import { type KeyspaceReader, maxKeyBytesTogether } from '../keyspace/keyspaceReader';
+import { type KeyspaceReader, keysTogether, maxKeyBytesTogether } from '../keyspace/keyspaceReader';
 
 /** What a key is to become. */
 export interface DesiredKey {
@@ -46,6 +46,23 @@ export const readTogether: BatchLimits<DesiredKey> = {
   sizeOf: ({ key }) => key.length,
 };
 
+/**
+ * Yields each item with the current state of its key; undefined if it does not exist. Reads any number of keys, in batches.
+ * @throws any error of the reader; `cancelled`.
+ */
+export async function* withCurrentStates<T extends Pick<KeyValue, 'key'>>(
+  reader: Pick<KeyspaceReader, 'ranges'>,
+  items: readonly T[],
+  { signal, keysOnly = false }: CallOptions & { readonly keysOnly?: boolean },
+): AsyncGenerator<readonly [T, KeyValue | undefined]> {
+  for (const part of batchesOf<T>(items, keysOnly ? keysTogether : readTogether)) {
+    throwIfAborted(signal);
+    const requests = part.map(({ key }) => ({ key, keysOnly }));
+    const results = await reader.ranges(requests, { signal });
+    yield* part.map((item, index) => [item, results[index]?.keyValues[0]] as const);
+  }
+}
+
 /** The maximum size of the former values of a plan, in bytes. Those of further keys are not kept. */
 const maxFormerBytes = 256 * 1024 * 1024;
 
@@ -61,14 +78,8 @@ export async function planChanges(
   const wanted = [...new Map(desired.map(each => [Buffer.from(each.key).toString('latin1'), each])).values()];
   const changes: PlannedChange[] = [];
   let formerBytes = 0;
-  for (const part of batchesOf(wanted, readTogether)) {
-    throwIfAborted(signal);
-    const results = await reader.ranges(
-      part.map(({ key }) => ({ key })),
-      { signal },
-    );
-    for (const change of part.flatMap((each, index) => changeOf(each, results[index]?.keyValues[0]))) {
-      const { before } = change;
+  for await (const [each, before] of withCurrentStates(reader, wanted, { signal })) {
+    for (const change of changeOf(each, before)) {
       formerBytes += before?.value.length ?? 0;
       changes.push(before && formerBytes > maxFormerBytes ? { ...change, before: withoutValue(before) } : change);
     }

@@ -1,11 +1,10 @@
 import { hexFromBytes } from '../base/bytes';
-import { batchesOf } from '../base/collections';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
-import { type KeyspaceReader, keysTogether } from '../keyspace/keyspaceReader';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { AppliedChange } from './applyChanges';
 import { changePages, type LeftReason, type PagesOptions, type PagesReport, pagesBelow, pagesOf } from './changePages';
-import { type PlannedChange, withoutValue } from './changePlan';
+import { type PlannedChange, withCurrentStates, withoutValue } from './changePlan';
 import { FormerStates } from './formerStates';
 import { checkHistory, digestOf, type KnownState } from './knownStates';
 import { settleChanges } from './settleChanges';
@@ -98,11 +97,15 @@ export async function undoRewrite(
   const settled = await settleChanges(store, unknown, options);
   const revisions = new Set([...written, ...settled.map(each => each.revision)]);
   const confirmed = settled.filter(each => each.revision !== undefined).length;
-  let current = new Map<string, KeyValue>();
+  /** The current states of the keys of one page, without their values. */
+  const current = new Map<string, KeyValue | undefined>();
   async function* pages(): AsyncGenerator<readonly KeyValue[]> {
     const past = { ...options, revision };
     for await (const former of prefix ? pagesBelow(reader, prefix, past) : pagesOf(reader, keys, past)) {
-      current = await currentStates(reader, former, options);
+      current.clear();
+      for await (const [{ key }, state] of withCurrentStates(reader, former, { signal, keysOnly: true })) {
+        current.set(hexFromBytes(key), state);
+      }
       yield former;
     }
   }
@@ -124,23 +127,4 @@ export async function undoRewrite(
     ...(report.reason && { reason: report.reason }),
     ...(report.outcome === 'cancelled' && { isCancelled: true }),
   };
-}
-
-/** Returns the current states of some keys, without their values. */
-async function currentStates(
-  reader: KeyspaceReader,
-  keyValues: readonly KeyValue[],
-  options: CallOptions,
-): Promise<Map<string, KeyValue>> {
-  const found = new Map<string, KeyValue>();
-  for (const part of batchesOf(keyValues, keysTogether)) {
-    const results = await reader.ranges(
-      part.map(({ key }) => ({ key, keysOnly: true })),
-      options,
-    );
-    for (const state of results.flatMap(each => each.keyValues)) {
-      found.set(hexFromBytes(state.key), state);
-    }
-  }
-  return found;
 }

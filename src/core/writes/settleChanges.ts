@@ -1,9 +1,8 @@
 import { equalBytes } from '../base/bytes';
-import { batchesOf } from '../base/collections';
 import type { CallOptions } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { AppliedChange } from './applyChanges';
-import { readTogether } from './changePlan';
+import { withCurrentStates } from './changePlan';
 
 /**
  * Decides changes whose outcome was unknown, because the cluster did not respond in time. A key that is now as planned counts as written. All
@@ -16,19 +15,12 @@ export async function settleChanges(
 ): Promise<readonly AppliedChange[]> {
   const unknown = changes.filter(({ outcome }) => outcome === 'unknown').map(({ change }) => change);
   const revisions = new Map<AppliedChange['change'], bigint>();
-  for (const part of batchesOf(unknown, readTogether)) {
-    const results = await reader.ranges(
-      part.map(({ key }) => ({ key })),
-      options,
-    );
-    for (const [index, change] of part.entries()) {
-      const state = results[index]?.keyValues[0];
-      const { value, lease } = change;
-      const isWritten = value && state ? equalBytes(state.value, value) && state.lease === lease : !value && !state;
-      if (isWritten) {
-        // The first possible revision of a deletion: right before it, the key was as planned.
-        revisions.set(change, state?.modRevision ?? (change.before?.modRevision ?? 0n) + 1n);
-      }
+  for await (const [change, state] of withCurrentStates(reader, unknown, options)) {
+    const { value, lease } = change;
+    const isWritten = value && state ? equalBytes(state.value, value) && state.lease === lease : !value && !state;
+    if (isWritten) {
+      // The first possible revision of a deletion: right before it, the key was as planned.
+      revisions.set(change, state?.modRevision ?? (change.before?.modRevision ?? 0n) + 1n);
     }
   }
   return changes.map(applied => {

@@ -1,16 +1,15 @@
 /** Finds out which of the open sources still has deleted keys, for the page Deleted. */
 
 import * as l10n from '@vscode/l10n';
-import { batchesOf } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
 import type { HeldStates } from '../../../core/keyspace/history/heldStates';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keysTogether } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { searchKeys } from '../../../core/keyspace/searchKeys';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { withCurrentStates } from '../../../core/writes/changePlan';
 import { numberText } from '../../../report/messageText';
 import { gapSentence } from '../../completeness';
 import { type AuditContext, usersOf } from '../../history/auditUsers';
@@ -75,18 +74,11 @@ export async function locateDeleted(
   const { items: found, total } = await pageOf<LinkedDeletion>(keys, { limit: maxListed });
   const names = new Set(found.map(({ key }) => keyText(key)));
   const kept = earlier.filter(({ key, leftRevision }) => !names.has(keyText(key)) && held.find(key, leftRevision));
-  for (const part of batchesOf(kept, keysTogether)) {
-    const current = await source.reader.ranges(
-      part.map(({ key }) => ({ key, keysOnly: true })),
-      { signal },
-    );
-    for (const [index, each] of part.entries()) {
-      const [now] = current[index]?.keyValues ?? [];
-      found.push({
-        ...each,
-        recreatedBy: now && (source.store?.hasWritten(now.createRevision) ? 'thisWindow' : 'other'),
-      });
-    }
+  for await (const [each, now] of withCurrentStates(source.reader, kept, { signal, keysOnly: true })) {
+    found.push({
+      ...each,
+      recreatedBy: now && (source.store?.hasWritten(now.createRevision) ? 'thisWindow' : 'other'),
+    });
   }
   const linked = await readLinks(source.store ? held.over(source.store) : source.wholeReader, found, { signal });
   const users = options.auditLog

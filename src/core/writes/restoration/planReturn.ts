@@ -6,13 +6,13 @@
  */
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../base/bytes';
-import { batchesOf } from '../../base/collections';
+import { batchesOf, getOrCreate } from '../../base/collections';
 import { type CallOptions, prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { type ObjectName, placesOf } from '../../kubernetes/references/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
-import { readTogether } from '../changePlan';
+import { readTogether, withCurrentStates } from '../changePlan';
 import { linksOf, type ObjectLinks, type OwnerLink } from './objectLinks';
 
 /** A key that is to be written with its former value. */
@@ -82,22 +82,15 @@ export async function planReturn<T extends ReturningKey>(
   const items = keys.map(given => ({ given, place: placeOfStoredKey(given.key, target.etcdPrefixes) }));
   const ofUid = new Map(items.flatMap(item => (item.given.links.uid ? [[item.given.links.uid, item] as const] : [])));
   const owners = await findOwners(target, items, ofUid, options);
-  const uids = new Map(owners.uids);
-  for (const [former, uid] of await newUids(target, items, options)) {
-    uids.set(former, uid);
-  }
+  const uids = new Map([...owners.uids, ...(await newUids(target, items, options))]);
   const ending = await endingNamespaces(target, items, options);
   const fates = new Map<Item<T>, Fate>();
   const ownerOf = ({ uid }: OwnerLink) => ofUid.get(uid);
+  // Of owners that name each other in a circle, the first one returns.
+  const fateOf = (owner: Item<T>) => fates.get(owner) ?? 'returns';
   for (const item of ownersFirst(items, ownerOf)) {
     const isEnding = !item.given.exists && ending.has(namespaceKey(item) ?? '');
-    const fate = decide(item, {
-      ownerOf,
-      // Of owners that name each other in a circle, the first one returns.
-      fateOf: owner => fates.get(owner) ?? 'returns',
-      isAbsent: owner => owners.absent.has(owner.uid),
-      isReplaced: owner => owners.replaced.has(owner.uid),
-    });
+    const fate = decide(item, owners, ownerOf, fateOf);
     fates.set(item, isEnding && fate === 'returns' ? 'ownerless' : fate);
   }
   const withFate = (fate: Fate) => items.filter(item => fates.get(item) === fate);
@@ -155,25 +148,28 @@ async function endingNamespaces<T extends ReturningKey>(
 
 type Fate = 'returns' | 'recreated' | 'ownerless';
 
-interface Owners<T> {
-  readonly ownerOf: (link: OwnerLink) => Item<T> | undefined;
-  readonly fateOf: (item: Item<T>) => Fate;
-  readonly isAbsent: (link: OwnerLink) => boolean;
-  /** Returns true if a later object with the name of an absent owner returns. */
-  readonly isReplaced: (link: OwnerLink) => boolean;
+/** The owners that do not return themselves, by their former uids. */
+interface OtherOwners {
+  /** The new uids of those that exist again. */
+  readonly uids: ReadonlyMap<string, string>;
+  readonly absent: ReadonlySet<string>;
+  /** A later object with the name of such an owner returns. */
+  readonly replaced: ReadonlySet<string>;
 }
 
 function decide<T extends ReturningKey>(
   { given: { links, exists }, place }: Item<T>,
-  { ownerOf, fateOf, isAbsent, isReplaced }: Owners<T>,
+  { absent, replaced }: OtherOwners,
+  ownerOf: (link: OwnerLink) => Item<T> | undefined,
+  fateOf: (item: Item<T>) => Fate,
 ): Fate {
   const { resource = '', name = '' } = place?.described ?? {};
   const controller = links.owners.find(({ isController }) => isController);
   const fateOfOwner = (link: OwnerLink): Fate => {
     const owner = ownerOf(link);
-    return owner ? fateOf(owner) : isAbsent(link) ? 'ownerless' : 'returns';
+    return owner ? fateOf(owner) : absent.has(link.uid) ? 'ownerless' : 'returns';
   };
-  if (controller && replaceable.has(resource) && isReplaced(controller)) {
+  if (controller && replaceable.has(resource) && replaced.has(controller.uid)) {
     return 'recreated';
   }
   const isKept = links.hasMoreOwners || links.owners.some(link => fateOfOwner(link) !== 'ownerless');
@@ -194,11 +190,7 @@ async function findOwners<T extends ReturningKey>(
   items: readonly Item<T>[],
   ofUid: ReadonlyMap<string, Item<T>>,
   options: CallOptions,
-): Promise<{
-  readonly uids: ReadonlyMap<string, string>;
-  readonly absent: ReadonlySet<string>;
-  readonly replaced: ReadonlySet<string>;
-}> {
+): Promise<OtherOwners> {
   const returning = new Set(items.map(({ given }) => keyText(given.key)));
   const wanted = new Map<string, { readonly keys: readonly Uint8Array[]; readonly isGuess: boolean }>();
   for (const { given, place } of items) {
@@ -308,12 +300,10 @@ async function readLinks(
   options: CallOptions,
 ): Promise<ReadonlyMap<string, ObjectLinks>> {
   const found = new Map<string, ObjectLinks>();
-  for (const part of batchesOf(
-    keys.map(key => ({ key })),
-    readTogether,
-  )) {
-    for (const { key, value } of (await target.ranges(part, options)).flatMap(({ keyValues }) => keyValues)) {
-      found.set(keyText(key), linksOf(value));
+  const requests = keys.map(key => ({ key }));
+  for await (const [{ key }, state] of withCurrentStates(target, requests, options)) {
+    if (state) {
+      found.set(keyText(key), linksOf(state.value));
     }
   }
   return found;
@@ -405,9 +395,7 @@ function partsOf<T extends ReturningKey>(
       roots.set(each, above ? { root: above.root, depth: above.depth + 1 } : { root: each, depth: 0 });
     }
     const { root, depth } = roots.get(item) ?? { root: item, depth: 0 };
-    const part = parts.get(root) ?? [];
-    part.push({ item, depth });
-    parts.set(root, part);
+    getOrCreate(parts, root, () => []).push({ item, depth });
   }
   return [...parts.values()]
     .map(part => {

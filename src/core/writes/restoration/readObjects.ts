@@ -6,15 +6,13 @@ import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { type PastKey, readPastKeys } from '../../keyspace/readKey';
 import { corruptedAt, decodeValue, isJsonObject, type JsonObject } from '../../kubernetes';
-import { readTogether } from '../changePlan';
+import { readTogether, withCurrentStates } from '../changePlan';
+import type { ValueCodec } from './valueCodec';
 
 /** Reads objects that can be encrypted at rest. */
 export interface ObjectSource {
   readonly reader: KeyspaceReader;
-  readonly codec: {
-    /** Returns the plaintext of a value, or the value itself if it is not encrypted or cannot be decrypted. */
-    plaintextOf(key: Uint8Array, value: Uint8Array): Promise<Uint8Array>;
-  };
+  readonly codec: Pick<ValueCodec, 'plaintextOf'>;
 }
 
 /** Maximum length of a name in characters. Those of Kubernetes have at most 253. */
@@ -69,9 +67,8 @@ export async function currentFacts<Facts>(
 ): Promise<ReadonlyMap<string, Facts | undefined>> {
   const found = new Map<string, Facts | undefined>();
   const requests = keys.map(key => ({ key }));
-  for (const part of batchesOf(requests, readTogether)) {
-    throwIfAborted(options.signal);
-    for (const state of (await target.reader.ranges(part, options)).flatMap(({ keyValues }) => keyValues)) {
+  for await (const [, state] of withCurrentStates(target.reader, requests, options)) {
+    if (state) {
       found.set(keyText(state.key), await factsIn(target, state, factsOf));
     }
   }
