@@ -5,7 +5,7 @@
  * interrupts watches whenever many objects change at once.
  */
 import { bytesFromText, startsWithBytes } from '../base/bytes';
-import { type BatchLimits, batchesOf } from '../base/collections';
+import { type BatchLimits, batchesOf, runsOf } from '../base/collections';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import { type KeyspaceReader, maxKeyBytesTogether, maxRangesTogether } from '../keyspace/keyspaceReader';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
@@ -72,19 +72,9 @@ export function withDistinctRevisions(
   etcdPrefixes: EtcdPrefixes,
   groupOf: (change: PlannedChange) => unknown = () => undefined,
 ): readonly (readonly PlannedChange[])[] {
-  const groups: PlannedChange[][] = [];
-  for (const change of batch) {
-    const [neighbor] = groups.at(-1) ?? [];
-    const group = groupOf(change);
-    if (neighbor && group !== undefined && groupOf(neighbor) === group) {
-      groups.at(-1)?.push(change);
-    } else {
-      groups.push([change]);
-    }
-  }
   const parts: PlannedChange[][] = [];
   let watched = new Set<string>();
-  for (const group of groups) {
+  for (const group of runsOf(batch, groupOf)) {
     const own = group.flatMap(change => watchedBy(change, etcdPrefixes));
     const part = parts.at(-1);
     if (part && !own.some(each => watched.has(each))) {

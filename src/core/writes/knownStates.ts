@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { equalBytes } from '../base/bytes';
-import { batchesOf } from '../base/collections';
+import { batchesOf, groupBy } from '../base/collections';
 import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
@@ -37,14 +37,9 @@ export async function checkHistory(
   states: readonly KnownState[],
   options: CallOptions = {},
 ): Promise<void> {
-  const byRevision = new Map<bigint, KnownState[]>();
-  for (const state of [...states].sort((one, other) => (one.revision > other.revision ? -1 : 1))) {
-    const same = byRevision.get(state.revision) ?? [];
-    byRevision.set(state.revision, same);
-    same.push(state);
-  }
+  const newestFirst = states.toSorted((one, other) => (one.revision > other.revision ? -1 : 1));
   try {
-    for (const [revision, same] of byRevision) {
+    for (const [revision, same] of groupBy(newestFirst, state => state.revision)) {
       for (const part of batchesOf(same, readTogether)) {
         const results = await store.ranges(
           part.map(({ key }) => ({ key, revision })),

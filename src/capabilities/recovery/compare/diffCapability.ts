@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { getOrCreate } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import type { DifferenceKind, KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
@@ -109,9 +110,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
         }
         counts[kind]++;
         if (namespace !== undefined && (byNamespace.has(namespace) || byNamespace.size < maxCounted)) {
-          const ofNamespace = byNamespace.get(namespace) ?? none();
-          ofNamespace[kind]++;
-          byNamespace.set(namespace, ofNamespace);
+          getOrCreate(byNamespace, namespace, none)[kind]++;
         }
         yield difference;
       }
@@ -184,16 +183,8 @@ function namespaceName(key: Uint8Array, etcdPrefixes: EtcdPrefixes): string | un
   return described?.what === 'namespace' ? described.name : described?.namespace;
 }
 
-function differencesReport({
-  earlier,
-  source,
-  isOtherCluster,
-  counts,
-  namespaces,
-  routine,
-  restored,
-  keys,
-}: Differences): ReportView {
+function differencesReport(differences: Differences): ReportView {
+  const { earlier, source, isOtherCluster, counts, namespaces, routine, restored, keys } = differences;
   const gap = source.gap ?? earlier.gap;
   const kinds = { created: l10n.t('created'), changed: l10n.t('changed'), deleted: l10n.t('deleted') };
   const detail = [

@@ -1,5 +1,5 @@
 import { bytesFromText } from '../../../core/base/bytes';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import type { KeyRevision } from '../../../core/keyspace/history/liveHistory';
 import { registryPrefixes } from '../../../core/kubernetes/registryPath';
@@ -71,12 +71,9 @@ async function readRenewals(file: SnapshotStore | WriteAheadLog, options: CallOp
   const leaseKey = key;
   const read = async (at: number): Promise<Renewal | undefined> => {
     const { modRevision, readRevision } = revisions[at] as KeyRevision;
-    const found = await file.range({ key: leaseKey, revision: readRevision }, options).catch((error: unknown) => {
-      if (hasCode(error, 'log.valueMissing')) {
-        return undefined;
-      }
-      throw error;
-    });
+    const found = await file
+      .range({ key: leaseKey, revision: readRevision }, options)
+      .catch(error => throwUnless(error, 'log.valueMissing'));
     const [keyValue] = found?.keyValues ?? [];
     const time = keyValue && renewTime(keyValue);
     return time === undefined ? undefined : { at, revision: modRevision, time };

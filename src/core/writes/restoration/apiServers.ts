@@ -1,5 +1,5 @@
 import { bytesFromText } from '../../base/bytes';
-import { hasCode } from '../../base/errors';
+import { throwUnless } from '../../base/errors';
 import { type CallOptions, type KeyValue, prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { registryOfKey } from '../../kubernetes/registryPath';
@@ -30,17 +30,11 @@ export async function hasApiServer(
   if (prefixes.size === 0) {
     return false;
   }
-  const ranges = [...prefixes].map(prefix => prefixRange(bytesFromText(`${prefix}/${mark}`)));
+  const ranges = [...prefixes].map(prefix => ({ ...prefixRange(bytesFromText(`${prefix}/${mark}`)), countOnly: true }));
   try {
-    const results = await target.ranges(
-      ranges.map(range => ({ ...range, countOnly: true })),
-      options,
-    );
-    return results.some(({ count }) => count > 0);
+    return (await target.ranges(ranges, options)).some(({ count }) => count > 0);
   } catch (error) {
-    if (hasCode(error, 'auth.permissionDenied')) {
-      return false;
-    }
-    throw error;
+    throwUnless(error, 'auth.permissionDenied');
+    return false;
   }
 }

@@ -1,5 +1,5 @@
 /** Writes many keys with former values, in the order and with the uids that Kubernetes requires. */
-import { batchesOf } from '../../base/collections';
+import { type BatchLimits, batchesOf } from '../../base/collections';
 import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd';
@@ -47,7 +47,7 @@ export interface RestorationPlan extends ReturnPlan<PlannedKey> {
 const maxKeptBytes = 64 * 1024 * 1024;
 
 /** The number of keys that are compared and written before the next ones are read, unless one part has more. */
-const maxTogether = 128;
+const together: BatchLimits<readonly PlannedKey[]> = { maxItems: Infinity, maxSize: 128, sizeOf: part => part.length };
 
 /**
  * Reads the former states of keys, and decides how they return. Nothing is written.
@@ -119,9 +119,9 @@ export async function carryOutRestoration(
   const partOf = new Map(plan.parts.flatMap((part, index) => part.map(({ key }) => [keyText(key), index] as const)));
   const groupOf = ({ key }: Pick<KeyValue, 'key'>) => partOf.get(keyText(key));
   try {
-    for (const batch of batchesOfParts(plan.parts)) {
+    for (const parts of batchesOf(plan.parts, together)) {
       throwIfAborted(signal);
-      const next = await changesOf(source, store, batch, { ...plan, signal });
+      const next = await changesOf(source, store, parts.flat(), { ...plan, signal });
       compacted = [...compacted, ...next.compacted];
       applied = [...applied, ...next.conflicts];
       const done = applied.length;
@@ -143,20 +143,6 @@ export async function carryOutRestoration(
     }
     return { applied, compacted, ...(error.code !== 'cancelled' && { reason: error }) };
   }
-}
-
-/** Splits a plan between its parts. */
-function batchesOfParts(parts: RestorationPlan['parts']): readonly (readonly PlannedKey[])[] {
-  const batches: (readonly PlannedKey[])[] = [];
-  for (const part of parts) {
-    const last = batches.at(-1);
-    if (last && last.length + part.length <= maxTogether) {
-      batches[batches.length - 1] = [...last, ...part];
-    } else {
-      batches.push(part);
-    }
-  }
-  return batches;
 }
 
 async function changesOf(

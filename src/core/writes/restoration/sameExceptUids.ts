@@ -2,15 +2,14 @@ import { equalBytes } from '../../base/bytes';
 import type { CallOptions } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyDifference } from '../../keyspace/compare/compareKeyspaces';
-import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
-import { decodeValue, isJsonObject } from '../../kubernetes';
-import { objectAt } from '../../kubernetes/json';
+import { decodeValue } from '../../kubernetes';
+import { textAt } from '../../kubernetes/json';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { linksOf } from './objectLinks';
+import type { ObjectSource } from './readObjects';
 import { replaceUids, uidsIn } from './replaceUids';
 import { readStates } from './usableStates';
-import type { ValueCodec } from './valueCodec';
 
 /**
  * Returns true if two values are the same object with a different uid, as it is after it was restored. Its own uid can differ, those of the same
@@ -73,17 +72,12 @@ function claimUid(key: Uint8Array, value: Uint8Array, etcdPrefixes: EtcdPrefixes
   if (placeOfStoredKey(key, etcdPrefixes)?.described.resource !== 'persistentvolumes') {
     return undefined;
   }
-  const { object } = decodeValue(key, value);
-  const { uid } = isJsonObject(object) ? objectAt(object, 'spec', 'claimRef') : {};
-  return typeof uid === 'string' ? uid : undefined;
+  return textAt(decodeValue(key, value).object, 'spec', 'claimRef', 'uid');
 }
 
-/** A side of a comparison, and the revision at which it was read. */
-export interface ComparedState {
-  readonly reader: KeyspaceReader;
+/** A side of a comparison, and the revision at which it was read. An encrypted object is encrypted again if its owner has a new uid. */
+export interface ComparedState extends ObjectSource {
   readonly revision: bigint;
-  /** An encrypted object is encrypted again if its owner has a new uid. */
-  readonly codec: Pick<ValueCodec, 'plaintextOf'>;
 }
 
 /**

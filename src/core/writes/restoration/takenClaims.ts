@@ -1,5 +1,5 @@
 import { bytesFromText } from '../../base/bytes';
-import { hasCode } from '../../base/errors';
+import { throwUnless } from '../../base/errors';
 import { type CallOptions, type KeyValue, prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
@@ -52,12 +52,9 @@ export async function takenClaims(
   const taken: TakenClaim[] = [];
   for (const directory of directories) {
     const range = { ...prefixRange(bytesFromText(directory)), limit: maxClaims };
-    const before = await store.range({ ...range, revision }, options).catch((error: unknown) => {
-      if (hasCode(error, 'revision.compacted', 'auth.permissionDenied')) {
-        return undefined;
-      }
-      throw error;
-    });
+    const before = await store
+      .range({ ...range, revision }, options)
+      .catch(error => throwUnless(error, 'revision.compacted', 'auth.permissionDenied'));
     const owned = (before?.keyValues ?? []).filter(
       ({ key, value }) => !known.has(keyText(key)) && linksOf(value).owners.some(({ uid }) => owners.has(uid)),
     );
