@@ -7,8 +7,7 @@ import { writeOrigin } from '../../core/kubernetes/diff/writeOrigin';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';
-import type { RevisionDetails, RevisionRow, SourcedRevision } from './revisionRow';
-import { followsGap } from './revisionRow';
+import { followsGap, type RevisionDetails, type RevisionRow, type SourcedRevision } from './revisionRow';
 
 /** Maximum number of rows with details. These are the newest rows, which users view most. */
 const maxRows = 500;

@@ -14,8 +14,7 @@ import { pickKey } from '../shared/keyPicker/keyPicker';
 import type { Services } from '../shared/services';
 import { givenTarget } from '../shared/targets/commandTarget';
 import { titleOfDocument } from '../shared/targets/documentTitle';
-import type { KeyTarget } from '../shared/targets/keyTarget';
-import { isKeyTarget } from '../shared/targets/keyTarget';
+import { isKeyTarget, type KeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import type { HistoryView } from './historyView';
 

@@ -14,6 +14,7 @@ export interface RestoredCluster {
   readonly dataDirectory: string;
   /** The name of the snapshot in the current folder. */
   readonly fileName: string;
+  /** The voting members. */
   readonly members: readonly RestoredMember[];
   /** A name that no earlier cluster had, so that members with old data cannot join. */
   readonly token: string;

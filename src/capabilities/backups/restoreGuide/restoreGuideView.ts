@@ -12,7 +12,7 @@ import {
 } from '../../../report/reportView';
 import { isCutOff } from '../status/statusReport';
 import type { RestoredMember } from './restoreCommands';
-import { type Compression, type RestoreFacts, type RestoreSystem, restoreSteps } from './restoreSteps';
+import { type RestoreFacts, restoreSteps } from './restoreSteps';
 
 /** The cluster that the snapshot is to replace. */
 export interface DamagedCluster {
@@ -27,21 +27,14 @@ export interface DamagedCluster {
   readonly members: readonly RestoredMember[];
 }
 
-export interface ClusterRestoreGuide {
-  readonly system: RestoreSystem;
-  readonly dataDirectory: string;
-  readonly folder: string;
-  readonly fileName: string;
-  readonly compression?: Compression;
-  readonly isOfMember?: boolean;
+export interface ClusterRestoreGuide
+  extends Omit<RestoreFacts, 'members' | 'bump' | 'minRevision' | 'hasNoDigest' | 'isAuthEnabled'> {
   /** Of a data directory, only what the snapshot will have that is rebuilt from it. */
   readonly description: SnapshotDescription | RebuiltDescription;
   readonly rebuild?: RestoreFacts['rebuild'] & { readonly isCertain: boolean };
   readonly isOfKine?: boolean;
-  readonly hasKubernetes: boolean;
   /** Absent if no member answers any more. */
   readonly cluster?: DamagedCluster;
-  readonly token: string;
 }
 
 type RebuiltDescription = Pick<SnapshotDescription, 'members' | 'isAuthEnabled' | 'digest'> & {

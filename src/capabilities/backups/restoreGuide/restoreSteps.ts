@@ -5,7 +5,7 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { nameText } from '../../../report/messageText';
-import { type RestoredMember, restoreMemberCommands, setMemberAside } from './restoreCommands';
+import { type RestoredCluster, restoreMemberCommands, setMemberAside } from './restoreCommands';
 
 /** What runs etcd. */
 export const restoreSystems = ['kubeadm', 'systemd', 'k3s', 'rke2', 'openshift', 'talos'] as const;
@@ -14,28 +14,16 @@ export type RestoreSystem = (typeof restoreSystems)[number];
 /** How a snapshot file is packed. k3s and RKE2 write and restore zip files. */
 export type Compression = 'gzip' | 'zip' | 'tar';
 
-export interface RestoreFacts {
+export interface RestoreFacts extends Omit<RestoredCluster, 'isService'> {
   readonly system: RestoreSystem;
-  /** An absolute path, the same on all machines. */
-  readonly dataDirectory: string;
   /** The folder that has the snapshot, on this machine. */
   readonly folder: string;
   /** The lowest revision that a restored member can have. */
   readonly minRevision: bigint;
-  /** The name of the snapshot file as it is, without its folder. */
-  readonly fileName: string;
   readonly compression?: Compression;
   /** True if the snapshot is the database of a data directory in an archive. */
   readonly isOfMember?: boolean;
-  /** The voting members of the restored cluster. */
-  readonly members: readonly RestoredMember[];
-  /** A name that no earlier cluster had, so that members with old data cannot join. */
-  readonly token: string;
-  /** By how much revisions are raised. */
-  readonly bump: bigint;
   readonly hasKubernetes: boolean;
-  /** True for a copy of a database file, which has no digest. */
-  readonly hasNoDigest: boolean;
   readonly isAuthEnabled?: boolean;
   /** Present if the snapshot must first be rebuilt from a data directory, or from an archive, which needs no copy. */
   readonly rebuild?:

@@ -25,12 +25,9 @@ import type { ValueCodec } from '../../../core/writes/restoration/valueCodec';
 import type { RunContext } from '../../capability';
 import { prefixesOfSources } from '../../knownRegistries';
 import { areSameClusters } from '../../sameCluster';
-import type { Source } from '../../source';
-import { sourceAt } from '../../source';
-import type { Side } from './comparisonRequest';
-import { type ComparisonRequest, isSelected } from './comparisonRequest';
-import type { ListedDifference } from './differenceList';
-import { type DifferenceList, listDifferences } from './differenceList';
+import { type Source, sourceAt } from '../../source';
+import { type ComparisonRequest, isSelected, type Side } from './comparisonRequest';
+import { type DifferenceList, type ListedDifference, listDifferences } from './differenceList';
 
 /** A side of a comparison. It is read at the revision of its source. */
 export interface ComparedSource {

@@ -56,8 +56,9 @@ export async function liveHistory(
   key: Uint8Array,
   options: LiveHistoryOptions = {},
 ): Promise<KeyHistory> {
-  const walk = new HistoryWalk(source, key, options);
-  const revision = await walk.begin();
+  const { signal, most = maxRevisions, window = maxEvents } = options;
+  const { revision } = await source.range({ key, countOnly: true }, { signal });
+  const walk = new HistoryWalk(source, key, most, window, signal);
   const end = await walk.run(revision);
   return { revisions: walk.found.reverse(), end, revision };
 }
@@ -65,25 +66,14 @@ export async function liveHistory(
 class HistoryWalk {
   /** Newest first. */
   readonly found: KeyRevision[] = [];
-  private readonly signal: AbortSignal | undefined;
-  private readonly most: number;
-  private readonly window: bigint;
 
   constructor(
     private readonly source: HistorySource,
     private readonly key: Uint8Array,
-    { signal, most = maxRevisions, window = maxEvents }: LiveHistoryOptions,
-  ) {
-    this.signal = signal;
-    this.most = most;
-    this.window = window;
-  }
-
-  /** Returns the current revision of the store. */
-  async begin(): Promise<bigint> {
-    const { revision } = await this.source.range({ key: this.key, countOnly: true }, this.options);
-    return revision;
-  }
+    private readonly most: number,
+    private readonly window: bigint,
+    private readonly signal: AbortSignal | undefined,
+  ) {}
 
   /** Reads the key at a revision, and its history before it. */
   async run(from: bigint): Promise<HistoryEnd> {
@@ -92,7 +82,8 @@ class HistoryWalk {
       if (this.found.length >= this.most) {
         return 'limit';
       }
-      const keyValue = await this.read(at);
+      throwIfAborted(this.signal);
+      const keyValue = await readPast(this.source, this.key, { signal: this.signal, revision: at, keysOnly: true });
       if (keyValue === 'compacted') {
         return 'compacted';
       }
@@ -115,15 +106,6 @@ class HistoryWalk {
     }
     this.lastIsReadable();
     return 'beginning';
-  }
-
-  private get options(): CallOptions {
-    return this.signal ? { signal: this.signal } : {};
-  }
-
-  private async read(revision: bigint): Promise<KeyValue | undefined | 'compacted'> {
-    throwIfAborted(this.signal);
-    return readPast(this.source, this.key, { ...this.options, revision, keysOnly: true });
   }
 
   /** Marks the last revision found as readable at its own revision, because an earlier revision could be read. */

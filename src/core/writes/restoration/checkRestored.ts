@@ -134,7 +134,7 @@ export async function checkRestored(
       kept.push(...[...unchanged, ...fine].map(({ restored: { key } }) => key));
       lost.push(...judged.filter(({ problem }) => problem));
     }
-    return { kept, findings: await explained(store, lost, { restored, options }) };
+    return { kept, findings: await explained(store, lost, restored, options) };
   } catch (error) {
     if (!isEtcdscopeError(error) || error.code === 'cancelled') {
       throw error;
@@ -163,14 +163,12 @@ async function withProblems(
   { signal, plaintextOf }: CheckOptions,
 ): Promise<readonly ChangedKey[]> {
   const judged: ChangedKey[] = changed.filter(({ current }) => !current).map(each => withProblem(each));
-  const existing = changed.filter(({ current }) => current).map(each => ({ ...each, key: each.restored.key }));
+  const existing = changed
+    .filter(({ current }) => current)
+    .map(each => ({ each, key: each.restored.key, revision: each.at }));
   for (const part of batchesOf(existing, readTogether)) {
-    const states = await readPastKeys(
-      store,
-      part.map(({ key, at }) => ({ key, revision: at })),
-      { signal },
-    );
-    for (const [index, each] of part.entries()) {
+    const states = await readPastKeys(store, part, { signal });
+    for (const [index, { each }] of part.entries()) {
       const state = states[index];
       judged.push(
         withProblem(each, state && state !== 'compacted' ? await objectState(state, plaintextOf) : undefined),
@@ -228,65 +226,51 @@ function findingOf({ restored: { key, volume }, problem = 'deleted' }: ChangedKe
 async function explained(
   store: EtcdStore,
   lost: readonly ChangedKey[],
-  { restored, options }: { readonly restored: readonly RestoredKey[]; readonly options: CheckOptions },
+  restored: readonly RestoredKey[],
+  options: CheckOptions,
 ): Promise<readonly RestoredFinding[]> {
   const isGone = ({ restored: { createRevision }, current }: ChangedKey) =>
     createRevision !== undefined && current?.createRevision !== createRevision;
-  const gone = lost.filter(isGone);
-  const last = await lastRevisions(store, gone.map(goneKey), options);
-  const lastOf = new Map(gone.map((each, index) => [each, last[index] as bigint]));
+  const lastOf = await lastRevisions(store, lost.filter(isGone), options);
   const others = lost.filter(each => {
     const at = lastOf.get(each);
     return at === undefined || !store.hasWritten(at + 1n);
   });
   const losses = others
     .filter(each => lastOf.has(each) || each.problem === 'terminating')
-    .map(each => ({ key: each.restored.key, at: lastOf.get(each) ?? each.at }));
+    .map(each => ({ key: each.restored.key, revision: lastOf.get(each) ?? each.at }));
   const created = restored.filter(({ isNew }) => isNew);
   const names = new Set(created.map(({ key }) => keyText(key)));
   const causes = await lossCauses(store, losses.slice(0, maxExplained), names, options);
   return others.map(each => ({ ...findingOf(each), ...causes.get(keyText(each.restored.key)) }));
 }
 
-function goneKey({ restored, current, at }: ChangedKey): GoneKey {
-  const { key, revision = 0n, createRevision = 0n } = restored;
-  return { key, createRevision, from: revision, to: current?.createRevision ?? at };
-}
-
-/** A key that was deleted between two revisions. It may exist again. */
-interface GoneKey {
-  readonly key: Uint8Array;
-  readonly createRevision: bigint;
-  /** A revision at which it existed. */
-  readonly from: bigint;
-  /** A later revision at which it did not exist, or was a new key. */
-  readonly to: bigint;
-}
-
 /**
- * Returns the last revision at which each key existed, in the order of the keys. Each costs a few small reads: a watch would have to read all
+ * Returns the last revision at which each deleted key existed. It may exist again. Each costs a few small reads: a watch would have to read all
  * revisions of the store. If that revision was compacted, the result is one that cannot be read.
  * @throws {EtcdscopeError} whatever the reader throws.
  */
 async function lastRevisions(
   reader: KeyspaceReader,
-  keys: readonly GoneKey[],
-  { signal }: CallOptions = {},
-): Promise<readonly bigint[]> {
-  const found: bigint[] = [];
-  for (const part of batchesOf(keys, keysTogether)) {
-    const spans = part.map(key => ({ key, from: key.from, to: key.to }));
-    for (let open = spans; open.length > 0; ) {
+  gone: readonly ChangedKey[],
+  { signal }: CallOptions,
+): Promise<ReadonlyMap<ChangedKey, bigint>> {
+  // Each key existed at `from`. At `to` it did not exist, or was a new key.
+  const spans = gone.map(changed => {
+    const { key, revision = 0n } = changed.restored;
+    return { changed, key, from: revision, to: changed.current?.createRevision ?? changed.at };
+  });
+  for (const part of batchesOf(spans, keysTogether)) {
+    for (let open = part; open.length > 0; ) {
       open = open.filter(({ from, to }) => to - from > 1n);
-      const middles = open.map(({ key: { key }, from, to }) => ({ key, revision: (from + to) / 2n }));
+      const middles = open.map(({ key, from, to }) => ({ key, revision: (from + to) / 2n }));
       const states = await readPastKeys(reader, middles, { signal, keysOnly: true });
       for (const [index, span] of open.entries()) {
         const state = states[index];
-        const existed = state === 'compacted' || state?.createRevision === span.key.createRevision;
+        const existed = state === 'compacted' || state?.createRevision === span.changed.restored.createRevision;
         span[existed ? 'from' : 'to'] = middles[index]?.revision as bigint;
       }
     }
-    found.push(...spans.map(({ from }) => from));
   }
-  return found;
+  return new Map(spans.map(({ changed, from }) => [changed, from]));
 }

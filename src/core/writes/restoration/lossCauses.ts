@@ -3,7 +3,7 @@ import { hasCode, isEtcdscopeError } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd';
 import { keyText } from '../../keyspace/keyText';
-import { readPastKeys } from '../../keyspace/readKey';
+import { type PastKey, readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject, type JsonValue } from '../../kubernetes';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
@@ -36,13 +36,6 @@ export type LossCause =
   | 'client'
   | 'unknown';
 
-/** An object that is gone, or about to be. */
-export interface Loss {
-  readonly key: Uint8Array;
-  /** The last revision at which it exists. */
-  readonly at: bigint;
-}
-
 export interface ExplainedLoss {
   readonly cause: LossCause;
   /** The owner to which the cause refers. */
@@ -64,13 +57,14 @@ const maxOwners = 4;
 
 /**
  * Explains losses. If an owner was lost as well, the cause is that of the owner.
+ * @param losses The objects that are gone, or about to be, each with the last revision at which it exists.
  * @param created The keys that the restoration has created, as {@link keyText} returns them.
  * @returns the explanations by key, as {@link keyText} returns it. Some are missing if the store could not be read.
  * @throws {EtcdscopeError} `cancelled`, `cluster.replaced`.
  */
 export async function lossCauses(
   store: EtcdStore,
-  losses: readonly Loss[],
+  losses: readonly PastKey[],
   created: ReadonlySet<string>,
   options: CheckOptions,
 ): Promise<ReadonlyMap<string, ExplainedLoss>> {
@@ -80,9 +74,9 @@ export async function lossCauses(
       const objects = await readObjects(store, part, options);
       const related = part.flatMap((loss, index) => relatedKeys(loss, objects[index], store.etcdPrefixes));
       const around = await readAround(store, related, options);
-      for (const [index, { key, at }] of part.entries()) {
+      for (const [index, { key, revision }] of part.entries()) {
         const object = objects[index];
-        const stateOf = (other: Uint8Array) => around.get(nameOf({ key: other, at }));
+        const stateOf = (other: Uint8Array) => around.get(nameOf({ key: other, revision }));
         const explanation = object && explain(key, object, { stateOf, created, options }, store.etcdPrefixes);
         explanations.set(keyText(key), explanation ?? { cause: 'unknown' });
       }
@@ -179,19 +173,23 @@ function hasExpired({ object, owners }: PastObject): boolean {
 }
 
 /** Returns the keys of what decides over an object, at the revision of its last state. */
-function relatedKeys({ key, at }: Loss, object: PastObject | undefined, etcdPrefixes: EtcdPrefixes): readonly Loss[] {
+function relatedKeys(
+  { key, revision }: PastKey,
+  object: PastObject | undefined,
+  etcdPrefixes: EtcdPrefixes,
+): readonly PastKey[] {
   const place = object && placeOfStoredKey(key, etcdPrefixes);
   if (!place) {
     return [];
   }
   const owners = object.owners.slice(0, maxOwners).flatMap(owner => keysOfOwner(owner, place).keys);
-  return [...Object.values(whatItDependsOn(place)), ...owners].map(other => ({ key: other, at }));
+  return [...Object.values(whatItDependsOn(place)), ...owners].map(other => ({ key: other, revision }));
 }
 
 /** Reads objects, each of them once. */
 async function readAround(
   store: EtcdStore,
-  places: readonly Loss[],
+  places: readonly PastKey[],
   options: CheckOptions,
 ): Promise<ReadonlyMap<string, PastObject>> {
   const found = new Map<string, PastObject>();
@@ -199,7 +197,7 @@ async function readAround(
   for (const part of batchesOf(distinct, readTogether)) {
     for (const [index, object] of (await readObjects(store, part, options)).entries()) {
       if (object) {
-        found.set(nameOf(part[index] as Loss), object);
+        found.set(nameOf(part[index] as PastKey), object);
       }
     }
   }
@@ -208,14 +206,10 @@ async function readAround(
 
 async function readObjects(
   store: EtcdStore,
-  places: readonly Loss[],
+  places: readonly PastKey[],
   { signal, plaintextOf }: CheckOptions,
 ): Promise<readonly (PastObject | undefined)[]> {
-  const states = await readPastKeys(
-    store,
-    places.map(({ key, at }) => ({ key, revision: at })),
-    { signal },
-  );
+  const states = await readPastKeys(store, places, { signal });
   return Promise.all(states.map(state => (state && state !== 'compacted' ? objectOf(state, plaintextOf) : undefined)));
 }
 
@@ -225,6 +219,6 @@ async function objectOf(state: KeyValue, plaintextOf: CheckOptions['plaintextOf'
   return { ...linksOf(value), object: decoded.object, isBeingDeleted: isBeingDeleted(decoded) };
 }
 
-function nameOf({ key, at }: Loss): string {
-  return `${at} ${keyText(key)}`;
+function nameOf({ key, revision }: PastKey): string {
+  return `${revision} ${keyText(key)}`;
 }
