@@ -3,7 +3,7 @@
 import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { revisionAtTime } from './revisionTimes';
-import { utcSpanText } from './timeSpanTexts';
+import { utcSpanText, utcTimeText } from './timeSpanTexts';
 
 /**
  * Returns the revision that a text contains, also with the separators that reports print in any language: 1469, 1,469, 1.469 or 1 469.
@@ -68,8 +68,8 @@ export async function resolveRevision(
   }
   throw new EtcdscopeError('input.badTime', {
     // A time of day means today, which is not obvious beside the dates of an older file.
-    time: /^\d+:/.test(text) ? `${text} (${utcSpanText({ from: time, to: time })})` : text,
+    time: /^\d+:/.test(text) ? `${text} (${utcTimeText(time)})` : text,
     ...(result.kind === 'tooLate' && { newest: utcSpanText(result.end) }),
-    ...(result.kind === 'tooEarly' && { oldest: utcSpanText({ from: result.first.time, to: result.first.time }) }),
+    ...(result.kind === 'tooEarly' && { oldest: utcTimeText(result.first.time) }),
   });
 }

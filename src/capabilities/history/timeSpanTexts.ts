@@ -45,3 +45,8 @@ export function utcSpanText(span: TimeSpan | undefined): string {
   const end = from.slice(0, 10) === to.slice(0, 10) ? to.slice(11) : to;
   return orLater(from === to ? `${from} UTC` : `${from}–${end} UTC`, span.isOpenEnded);
 }
+
+/** Like {@link utcSpanText}, for one moment in milliseconds since 1970. */
+export function utcTimeText(time: number): string {
+  return utcSpanText({ from: time, to: time });
+}

@@ -2,6 +2,7 @@
 
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
+import { groupBy } from '../../../core/base/collections';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import type { KeyList } from '../../../core/snapshot/rebuild/chooseKeys';
@@ -19,7 +20,7 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { goodIfSeen, type Level } from '../../../report/verdict';
-import { utcSpanText } from '../../history/timeSpanTexts';
+import { utcTimeText } from '../../history/timeSpanTexts';
 
 export interface Rebuilt extends RebuildAccount {
   /** Absent if nothing was written. */
@@ -37,18 +38,14 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
   const { path, revision, digest, sources, knownAt } = rebuilt;
   const { unmatched } = rebuilt.keys;
   const notices = [
-    ...(knownAt === undefined
-      ? []
-      : [
-          l10n.t(
-            'etcd stores no times. This is the last revision that is known to be before the given time: it is from {0}. Writes in between are discarded too. To be exact, find the revision with etcdscope changes.',
-            utcSpanText({ from: knownAt, to: knownAt }),
-          ),
-        ]),
-    ...(unmatched.length > 0
-      ? [l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted))]
-      : []),
-  ];
+    knownAt !== undefined &&
+      l10n.t(
+        'etcd stores no times. This is the last revision that is known to be before the given time: it is from {0}. Writes in between are discarded too. To be exact, find the revision with etcdscope changes.',
+        utcTimeText(knownAt),
+      ),
+    unmatched.length > 0 &&
+      l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted)),
+  ].filter(notice => notice !== false);
   const findings = [...keyFindings(rebuilt), ...otherFindings(rebuilt)].filter(finding => finding !== false);
   const sections: readonly (ReportSection | false)[] = [
     findings.length > 0 && { title: l10n.t('What Is Not Certain'), findings },
@@ -125,19 +122,14 @@ function importantFirst({ keys }: KeyList): readonly Uint8Array[] {
 }
 
 function resourcesText({ keys, count }: KeyList): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const key of count > maxNamed && count === keys.length ? keys : []) {
-    const described = describeRegistryKey(key, undefined);
-    if (described) {
-      counts.set(resourceNameOf(described), (counts.get(resourceNameOf(described)) ?? 0) + 1);
-    }
-  }
-  const sorted = [...counts].sort(([, a], [, b]) => b - a);
+  const named = count > maxNamed && count === keys.length ? keys : [];
+  const objects = named.flatMap(key => describeRegistryKey(key, undefined) ?? []);
+  const sorted = [...groupBy(objects, resourceNameOf)].sort(([, a], [, b]) => b.length - a.length);
   // `paragraph` takes these two characters for markup.
   const names = firstNames(
     sorted,
     maxNamed,
-    ([resource, number]) => `${nameText(resource).replaceAll(/[`*]/g, '?')} ${numberText(number)}`,
+    ([resource, own]) => `${nameText(resource).replaceAll(/[`*]/g, '?')} ${numberText(own.length)}`,
   );
   return sorted.length > 0 ? [l10n.t('Objects: {0}.', names)] : [];
 }
@@ -361,32 +353,21 @@ function contentTexts({ keys, revision, compactRevision, isAuthEnabled, clearedA
 function sourceTexts({ sources, databases, log, keys, members }: Rebuilt): readonly Prose[] {
   const about = (source: number, text: string): Prose => [{ code: shortened(sources[source] ?? '') }, `: ${text}`];
   const entries = rangesText(log?.entries ?? []);
+  const logText = log?.isCorrupted
+    ? l10n.t('a corrupted log. The Raft entries {0} match their checksums.', entries)
+    : l10n.t('a log with the Raft entries {0}, which match their checksums.', entries);
+  const otherMembers = l10n.t(
+    'The cluster had {0} members. One that is not among the sources can have later writes.',
+    numberText(members.length),
+  );
   return [
     ...databases.map(database => about(database.source, databaseText(database))),
-    ...(log
-      ? [
-          about(
-            log.source,
-            log.isCorrupted
-              ? l10n.t('a corrupted log. The Raft entries {0} match their checksums.', entries)
-              : l10n.t('a log with the Raft entries {0}, which match their checksums.', entries),
-          ),
-        ]
-      : []),
+    ...(log ? [about(log.source, logText)] : []),
     ...(log?.others.used ?? []).map(source => about(source, l10n.t('its log completes and confirms that one.'))),
     ...(log?.others.unused ?? []).map(source =>
       about(source, l10n.t('its log ends before the other one begins, and was not used.')),
     ),
-    ...(new Set(sources).size < members.length
-      ? [
-          [
-            l10n.t(
-              'The cluster had {0} members. One that is not among the sources can have later writes.',
-              numberText(members.length),
-            ),
-          ],
-        ]
-      : []),
+    ...(new Set(sources).size < members.length ? [[otherMembers]] : []),
     [
       keys.unchecked === 0
         ? l10n.t('Every value matches a digest, a checksum of the log, or another copy.')

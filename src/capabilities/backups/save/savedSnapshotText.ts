@@ -23,11 +23,10 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
   readonly isWarning: boolean;
 } {
   const { status, size, disagreement } = saved;
-  const number = (value: number | bigint) => value.toLocaleString(textLanguage);
   const facts = l10n.t('Saved {file}: {keys} at revision {revision} ({size}). The digest is correct.', {
     file: nameText(basename(saved.path)),
-    keys: status.keys === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count: number(status.keys) }),
-    revision: number(status.revision),
+    keys: status.keys === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count: numberText(status.keys) }),
+    revision: numberText(status.revision),
     size: quantityText(size, 'bytes', textLanguage),
   });
   const warnings = [
@@ -37,15 +36,15 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
           'The members hold different data, and the file has the data of {member}. Run Health Check before you restore it.',
           { member: nameText(differingSource) },
         ),
-    disagreement && disagreementText(disagreement, number),
+    disagreement && disagreementText(disagreement),
     isQuorumLost ? l10n.t('Quorum is lost, so the latest writes can be missing.') : undefined,
-    audit && unprovenText(audit, number),
-    audit && plaintextText(audit, number),
+    audit && unprovenText(audit),
+    audit && plaintextText(audit),
     audit?.findings.some(({ code }) => code === 'otherRegistries')
       ? l10n.t('There can be Secrets of other API servers, which were not checked.')
       : undefined,
   ].filter(text => text !== undefined);
-  const secrets = audit && encryptedText(audit, number);
+  const secrets = audit && encryptedText(audit);
   const detail = [
     ...(saved.intermediary
       ? [l10n.t('It is unknown which member has sent it through the proxy or load balancer.')]
@@ -57,28 +56,22 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
   return { sentence: facts, detail, isWarning: warnings.length > 0 };
 }
 
-type NumberText = (value: number | bigint) => string;
-
-function disagreementText(
-  disagreement: NonNullable<SavedSnapshot['disagreement']>,
-
-  number: NumberText,
-): string {
+function disagreementText(disagreement: NonNullable<SavedSnapshot['disagreement']>): string {
   return 'keys' in disagreement
     ? l10n.t(
         'But the member reports {keys} keys at this revision, so its database may be corrupted. Run a health check, and save from a different member.',
-        { keys: number(disagreement.keys) },
+        { keys: numberText(disagreement.keys) },
       )
     : l10n.t(
         'But the member reports revision {revision}, so its database may be corrupted. Run a health check, and save from a different member.',
-        { revision: number(disagreement.revision) },
+        { revision: numberText(disagreement.revision) },
       );
 }
 
 /** Returns undefined if the file contains no Secret in plaintext, not even one that was replaced or deleted. */
-function plaintextText({ plaintext, earlier }: AuditReport, number: NumberText) {
+function plaintextText({ plaintext, earlier }: AuditReport) {
   if (plaintext > 0) {
-    const secrets = secretsText(plaintext, number);
+    const secrets = secretsText(plaintext);
     return l10n.t('Plaintext: {secrets}. Store the file encrypted.', { secrets });
   }
   return earlier?.resources.some(({ revisions, freed }) => revisions + freed > 0)
@@ -87,18 +80,14 @@ function plaintextText({ plaintext, earlier }: AuditReport, number: NumberText) 
 }
 
 /** Returns undefined if every Secret is either plaintext or an encrypted one that can be read, as far as that was checked. */
-function unprovenText(
-  { total, plaintext, unreadable = 0, resources }: AuditReport,
-
-  number: NumberText,
-) {
+function unprovenText({ total, plaintext, unreadable = 0, resources }: AuditReport) {
   const count = Math.max(
     unreadable,
     total - plaintext - labelled(resources).reduce((sum, part) => sum + part.count, 0),
   );
   return count > 0
     ? l10n.t('Not readable: {secrets}. They may be invalid, or encrypted with keys that you do not have.', {
-        secrets: secretsText(count, number),
+        secrets: secretsText(count),
       })
     : undefined;
 }
@@ -107,18 +96,14 @@ function labelled(resources: AuditReport['resources']) {
   return resources.flatMap(({ byProvider }) => byProvider).filter(({ keyName }) => keyName !== undefined);
 }
 
-function encryptedText(
-  { unreadable = 0, resources }: AuditReport,
-
-  number: NumberText,
-): string | undefined {
+function encryptedText({ unreadable = 0, resources }: AuditReport): string | undefined {
   const providers = labelled(resources);
   const count = providers.reduce((sum, part) => sum + part.count, 0) - unreadable;
   const [name = '', ...otherNames] = new Set(providers.map(({ keyName = '' }) => keyName));
   if (count <= 0) {
     return undefined;
   }
-  const secrets = secretsText(count, number);
+  const secrets = secretsText(count);
   if (otherNames.length > 0) {
     return l10n.t('Labeled as encrypted: {secrets}.', { secrets });
   }
@@ -128,8 +113,8 @@ function encryptedText(
     : l10n.t('Labeled as encrypted with {key}: {secrets}.', { secrets, key });
 }
 
-function secretsText(count: number, number: NumberText): string {
-  return count === 1 ? l10n.t('1 Secret') : l10n.t('{count} Secrets', { count: number(count) });
+function secretsText(count: number): string {
+  return count === 1 ? l10n.t('1 Secret') : l10n.t('{count} Secrets', { count: numberText(count) });
 }
 
 /** Says how old the data of a member can be that has no quorum. */

@@ -1,16 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
+import { groupBy } from '../../../core/base/collections';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
-import { firstNames, nameText, numberText } from '../../../report/messageText';
+import { firstNames, nameText, numberText, numberTexts } from '../../../report/messageText';
 import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { goodIfSeen } from '../../../report/verdict';
 import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { keyWord } from '../../commandText';
-import { utcSpanText } from '../../history/timeSpanTexts';
+import { utcSpanText, utcTimeText } from '../../history/timeSpanTexts';
 import type { DeletionRequest } from './deletionRequest';
 import type { LogActivity, LostKey } from './logActivity';
 
@@ -46,13 +47,9 @@ interface LostGroup {
 
 /** Returns the deleted namespaces, those with most keys first. */
 export function deletedNamespaces(lost: readonly LostKey[]): readonly LostKey[] {
-  const keys = new Map<string | undefined, number>();
-  for (const { namespace } of lost) {
-    keys.set(namespace, (keys.get(namespace) ?? 0) + 1);
-  }
-  return lost
-    .filter(({ isNamespace }) => isNamespace)
-    .sort((a, b) => (keys.get(b.namespace) ?? 0) - (keys.get(a.namespace) ?? 0));
+  const byNamespace = groupBy(lost, ({ namespace }) => namespace);
+  const sizeOf = ({ namespace }: LostKey) => byNamespace.get(namespace)?.length ?? 0;
+  return lost.filter(({ isNamespace }) => isNamespace).sort((a, b) => sizeOf(b) - sizeOf(a));
 }
 
 /** Returns the last revision before any of some keys was deleted at which no such request was pending: Kubernetes would complete it. */
@@ -65,21 +62,17 @@ function revisionBefore(keys: readonly LostKey[], requests: readonly DeletionReq
 
 /** Returns the groups of some deleted keys, the largest first. */
 function groupsOf(lost: readonly LostKey[]): readonly LostGroup[] {
-  const groups = new Map<string, { readonly name: string; readonly keys: LostKey[] }>();
-  for (const each of lost) {
-    const { namespace, what } = each;
-    const name =
-      namespace !== undefined
-        ? nameText(namespace)
-        : typeof what === 'string'
-          ? l10n.t('(not in a namespace)')
-          : keyText(what) || l10n.t('(no directory)');
-    const id = `${namespace !== undefined} ${name}`;
-    const group = groups.get(id) ?? { name, keys: [] };
-    group.keys.push(each);
-    groups.set(id, group);
+  const groups = groupBy(lost, each => `${each.namespace !== undefined} ${groupName(each)}`);
+  return [...groups.values()]
+    .map(keys => ({ name: groupName(keys[0] as LostKey), keys }))
+    .sort((a, b) => b.keys.length - a.keys.length);
+}
+
+function groupName({ namespace, what }: LostKey): string {
+  if (namespace !== undefined) {
+    return nameText(namespace);
   }
-  return [...groups.values()].sort((a, b) => b.keys.length - a.keys.length);
+  return typeof what === 'string' ? l10n.t('(not in a namespace)') : keyText(what) || l10n.t('(no directory)');
 }
 
 /** Returns the report: all deletions, each with the revision before it. */
@@ -106,17 +99,10 @@ export function logActivityView(content: LogActivityContent): ReportView {
       [contentsOf(keys)],
     ];
   });
+  const counts = numberTexts({ shown: rows.length, count: groups.length });
   const deleted: ReportSection = {
     title: l10n.t('Deleted and Not Created Again'),
-    text:
-      groups.length > rows.length
-        ? [
-            l10n.t('The largest {shown} of {count}:', {
-              shown: numberText(rows.length),
-              count: numberText(groups.length),
-            }),
-          ]
-        : [],
+    text: groups.length > rows.length ? [l10n.t('The largest {shown} of {count}:', counts)] : [],
     table: {
       head: [
         l10n.t('Namespace or directory'),
@@ -145,15 +131,8 @@ export function logActivityView(content: LogActivityContent): ReportView {
   );
   const requested = namespaces.slice(0, maxNamespaces).flatMap(keys => {
     const { time } = requestOf(keys) ?? {};
-    return time === undefined
-      ? []
-      : [
-          l10n.t(
-            "The deletion of '{0}' was requested at {1}.",
-            nameText(keys[0]?.namespace ?? ''),
-            utcSpanText({ from: time, to: time }),
-          ),
-        ];
+    const name = nameText(keys[0]?.namespace ?? '');
+    return time === undefined ? [] : [l10n.t("The deletion of '{0}' was requested at {1}.", name, utcTimeText(time))];
   });
   const moments = groups
     .toSorted((a, b) => Number(namespaces.includes(b.keys)) - Number(namespaces.includes(a.keys)))
@@ -243,12 +222,7 @@ const maxKinds = 6;
 
 /** Returns the resources with their numbers, such as "configmaps 5, secrets 3". */
 function contentsOf(keys: readonly LostKey[]): string {
-  const counts = new Map<string, number>();
-  for (const { what } of keys) {
-    if (typeof what === 'string') {
-      counts.set(what, (counts.get(what) ?? 0) + 1);
-    }
-  }
-  const sorted = [...counts].sort(([, a], [, b]) => b - a);
-  return firstNames(sorted, maxKinds, ([what, count]) => `${nameText(what)} ${count}`);
+  const resources = keys.map(({ what }) => what).filter(what => typeof what === 'string');
+  const sorted = [...groupBy(resources, what => what)].sort(([, a], [, b]) => b.length - a.length);
+  return firstNames(sorted, maxKinds, ([what, own]) => `${nameText(what)} ${own.length}`);
 }

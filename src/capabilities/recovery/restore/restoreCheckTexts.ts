@@ -1,10 +1,11 @@
 /** Says what has become of restored keys: the fact, its reason, and what to do. */
 
 import * as l10n from '@vscode/l10n';
+import { groupBy } from '../../../core/base/collections';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { RestorationCheck, RestoredFinding } from '../../../core/writes/restoration/checkRestored';
 import { quoted } from '../../../report/keyInput';
-import { firstTexts, nameText, numberText } from '../../../report/messageText';
+import { firstTexts, keysText, nameText, numberText, numberTexts } from '../../../report/messageText';
 import { type ClusterChange, refusedChange } from '../../clusterChange';
 
 /** Maximum number of keys that each part of the list names. */
@@ -52,10 +53,10 @@ export function detailLines({ kept, findings }: RestorationCheck): readonly stri
   const list = (heading: string, lines: readonly string[]) => ['', heading, ...firstTexts(lines, maxListed)];
   return [
     ...groupsOf(findings).flatMap(({ problem, reason, members }) =>
-      list(`${labelled(problem, countText(members.length))} ${reason}`, members.map(findingLine)),
+      list(`${labelled(problem, keysText(members.length))} ${reason}`, members.map(findingLine)),
     ),
     ...(kept.length > 0
-      ? list(l10n.t('Still there: {keys}.', { keys: countText(kept.length) }), kept.map(keyText))
+      ? list(l10n.t('Still there: {keys}.', { keys: keysText(kept.length) }), kept.map(keyText))
       : []),
   ];
 }
@@ -68,15 +69,11 @@ interface FindingGroup {
 
 /** Puts findings together that have the same problem for the same reason: the most serious problems first, then the most frequent reasons. */
 function groupsOf(findings: readonly RestoredFinding[]): readonly FindingGroup[] {
-  const groups = new Map<string, FindingGroup & { readonly members: RestoredFinding[] }>();
-  for (const finding of findings) {
-    const { problem, cause = '' } = finding;
-    const name = `${problem} ${cause}`;
-    const group = groups.get(name) ?? { problem, reason: reasonText(finding), members: [] };
-    groups.set(name, group);
-    group.members.push(finding);
-  }
-  return [...groups.values()].toSorted(
+  const groups = [...groupBy(findings, ({ problem, cause = '' }) => `${problem} ${cause}`).values()].map(members => {
+    const first = members[0] as RestoredFinding;
+    return { problem: first.problem, reason: reasonText(first), members };
+  });
+  return groups.sort(
     (a, b) => problems.indexOf(a.problem) - problems.indexOf(b.problem) || b.members.length - a.members.length,
   );
 }
@@ -98,20 +95,13 @@ function labelled(problem: Problem, keys: string): string {
 
 function namesOf(keys: readonly Uint8Array[], total: number): string {
   const key = quoted(keys[0] as Uint8Array);
-  const count = keys.length;
-  return total === 1
-    ? key
-    : count === 1
-      ? l10n.t('1 of {total} restored keys, {key}', { total: numberText(total), key })
-      : l10n.t('{count} of {total} restored keys, such as {key}', {
-          count: numberText(count),
-          total: numberText(total),
-          key,
-        });
-}
-
-function countText(count: number): string {
-  return count === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count: numberText(count) });
+  if (total === 1) {
+    return key;
+  }
+  const names = { key, ...numberTexts({ count: keys.length, total }) };
+  return keys.length === 1
+    ? l10n.t('1 of {total} restored keys, {key}', names)
+    : l10n.t('{count} of {total} restored keys, such as {key}', names);
 }
 
 /** Returns why it has happened, and what to do. */
