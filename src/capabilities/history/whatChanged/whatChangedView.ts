@@ -17,7 +17,7 @@ import {
 } from '../../../report/whatChangedTexts';
 import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
-import { utcSpanText } from '../timeSpanTexts';
+import { utcTimeText } from '../timeSpanTexts';
 import { type JournalEntry, journalSection } from './journal';
 
 export interface Story extends ChangeStory {
@@ -59,12 +59,10 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
   const { source, earlier, lines, harms, folded, since, until, filters, focus } = story;
   const header = sourceHeader({ ...earlier, ...source });
   const notice = [...(header.notice ?? []), ...gapTexts(story)].join(' ');
-  const times = [...lines, ...harms]
-    .flatMap(({ time }) => time ?? [])
-    .map(time => utcSpanText({ from: time, to: time }));
+  const times = [...lines, ...harms].flatMap(({ time }) => time ?? []).map(utcTimeText);
   const [day, ...otherDays] = look.timeText ? [] : new Set(times.map(text => text.slice(0, 10)));
   const timeText = (time: number) => {
-    const text = look.timeText?.(time) ?? utcSpanText({ from: time, to: time });
+    const text = look.timeText?.(time) ?? utcTimeText(time);
     return otherDays.length === 0 && text.startsWith(`${day} `) ? text.slice(11, 19) : text;
   };
   const findings = [
@@ -260,32 +258,10 @@ function findingOf(
   const { role, link, through, harms, trigger, cause, revision } = line;
   const isCause = role === 'likely' || role === 'possible';
   const when = trigger?.time === undefined ? [] : [timeText(trigger.time)];
-  const sentences = [
-    ...(role
-      ? [
-          {
-            label: roleText(role),
-            text: firstNames(harms, story.isUnfolded ? harms.length : isCause ? maxHarms : 1, harmText),
-          },
-        ]
-      : []),
-    ...(isCause && through ? [{ label: l10n.t('Through'), text: harmText(through) }] : []),
-    ...(isCause && link ? [{ label: l10n.t('Why'), text: linkText(link) }] : []),
-  ];
-  const further = [
-    ...(isCause && trigger ? [{ label: l10n.t('Trigger'), text: [...when, causeText(trigger)].join(' · ') }] : []),
-    ...effectTexts(line, story),
-    ...(line.time !== undefined && line.isTimeExact && line.time + 1000 <= (story.sinceTime ?? 0)
-      ? [
-          {
-            label: l10n.t('Before the requested time'),
-            text: l10n.t('etcd stores no times, so the span begins at an earlier revision.'),
-          },
-        ]
-      : []),
-    ...(isCause && isUnrecorded(cause) ? [{ label: l10n.t('Writer'), text: unrecordedReason(cause.fields) }] : []),
-  ];
-  const asParagraph = ({ label, text }: (typeof further)[number]) => ({ label, text: [text] });
+  const labeled = (label: string, text: string) => ({ label, text: [text] });
+  const namedHarms = story.isUnfolded ? harms.length : isCause ? maxHarms : 1;
+  const isTooEarly = line.time !== undefined && line.isTimeExact && line.time + 1000 <= (story.sinceTime ?? 0);
+  const tooEarly = l10n.t('etcd stores no times, so the span begins at an earlier revision.');
   const at = cause.isRecorded || story.isDifference ? [] : [` ${l10n.t('at revision {0}', String(revision))}`];
   const key = { label: l10n.t('Key'), text: [{ code: keyText(cause.key.subarray(0, 1000)) }, ...at] };
   // The same message would be repeated for each possible cause.
@@ -295,9 +271,14 @@ function findingOf(
     title: `${whenText(story, line, timeText)} · ${causeText(line)}`,
     items: [],
     paragraphs: [
-      ...sentences.map(asParagraph),
+      ...(role ? [labeled(roleText(role), firstNames(harms, namedHarms, harmText))] : []),
+      ...(isCause && through ? [labeled(l10n.t('Through'), harmText(through))] : []),
+      ...(isCause && link ? [labeled(l10n.t('Why'), linkText(link))] : []),
       ...(isCause && isFirst ? messageOf(harms) : []),
-      ...further.map(asParagraph),
+      ...(isCause && trigger ? [labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · '))] : []),
+      ...effectTexts(line, story).map(({ label, text }) => labeled(label, text)),
+      ...(isTooEarly ? [labeled(l10n.t('Before the requested time'), tooEarly)] : []),
+      ...(isCause && isUnrecorded(cause) ? [labeled(l10n.t('Writer'), unrecordedReason(cause.fields))] : []),
       ...(action ? [] : [key]),
     ],
     commands: [],
@@ -322,18 +303,8 @@ function levelOf(line: StoryLine): Level {
 }
 
 /** Returns why a story does not cover the span that was asked for. */
-export function gapTexts({
-  gap,
-  since,
-  isSinceUnknown,
-  recordedSince,
-  hasAuditLog,
-  source,
-  isDifference,
-}: Pick<
-  Story,
-  'isDifference' | 'gap' | 'since' | 'isSinceUnknown' | 'recordedSince' | 'hasAuditLog' | 'source'
->): readonly string[] {
+export function gapTexts(story: Story): readonly string[] {
+  const { gap, since, isSinceUnknown, recordedSince, hasAuditLog, source, isDifference } = story;
   const revision = numberText(since);
   const others = {
     limit:
@@ -345,22 +316,15 @@ export function gapTexts({
   };
   const other = gap && gap !== 'compacted' ? [others[gap]] : [];
   if (recordedSince !== undefined) {
-    const from = utcSpanText({ from: recordedSince, to: recordedSince });
-    return [
-      l10n.t(
-        'The history begins at revision {0}. Earlier changes since {1} are known only from the times that objects record, and most former values are unknown.',
-        revision,
-        from,
-      ),
-      ...(hasAuditLog
-        ? []
-        : [
-            source.isKine
-              ? l10n.t('Deletions and removed fields are missing: an audit log has them.')
-              : l10n.t('Deletions and removed fields are missing: a write-ahead log or an audit log has them.'),
-          ]),
-      ...other,
-    ];
+    const begin = l10n.t(
+      'The history begins at revision {0}. Earlier changes since {1} are known only from the times that objects record, and most former values are unknown.',
+      revision,
+      utcTimeText(recordedSince),
+    );
+    const missing = source.isKine
+      ? l10n.t('Deletions and removed fields are missing: an audit log has them.')
+      : l10n.t('Deletions and removed fields are missing: a write-ahead log or an audit log has them.');
+    return [begin, ...(hasAuditLog ? [] : [missing]), ...other];
   }
   if (source.isKine && (isSinceUnknown || gap === 'compacted')) {
     return [l10n.t('This begins at revision {0}: kine has no earlier history.', revision)];

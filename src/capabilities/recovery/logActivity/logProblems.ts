@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { WriteAheadLog } from '../../../core/snapshot';
-import type { SnapshotStore } from '../../../core/snapshot/snapshotStore';
+import type { SnapshotStore, WriteAheadLog } from '../../../core/snapshot';
 import { quoted } from '../../../report/keyInput';
 import { numberText } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';
@@ -45,41 +44,28 @@ export function problemsOf(log: WriteAheadLog): readonly string[] {
 export function fileProblemsOf({ report: { gaps, problems } }: WriteAheadLog): readonly string[] {
   const { corruptedDatabases, corruptedFiles, foreignDatabases, newerDatabases, omittedFiles } = problems;
   return [
-    ...(corruptedDatabases > 0
-      ? [
-          l10n.t(
-            'A database of the member is corrupted, as after a copy while etcd wrote to it: keys can be missing, and others are estimates. Save a snapshot of the cluster, then copy the log again, and open the snapshot before the log.',
-          ),
-        ]
-      : []),
-    ...(newerDatabases > 0
-      ? [
-          l10n.t(
-            'A database is newer than the log and was not used. Either the log was copied first, or its end is missing or corrupted, or the database is of a different cluster. Copy the database first, then the log.',
-          ),
-        ]
-      : []),
-    ...(corruptedFiles > 0
-      ? [
-          l10n.t(
-            'A file of the log is corrupted: changes are missing. Use the log of a different member, or copy it again.',
-          ),
-        ]
-      : []),
-    ...(omittedFiles > 0
-      ? [l10n.t('A file of the log is missing. What was written before it is not shown. Copy the whole folder again.')]
-      : []),
-    ...(gaps.length > 0 && corruptedFiles === 0
-      ? [l10n.t('The member was behind its cluster for a while. What was written until then is not shown.')]
-      : []),
-    ...(foreignDatabases > 0
-      ? [
-          l10n.t(
-            'A snapshot or database that does not fit the log was not used: it is corrupted, of a different cluster, or from before this one was restored.',
-          ),
-        ]
-      : []),
-  ];
+    corruptedDatabases > 0 &&
+      l10n.t(
+        'A database of the member is corrupted, as after a copy while etcd wrote to it: keys can be missing, and others are estimates. Save a snapshot of the cluster, then copy the log again, and open the snapshot before the log.',
+      ),
+    newerDatabases > 0 &&
+      l10n.t(
+        'A database is newer than the log and was not used. Either the log was copied first, or its end is missing or corrupted, or the database is of a different cluster. Copy the database first, then the log.',
+      ),
+    corruptedFiles > 0 &&
+      l10n.t(
+        'A file of the log is corrupted: changes are missing. Use the log of a different member, or copy it again.',
+      ),
+    omittedFiles > 0 &&
+      l10n.t('A file of the log is missing. What was written before it is not shown. Copy the whole folder again.'),
+    gaps.length > 0 &&
+      corruptedFiles === 0 &&
+      l10n.t('The member was behind its cluster for a while. What was written until then is not shown.'),
+    foreignDatabases > 0 &&
+      l10n.t(
+        'A snapshot or database that does not fit the log was not used: it is corrupted, of a different cluster, or from before this one was restored.',
+      ),
+  ].filter(sentence => sentence !== false);
 }
 
 /** Returns why revisions of a file are estimates; undefined if none is. */
@@ -95,25 +81,21 @@ export function estimatesText(file: SnapshotStore | WriteAheadLog): string | und
 /** Returns what the file cannot show, which the user needs to know if a key seems to be missing. */
 export function limitsOf(file: FileSource['file']): readonly string[] {
   const first = revisionText(file.compactRevision, file.hasEstimates(file.compactRevision));
+  const log = 'report' in file ? file : undefined;
   return [
-    ...('report' in file ? fileProblemsOf(file) : []),
-    ...(file.compactRevision > 1n ? [l10n.t('Everything from before revision {0}.', first)] : []),
-    ...('report' in file && file.isIncomplete
-      ? [
-          l10n.t(
-            'Keys that were last written before the log begins, unless the log names them. To add them, open an older snapshot or the log of another member, then open this log again.',
-          ),
-        ]
-      : file.completeSince > 0n
-        ? [
-            l10n.t(
-              'Before revision {0}: keys that expired or were deleted together with others.',
-              numberText(file.completeSince),
-            ),
-          ]
-        : []),
-    ...('report' in file && file.report.likely > 0
-      ? [l10n.t('The exact revisions of {0} changes: they are estimates.', numberText(file.report.likely))]
-      : []),
-  ];
+    ...(log ? fileProblemsOf(log) : []),
+    file.compactRevision > 1n && l10n.t('Everything from before revision {0}.', first),
+    log?.isIncomplete
+      ? l10n.t(
+          'Keys that were last written before the log begins, unless the log names them. To add them, open an older snapshot or the log of another member, then open this log again.',
+        )
+      : file.completeSince > 0n &&
+        l10n.t(
+          'Before revision {0}: keys that expired or were deleted together with others.',
+          numberText(file.completeSince),
+        ),
+    log &&
+      log.report.likely > 0 &&
+      l10n.t('The exact revisions of {0} changes: they are estimates.', numberText(log.report.likely)),
+  ].filter(sentence => typeof sentence === 'string');
 }

@@ -106,25 +106,24 @@ export function isInternal(key: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean
 /** What the API server allocates, and what controllers derive from other objects. */
 const internal: ReadonlySet<string> = new Set(['ipaddresses', 'serviceips', 'servicenodeports', 'volumeattachments']);
 
-/** Returns the keys that are not restored, each with a sentence that says why. */
-export function leftOutTexts(plan: KeyRestorePlan): readonly (readonly [ListedDifference[], string])[] {
+/** Returns a sentence for each reason why keys are not restored. */
+export function leftOutTexts(plan: KeyRestorePlan): readonly string[] {
   const { created, expired, held, unavailable, internal, recreated, ownerless, compacted } = plan;
   return [
-    [[...unavailable], unavailableText(plan)],
-    [[...held], heldText(held.map(({ key }) => key))],
-    [[...created], l10n.t('Left as they are, because they are new: {0}.', keysText(created.length))],
-    [
-      [...expired],
+    unavailable.length > 0 && unavailableText(plan),
+    held.length > 0 && heldText(held.map(({ key }) => key)),
+    created.length > 0 && l10n.t('Left as they are, because they are new: {0}.', keysText(created.length)),
+    expired.length > 0 &&
       l10n.t(
         'Not restored, because they had a lease and would never expire without it: {0}.',
         keysText(expired.length),
       ),
-    ],
-    [[...internal], l10n.t('Not restored, because Kubernetes updates them itself: {0}.', keysText(internal.length))],
-    [[...recreated], recreatedText(recreated.map(({ key }) => key))],
-    [[...ownerless], ownerlessText(ownerless.map(({ key }) => key))],
-    [[...compacted], compactedText(plan)],
-  ];
+    internal.length > 0 &&
+      l10n.t('Not restored, because Kubernetes updates them itself: {0}.', keysText(internal.length)),
+    recreated.length > 0 && recreatedText(recreated.map(({ key }) => key)),
+    ownerless.length > 0 && ownerlessText(ownerless.map(({ key }) => key)),
+    compacted.length > 0 && compactedText(plan),
+  ].filter(text => text !== false);
 }
 
 /** Returns the sentences about keys that are omitted not on purpose, but because their values are gone. */

@@ -117,7 +117,7 @@ export async function keysRestoration(
     if (found.hasEndingNamespace) {
       return terminatingNamespaceRefusal();
     }
-    const [, reason] = leftOutTexts(plan).find(([keys]) => keys.length > 0) ?? [];
+    const [reason] = leftOutTexts(plan);
     const gaps = [...notes, ...(await corruptionLines(source))];
     const hasFailed = override !== undefined || gaps.some(Boolean) || lostTexts(plan).length > 0;
     return {
@@ -184,19 +184,13 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       const { from, to } = sidesOf(cluster, source);
       // A volume can be deleted while the question is open.
       const now = await findObstacles(from, to, restoration, { signal: context.signal });
-      return isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)
-        ? withWarnings(
-            withHeld(
-              await restore(planned, chosen, now, context),
-              plan.held.map(({ key }) => key),
-            ),
-            [...corruption, ...compared.notes.flatMap(note => note || []), ...lostTexts(plan)],
-          )
-        : {
-            level: 'warning',
-            sentence: l10n.t('Nothing was written: volumes or addresses have changed in the meantime.'),
-            changedQuestion: await changeOf(planned, now, true),
-          };
+      if (!isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)) {
+        const sentence = l10n.t('Nothing was written: volumes or addresses have changed in the meantime.');
+        return { level: 'warning', sentence, changedQuestion: await changeOf(planned, now, true) };
+      }
+      const held = plan.held.map(({ key }) => key);
+      const outcome = withHeld(await restore(planned, chosen, now, context), held);
+      return withWarnings(outcome, [...corruption, ...compared.notes.flatMap(note => note || []), ...lostTexts(plan)]);
     },
   });
   const conflicts = new Set(conflicting.map(keyText));
@@ -237,36 +231,27 @@ async function planLines(
     !wanted.some(({ key }) => describeRegistryKey(key, cluster.etcdPrefixes)?.resource === 'persistentvolumeclaims') &&
     (await hasApiServer(cluster.store, wanted));
   return [
-    likely.length > 0 ? likelyText(namesOf(likely)) : undefined,
-    remnants.length > 0 ? remnantText(namesOf(remnants)) : undefined,
+    likely.length > 0 && likelyText(namesOf(likely)),
+    remnants.length > 0 && remnantText(namesOf(remnants)),
     compared.findsDeletedKeys
-      ? deletedLater + remnants.length < deleted.length
-        ? l10n.t('Each key as it was before its deletion.')
-        : undefined
+      ? deletedLater + remnants.length < deleted.length && l10n.t('Each key as it was before its deletion.')
       : sourceLine(source, wanted[0]?.leftRevision ?? 0n),
-    deletedLater > 0
-      ? l10n.t('Deleted after the file was saved, so that later changes are lost: {0}.', keysText(deletedLater))
-      : undefined,
-    deleted.length > 0 ? l10n.t('Created again: {0}.', keysText(deleted.length)) : undefined,
-    expiring > 0
-      ? l10n.t('Created again with their leases, and DELETED when these expire: {0}.', keysText(expiring))
-      : undefined,
-    changed.length > 0 ? l10n.t('Overwritten with their former values: {0}.', keysText(changed.length)) : undefined,
-    leased > 0
-      ? l10n.t('Overwritten, but DELETED when their current leases expire: {0}.', keysText(leased))
-      : undefined,
-    takenOver.length > 0 ? takenOverText(takenOver) : undefined,
-    ...leftOutTexts(plan).map(([keys, text]) => (keys.length > 0 ? text : undefined)),
-    isKubernetes
-      ? l10n.t(
-          'This writes directly to etcd, bypassing the API server: deleted objects return with their old status, and usually with new uids.',
-        )
-      : undefined,
-    isApplySafer
-      ? l10n.t(
-          'The API server is running, so kubectl apply is safer: cancel, and choose Export as YAML for kubectl apply.',
-        )
-      : undefined,
+    deletedLater > 0 &&
+      l10n.t('Deleted after the file was saved, so that later changes are lost: {0}.', keysText(deletedLater)),
+    deleted.length > 0 && l10n.t('Created again: {0}.', keysText(deleted.length)),
+    expiring > 0 && l10n.t('Created again with their leases, and DELETED when these expire: {0}.', keysText(expiring)),
+    changed.length > 0 && l10n.t('Overwritten with their former values: {0}.', keysText(changed.length)),
+    leased > 0 && l10n.t('Overwritten, but DELETED when their current leases expire: {0}.', keysText(leased)),
+    takenOver.length > 0 && takenOverText(takenOver),
+    ...leftOutTexts(plan),
+    isKubernetes &&
+      l10n.t(
+        'This writes directly to etcd, bypassing the API server: deleted objects return with their old status, and usually with new uids.',
+      ),
+    isApplySafer &&
+      l10n.t(
+        'The API server is running, so kubectl apply is safer: cancel, and choose Export as YAML for kubectl apply.',
+      ),
   ];
 }
 

@@ -49,10 +49,8 @@ export function restoreNotes(restoration: Restoration): readonly string[] {
     leaseNote(restoration),
     encryptionNote(restoration),
     ...(restoration.isKubernetes ? kubernetesNotes(restoration) : []),
-    restoration.isAfterEnd
-      ? l10n.t('The key was deleted after the file was saved: later changes to it are lost.')
-      : undefined,
-  ].filter(note => note !== undefined);
+    restoration.isAfterEnd && l10n.t('The key was deleted after the file was saved: later changes to it are lost.'),
+  ].filter(note => typeof note === 'string');
 }
 
 function leaseNote({ from, current, keepsLease }: Restoration): string | undefined {
@@ -94,29 +92,25 @@ function kubernetesNotes(restoration: Restoration): readonly string[] {
       'This writes directly to etcd, bypassing the API server: no admission, no validation. The object gets a new resourceVersion.',
     ),
     uidNote(restoration),
-    isJsonObject(decoded.object) && decoded.object.status !== undefined
-      ? l10n.t('Its status is outdated until its controller updates it.')
-      : undefined,
-    current || !ownsObjects(decoded)
-      ? undefined
-      : l10n.t(
-          'Objects that it owned are not restored. Restore the whole namespace if you need them, or let its controller create them.',
-        ),
-    isBeingDeleted(decoded)
-      ? l10n.t('⚠ Its deletion was already requested at this revision: Kubernetes will delete it again.')
-      : undefined,
-    isUnreadable(decoded)
-      ? l10n.t(
-          '⚠ The API server cannot decode this value, and every list that contains the object will fail. Choose an earlier revision.',
-        )
-      : undefined,
-    fate === 'recreated'
-      ? l10n.t('Its controller creates a replacement when it is missing, so restoring it is rarely useful.')
-      : undefined,
-    fate === 'ownerless'
-      ? l10n.t('⚠ Its owner no longer exists: Kubernetes will delete it again. Restore its owner instead.')
-      : undefined,
-  ].filter(note => note !== undefined);
+    isJsonObject(decoded.object) &&
+      decoded.object.status !== undefined &&
+      l10n.t('Its status is outdated until its controller updates it.'),
+    !current &&
+      ownsObjects(decoded) &&
+      l10n.t(
+        'Objects that it owned are not restored. Restore the whole namespace if you need them, or let its controller create them.',
+      ),
+    isBeingDeleted(decoded) &&
+      l10n.t('⚠ Its deletion was already requested at this revision: Kubernetes will delete it again.'),
+    isUnreadable(decoded) &&
+      l10n.t(
+        '⚠ The API server cannot decode this value, and every list that contains the object will fail. Choose an earlier revision.',
+      ),
+    fate === 'recreated' &&
+      l10n.t('Its controller creates a replacement when it is missing, so restoring it is rarely useful.'),
+    fate === 'ownerless' &&
+      l10n.t('⚠ Its owner no longer exists: Kubernetes will delete it again. Restore its owner instead.'),
+  ].filter(note => typeof note === 'string');
 }
 
 /** Of the built-in kinds, only those of workloads own objects that a person can miss. */

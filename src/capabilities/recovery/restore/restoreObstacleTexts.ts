@@ -21,53 +21,44 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
   const addresses = conflicts.filter(({ address }) => address.kind !== 'host');
   const lines = [
     ...volumeLines(obstacles),
-    required.length > 0
-      ? l10n.t(
-          '⚠ ALSO NEEDED, but missing in the cluster: {0}. Restoring a namespace or a definition also restores its objects.',
-          namesOf(required),
-        )
-      : undefined,
-    reclaimed.length > 0
-      ? l10n.t(
-          '⚠ Kubernetes will DELETE these volumes again with their data, because no claim uses them: {0}.',
-          namesOf(reclaimed),
-        )
-      : undefined,
-    ownersUnknown.length > 0
-      ? l10n.t(
-          '⚠ Kubernetes may DELETE these again, and operators replace them with new passwords, because they cannot be decrypted: {0}. Cancel, and choose the EncryptionConfiguration of the cluster first.',
-          namesOf(ownersUnknown),
-        )
-      : undefined,
-    addresses.length > 0
-      ? l10n.t(
-          '⚠ ADDRESSES IN USE by other Services, such as {0}: {1}. To get new ones, leave these Services out, use Export as YAML for kubectl apply, and remove nodePort from the file.',
-          exampleText(addresses, etcdPrefixes),
-          namesOf(keysOf(addresses)),
-        )
-      : undefined,
-    hosts.length > 0
-      ? l10n.t(
-          '⚠ HOSTS IN USE by other Ingresses, such as {0}: {1}.',
-          exampleText(hosts, etcdPrefixes),
-          namesOf(keysOf(hosts)),
-        )
-      : undefined,
-    isComplete
-      ? undefined
-      : l10n.t('More addresses can be in use. Not all Services and Ingresses of the cluster could be checked.'),
-    jobs.length > 0 ? l10n.t('Unfinished Jobs that RUN AGAIN: {0}.', namesOf(jobs)) : undefined,
-    cronJobs.length > 0
-      ? l10n.t('CronJobs that start at once if they have missed a run: {0}.', namesOf(cronJobs))
-      : undefined,
-    unknown.length > 0
-      ? l10n.t('Not checked for conflicts, because a value is encrypted or corrupted: {0}.', namesOf(unknown))
-      : undefined,
+    required.length > 0 &&
+      l10n.t(
+        '⚠ ALSO NEEDED, but missing in the cluster: {0}. Restoring a namespace or a definition also restores its objects.',
+        namesOf(required),
+      ),
+    reclaimed.length > 0 &&
+      l10n.t(
+        '⚠ Kubernetes will DELETE these volumes again with their data, because no claim uses them: {0}.',
+        namesOf(reclaimed),
+      ),
+    ownersUnknown.length > 0 &&
+      l10n.t(
+        '⚠ Kubernetes may DELETE these again, and operators replace them with new passwords, because they cannot be decrypted: {0}. Cancel, and choose the EncryptionConfiguration of the cluster first.',
+        namesOf(ownersUnknown),
+      ),
+    addresses.length > 0 &&
+      l10n.t(
+        '⚠ ADDRESSES IN USE by other Services, such as {0}: {1}. To get new ones, leave these Services out, use Export as YAML for kubectl apply, and remove nodePort from the file.',
+        exampleText(addresses, etcdPrefixes),
+        namesOf(keysOf(addresses)),
+      ),
+    hosts.length > 0 &&
+      l10n.t(
+        '⚠ HOSTS IN USE by other Ingresses, such as {0}: {1}.',
+        exampleText(hosts, etcdPrefixes),
+        namesOf(keysOf(hosts)),
+      ),
+    !isComplete &&
+      l10n.t('More addresses can be in use. Not all Services and Ingresses of the cluster could be checked.'),
+    jobs.length > 0 && l10n.t('Unfinished Jobs that RUN AGAIN: {0}.', namesOf(jobs)),
+    cronJobs.length > 0 && l10n.t('CronJobs that start at once if they have missed a run: {0}.', namesOf(cronJobs)),
+    unknown.length > 0 &&
+      l10n.t('Not checked for conflicts, because a value is encrypted or corrupted: {0}.', namesOf(unknown)),
   ];
-  return { lines: lines.filter(line => line !== undefined), conflicting: [...keysOf(conflicts), ...reclaimed] };
+  return { lines: lines.filter(line => line !== false), conflicting: [...keysOf(conflicts), ...reclaimed] };
 }
 
-function volumeLines({ claims }: Obstacles): readonly (string | undefined)[] {
+function volumeLines({ claims }: Obstacles): readonly (string | false)[] {
   const keysWith = (...states: readonly VolumeState[]) =>
     claims.filter(({ state }) => states.includes(state)).map(({ key }) => key);
   const gone = keysWith('gone');
@@ -76,31 +67,27 @@ function volumeLines({ claims }: Obstacles): readonly (string | undefined)[] {
   const replaced = keysWith('replaced');
   const kept = keysWith('kept', 'free', 'returns');
   return [
-    gone.length > 0
-      ? l10n.t(
-          '⚠ DATA NOT RESTORED, because the volumes were deleted: {0}. These claims get new, EMPTY volumes. If the storage still exists, cancel, and restore the PersistentVolumes as well.',
-          namesOf(gone),
-        )
-      : undefined,
-    taken.length > 0
-      ? l10n.t(
-          '⚠ DATA NOT RESTORED, because other claims have the volumes now: {0}. These claims get new, EMPTY volumes.',
-          namesOf(taken),
-        )
-      : undefined,
-    doubtful.length > 0
-      ? l10n.t(
-          '⚠ DATA MAY BE LOST, because the volumes have the reclaim policy Delete: {0}. If the storage is gone, their Pods cannot start.',
-          namesOf(doubtful),
-        )
-      : undefined,
-    replaced.length > 0
-      ? l10n.t(
-          '⚠ DATA NOT RESTORED, because these claims exist, and keep their current volumes: {0}.',
-          namesOf(replaced),
-        )
-      : undefined,
-    kept.length > 0 ? l10n.t('Volume claims that get their data back: {0}.', keysText(kept.length)) : undefined,
+    gone.length > 0 &&
+      l10n.t(
+        '⚠ DATA NOT RESTORED, because the volumes were deleted: {0}. These claims get new, EMPTY volumes. If the storage still exists, cancel, and restore the PersistentVolumes as well.',
+        namesOf(gone),
+      ),
+    taken.length > 0 &&
+      l10n.t(
+        '⚠ DATA NOT RESTORED, because other claims have the volumes now: {0}. These claims get new, EMPTY volumes.',
+        namesOf(taken),
+      ),
+    doubtful.length > 0 &&
+      l10n.t(
+        '⚠ DATA MAY BE LOST, because the volumes have the reclaim policy Delete: {0}. If the storage is gone, their Pods cannot start.',
+        namesOf(doubtful),
+      ),
+    replaced.length > 0 &&
+      l10n.t(
+        '⚠ DATA NOT RESTORED, because these claims exist, and keep their current volumes: {0}.',
+        namesOf(replaced),
+      ),
+    kept.length > 0 && l10n.t('Volume claims that get their data back: {0}.', keysText(kept.length)),
   ];
 }
 
@@ -110,15 +97,9 @@ function keysOf(conflicts: readonly AddressConflict[]): readonly Uint8Array[] {
 }
 
 /** Returns a text such as "port 30443 by shop/api". */
-function exampleText([conflict]: readonly AddressConflict[], etcdPrefixes: EtcdPrefixes): string {
-  const {
-    address: { kind, text },
-    holder,
-  } = conflict as AddressConflict;
+function exampleText(conflicts: readonly AddressConflict[], etcdPrefixes: EtcdPrefixes): string {
+  const { address, holder } = conflicts[0] as AddressConflict;
   const { namespace, name } = describeStoredKey(holder, etcdPrefixes) ?? {};
-  return l10n.t(
-    '{0} by {1}',
-    kind === 'nodePort' ? l10n.t('port {0}', text) : nameText(text),
-    nameText(`${namespace}/${name}`),
-  );
+  const what = address.kind === 'nodePort' ? l10n.t('port {0}', address.text) : nameText(address.text);
+  return l10n.t('{0} by {1}', what, nameText(`${namespace}/${name}`));
 }

@@ -122,15 +122,8 @@ function whenText({ keys, time, revision }: DeletedContent['rows'][number]): str
   if (keys.every(({ isRemnant }) => isRemnant)) {
     return l10n.t('unknown');
   }
-  return time
-    ? shortTimeSpan(time)
-    : l10n.t(
-        'revision {0}',
-        revisionText(
-          revision,
-          keys.some(({ isLikely }) => isLikely),
-        ),
-      );
+  const isEstimate = keys.some(({ isLikely }) => isLikely);
+  return time ? shortTimeSpan(time) : l10n.t('revision {0}', revisionText(revision, isEstimate));
 }
 
 function notesOf({ source, cause, keys, isOutdated }: DeletedRow, namesSource: boolean): string {
@@ -175,23 +168,19 @@ function verdictOf(content: DeletedContent): ReportView['verdict'] {
   const found = countOf(rows.filter(({ source }) => isOfCluster(source)));
   if (found > 0) {
     const isHeld = !isPartlyHeld && rows.some(({ source }) => source.kind === 'cluster');
+    const details = [
+      isHeld &&
+        l10n.t('The values stay available until you close this page or reload the window, also after a compaction.'),
+      sources.length === 1 &&
+        !content.isKine &&
+        l10n.t('What was deleted before {0} can be in an older snapshot or a write-ahead log.', since),
+    ];
     return {
       level: 'information',
       sentence: counted(found, l10n.t('1 deleted key was found'), count =>
         l10n.t('{0} deleted keys were found', numberText(count)),
       ),
-      detail: [
-        ...(isHeld
-          ? [
-              l10n.t(
-                'The values stay available until you close this page or reload the window, also after a compaction.',
-              ),
-            ]
-          : []),
-        ...(sources.length === 1 && !content.isKine
-          ? [l10n.t('What was deleted before {0} can be in an older snapshot or a write-ahead log.', since)]
-          : []),
-      ].join(' '),
+      detail: details.filter(Boolean).join(' '),
     };
   }
   const doubtful = rows.find(({ source }) => !isOfCluster(source))?.source;
