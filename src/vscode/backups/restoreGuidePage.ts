@@ -66,7 +66,7 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   return { configuration, content: plan };
 }
 
-/** Returns an empty object if no member answers any more, and undefined if the user closes the question. */
+/** Returns an object without a connection if no member answers any more, and undefined if the user closes the question. */
 async function chooseCluster(
   services: SnapshotServices,
   title: string,
@@ -85,8 +85,7 @@ async function chooseCluster(
     },
   ];
   const placeHolder = l10n.t('Choose the cluster that is to be restored');
-  const chosen = await showQuickPick(items, { title, placeHolder });
-  return chosen && (chosen.connection ? { connection: chosen.connection } : {});
+  return showQuickPick(items, { title, placeHolder });
 }
 
 async function examine(

@@ -55,19 +55,13 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     this.disposables.add(
       keyChanges.event(({ connectionId, ...range }) => {
         if (this.target?.connectionId === connectionId && isInRange(this.target.key, range)) {
-          this.refresh().catch(
-            error => hasCode(error, 'cancelled') || this.services.log.error('Reading a history again', error),
-          );
+          this.refresh().catch(error => this.logFailure('Reading a history again', error));
         }
       }),
     );
     this.follower = this.disposables.add(
       new KeyFollower(services, () => {
-        this.refreshIfChanged().catch(error => {
-          if (!hasCode(error, 'cancelled')) {
-            this.services.log.error('Reading a history after a change', error);
-          }
-        });
+        this.refreshIfChanged().catch(error => this.logFailure('Reading a history after a change', error));
       }),
     );
     this.disposables.addAll(
@@ -139,6 +133,12 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     this.rows = [];
     this.update();
     void setContext(contextKeys.hasHistory, false);
+  }
+
+  private logFailure(task: string, error: unknown): void {
+    if (!hasCode(error, 'cancelled')) {
+      this.services.log.error(task, error);
+    }
   }
 
   private update(): void {
@@ -219,9 +219,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
       const auditLog = await auditLogOf(connectionId, signal);
       await readUsers(this.rows, etcdPrefixesOf(connections, connectionId), { auditLog, signal });
     } catch (error) {
-      if (!hasCode(error, 'cancelled')) {
-        this.services.log.error('Reading the details of revisions', error);
-      }
+      this.logFailure('Reading the details of revisions', error);
     }
     if (!signal.aborted && this.rows.length > 0) {
       this.update();

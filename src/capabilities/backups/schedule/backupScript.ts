@@ -260,9 +260,9 @@ function copyToken(): readonly string[] {
 }
 
 /** Returns lines of comments, for a shell, systemd and YAML. Characters that could end the line are replaced. */
-export function comment(text: string): readonly string[] {
+export function comment(text: string, indent = 0): readonly string[] {
   const wrapped = visible(text).match(/\S.{0,95}(?= |$)|\S+/g) ?? [];
-  return wrapped.map(line => `# ${line}`);
+  return wrapped.map(line => `${' '.repeat(indent)}# ${line}`);
 }
 
 export function lines(...all: readonly string[]): string {

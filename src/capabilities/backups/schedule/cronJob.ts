@@ -88,35 +88,31 @@ export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: Cluster
     '  name: etcd-backup',
     '  namespace: kube-system',
     'spec:',
-    ...indented(2, comment(l10n.t('In the time zone of the controller manager, which is often UTC.'))),
+    ...comment(l10n.t('In the time zone of the controller manager, which is often UTC.'), 2),
     `  schedule: "${schedule.cron}"`,
     '  concurrencyPolicy: Forbid',
     '  startingDeadlineSeconds: 3600',
     '  jobTemplate:',
     '    spec:',
     '      backoffLimit: 1',
-    ...indented(6, comment(l10n.t('A job that hangs would prevent all later backups.'))),
+    ...comment(l10n.t('A job that hangs would prevent all later backups.'), 6),
     '      activeDeadlineSeconds: 3600',
     '      template:',
     '        spec:',
     '          restartPolicy: Never',
     '          automountServiceAccountToken: false',
-    ...indented(
+    ...comment(
+      l10n.t("Uses kubeadm's endpoint {endpoint} on the node, not the endpoints of the connection.", { endpoint }),
       10,
-      comment(
-        l10n.t("Uses kubeadm's endpoint {endpoint} on the node, not the endpoints of the connection.", { endpoint }),
-      ),
     ),
     '          hostNetwork: true',
     '          nodeSelector:',
     '            node-role.kubernetes.io/control-plane: ""',
-    ...indented(
-      12,
-      comment(
-        l10n.t(
-          'FILL IN if there are several control-plane nodes: the name of one. Otherwise each backup stays on the node that its pod ran on.',
-        ),
+    ...comment(
+      l10n.t(
+        'FILL IN if there are several control-plane nodes: the name of one. Otherwise each backup stays on the node that its pod ran on.',
       ),
+      12,
     ),
     '            #kubernetes.io/hostname: NODE',
     '          tolerations:',
@@ -144,10 +140,7 @@ export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: Cluster
     ]),
     '          containers:',
     '            - name: keep',
-    ...indented(
-      14,
-      comment(l10n.t('Any image with a shell. Use one that has your command to copy, such as rclone/rclone.')),
-    ),
+    ...comment(l10n.t('Any image with a shell. Use one that has your command to copy, such as rclone/rclone.'), 14),
     '              image: busybox:1.37',
     '              volumeMounts:',
     `                - ${backups}`,

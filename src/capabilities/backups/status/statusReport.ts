@@ -20,50 +20,40 @@ const maxNamed = 50;
 
 /** Returns the status of a snapshot file as a report. */
 export function statusReport(subject: StatusSubject, description: SnapshotDescription): ReportView {
+  const header = { title: l10n.t('Snapshot Status'), facts: [subject.name, subject.path] };
+  const audit = { id: statusActions.audit, label: l10n.t('Audit Encryption…') };
   if (subject.kine) {
-    const { keys, revision } = description.status;
-    const detail = l10n.t('{keys} keys at revision {revision}.', {
-      revision: numberText(revision),
-      keys: numberText(keys),
-    });
-    const verdict = subject.kine.isCorrupted
-      ? ({
+    const detail = contentText(description.status.keys, description.status.revision);
+    const verdict: ReportView['verdict'] = subject.kine.isCorrupted
+      ? {
           level: 'bad',
           sentence: l10n.t('This database of k3s is corrupted'),
           detail: `${detail} ${l10n.t('The report covers only the readable part.')}`,
-        } as const)
-      : ({
-          level: 'information',
-          sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'),
-          detail,
-        } as const);
-    const actions = [{ id: statusActions.audit, label: l10n.t('Audit Encryption…') }];
-    return { title: l10n.t('Snapshot Status'), facts: [subject.name, subject.path], verdict, sections: [], actions };
+        }
+      : { level: 'information', sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'), detail };
+    return { ...header, verdict, sections: [], actions: [audit] };
   }
   return {
-    title: l10n.t('Snapshot Status'),
-    facts: [subject.name, subject.path],
+    ...header,
     ...(subject.isChanged && {
       notice: [
         l10n.t('The file has changed since it was opened in the view. This report is about its current content.'),
       ],
     }),
     verdict: verdict(description),
-    sections: [
-      ...(isCutOff(description) ? [] : [statusSection(description)]),
-      integritySection(description),
-      // What was in the missing part is unknown, and must not look like nothing.
-      ...(isCutOff(description)
-        ? []
-        : [
-            clusterSection(description),
-            ...memberSection(description),
-            accessSection(description),
-            ...spaceSections(description),
-          ]),
-    ],
+    // What was in the missing part is unknown, and must not look like nothing.
+    sections: isCutOff(description)
+      ? [integritySection(description)]
+      : [
+          statusSection(description),
+          integritySection(description),
+          clusterSection(description),
+          ...memberSection(description),
+          accessSection(description),
+          ...spaceSections(description),
+        ],
     actions: [
-      { id: statusActions.audit, label: l10n.t('Audit Encryption…') },
+      audit,
       { id: statusActions.export, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Read Again'), isRefresh: true },
     ],
@@ -78,13 +68,14 @@ export function isCutOff({ fileSize, pages, pageSize }: SnapshotDescription): bo
   return fileSize < pages * pageSize;
 }
 
+function contentText(keys: number, revision: number | bigint): string {
+  return l10n.t('{keys} keys at revision {revision}.', { revision: numberText(revision), keys: numberText(keys) });
+}
+
 /** Returns the worst thing that is true about the file, and what that means. */
 function verdict(description: SnapshotDescription): ReportView['verdict'] {
   const { status, damage, digest, extraBytes } = description;
-  const content = l10n.t('{keys} keys at revision {revision}.', {
-    revision: numberText(Number(status.revision)),
-    keys: numberText(status.keys),
-  });
+  const content = contentText(status.keys, Number(status.revision));
   const partial = l10n.t('The report covers only the readable part.');
   if (isCutOff(description)) {
     const detail = l10n.t('Open the file to see the keys that can be recovered.');
@@ -273,34 +264,16 @@ function spaceSections(description: SnapshotDescription): readonly ReportSection
       [size === 0 ? '' : shareText(size / Math.max(1, status.totalSize), textLanguage)],
     ]);
   const head = [l10n.t('Bucket'), l10n.t('Entries'), l10n.t('Size'), l10n.t('Share')];
+  const all = { pages: numberText(pages), size: quantityText(pageSize, 'bytes', textLanguage) };
+  const free = { pages: numberText(freePages), share: shareText(freePages / Math.max(1, pages), textLanguage) };
+  const pageRows = [
+    [[l10n.t('File')], [bytes(fileSize)]],
+    [[l10n.t('Pages')], [l10n.t('{pages} of {size}', all)]],
+    [[l10n.t('Free pages')], [l10n.t('{pages} ({share}), which defragmentation frees', free)]],
+  ];
   return [
     { title: l10n.t('Space by Bucket'), table: { head: head.map(name => [name]), rows, numbers: [1, 2, 3] } },
-    {
-      title: l10n.t('Pages'),
-      table: {
-        rows: [
-          [[l10n.t('File')], [bytes(fileSize)]],
-          [
-            [l10n.t('Pages')],
-            [
-              l10n.t('{pages} of {size}', {
-                pages: numberText(pages),
-                size: quantityText(pageSize, 'bytes', textLanguage),
-              }),
-            ],
-          ],
-          [
-            [l10n.t('Free pages')],
-            [
-              l10n.t('{pages} ({share}), which defragmentation frees', {
-                pages: numberText(freePages),
-                share: shareText(freePages / Math.max(1, pages), textLanguage),
-              }),
-            ],
-          ],
-        ],
-      },
-    },
+    { title: l10n.t('Pages'), table: { rows: pageRows } },
   ];
 }
 

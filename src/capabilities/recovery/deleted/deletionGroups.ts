@@ -123,15 +123,10 @@ export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: Et
       : `${group.revision} ${group.isRoutine}`,
   );
   return [...together.values()]
-    .flatMap(groups =>
-      groups.length === 1
-        ? groups
-        : groupOf(
-            groups.flatMap(each => each.keys),
-            undefined,
-            groups[0]?.isRoutine,
-          ),
-    )
+    .flatMap(groups => {
+      const all = groups.flatMap(each => each.keys);
+      return groups.length === 1 ? groups : groupOf(all, undefined, groups[0]?.isRoutine);
+    })
     .sort((a, b) => Number(b.revision - a.revision));
 }
 

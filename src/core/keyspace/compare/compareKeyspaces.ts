@@ -234,18 +234,11 @@ class Comparison {
   /** Yields the differences of keys that were read without their values. */
   private async *tellWithLeases(pairs: readonly Pair[]): AsyncGenerator<KeyDifference, void, undefined> {
     const { signal } = this.options;
-    const read = (side: ComparedSide, states: readonly (KeyValue | undefined)[]) =>
-      addLeases(side, states, { revision: side.revision, signal });
-    const [lefts, rights] = await Promise.all([
-      read(
-        this.left,
-        pairs.map(([left]) => left),
-      ),
-      read(
-        this.right,
-        pairs.map(([, right]) => right),
-      ),
-    ]);
+    const read = (side: ComparedSide, place: 0 | 1) => {
+      const states = pairs.map(pair => pair[place]);
+      return addLeases(side, states, { revision: side.revision, signal });
+    };
+    const [lefts, rights] = await Promise.all([read(this.left, 0), read(this.right, 1)]);
     for (const index of pairs.keys()) {
       yield* this.differencesOf([lefts[index], rights[index]]);
     }

@@ -76,22 +76,19 @@ async function documentOf(
     return { uri: missingUri({ connectionId, key }), title, exists: false };
   }
   const reader = await connections.reader(connectionId);
+  const existing = (at: bigint | undefined) => ({
+    uri: uriFromKey({ connectionId, key }, { revision: at }),
+    title: sideText(connections, connectionId, at),
+    exists: true,
+  });
   try {
     await reader.range({ key, revision, keysOnly: true });
-    return {
-      uri: uriFromKey({ connectionId, key }, { revision }),
-      title: sideText(connections, connectionId, revision),
-      exists: true,
-    };
+    return existing(revision);
   } catch (error) {
     if (!hasCode(error, 'revision.compacted') || request[side].revision !== undefined) {
       throw error;
     }
-    return {
-      uri: uriFromKey({ connectionId, key }),
-      title: sideText(connections, connectionId, undefined),
-      exists: true,
-    };
+    return existing(undefined);
   }
 }
 

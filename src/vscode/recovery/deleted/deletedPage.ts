@@ -261,14 +261,10 @@ async function act(services: Services, action: string, page: Page): Promise<Page
           hasRoutine: true,
         });
       }
-      await (row &&
-        actOnKeys(services, name, page, {
-          ...row,
-          ...groupOf(
-            rows.flatMap(({ keys }) => keys),
-            undefined,
-          ),
-        }));
+      if (row) {
+        const keys = rows.flatMap(each => each.keys);
+        await actOnKeys(services, name, page, { ...row, ...groupOf(keys, undefined) });
+      }
       return name === 'restore'
         ? again().catch(error => void services.log.error('Searching for deleted keys', error))
         : undefined;
@@ -323,14 +319,10 @@ async function actOnKeys(
       const { prefix } = page.selection;
       const request = { left: { connectionId }, right: { connectionId: to }, prefix, held };
       const { generation } = await connectedSource(connections, to);
+      const compared = { prefix, findsDeletedKeys: true, differences: keys, notes: searched.gaps };
       await (keys.length === 1
         ? restoreKey(services, request, first)
-        : restoreKeys(
-            services,
-            request,
-            { prefix, findsDeletedKeys: true, differences: keys, notes: searched.gaps },
-            generation,
-          ));
+        : restoreKeys(services, request, compared, generation));
     }
   }
 }
