@@ -214,15 +214,22 @@ export class KeyspaceView extends DisposableOwner {
 
   /** Selects a row, and gives it the focus unless the focus must be preserved. */
   async select(node: TreeNode, { expand = false, preserveFocus = false } = {}): Promise<void> {
-    // VS Code loses a selection that is made while rows are being updated, for example after connecting.
+    // While rows are being updated, for example after connecting, VS Code loses a selection, or rejects because it lacks the row.
     for (let attempts = 0; attempts < maxRevealAttempts; attempts++) {
-      if (attempts === maxRevealAttempts - 1) {
+      const isLast = attempts === maxRevealAttempts - 1;
+      if (isLast) {
         // VS Code drops an update that fails with "Tree element not found", and then lacks the row until it requests it again.
         this.provider.refresh();
       }
-      await this.show(node, { select: true, focus: !preserveFocus, expand });
-      if (!this.view.visible || this.view.selection[0] === node) {
-        return;
+      try {
+        await this.show(node, { select: true, focus: !preserveFocus, expand });
+        if (!this.view.visible || this.view.selection[0] === node) {
+          return;
+        }
+      } catch (error) {
+        if (isLast) {
+          throw error;
+        }
       }
     }
   }
