@@ -19,9 +19,18 @@ export function obstacleFinding(obstacle: UpgradeObstacle, report: EtcdUpgradeRe
   return { level, title, items, paragraphs: [paragraph(text)], commands: [], ...(action && { action }) };
 }
 
-function textsOf(obstacle: UpgradeObstacle, { to, isDowngrade }: EtcdUpgradeReport): Texts {
+function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgradeReport): Texts {
   const checkHealth = { id: 'runHealthCheck', label: l10n.t('Run Health Check') };
   switch (obstacle.id) {
+    case 'noTarget':
+      return {
+        level: 'bad',
+        title: l10n.t('There is no known direct way from etcd {from} to {to}', { from, to }),
+        text: l10n.t(
+          'etcd changes by one minor release at a time, and completes each change first. Choose one of the listed releases.',
+        ),
+        items: namesOf(obstacle.targets),
+      };
     case 'membersUnknown':
       return {
         level: 'bad',

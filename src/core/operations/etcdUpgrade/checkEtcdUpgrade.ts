@@ -19,7 +19,7 @@ export interface MemberConfiguration {
 }
 
 export interface EtcdUpgradeOptions {
-  /** The minor release to change to, such as `3.6`: one of {@link upgradeTargets}. */
+  /** The minor release to change to, such as `3.6`. */
   readonly to: string;
   readonly configurations?: readonly MemberConfiguration[];
   readonly records?: readonly MemberRecords[];
@@ -31,6 +31,7 @@ export type UpgradeObstacle =
   /** `unknown`: members that were not asked, or whose status the user may not read. */
   | { readonly id: 'unreachable' | 'unknown' | 'learners'; readonly members: readonly string[] }
   | { readonly id: 'alarm'; readonly alarm: string; readonly members: readonly string[] }
+  | { readonly id: 'noTarget'; readonly targets: readonly string[] }
   | { readonly id: 'downgradeRunning'; readonly target: string }
   | { readonly id: 'outdated'; readonly members: readonly string[]; readonly required: string; readonly newest: string }
   | { readonly id: 'noSettings'; readonly source: string }
@@ -111,6 +112,7 @@ export function checkEtcdUpgrade(
   const from = downgradeTarget(facts) === to ? `${major}.${minor + 1}` : (clusterRelease(facts) ?? to);
   const isDowngrade = minor < parseMinor(from)[1];
   const change = { from, to, isDowngrade };
+  const targets = upgradeTargets(facts);
   const list = facts.memberList.value ?? [];
   const nameOf = namesIn(facts.members);
   const differences = records.map(({ source, members }) => ({ source, ...compareRecords(list, members) }));
@@ -120,6 +122,7 @@ export function checkEtcdUpgrade(
     checkedFlags: configurations.filter(({ text }) => hasEtcdSettings(text)).map(({ source }) => source),
     checkedDatabases: records.map(({ source }) => source),
     obstacles: [
+      ...(from === to || targets.includes(to) ? [] : [{ id: 'noTarget', targets } as const]),
       ...clusterObstacles(facts),
       ...releaseObstacles(facts, change),
       ...configurations.flatMap(({ source, text }): UpgradeObstacle[] => {

@@ -30,6 +30,13 @@ describe('the check before an upgrade of etcd', () => {
     );
   });
 
+  it('refuses to skip a release, and one that it does not know', () => {
+    const refused = ['3.4', '3.5', '3.6', '3.7', '3.9'].filter(to =>
+      obstaclesOf(running('3.5.36'), { to }).includes('noTarget'),
+    );
+    assert.deepEqual(refused, ['3.4', '3.7', '3.9']);
+  });
+
   it('offers only to complete a change that is under way', () => {
     const [first, second] = running('3.7.4');
     const [, , third] = running('3.6.17');
