@@ -57,9 +57,9 @@ export class Journal extends DisposableOwner {
     }
   }
 
-  private observe({ configuration: { id, file }, state, generation = 0, ...connection }: Connection): void {
+  private observe({ configuration: { id, file }, state, generation = 0, condition: current }: Connection): void {
     const before = this.known.get(id);
-    const condition = connection.condition ?? before?.condition;
+    const condition = current ?? before?.condition;
     this.known.set(id, { condition, generation });
     const last = () => this.stored().findLast(entry => entry.connectionId === id && entry.origin === 'seen');
     const sentences = [

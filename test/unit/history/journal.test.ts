@@ -32,11 +32,9 @@ describe('the journal of what etcdscope has seen and done', () => {
       { unreachable: [], alarm: new EtcdscopeError('cluster.noSpace') },
     ];
     for (const condition of conditions) {
-      changes.fire({
-        configuration: { id: 'prod', name: 'prod', endpoints: [] },
-        state: { kind: 'connecting' },
-        condition,
-      });
+      const configuration = { id: 'prod', name: 'prod', endpoints: [] };
+      // A real connection has its properties on its prototype.
+      changes.fire(Object.create({ configuration, state: { kind: 'connecting' }, condition }));
     }
     const step = { kind: 'defragment', member: 3n } as const;
     const plan = {
