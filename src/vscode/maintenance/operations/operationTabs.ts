@@ -139,14 +139,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
   private async run(connectionId: string, name: string): Promise<void> {
     const state = this.states.get(connectionId);
     const connection = this.services.connections.find(connectionId);
-    if (!state || this.isRunning(connectionId)) {
-      return;
-    }
-    if (Date.now() - state.takenAt > maxPlanAge) {
-      await this.operation.act(operationActions.again, { connectionId, name });
-      void showInformationMessage(
-        l10n.t('The plan was older than 10 minutes, so it was made again. Check it before you carry it out.'),
-      );
+    if (!state || this.isRunning(connectionId) || (await this.renewedIfOld(state, connectionId, name))) {
       return;
     }
     const { confirmLabel, message, warning } = this.operation.question(state.plan, shortened(name));
@@ -164,16 +157,29 @@ export class OperationTabs<P extends Plan> implements Disposable {
       throw new EtcdscopeError('cluster.replaced', { connectionId });
     }
     // It can have been planned again, or started from a second question, in the meantime.
-    if (!this.isRunning(connectionId) && this.states.get(connectionId) === state) {
+    const isCurrent = () => !this.isRunning(connectionId) && this.states.get(connectionId) === state;
+    if (isCurrent() && !(await this.renewedIfOld(state, connectionId, name)) && isCurrent()) {
       await this.carryOut(store, state.plan, connectionId);
     }
+  }
+
+  /** Returns true if the plan was too old, and was made again. */
+  private async renewedIfOld({ takenAt }: OperationState<P>, connectionId: string, name: string): Promise<boolean> {
+    if (Date.now() - takenAt <= maxPlanAge) {
+      return false;
+    }
+    await this.operation.act(operationActions.again, { connectionId, name });
+    void showInformationMessage(
+      l10n.t('The plan was older than 10 minutes, so it was made again. Check it before you carry it out.'),
+    );
+    return true;
   }
 
   private async carryOut(store: EtcdStore, plan: P, connectionId: string): Promise<void> {
     const stop = new AbortController();
     this.stops.set(connectionId, stop);
     const steps: StepReport[] = [];
-    this.change(connectionId, { phase: 'running', steps });
+    this.change(connectionId, { phase: 'running', steps, isCancelling: false });
     try {
       const report = await runPlan(store, plan, {
         signal: stop.signal,
