@@ -51,6 +51,11 @@ async function move(
     return;
   }
   const { connectionId } = target;
+  // A directory of an earlier revision can have the name of a current one.
+  if ('prefix' in target && services.connections.find(connectionId)?.browsedRevision !== undefined) {
+    void showInformationMessage(l10n.t('These are keys at an earlier revision, which cannot be changed.'));
+    return;
+  }
   try {
     // Fails before the user types anything. A copy can have any name that the user may write.
     const ranges = [isCopy ? prefixRange(emptyBytes) : rangeOfRow(target)];
