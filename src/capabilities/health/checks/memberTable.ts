@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/healthFacts';
+import { spaceOf } from '../../../core/health/members/memberSpace';
 import { problemText } from '../../../report/errors/problemText';
 import { millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportSection } from '../../../report/reportView';
@@ -116,9 +117,9 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
   ];
 }
 
-function quotaOf({ status, metrics }: MemberFacts): string | undefined {
-  const quota = status.value?.databaseQuota === undefined ? metrics.value?.quota : Number(status.value.databaseQuota);
-  return quota ? bytesText(quota) : undefined;
+function quotaOf(member: MemberFacts): string | undefined {
+  const { quota, quotaSource } = spaceOf(member);
+  return quota && quotaSource === 'reported' ? bytesText(quota) : undefined;
 }
 
 function roleText(role: NonNullable<MemberFacts['role']>): Prose[number] {

@@ -212,7 +212,8 @@ function spaceFigures(
     reclaimable: {
       text: share === undefined ? '' : shareText(share, textLanguage),
       detail: l10n.t('Defragmentation would free {size}', { size: bytes(reclaimable) }),
-      ...(size !== undefined && isWorthDefragmenting(size, share, thresholds) && { level: 'warning' as const }),
+      ...(reclaimable !== undefined &&
+        isWorthDefragmenting(reclaimable, share, thresholds) && { level: 'warning' as const }),
     },
     quota: {
       text: used === undefined ? '' : quotaText(used, member),
@@ -226,14 +227,14 @@ function spaceFigures(
   };
 }
 
-/** Returns true if a defragmentation is worthwhile. For a small file, the share of free space does not matter. */
+/** Returns true if a defragmentation is worthwhile. If it frees little, the share of free space does not matter. */
 function isWorthDefragmenting(
-  size: number,
+  bytes: number,
   share: number | undefined,
   { noticeableSpace, reclaimableSpace }: HealthThresholds,
 ): boolean {
   return (
-    share !== undefined && levelOf(size, noticeableSpace) !== 'good' && levelOf(share, reclaimableSpace) !== 'good'
+    share !== undefined && levelOf(bytes, noticeableSpace) !== 'good' && levelOf(share, reclaimableSpace) !== 'good'
   );
 }
 
