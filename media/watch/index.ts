@@ -145,7 +145,7 @@ function showEmptyText(): void {
       l10n.t('No events yet'),
       l10n.t('etcd is not reachable. Changes made in the meantime appear here after it is reachable again.'),
     );
-  } else if (hidesRenewals) {
+  } else if (hidesRenewals && !isFiltered) {
     events.setEmptyText(l10n.t('Only lease renewals so far'), l10n.t('All other changes appear here immediately.'));
   } else if (isFiltered) {
     events.setEmptyText(l10n.t('No event matches the filter.'), '');
@@ -157,7 +157,7 @@ function showEmptyText(): void {
 function showFigures(figures: FiguresView): void {
   heading.showFigures(figures);
   toolbar.showRenewals(figures.renewals);
-  if (hidesRenewals !== figures.renewals > 0 && !isFiltered) {
+  if (hidesRenewals !== figures.renewals > 0) {
     hidesRenewals = figures.renewals > 0;
     showEmptyText();
   }

@@ -124,10 +124,13 @@ function isWhole({ report, isPartial }: LeftoverCheck): boolean {
 /** Returns what limits the whole report. */
 function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverCheck): readonly string[] {
   const missing = l10n.t('Objects whose owner, namespace, definition or node is gone cannot be recognized.');
+  const gaps = [
+    ...(isPartial ? [gapText('permissions')] : []),
+    ...(report.isIncomplete || report.withoutValue > 0 ? [gapText('file')] : []),
+    ...(report.isAtOneRevision ? [] : [l10n.t('The revision was compacted during the search.')]),
+  ];
   return [
-    ...(isPartial ? [gapText('permissions'), missing] : []),
-    ...(report.isIncomplete || report.withoutValue > 0 ? [gapText('file'), missing] : []),
-    ...(report.isAtOneRevision ? [] : [l10n.t('The revision was compacted during the search.'), missing]),
+    ...(gaps.length > 0 ? [...gaps, missing] : []),
     ...(report.isEachChecked ? [] : [l10n.t('There are too many objects or owners to check each object.')]),
     ...(hasOtherRegistries ? [otherRegistriesText()] : []),
     ...(isCurrent ? [] : [notCurrentText()]),

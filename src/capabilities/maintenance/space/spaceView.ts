@@ -47,6 +47,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
         gapText(isPartial ? 'permissions' : 'file'),
         ...(withoutValue > 0
           ? [
+              ' ',
               l10n.t('{count} keys are not included, because no file has their values.', {
                 count: numberText(withoutValue),
               }),
