@@ -1,3 +1,4 @@
+import type { EtcdStore } from '../../src/core/etcd';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -66,4 +67,12 @@ export function storedEvents(): readonly StoredEvent[] {
       const key = new Uint8Array(Buffer.from(kv.key, 'base64'));
       return type === 1 ? { key } : { key, value: new Uint8Array(Buffer.from(kv.value ?? '', 'base64')) };
     });
+}
+
+/** Writes {@link storedKeys}, a few at a time: on a busy machine, the last of 700 calls would miss its deadline. */
+export async function putStoredKeys(store: Pick<EtcdStore, 'put'>): Promise<void> {
+  const keys = storedKeys();
+  for (let start = 0; start < keys.length; start += 50) {
+    await Promise.all(keys.slice(start, start + 50).map(({ key, value }) => store.put(key, value)));
+  }
 }

@@ -17,7 +17,7 @@ import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { saveSnapshot } from '../../../src/core/operations';
 import { commandLinePath, plainEnvironment } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { storedKeys } from '../../support/kubernetesA';
+import { putStoredKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { seededRandom } from '../../support/seededRandom';
 
@@ -197,7 +197,7 @@ describe('the tools for agents @anyEtcd', function () {
   });
 
   it('answer the questions of an incident, for a client of the current protocol and for one of 2024, and write nothing @slow', async () => {
-    await Promise.all(storedKeys().map(({ key, value }) => store.put(key, value)));
+    await putStoredKeys(store);
     const { path } = await saveSnapshot(store, join(folder, 'backup.db'));
     const { revision } = await store.delete(bytesFromText('/registry/configmaps/data-platform/kube-root-ca.crt'));
     const logs = ['bad-rollout', 'namespace-deleted'].flatMap(name => ['--wal', fixture(`incidents/${name}.tar.gz`)]);

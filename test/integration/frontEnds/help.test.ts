@@ -7,7 +7,7 @@ import { examples } from '../../../src/cli/help';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
-import { storedKeys } from '../../support/kubernetesA';
+import { putStoredKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { troubleSample } from '../../support/troubleCases';
 
@@ -37,7 +37,7 @@ describe('the help of the command line @anyEtcd', () => {
     };
     try {
       const store = await openEtcd({ endpoints: etcd.endpoints });
-      await Promise.all(storedKeys().map(({ key, value }) => store.put(key, value))).finally(() => store.close());
+      await putStoredKeys(store).finally(() => store.close());
       await cp(troubleSample, join(folder, 'etcd-logs.tar.gz'));
       await cp(join(repositoryRoot, 'test/fixtures/incidents/bad-rollout.tar.gz'), join(folder, 'member.tgz'));
       await writeFile(join(folder, 'settings.json'), '{}');
