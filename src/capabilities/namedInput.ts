@@ -51,7 +51,8 @@ export async function withResolvedName(
     (describeRegistryKey(prefixFromInput(typed), source.etcdPrefixes) ?? { namespace: '' }).namespace === namespace;
   // This loads the schema, which the help and most checks do not need.
   const { resolveName } = await import('./search');
-  const result = await resolveName(source, isKeyInScope ? typed : text, { use, other, signal: given.signal });
+  const options = { use, other, signal: given.signal, hasScope: scope !== '' && !isKeyInScope };
+  const result = await resolveName(source, isKeyInScope ? typed : text, options);
   const { key, kind } = result;
   if (kind === 'typed' && scope !== '' && !isKeyInScope) {
     throw refusal('syntax');

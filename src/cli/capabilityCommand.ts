@@ -1,5 +1,6 @@
 /** Turns a capability into a command: derives its options from the input fields, and handles its output formats and its exit code. */
 
+import { existsSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
@@ -118,6 +119,12 @@ export function defineCommand(name: CapabilityName, command: Command, capability
       (command.args.length > 1 || given.namespace || given.allNamespaces)
     ) {
       throw new UsageError('A part of the name is empty. Check the variables in the command.');
+    }
+    const [first = ''] = command.args;
+    if (positional[0]?.[0] === 'from' && /^[a-z]+\/[\w-]+$/.test(first) && !existsSync(first)) {
+      throw new UsageError(
+        `There is no file ${first}. For an object, use --prefix ${first}, or run etcdscope history.`,
+      );
     }
     // With a file, `put` has no second argument of its own.
     const args =

@@ -181,6 +181,7 @@ describe('findings and restores, with a real API server', function () {
     await eventually('the harm', async () =>
       assert.match(await run('why', 'svc/typo', '-n', 'default'), /default\/typo: no ready endpoint.*labels: app=wbe/s),
     );
+    assert.match(await run('why', 'ns/default'), /default\/typo: no ready endpoint/);
   });
 
   it('do not call a warning over while a condition of its object has the same reason', async () => {

@@ -31,6 +31,8 @@ export interface NameOptions extends CallOptions {
    * Default: `read`.
    */
   readonly use?: 'read' | 'watch' | 'change' | 'create' | 'restore';
+  /** True if an option has given the namespace, so that the text cannot be a key. */
+  readonly hasScope?: boolean;
   /** A second source that can have the object, such as the backup to restore it from. */
   readonly other?: Source | undefined;
 }
@@ -49,13 +51,13 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   const query = parseObjectQuery(text);
   const path = objectPathOf(query);
   if (!path && !query.hasSyntax) {
-    const meant = use === 'create' ? undefined : await keyMeantBy(text, lookup);
+    const meant = await keyMeantBy(text, lookup);
     if (meant !== undefined) {
       throw new EtcdscopeError('key.notFound', { key: text, meant, reason: 'name' });
     }
     return typed;
   }
-  if (await lookup.hasPrefix(text)) {
+  if (!options.hasScope && (await lookup.hasPrefix(text))) {
     return {
       ...typed,
       hidesObjects: query.readings[0]?.isBuiltIn && (await usedRegistries(source.reader, { signal })).length > 0,

@@ -95,7 +95,9 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
   });
 
   it('is never "corrupted" for a member that is writing', () =>
-    withEtcd({}, async started => assert.deepEqual(await problemsDuringWrites(started, { reads: 5, valueBytes: 50_000 }), [undefined])));
+    withEtcd({}, async started =>
+      assert.deepEqual(await problemsDuringWrites(started, { reads: 5, valueBytes: 50_000 }), [undefined]),
+    ));
 
   it('names a fault in an earlier file of the log although the member is writing', () =>
     withEtcd({}, async started => {
@@ -120,7 +122,10 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
 });
 
 /** Returns the different verdicts of reads beside writes. Large values make each read slower than the one before it. */
-async function problemsDuringWrites(started: StartedEtcd, { reads, valueBytes }: Record<'reads' | 'valueBytes', number>): Promise<readonly unknown[]> {
+async function problemsDuringWrites(
+  started: StartedEtcd,
+  { reads, valueBytes }: Record<'reads' | 'valueBytes', number>,
+): Promise<readonly unknown[]> {
   const store = await started.open();
   const member = join(started.etcd.members[0]?.dataDirectory ?? '', 'member');
   let isReading = true;

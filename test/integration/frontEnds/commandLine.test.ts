@@ -47,7 +47,7 @@ describe('the command line @anyEtcd', function () {
     const [endpoint = ''] = etcd.endpoints;
     variables = { ETCDCTL_ENDPOINTS: endpoint };
     store = await openEtcd({ endpoints: etcd.endpoints });
-    await Promise.all(storedKeys().map(({ key, value }) => store.put(key, value)));
+    await putStoredKeys(store);
   });
   after(async () => {
     store?.close();
@@ -82,6 +82,11 @@ describe('the command line @anyEtcd', function () {
       [1, /namespace sohp does not exist/, 'search', 'kind = Pod', '--in=fields', '-n', 'sohp'],
       [1, /Did you mean "deployments -n shop"/, 'search', 'deploymnets', '-n', 'shop'],
       [1, /Did you mean "-A deployments web"/, 'search', '--', '-A deploymnt web'],
+      [1, /Did you mean \/registry\/minions\/cp-1\?/, 'put', '/registry/nodes/cp-1', 'a', '--yes'],
+      [2, /For an object, use --prefix deploy\/web/, 'changes', 'deploy/web', '-n', 'shop'],
+      [0, /Deployment payments\/api/, 'changes', '--resource', 'deploy', '-A'],
+      [0, /only \/registry\/deployments\/shop\/web/, 'changes', '--prefix', 'deploy/web'],
+      [0, /There is no resource svcs/, 'changes', '--resource', 'svcs'],
       [0, /: 0 keys/, 'deleted', 'models'],
       [1, /is a prefix, not a key.+etcdscope list/, 'get', '/registry/pods'],
       [1, /^'\S+' is a prefix, not a key/, 'get', '/registry/pods/'],

@@ -8,7 +8,7 @@ import { objectOfKey } from '../../../src/core/kubernetes/registryObjects';
 import { objectText } from '../../../src/report/whatChangedTexts';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
-import { storedKeys } from '../../support/kubernetesA';
+import { putStoredKeys, storedKeys } from '../../support/kubernetesA';
 
 describe('the name of a key or an object @anyEtcd', () => {
   let etcd: RunningEtcd;
@@ -24,7 +24,7 @@ describe('the name of a key or an object @anyEtcd', () => {
     etcd = await startEtcd();
     source = await openClusterSource({ id: 'lab', name: 'lab', endpoints: etcd.endpoints });
     withoutKubernetes = [await resolved('jobs'), await resolved('nodes/a')];
-    await Promise.all(storedKeys().map(({ key, value }) => source.store.put(key, value)));
+    await putStoredKeys(source.store);
     await source.store.put(bytesFromText('nodes/cp-1'), bytesFromText('of a different program'));
     await source.store.delete(bytesFromText('/registry/configmaps/shop/ssa'));
     source.close();
@@ -86,6 +86,14 @@ describe('the name of a key or an object @anyEtcd', () => {
     assert.equal(await resolved('node worker-1', 'change'), 'object /registry/minions/worker-1');
     assert.equal(await resolved('ns/gone', 'restore'), 'object /registry/namespaces/gone');
     assert.equal(await resolved('cm/new -n shop', 'create'), 'object /registry/configmaps/shop/new');
+  });
+
+  it('is no planted key if an option gives the namespace', async () => {
+    const text = 'deploy/web -n shop';
+    await source.store.put(bytesFromText(text), bytesFromText(''));
+    const { key } = await resolveName(source, text, { use: 'change', hasScope: true });
+    await source.store.delete(bytesFromText(text));
+    assert.equal(keyText(key), '/registry/deployments/shop/web');
   });
 
   it('does not move to a second API server when the object of the first is deleted', async () => {

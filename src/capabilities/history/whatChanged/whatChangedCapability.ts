@@ -7,14 +7,17 @@ import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
+import { namespaceFields } from '../../nameFields';
 import { describeLogCopy } from '../../recovery/logActivity/logCopy';
 import type { Source } from '../../source';
 import { sourceFacts } from '../../sourceFacts';
+import { sourceGaps } from '../../sourceGaps';
 import { auditGaps } from '../auditUsers';
 import { parseRevision, parseTime, resolveRevision } from '../resolveRevision';
 import { gapTexts, type Story, wholeStory } from './whatChangedView';
@@ -29,6 +32,7 @@ const input = inputOf({
   until: field.text(l10n.t('The last revision or time to include.')),
   prefix: field.key(l10n.t('Only keys with this prefix.')),
   namespace: field.text(l10n.t('Only what has changed or harmed this Kubernetes namespace.')),
+  allNamespaces: namespaceFields().allNamespaces,
   resource: field.text(l10n.t('Only lines with writes of this resource, such as deployments.')),
   writer: field.text(l10n.t('Only changes whose field manager or user contains this text, such as kubectl.')),
   all: field.flag(l10n.t('Also lists the changes that left no recorded trouble.')),
@@ -61,14 +65,34 @@ function storyJson(story: Story): string {
   return jsonText({ ...story, lines });
 }
 
+/** Returns the input with keys and full types in place of kubectl's names. */
+async function withResolvedFilters(source: Source, input: StoryInput, { signal }: RunContext): Promise<StoryInput> {
+  const { prefix, resource } = input;
+  if (!prefix && !resource) {
+    return input;
+  }
+  const { meaningOfQuery, resolveName } = await import('../../search');
+  return {
+    ...input,
+    prefix: prefix && keyText((await resolveName(source, prefix, { signal })).key),
+    resource: resource && ((await meaningOfQuery(source, resource, { signal })).full ?? resource),
+  };
+}
+
+async function lacksResource(source: Source, type: string, { signal }: RunContext): Promise<boolean> {
+  const { resourceDirectories } = await import('../../search');
+  return sourceGaps(source).length === 0 && (await resourceDirectories(source.reader, type, { signal })).length === 0;
+}
+
 /** @param focus See `StoryOptions.focus`. */
 export async function readStory(
   source: Source,
-  { from, prefix = '', limit, all, ...asked }: StoryInput,
+  { limit, all, ...given }: StoryInput,
   context: RunContext,
   focus?: Uint8Array,
 ): Promise<Story> {
   const { signal, progress, conceal, openSource, auditLog } = context;
+  const { from, prefix = '', ...asked } = await withResolvedFilters(source, given, context);
   const earlier = from === undefined ? undefined : await openSource?.(from);
   const own = source.store ?? source.reader;
   const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;
@@ -103,6 +127,7 @@ export async function readStory(
   // A cluster that is younger than the span has no earlier history.
   isSinceUnknown &&= story.since > 1n;
   const { namespace, resource, writer } = asked;
+  const isEmpty = story.lines.length + story.harms.length === 0;
   const { ssh } = source.configuration;
   const startsLate = since === undefined && !earlier && story.since > 1n;
   const lacksHistory = startsLate || isSinceUnknown || story.gap !== undefined || story.recordedSince !== undefined;
@@ -117,10 +142,8 @@ export async function readStory(
     isSinceUnknown,
     sinceTime,
     isUnfolded: all,
-    unknownNamespace:
-      namespace && story.lines.length + story.harms.length === 0 && (await lacksNamespace(source, namespace))
-        ? namespace
-        : undefined,
+    unknownNamespace: namespace && isEmpty && (await lacksNamespace(source, namespace)) ? namespace : undefined,
+    unknownResource: resource && isEmpty && (await lacksResource(source, resource, context)) ? resource : undefined,
     hasAuditLog: auditLog !== undefined,
   };
   // Without a start, the answer is about whatever can still be known.

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
+import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { keyText } from '../../../core/keyspace/keyText';
 import { unrecordedReason } from '../../../report/changeWords';
 import { atRevision, firstNames, nameText, numberText } from '../../../report/messageText';
@@ -36,6 +37,7 @@ export interface Story extends ChangeStory {
   /** True if nothing is to be shortened. */
   readonly isUnfolded?: boolean | undefined;
   /** The namespace of the filter, if nothing was found and it does not exist. */
+  readonly unknownResource?: string | undefined;
   readonly unknownNamespace?: string | undefined;
   readonly hasAuditLog?: boolean;
   /** The command that fetches the write-ahead log, if the history is too short and the connection goes through ssh. */
@@ -177,12 +179,19 @@ function verdictOf(story: Story): ReportView['verdict'] {
     const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
     return { level: 'warning', sentence, detail };
   }
+  if (story.unknownResource !== undefined) {
+    return { level: 'warning', sentence: l10n.t('There is no resource {0}', nameText(story.unknownResource)), detail };
+  }
   if (story.isFocusUnread && !worst) {
     return {
       level: 'warning',
       sentence: l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
       detail,
     };
+  }
+  const stopped = lines.find(line => isStoppedController(line.cause));
+  if (stopped && !isUnwell) {
+    return { level: 'warning', sentence: briefText(stopped), detail };
   }
   // A deleted namespace is worse than a warning, and leaves nothing behind that could be unwell.
   if (

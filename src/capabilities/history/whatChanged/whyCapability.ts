@@ -3,7 +3,7 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { kindOfResource } from '../../../core/kubernetes/references/objectKinds';
+import { kindOfKey } from '../../../core/kubernetes/references/objectKinds';
 import { objectOfKey } from '../../../core/kubernetes/registryObjects';
 import { wholeObject } from '../../../core/kubernetes/secrets/shownValue';
 import { keyFromInput } from '../../../report/keyInput';
@@ -36,17 +36,20 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
   run: async (source, { key, since, until, limit }, context) => {
     await knownRegistries(source.reader);
     const focus = keyFromInput(key);
-    const { resource = '', name = '', namespace: own } = objectOfKey(focus, source.etcdPrefixes) ?? {};
+    const object = objectOfKey(focus, source.etcdPrefixes);
     const stored = await readKey(source.reader, focus, { signal: context.signal });
-    if (!stored || name === '') {
-      throw name === ''
-        ? new EtcdscopeError('input.notOneObject', { name: key })
-        : new EtcdscopeError('key.notFound', { key, reason: 'name' });
+    if (!object?.name) {
+      throw new EtcdscopeError('input.notOneObject', { name: key });
     }
+    if (!stored) {
+      throw new EtcdscopeError('key.notFound', { key, reason: 'name' });
+    }
+    // A namespace is as well as its objects.
+    const namespace = object.what === 'namespace' ? object.name : undefined;
     return {
       isFocusUnread: !wholeObject(decodeValue(focus, stored.value)),
-      ...(await readStory(source, { since, until, limit }, context, focus)),
-      focus: objectText({ kind: kindOfResource(resource) ?? resource, namespace: own, name }),
+      ...(await readStory(source, { since, until, limit, namespace }, context, namespace ? undefined : focus)),
+      focus: objectText({ ...object, kind: kindOfKey(object) }),
     };
   },
   report: wholeStory,

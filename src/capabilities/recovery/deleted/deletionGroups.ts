@@ -6,9 +6,9 @@ import { groupBy } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import { kindOfResource } from '../../../core/kubernetes/references/objectKinds';
+import { kindOfKey } from '../../../core/kubernetes/references/objectKinds';
 import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
 import { publishedNames } from '../../../core/writes/restoration/planReturn';
 import { usableStates } from '../../../core/writes/restoration/usableStates';
@@ -147,8 +147,6 @@ export function groupText({ cause, keys }: DeletionGroup, etcdPrefixes: EtcdPref
     return `${shownKey(shared < 0 ? first : first.subarray(0, shared))}*, ${keysText(keys.length)}`;
   }
   const object = objectOfKey(cause.key, etcdPrefixes);
-  const name = object
-    ? objectText({ ...object, kind: kindOfResource(object.resource) ?? resourceNameOf(object) })
-    : shownKey(cause.key);
+  const name = object ? objectText({ ...object, kind: kindOfKey(object) }) : shownKey(cause.key);
   return keys.length === 1 ? name : l10n.t('{0}, {1} objects', name, numberText(keys.length));
 }

@@ -80,6 +80,11 @@ export function riskOf(change: Change): number {
   return systemWriter.test(writer) ? 0.15 : risks.length === 0 ? 0.5 : Math.max(...risks);
 }
 
+/** Returns true if Kubernetes no longer acts on objects, so that their status can be outdated. */
+export function isStoppedController({ action, object }: Change['cause']): boolean {
+  return action === 'silent' && object?.namespace === 'kube-system' && object.name === 'kube-controller-manager';
+}
+
 /** Returns true for what is alarming whatever has followed from it. */
 export function isAlarming({
   cause: { action, object, writer = '' },

@@ -17,6 +17,7 @@ import {
   authorOf,
   idOf,
   kindOf,
+  kindOfReference,
   type Opening,
   ownerOf,
   type Place,
@@ -123,7 +124,8 @@ function named({ place }: ObjectWrite, kind: string, name: string, namespace?: s
 
 /** Returns the possible ids of the owner of an object: in the same namespace, or cluster-scoped. */
 function ownerIds(seen: ObjectWrite): readonly string[] {
-  const [kind, name] = ['kind', 'name'].map(field => textAt(ownerOf(seen.object), field));
+  const owner = ownerOf(seen.object);
+  const [kind, name] = [kindOfReference(owner), textAt(owner, 'name')];
   return kind && name ? [named(seen, kind, name, seen.place.namespace), named(seen, kind, name)] : [];
 }
 

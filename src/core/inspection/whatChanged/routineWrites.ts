@@ -4,11 +4,11 @@
  */
 import { equalBytes, indexOfBytes } from '../../base/bytes';
 import type { Write } from '../../keyspace/history/writeHistory';
-import { textAt, timeAt } from '../../kubernetes/json';
+import { childOf, textAt, timeAt } from '../../kubernetes/json';
 import { type Change, canPrecede } from './change';
 import { systemWriter } from './concern';
 import { renewalTime } from './storyClock';
-import { idOf, maxName, type Place, remember, type StoryFacts, type Subject } from './storyFacts';
+import { idOf, kindOfReference, maxName, type Place, remember, type StoryFacts, type Subject } from './storyFacts';
 import { objectIn, reasonIn, without } from './writtenObject';
 
 /** The length of a burst, in milliseconds. The next line has the numbers of writes and of Events that make one. */
@@ -185,9 +185,8 @@ export function takeWarning(facts: StoryFacts, { registry }: Place, write: Write
   const event = value && marks.some(mark => indexOfBytes(value, mark) >= 0) ? objectIn(value) : undefined;
   const reason = reasonIn(textAt(event, 'reason'));
   const objectAt = (field: string) => {
-    const [kind, name, namespace] = ['kind', 'name', 'namespace'].map(each =>
-      textAt(event, field, each)?.slice(0, maxName),
-    );
+    const kind = kindOfReference(childOf(event, field));
+    const [name, namespace] = ['name', 'namespace'].map(each => textAt(event, field, each)?.slice(0, maxName));
     return kind && name ? { kind, name, namespace: namespace || undefined } : undefined;
   };
   const about = objectAt('involvedObject');

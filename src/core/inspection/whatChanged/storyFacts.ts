@@ -11,9 +11,10 @@ import {
 } from '../../kubernetes/diff';
 import { maxCreationDelay } from '../../kubernetes/diff/writeOrigin';
 import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../kubernetes/json';
-import { kindOfResource } from '../../kubernetes/references/objectKinds';
+import { distinctKind, kindOfKey, kindOfResource } from '../../kubernetes/references/objectKinds';
 import { describeGroupedKey } from '../../kubernetes/registryObjects';
-import { type EtcdPrefixes, type RegistryKey, registryOfKey, resourceNameOf } from '../../kubernetes/registryPath';
+import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../kubernetes/registryPath';
+import { type KindReading, parseObjectQuery } from '../../kubernetes/search/objectQuery';
 import { AgingMap, Change, elapsed, type Moment, periodicTimes } from './change';
 import type { CauseAction, RoutineKind, StoryCause, StoryObject, StoryOptions, Symptom } from './changeStory';
 import { concernOf } from './concern';
@@ -177,6 +178,8 @@ export class StoryFacts {
   pruned = 0;
   prunedHarms = 0;
   private readonly groups = new AgingMap<{ readonly change: Change; readonly count: number }>(mebibyte);
+  /** The filter by resource. */
+  private readonly type: KindReading | undefined;
   private opened = 0;
 
   constructor(
@@ -184,6 +187,7 @@ export class StoryFacts {
     readonly options: StoryOptions,
   ) {
     this.clock = new StoryClock(source.clock);
+    this.type = parseObjectQuery(options.resource ?? '').readings[0];
   }
 
   get isDifference(): boolean {
@@ -276,10 +280,10 @@ export class StoryFacts {
 
   /** Returns true if an object matches the filters by namespace and resource. */
   isWanted(place: RegistryKey | undefined): boolean {
-    const { namespace, resource } = this.options;
+    const { namespace } = this.options;
     return (
       (namespace === undefined || namespace === (place?.what === 'namespace' ? place.name : place?.namespace)) &&
-      (resource === undefined || (place !== undefined && [place.resource, resourceNameOf(place)].includes(resource)))
+      (this.type === undefined || (place !== undefined && this.type.isKindOf(place)))
     );
   }
 
@@ -334,8 +338,15 @@ export function anonymous(opening: Opening): Opening {
  * Returns the kind of an object.
  * @param stored The kind in the value; undefined if the value is encrypted.
  */
-export function kindOf({ resource }: RegistryKey, stored?: string): string {
-  return (stored ?? kindOfResource(resource) ?? resource).slice(0, maxName);
+export function kindOf(place: RegistryKey, stored?: string): string {
+  return kindOfKey(place, stored ?? kindOfResource(place.resource) ?? place.resource).slice(0, maxName);
+}
+
+/** Returns the kind that an owner reference or an Event names, as {@link kindOf} does. */
+export function kindOfReference(reference: JsonValue | undefined): string | undefined {
+  const kind = textAt(reference, 'kind');
+  const group = /^(.+)\//.exec(textAt(reference, 'apiVersion')?.slice(0, maxName) ?? '')?.[1];
+  return kind && distinctKind(kind, group).slice(0, maxName);
 }
 
 /** Returns an id from the kind, the namespace and the name, which is all that a reference to an object has. */
@@ -353,7 +364,8 @@ export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
  * Controllers name a ReplicaSet after its Deployment and its template hash, and a Job after its CronJob and the minutes since 1970.
  */
 export function rootOf({ namespace, name }: Place, kind: string, object: JsonObject | undefined): StoryObject {
-  const [ownerKind, owner] = ['kind', 'name'].map(field => textAt(ownerOf(object), field)?.slice(0, maxName));
+  const ownerKind = kindOfReference(ownerOf(object));
+  const owner = textAt(ownerOf(object), 'name')?.slice(0, maxName);
   if (!ownerKind || !owner || ownerKind === 'Node' || !/^(Pod|ReplicaSet|Job|EndpointSlice)$/.test(kind)) {
     return { kind, namespace, name };
   }

@@ -12,7 +12,7 @@ import { matchesSelector } from '../../kubernetes/references/selectors';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
-import { systemWriter } from './concern';
+import { isStoppedController, systemWriter } from './concern';
 import { addWarnings, type Dependent, dependentOf, keyOf, markUnused } from './dependencies';
 import { takeObject } from './objectChanges';
 import { ObjectReader } from './objectReader';
@@ -251,6 +251,7 @@ function governs(
     (object.kind === 'Service' || (change.traits.selectors?.some(each => matchesSelector(each, labels)) ?? true));
   return (
     isPolicy ||
+    isStoppedController(change.cause) ||
     uses.has(change.id) ||
     [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
   );

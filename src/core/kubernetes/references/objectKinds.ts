@@ -5,6 +5,7 @@
  * pkg/kubeapiserver/default_storage_factory_builder.go; for custom resources k8s.io/apiextensions-apiserver.
  */
 import { openShiftDirectory } from '../registryObjects';
+import { type RegistryKey, resourceNameOf } from '../registryPath';
 
 /** An object as other objects refer to it. */
 export interface ObjectName {
@@ -96,6 +97,17 @@ export function placesOf({ kind, group, namespace, name }: ObjectName): ObjectPl
 /** Returns the kind of a built-in resource by its plural: `Service` for `services`. */
 export function kindOfResource(resource: string): string | undefined {
   return knownResources.get(resource);
+}
+
+/** Returns a kind with its group if it has the name of a built-in one, as kubectl takes it: `Service.serving.knative.dev`. */
+export function distinctKind(kind: string, group: string | undefined): string {
+  return group === undefined || (knownKinds.get(kind)?.groups.includes(group) ?? true) ? kind : `${kind}.${group}`;
+}
+
+/** Returns the kind of the object at a key, or its resource if that is unknown. @param stored The kind in its value. */
+export function kindOfKey(place: Pick<RegistryKey, 'resource' | 'group' | 'what'>, stored?: string): string {
+  const kind = stored ?? kindOfResource(place.resource) ?? resourceNameOf(place);
+  return distinctKind(kind, place.what === 'customResource' ? place.group : undefined);
 }
 
 /** Returns true if a kind is built into Kubernetes, in any group. */

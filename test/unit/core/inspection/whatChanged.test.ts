@@ -416,6 +416,31 @@ describe('the story of an invented incident', () => {
     assert.match(lines[0] ?? '', /^Lease kube-system\/kube-controller-manager was not renewed.*Likely cause/);
   });
 
+  it('gives no all-clear for an object while the controller manager is stopped', async () => {
+    const lease = `/registry/leases/kube-system/${controller}`;
+    cluster.create(lease, controller, { kind: 'Lease', spec: { renewTime: cluster.time() } });
+    for (let round = 0; round < 4; round++) {
+      cluster.wait(2);
+      cluster.edit(lease, undefined, ({ spec }) => Object.assign(spec, { renewTime: cluster.time() }));
+    }
+    cluster.wait(30);
+    const found = await whatChanged(cluster, { focus: Buffer.from(web) });
+    const about = { focus: 'Deployment shop/web', source: { name: '', revision: 1n }, filters: [], files: [] };
+    const { verdict } = whatChangedView({ ...found, ...about } as unknown as Story);
+    assert.match(`${verdict.level} ${verdict.sentence}`, /^warning Lease kube-system\S+ was not renewed/);
+  });
+
+  it('keeps a custom resource apart from the built-in kind of its name', async () => {
+    const apiVersion = 'serving.knative.dev/v1';
+    cluster.create('/registry/serving.knative.dev/services/shop/web', 'kn', { apiVersion, kind: 'Service' });
+    const firstTimestamp = cluster.time();
+    cluster.wait(10);
+    const involvedObject = { apiVersion, kind: 'Service', namespace: 'shop', name: 'web' };
+    event('web.1', 'kn', { involvedObject, reason: 'RevisionFailed', firstTimestamp, lastTimestamp: cluster.time() });
+    assert.match((await story()).join(), /^Service\.serving\.knative\.dev shop\/web was created/);
+    assert.deepEqual((await whatChanged(cluster)).harms.map(harmText), []);
+  });
+
   it('counts a habit, and does not hide a different change of the same object in it', async () => {
     for (let round = 0; round < 8; round++) {
       cluster.edit(web, 'keda', ({ spec }) => Object.assign(spec, { replicas: 5 + (round % 2) }));
