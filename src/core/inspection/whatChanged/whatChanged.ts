@@ -12,7 +12,7 @@ import { matchesSelector } from '../../kubernetes/references/selectors';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
-import { isStoppedController, systemWriter } from './concern';
+import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
 import { addWarnings, type Dependent, dependentOf, keyOf, markUnused } from './dependencies';
 import { takeObject } from './objectChanges';
 import { ObjectReader } from './objectReader';
@@ -88,7 +88,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     isAskedFor(first) === isAskedFor(change) && new Set([first, change].flatMap(each => usersOf(each) ?? [])).size < 2;
   const ranked = await rank(facts, harms, spanStart, isWanted, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
-  const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId);
+  const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, harms.some(isWanted));
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
       relations.filter(({ role }) => /^(likely|possible)$/.test(role)).map(({ harm }) => harm),
@@ -119,6 +119,7 @@ function linesOf(
   facts: StoryFacts,
   ranked: readonly RankedChange[],
   entries: EntriesById | undefined,
+  hasHarm: boolean,
 ): Pick<ChangeStory, 'lines' | 'omittedLines' | 'folded'> {
   const { writer, resource, isUnfolded } = facts.options;
   const isByWriter = ({ cause }: StoryLine) =>
@@ -126,15 +127,21 @@ function linesOf(
     [cause.writer, ...(cause.managers ?? []), ...(cause.user?.names ?? [])].some(name => name?.includes(writer));
   // A filter by writer or resource asks for the changes themselves.
   const isComplete = isUnfolded || (writer ?? resource) !== undefined;
-  const [important = [], healthy = []] = [false, true].map(isFolded =>
+  const isBySystem = ({ cause }: Change) => systemWriter.test(cause.writer ?? '');
+  // Without harm, the question is what people have done: that comes before new objects and the work of Kubernetes itself.
+  const isMinor = ({ change }: RankedChange) =>
+    !hasHarm && !isAlarming(change) && (riskOf(change) <= 0.1 || isBySystem(change));
+  const linesWith = (test: (each: RankedChange) => boolean) =>
     ranked
-      .filter(each => each.isFolded === isFolded)
-      .filter(({ change }) => !isFolded || isComplete || !systemWriter.test(change.cause.writer ?? ''))
+      .filter(test)
       .map(each => lineOf(facts, each, entries))
-      .filter(isByWriter),
-  );
-  const folded = isComplete || healthy.length === 1 ? [] : healthy;
-  const lines = folded.length > 0 ? important : [...important, ...healthy];
+      .filter(isByWriter);
+  const important = linesWith(each => !each.isFolded && !isMinor(each));
+  const healthy = linesWith(({ isFolded, change }) => isFolded && (isComplete || !isBySystem(change)));
+  const minor = linesWith(each => !each.isFolded && isMinor(each));
+  const fits = !hasHarm && important.length + healthy.length <= maxLines;
+  const folded = isComplete || healthy.length === 1 || fits ? [] : healthy;
+  const lines = [...important, ...(folded.length > 0 ? [] : healthy), ...minor];
   // Beside a likely cause, the changes without a link to any harm are of little interest.
   const linked =
     lines[0]?.role === 'likely' && !isComplete ? lines.findLastIndex(({ role }) => role !== undefined) + 1 : maxLines;

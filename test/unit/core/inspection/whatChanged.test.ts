@@ -452,7 +452,16 @@ describe('the story of an invented incident', () => {
       lines.join('\n'),
       /^.*web:2 \(by kubectl-set\)\n.*was changed 8 times: spec.replicas 4 → 6 \(by keda\)$/,
     );
-    assert.deepEqual(await story({ isUnfolded: false }), []);
+    cluster.create('/registry/serviceaccounts/shop/new', 'helm', { kind: 'ServiceAccount' });
+    const kinds = async () => (await story({ isUnfolded: false })).map(line => line.split(' ')[0]);
+    assert.deepEqual(await kinds(), ['Deployment', 'Deployment', 'ServiceAccount']);
+    cluster.edit('/registry/minions/worker-2', 'kubelet', ({ status }) =>
+      Object.assign(status, { conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: cluster.time() }] }),
+    );
+    assert.deepEqual(
+      (await kinds()).filter(kind => kind === 'Deployment'),
+      [],
+    );
   });
 
   it('does not call a rollout healthy whose Pod fails soon after it was ready', async () => {
