@@ -61,22 +61,35 @@ export async function offerToConnect(connections: Connections, connectionId: str
   const connection = connections.find(connectionId);
   if (connection?.state.kind === 'disconnected' && !offers.has(connectionId)) {
     const disposables = new DisposableStore();
-    const connected = new Promise<void>(resolve => {
-      disposables.add(
-        connections.onDidChangeState(() => connections.find(connectionId)?.state.kind === 'connected' && resolve()),
-      );
-    });
     const message = l10n.t(
       "'{0}' is not connected: Restricted Mode does not connect automatically.",
       shortened(connection.configuration.name),
     );
-    const answered = showInformationMessage(message, l10n.t('Connect')).then(
-      answer => answer && vscode.commands.executeCommand(commands.connect, { connectionId }),
-    );
-    disposables.add({ dispose: () => offers.delete(connectionId) });
+    const ended = new Promise<unknown>(resolve => {
+      let asked = 0;
+      const ask = async () => {
+        const own = ++asked;
+        if (await showInformationMessage(message, l10n.t('Connect'))) {
+          resolve(vscode.commands.executeCommand(commands.connect, { connectionId }));
+        } else if (own === asked) {
+          resolve(undefined);
+        }
+      };
+      disposables.addAll(
+        connections.onDidChangeState(() => connections.find(connectionId)?.state.kind === 'connected' && resolve(true)),
+        // A save waits too, and VS Code has hidden the message by then. The new one closes it.
+        vscode.workspace.onWillSaveTextDocument(({ document, reason }) => {
+          if (document.uri.authority === connectionId && reason === vscode.TextDocumentSaveReason.Manual) {
+            void ask();
+          }
+        }),
+        { dispose: () => offers.delete(connectionId) },
+      );
+      void ask();
+    });
     offers.set(
       connectionId,
-      Promise.race([connected, answered]).finally(() => disposables.dispose()),
+      ended.finally(() => disposables.dispose()),
     );
   }
   await offers.get(connectionId);
