@@ -138,7 +138,9 @@ function showEmptyText(): void {
     events.setEmptyText(l10n.t('The watch is starting…'), '');
   } else if (stateKind === 'empty') {
     events.setEmptyText(l10n.t('No key matches'), l10n.t('The watch shows one as soon as it is created.'));
-  } else if (stateKind === 'ended' || stateKind === 'closed') {
+  } else if (stateKind === 'closed') {
+    events.setEmptyText(l10n.t('Not connected'), l10n.t('The watch continues after you connect.'));
+  } else if (stateKind === 'ended') {
     events.setEmptyText(l10n.t('The watch ended'), l10n.t('New events do not appear here.'));
   } else if (stateKind === 'reconnecting') {
     events.setEmptyText(

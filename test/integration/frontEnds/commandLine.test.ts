@@ -24,7 +24,7 @@ import {
   startCommandLine,
 } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { storedKeys, truthFiles } from '../../support/kubernetesA';
+import { putStoredKeys, truthFiles } from '../../support/kubernetesA';
 import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

@@ -47,7 +47,7 @@ it('the dashboard keeps names, versions and roles when all members are down @any
       assert.deepEqual(identities(members), identities(before.members));
       for (const { reach, reachText, roleText, notes } of members) {
         assert.equal(reach, 'unreachable');
-        assert.match(reachText, /^Not reachable; last successful check at \d\d:\d\d:\d\d$/);
+        assert.match(reachText, /^Not reachable; this page last reached it at \d\d:\d\d:\d\d$/);
         assert.match(roleText, /^(Leader|Follower) \(last known\)$/);
         assert.equal(notes.length, 1);
       }

@@ -22,8 +22,8 @@ describe('the dashboard of a cluster of which no member is reachable', () => {
 
   it('says when a member was last checked, with the date if that is long ago', () => {
     const textAfter = (hours: number) => viewAfter(hours, 1).members[0]?.reachText ?? '';
-    assert.match(textAfter(1), /^Not reachable; last successful check at \d\d:\d\d:\d\d$/);
-    assert.match(textAfter(48), /^Not reachable; last successful check at .*2026/);
+    assert.match(textAfter(1), /^Not reachable; this page last reached it at \d\d:\d\d:\d\d$/);
+    assert.match(textAfter(48), /^Not reachable; this page last reached it at .*2026/);
   });
 
   it('does not show the members from before a restore', () => {

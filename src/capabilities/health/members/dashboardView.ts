@@ -184,7 +184,9 @@ function knownMemberView(
     reach: 'unreachable',
     reachLevel: 'bad',
     reachText:
-      time === undefined ? l10n.t('Not reachable') : l10n.t('Not reachable; last successful check at {time}', { time }),
+      time === undefined
+        ? l10n.t('Not reachable')
+        : l10n.t('Not reachable; this page last reached it at {time}', { time }),
     facts: {
       ...noFacts,
       ...(version !== undefined &&

@@ -56,7 +56,9 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   if (!facts || sampled === 0 || isAuditBetter) {
     const saved = savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
     // The sentence about plaintext only repeats the figure.
-    return encryption?.summary && saved.level === 'bad' && plaintext > 0 ? { ...saved, detail: '' } : saved;
+    return encryption?.summary && saved.level === 'bad' && (plaintext > 0 || sampled === 0)
+      ? { ...saved, detail: '' }
+      : saved;
   }
   const counts = numberTexts({ count, sampled, plaintext });
   return {
