@@ -35,11 +35,11 @@ describe('the view of a cluster', () => {
         '90,000',
         '0',
         '90,000',
-        'unencrypted HTTP',
         '200 MiB',
         '150 MiB',
         '25%',
         '10% of the default 2 GiB',
+        'unencrypted HTTP',
       ],
     );
     assert.equal(database?.level, 'good');
