@@ -1,5 +1,5 @@
 /** Takes a window back to where a journey begins, with the commands that a user has. */
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { eventually } from '../../support/eventually';
 import { dialog, pressDialogButton } from './messages';
 import { clickRow } from './pointer';
@@ -34,7 +34,7 @@ export async function closeFiles(page: Page): Promise<void> {
   await eventually('a view without connections', async () => {
     const [name] = await file.locator('.label-name').allInnerTexts();
     if (name !== undefined) {
-      await closeFile(page, name);
+      await closeFile(page, name, welcome);
     } else if (await treeRows(page).first().isVisible()) {
       // The row of a file can be above those on screen.
       await page.locator('.part.sidebar').hover();
@@ -48,18 +48,19 @@ export async function closeFiles(page: Page): Promise<void> {
  * Uses the palette, which asks only if several files are open. The last journey has just deleted its files, and while VS Code reads the
  * tree again for that, a context menu does not pass its row.
  */
-async function closeFile(page: Page, name: string): Promise<void> {
+async function closeFile(page: Page, name: string, welcome: Locator): Promise<void> {
   const row = treeRow(page, name, { level: 1 });
   const question = quickInput(page).getByPlaceholder('Choose a snapshot');
-  await runCommand(page, 'etcd: Close File');
+  // On a busy machine, the view can still show the row of a file that is closed.
+  await runCommand(page, 'etcd: Close File', welcome);
   await eventually(
     `the question, or the end of ${name}`,
-    async () => (await question.isVisible()) || (await row.count()) === 0,
+    async () => (await question.or(welcome).first().isVisible()) || (await row.count()) === 0,
   );
   if (await question.isVisible()) {
     await pick(page, name);
   }
-  await row.waitFor({ state: 'detached' });
+  await row.waitFor({ state: 'hidden' });
 }
 
 /** The extension connects what has `connectOnStart` only when its view is first shown. Expanding a row connects it later. */

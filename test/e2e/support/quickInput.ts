@@ -8,25 +8,34 @@ export function quickInput(page: Page): Locator {
   return page.locator('.quick-input-widget:visible');
 }
 
-/** Runs a command from the palette, by its title or by `Category: Title`; through All Tasks… if the palette leaves it to that. */
-export async function runCommand(page: Page, title: string): Promise<void> {
+/**
+ * Runs a command from the palette, by its title or by `Category: Title`; through All Tasks… if the palette leaves it to that.
+ * @param unless Shows that a task is no longer needed, and may not be offered.
+ */
+export async function runCommand(page: Page, title: string, unless?: Locator): Promise<void> {
   const task = taskOf(title);
   await page.keyboard.press('F1');
   if (task && task.paletteTitle === undefined) {
     await chooseCommand(page, '>', `${taskOf('All Tasks…')?.paletteTitle}`);
     await quickInput(page).getByPlaceholder('What do you want to do?').waitFor();
-    await chooseCommand(page, '', task.title);
+    await chooseCommand(page, '', task.title, unless);
   } else {
     await chooseCommand(page, '>', task?.paletteTitle ?? title);
   }
 }
 
-async function chooseCommand(page: Page, mode: '>' | '', title: string): Promise<void> {
+async function chooseCommand(page: Page, mode: '>' | '', title: string, unless?: Locator): Promise<void> {
   await quickInput(page).locator('input').first().fill(`${mode}${title}`);
   // The row whose whole label it is, since the list also has what merely resembles it.
   const label = quickInput(page)
     .locator('.monaco-list-row .label-name')
     .filter({ hasText: new RegExp(`(^|: )${escapePattern(title)}$`) });
+  if (unless) {
+    await label.or(unless).first().waitFor();
+    if (await unless.isVisible()) {
+      return await textInput(page).press('Escape');
+    }
+  }
   // Not waiting for a navigation: a click that has run the command must never fail.
   await label.first().click({ noWaitAfter: true });
 }
