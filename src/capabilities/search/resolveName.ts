@@ -130,10 +130,14 @@ export async function meaningOfQuery(source: Source, text: string, options: Call
     return { meant: /^\/[\w./-]+$/.test(text) ? await keyMeantBy(text, lookup) : undefined };
   }
   const withType = (other: string) => text.slice(0, query.start) + other + text.slice(query.start + type.length);
-  const [directory] = await lookup.directoriesOf(type);
-  if (directory) {
-    const found = describeRegistryKey(keyFromInput(`${directory.path}name`), source.etcdPrefixes);
-    return found && !reading?.isKindOf(found) ? { full: withType(`${found.resource}.${found.group}`) } : {};
+  const directories = await lookup.directoriesOf(type);
+  if (directories.length > 0) {
+    const found = directories.flatMap(
+      ({ path }) => describeRegistryKey(keyFromInput(`${path}name`), source.etcdPrefixes) ?? [],
+    );
+    // Several definitions can claim one short name.
+    const types = new Set(found.filter(each => !reading?.isKindOf(each)).map(each => `${each.resource}.${each.group}`));
+    return types.size > 0 ? { full: withType([...types].join(',')) } : {};
   }
   // Two edits turn ordinary words into types, such as "models" into "nodes".
   const [near] = [type, pluralOf(type)].flatMap(each => nearestName(each, [...builtInResources], 1) ?? []);

@@ -67,14 +67,16 @@ function storyJson(story: Story): string {
 
 /** Returns the input with keys and full types in place of kubectl's names. */
 async function withResolvedFilters(source: Source, input: StoryInput, { signal }: RunContext): Promise<StoryInput> {
-  const { prefix, resource } = input;
+  const { prefix, resource, namespace } = input;
   if (!prefix && !resource) {
     return input;
   }
   const { meaningOfQuery, resolveName } = await import('../../search');
+  const hasScope = namespace !== undefined && /^[a-z]/i.test(prefix ?? '');
+  const name = hasScope ? `${prefix} -n ${namespace}` : prefix;
   return {
     ...input,
-    prefix: prefix && keyText((await resolveName(source, prefix, { signal })).key),
+    prefix: name && keyText((await resolveName(source, name, { signal, hasScope })).key),
     resource: resource && ((await meaningOfQuery(source, resource, { signal })).full ?? resource),
   };
 }
@@ -135,6 +137,8 @@ export async function readStory(
     logCopy:
       ssh && source.store && lacksHistory ? (await describeLogCopy(source.store, { signal }, ssh)).command : undefined,
     ...story,
+    // With a prefix, the times that objects record are not searched.
+    gap: story.gap ?? (prefix !== '' && startsLate && isEmpty ? ('compacted' as const) : undefined),
     source: sourceFacts(source, story.until),
     files: filesOf(source.configuration),
     earlier: earlier && sourceFacts(earlier, story.since),

@@ -241,7 +241,7 @@ export const rules: readonly Rule[] = [
   rule('node', 76, /^Node$/, /^unschedulable$/, says(/untolerated taint/), either(was(/^failed$/), canHave(/^spec\.taints/))),
   rule('node', 78, /^Node$/, /^unschedulable$/, says(/were unschedulable/), canHave(/^spec\.unschedulable/)),
   rule('node', 70, /^Node$/, /^unschedulable$/, says(/affinity|selector|topology|label/), either(isGone, (change, harm) => canHave(/^metadata\.labels/)(change, harm) && selectsByLabel(change, harm))),
-  rule('node', 55, /^Node$/, /^(unschedulable|evicted)$/, either(was(/^(failed|deleted)$/), has(/^spec\.(taints|unschedulable)/))),
+  rule('node', 55, /^Node$/, /^(unschedulable|evicted)$/, not(says(/unbound immediate/)), either(was(/^(failed|deleted)$/), has(/^spec\.(taints|unschedulable)/))),
   rule('room', 48, workloadKinds, /^unschedulable$/, says(/Insufficient|Too many pods/), not(isOwn), needsRoom),
   rule('room', 64, /^(Deployment|StatefulSet|Job|HorizontalPodAutoscaler)$/, /^notCreated$/, says(/exceeded quota/), isInNamespace, not(isOwn), either(needsRoom, has(/Replicas$/))),
   rule('room', 45, /^(DaemonSet|Job)$/, /^evicted$/, says(/low on resource|Pressure/), isImposed),

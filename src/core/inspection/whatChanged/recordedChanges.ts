@@ -133,6 +133,24 @@ export async function addRecorded(
   return from;
 }
 
+/** Adds only the parts of the control plane that have stopped. If that was before the span, it has no write of them. */
+export async function addStoppedLeaders(facts: StoryFacts, registries: readonly string[]): Promise<void> {
+  const prefixes = registries.map(each => bytesFromText(`${each}/leases/kube-system/`));
+  const reading = { revision: facts.until, allowsMissingValues: true, signal: facts.options.signal };
+  const pending: (() => void)[] = [];
+  for await (const { keyValues } of walkValues(facts.source, prefixes, reading)) {
+    for (const keyValue of keyValues) {
+      const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
+      if (place) {
+        takeState(facts, place, keyValue, new Map(), pending);
+      }
+    }
+  }
+  for (const observe of pending) {
+    observe();
+  }
+}
+
 /** How soon after a change a controller has acted on it, in milliseconds. An autoscaler checks every 15 or 30 seconds. */
 const maxDelay = 60_000;
 
@@ -298,9 +316,11 @@ async function openingsOf(
     ...(kind === 'Deployment' ? await templateChanges(facts, objects, candidate, object) : []),
   ];
   const isNear = (a: number | undefined, b: number | undefined) => Math.abs((a ?? Number.NaN) - (b ?? 0)) <= tolerance;
-  for (const { time, replicaSet, from, to } of scalings) {
-    // A rollout scales two ReplicaSets.
-    const isRollout = scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000);
+  for (const [index, { time, replicaSet, from, to }] of scalings.entries()) {
+    // A rollout scales two ReplicaSets. One that is stuck only starts the new one.
+    const isRollout =
+      scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000) ||
+      (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet);
     if (!isRollout && !exact.some(each => isNear(each.time, time))) {
       const scaled = to === '0' ? 'toZero' : Number(to) > Number(from) ? 'up' : 'down';
       const fields = [{ path: 'spec.replicas', what: 'changed' as const, before: from, after: to }];

@@ -18,7 +18,7 @@ import { takeObject } from './objectChanges';
 import { ObjectReader } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
 import { type RankedChange, rank, weightOf } from './ranking';
-import { addAudited, addRecorded } from './recordedChanges';
+import { addAudited, addRecorded, addStoppedLeaders } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
 import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
@@ -52,6 +52,9 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const lacksHistory = options.since === undefined ? read.since > 1n : read.since > options.since;
   const isSearched = registries.length > 0 && !facts.isDifference && (lacksHistory || options.focus !== undefined);
   const recordedSince = isSearched ? await addRecorded(facts, objects, registries) : undefined;
+  if (!isSearched && registries.length > 0 && !facts.isDifference && read.since > 1n && read.since <= read.until) {
+    await addStoppedLeaders(facts, registries);
+  }
   await settle(facts);
   const spanStart = recordedSince ?? facts.clock.first;
   const entries = await options.auditLog?.read(({ to }) => to >= (spanStart ?? 0) - 60_000, options);
@@ -81,7 +84,8 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   await markUnused(facts, objects);
   const byId = entries && groupBy(entries, idOfEntry);
   const isAskedFor = (change: Change) =>
-    focus ? governs(facts, change, focus) || services.has(change.id) : change.isWanted;
+    isStoppedController(change.cause) ||
+    (focus ? governs(facts, change, focus) || services.has(change.id) : change.isWanted);
   const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
   // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
   const canShareLine = (first: Change, change: Change) =>
@@ -258,7 +262,6 @@ function governs(
     (object.kind === 'Service' || (change.traits.selectors?.some(each => matchesSelector(each, labels)) ?? true));
   return (
     isPolicy ||
-    isStoppedController(change.cause) ||
     uses.has(change.id) ||
     [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
   );

@@ -412,6 +412,7 @@ describe('the story of an invented incident', () => {
       kind: 'Lease',
       spec: { renewTime: cluster.time() },
     });
+    assert.match((await story({ ...options, focus: undefined })).join(), /controller-manager was not renewed/);
     const lines = await story(options);
     assert.match(lines[0] ?? '', /^Lease kube-system\/kube-controller-manager was not renewed.*Likely cause/);
   });
@@ -428,6 +429,24 @@ describe('the story of an invented incident', () => {
     const about = { focus: 'Deployment shop/web', source: { name: '', revision: 1n }, filters: [], files: [] };
     const { verdict } = whatChangedView({ ...found, ...about } as unknown as Story);
     assert.match(`${verdict.level} ${verdict.sentence}`, /^warning Lease kube-system\S+ was not renewed/);
+  });
+
+  it('does not take the first step of a stuck rollout for a scaling', async () => {
+    const involvedObject = { kind: 'Deployment', namespace: 'shop', name: 'web' };
+    for (const [name, message] of [
+      ['a', 'web-a from 2 to 4'],
+      ['b', 'web-b from 0 to 1'],
+    ]) {
+      cluster.wait(60);
+      const fields = { type: 'Normal', reason: 'ScalingReplicaSet', involvedObject, lastTimestamp: cluster.time() };
+      event(`web.${name}`, controller, { ...fields, message: `Scaled up replica set ${message}` });
+    }
+    cluster.wait(10);
+    const { until: since } = await whatChanged(cluster);
+    cluster.edit(web, undefined, ({ status }) => Object.assign(status, { replicas: 5 }));
+    const options = { since, sinceTime: Date.parse(cluster.time()) - 600_000, registries: ['/registry'] };
+    const text = (await story({ ...options, focus: Buffer.from(web) })).join();
+    assert.deepEqual([/replicas 2 → 4/.test(text), /replicas 0 → 1/.test(text)], [true, false]);
   });
 
   it('keeps a custom resource apart from the built-in kind of its name', async () => {
