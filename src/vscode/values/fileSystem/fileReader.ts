@@ -77,7 +77,7 @@ export async function offerToConnect(connections: Connections, connectionId: str
       };
       disposables.addAll(
         connections.onDidChangeState(() => connections.find(connectionId)?.state.kind === 'connected' && resolve(true)),
-        // A save waits too, and VS Code has hidden the message by then. The new one closes it.
+        // A save needs the connection too, and VS Code has hidden the message by then. The new one closes it.
         vscode.workspace.onWillSaveTextDocument(({ document, reason }) => {
           if (document.uri.authority === connectionId && reason === vscode.TextDocumentSaveReason.Manual) {
             void ask();

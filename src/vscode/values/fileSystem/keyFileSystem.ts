@@ -247,7 +247,11 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
       hasEditor(uri.toString()) &&
       findOpenDocument(uri.toString())?.isDirty !== false
     ) {
-      await offerToConnect(this.services.connections, uri.authority);
+      const offer = offerToConnect(this.services.connections, uri.authority);
+      // A save that waits would write its text much later, when the user connects for a different reason.
+      if (!this.parts.bases.isBeingSaved(uri.toString())) {
+        await offer;
+      }
     }
     requireConsent(this.services.connections, uri);
     try {
