@@ -113,6 +113,8 @@ export function checkEtcdUpgrade(
   const isDowngrade = minor < parseMinor(from)[1];
   const change = { from, to, isDowngrade };
   const targets = upgradeTargets(facts);
+  // A downgrade that is under way is an obstacle already.
+  const isPossible = from === to || targets.includes(to) || downgradeTarget(facts) !== undefined;
   const list = facts.memberList.value ?? [];
   const nameOf = namesIn(facts.members);
   const differences = records.map(({ source, members }) => ({ source, ...compareRecords(list, members) }));
@@ -122,7 +124,7 @@ export function checkEtcdUpgrade(
     checkedFlags: configurations.filter(({ text }) => hasEtcdSettings(text)).map(({ source }) => source),
     checkedDatabases: records.map(({ source }) => source),
     obstacles: [
-      ...(from === to || targets.includes(to) ? [] : [{ id: 'noTarget', targets } as const]),
+      ...(isPossible ? [] : [{ id: 'noTarget', targets } as const]),
       ...clusterObstacles(facts),
       ...releaseObstacles(facts, change),
       ...configurations.flatMap(({ source, text }): UpgradeObstacle[] => {
