@@ -166,7 +166,7 @@ describe('findings and restores, with a real API server', function () {
       /mean widgets\.example\.com/,
     );
     assert.match(await run('history', '/registry/example.com/'), /taken as one key, not as a prefix/);
-    assert.match(await run('search', '--', '-n wg-tests wg'), /namespace wg-tests does not exist/);
+    assert.match(await run('search', 'k get -n wg-tests wg'), /namespace wg-tests does not exist/);
     await Promise.all([api.delete(`${widgets}/short`), api.delete(`${services}/gone`)]);
     assert.match(await run('deleted', 'wg', '-n', 'default'), /etcdscope restore KEY\..*widgets\/default\/short/s);
     assert.match(

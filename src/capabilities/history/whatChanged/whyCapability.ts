@@ -48,7 +48,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     const namespace = object.what === 'namespace' ? object.name : undefined;
     return {
       isFocusUnread: !wholeObject(decodeValue(focus, stored.value)),
-      ...(await readStory(source, { since, until, limit, namespace }, context, namespace ? undefined : focus)),
+      ...(await readStory(source, { since, until, limit, namespace }, context, focus)),
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };
   },

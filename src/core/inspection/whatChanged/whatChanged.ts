@@ -62,7 +62,8 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     addAudited(facts, entries, recordedSince, registries[0] ?? '');
   }
   await addWarnings(facts, objects);
-  const focus = options.focus && (await focusOf(facts, objects, options.focus));
+  // A question about a namespace is about all of its objects, which the filter selects.
+  const focus = options.focus && !options.namespace ? await focusOf(facts, objects, options.focus) : undefined;
   const services = new Set(focus && (await servicesOf(facts, objects, focus)));
   const isWanted = ({ root, registry, object, sample, end }: Harm) =>
     focus
