@@ -5,7 +5,8 @@ import { type Change, periodicTimes } from './change';
 export const systemWriter =
   /^(kube(let|-controller-manager|-scheduler|-apiserver)?|k3s|api-priority-and-fairness-.*|clusterrole-aggregation-controller)$/;
 
-export const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|ReplicationController|Job|CronJob|Pod)$/;
+/** This includes custom kinds of these names, such as `StatefulSet.apps.kruise.io`. */
+export const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|ReplicationController|Job|CronJob|Pod)\b/;
 /** The kinds whose new objects restrict or redirect others. */
 const restrictingKinds =
   /^(ResourceQuota|LimitRange|NetworkPolicy|APIService|FlowSchema|\w+WebhookConfiguration|\w+AdmissionPolicy(Binding)?)$/;
@@ -34,7 +35,10 @@ export function riskOf(change: Change): number {
   if (change.isUndone) {
     return 0;
   }
-  if (change.traits.isPermissive || isReload(change)) {
+  // Kubernetes fills aggregated roles such as `admin` whenever an add-on is installed, and records no writer.
+  const isAggregation =
+    kind === 'ClusterRole' && writer === '' && fields.length > 0 && fields.every(({ what }) => what === 'added');
+  if (change.traits.isPermissive || isReload(change) || isAggregation) {
     return 0.1;
   }
   if (action === 'created') {
@@ -80,7 +84,7 @@ export function riskOf(change: Change): number {
   return systemWriter.test(writer) ? 0.15 : risks.length === 0 ? 0.5 : Math.max(...risks);
 }
 
-/** Returns true if Kubernetes no longer acts on objects, so that their status can be outdated. */
+/** Returns true if the controller manager has missed its renewals, so that the status of every object can be outdated. */
 export function isStoppedController({ action, object }: Change['cause']): boolean {
   return action === 'silent' && object?.namespace === 'kube-system' && object.name === 'kube-controller-manager';
 }

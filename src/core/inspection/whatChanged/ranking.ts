@@ -330,12 +330,12 @@ function relationsOf(
   if (!first) {
     return [];
   }
-  // One command can taint three nodes.
-  const isTwin = ({ change }: Candidate) =>
+  // One command can taint three nodes. A Pod that was only created in the same second has no part in the harm.
+  const isTwin = ({ change, link }: Candidate) =>
     change === first.change ||
     (change.group !== '' &&
       change.group === first.change.group &&
-      /^(Node|Pod)$/.test(change.cause.object?.kind ?? ''));
+      (link === 'nearby' ? /^Node$/ : /^(Node|Pod)$/).test(change.cause.object?.kind ?? ''));
   const rival = candidates.find(each => !isTwin(each))?.points ?? 0;
   // Anything can make a running program fail. Unless a message points to one change, it must be the only suspect.
   const isGuess = /^(crash|notReady)$/.test((first.through ?? harm).symptom) && first.fit < quotedPoints;

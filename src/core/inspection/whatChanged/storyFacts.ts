@@ -11,7 +11,7 @@ import {
 } from '../../kubernetes/diff';
 import { maxCreationDelay } from '../../kubernetes/diff/writeOrigin';
 import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../kubernetes/json';
-import { distinctKind, kindOfKey, kindOfResource } from '../../kubernetes/references/objectKinds';
+import { distinctKind, kindOfKey } from '../../kubernetes/references/objectKinds';
 import { describeGroupedKey } from '../../kubernetes/registryObjects';
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../kubernetes/search/objectQuery';
@@ -339,7 +339,7 @@ export function anonymous(opening: Opening): Opening {
  * @param stored The kind in the value; undefined if the value is encrypted.
  */
 export function kindOf(place: RegistryKey, stored?: string): string {
-  return kindOfKey(place, stored ?? kindOfResource(place.resource) ?? place.resource).slice(0, maxName);
+  return kindOfKey(place, stored).slice(0, maxName);
 }
 
 /** Returns the kind that an owner reference or an Event names, as {@link kindOf} does. */

@@ -460,6 +460,14 @@ describe('the story of an invented incident', () => {
     assert.deepEqual((await whatChanged(cluster)).harms.map(harmText), []);
   });
 
+  it('lists new rules without a writer, as aggregation adds them, after what people have changed', async () => {
+    cluster.edit(first('/registry/configmaps/shop/'), 'kubectl-edit', each =>
+      Object.assign(each, { data: { ...each.data, LIMIT: '7' } }),
+    );
+    cluster.edit('/registry/clusterroles/cluster-admin', undefined, ({ rules }) => rules.push({ verbs: ['list'] }));
+    assert.match((await story()).join('\n'), /^ConfigMap.*\nClusterRole cluster-admin: rules\[\d+\] added/);
+  });
+
   it('counts a habit, and does not hide a different change of the same object in it', async () => {
     for (let round = 0; round < 8; round++) {
       cluster.edit(web, 'keda', ({ spec }) => Object.assign(spec, { replicas: 5 + (round % 2) }));
