@@ -203,7 +203,7 @@ describe('the cause of a recorded incident', function () {
 
   it('is no all-clear for a namespace that does not exist', async () => {
     const { verdict } = whatChangedCapability.report(await storyOf('webhook-drain.db.gz', { namespace: 'paymnets' }));
-    assert.deepEqual([verdict.level, verdict.sentence], ['warning', 'There is no namespace paymnets']);
+    assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'There is no namespace paymnets']);
   });
 
   it('ranks above the counters of Patroni', () =>

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { emptyBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
+import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { differenceHistory } from '../../../core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
 import { countKeys } from '../../../core/keyspace/countKeys';
@@ -15,6 +16,7 @@ import { argument, type Capability, field, inputOf, type RunContext } from '../.
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
 import { namespaceFields } from '../../nameFields';
 import { describeLogCopy } from '../../recovery/logActivity/logCopy';
+import type { NameOptions } from '../../search';
 import type { Source } from '../../source';
 import { sourceFacts } from '../../sourceFacts';
 import { sourceGaps } from '../../sourceGaps';
@@ -66,8 +68,11 @@ function storyJson(story: Story): string {
 }
 
 /** Returns the input with keys and full types in place of kubectl's names. */
-async function withResolvedFilters(source: Source, input: StoryInput, { signal }: RunContext): Promise<StoryInput> {
-  const { prefix, resource, namespace } = input;
+async function withResolvedFilters(source: Source, input: StoryInput, options: NameOptions): Promise<StoryInput> {
+  const { prefix, resource, namespace, allNamespaces } = input;
+  if (namespace !== undefined && allNamespaces) {
+    throw new EtcdscopeError('input.notOneObject', { reason: 'scope' });
+  }
   if (!prefix && !resource) {
     return input;
   }
@@ -76,8 +81,8 @@ async function withResolvedFilters(source: Source, input: StoryInput, { signal }
   const name = hasScope ? `${prefix} -n ${namespace}` : prefix;
   return {
     ...input,
-    prefix: name && keyText((await resolveName(source, name, { signal, hasScope })).key),
-    resource: resource && ((await meaningOfQuery(source, resource, { signal })).full ?? resource),
+    prefix: name && keyText((await resolveName(source, name, { ...options, hasScope })).key),
+    resource: resource && ((await meaningOfQuery(source, resource, options)).full ?? resource),
   };
 }
 
@@ -94,8 +99,8 @@ export async function readStory(
   focus?: Uint8Array,
 ): Promise<Story> {
   const { signal, progress, conceal, openSource, auditLog } = context;
-  const { from, prefix = '', ...asked } = await withResolvedFilters(source, given, context);
-  const earlier = from === undefined ? undefined : await openSource?.(from);
+  const earlier = given.from === undefined ? undefined : await openSource?.(given.from);
+  const { from, prefix = '', ...asked } = await withResolvedFilters(source, given, { signal, other: earlier });
   const own = source.store ?? source.reader;
   const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;
   if (!hasWriteHistory(history) || (from !== undefined && !earlier)) {
@@ -129,7 +134,8 @@ export async function readStory(
   // A cluster that is younger than the span has no earlier history.
   isSinceUnknown &&= story.since > 1n;
   const { namespace, resource, writer } = asked;
-  const isEmpty = story.lines.length + story.harms.length === 0;
+  // A silent controller manager is listed under every filter.
+  const isEmpty = story.harms.length === 0 && story.lines.every(({ cause }) => isStoppedController(cause));
   const { ssh } = source.configuration;
   const startsLate = since === undefined && !earlier && story.since > 1n;
   const lacksHistory = startsLate || isSinceUnknown || story.gap !== undefined || story.recordedSince !== undefined;
@@ -138,7 +144,7 @@ export async function readStory(
       ssh && source.store && lacksHistory ? (await describeLogCopy(source.store, { signal }, ssh)).command : undefined,
     ...story,
     // With a prefix, the times that objects record are not searched.
-    gap: story.gap ?? (prefix !== '' && startsLate && isEmpty ? ('compacted' as const) : undefined),
+    gap: story.gap ?? (prefix !== '' && startsLate ? ('compacted' as const) : undefined),
     source: sourceFacts(source, story.until),
     files: filesOf(source.configuration),
     earlier: earlier && sourceFacts(earlier, story.since),
@@ -152,7 +158,7 @@ export async function readStory(
   };
   // Without a start, the answer is about whatever can still be known.
   context.completeness?.omit(
-    ...gapTexts(asked.since ? result : { ...result, recordedSince: undefined }),
+    ...gapTexts(asked.since ? result : { ...result, recordedSince: undefined, gap: isEmpty ? result.gap : story.gap }),
     ...auditGaps(context),
   );
   return result;

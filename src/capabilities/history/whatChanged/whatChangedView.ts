@@ -36,7 +36,7 @@ export interface Story extends ChangeStory {
   readonly sinceTime?: number | undefined;
   /** True if nothing is to be shortened. */
   readonly isUnfolded?: boolean | undefined;
-  /** The namespace of the filter, if nothing was found and it does not exist. */
+  /** The resource and the namespace of the filter, if nothing was found and they do not exist. */
   readonly unknownResource?: string | undefined;
   readonly unknownNamespace?: string | undefined;
   readonly hasAuditLog?: boolean;
@@ -177,10 +177,10 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const [first] = lines;
   if (story.unknownNamespace !== undefined) {
     const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
-    return { level: 'warning', sentence, detail };
+    return { level: 'bad', sentence, detail };
   }
   if (story.unknownResource !== undefined) {
-    return { level: 'warning', sentence: l10n.t('There is no resource {0}', nameText(story.unknownResource)), detail };
+    return { level: 'bad', sentence: l10n.t('There is no resource {0}', nameText(story.unknownResource)), detail };
   }
   if (story.isFocusUnread && !worst) {
     return {
