@@ -69,6 +69,14 @@ describe('the Overview', () => {
     assert.match(detail, /^Also: The last backup .* is 9 days old$/);
   });
 
+  it('counts no passed checks once the members show an outage', () => {
+    const members = [sampleMember({ linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } })];
+    const live = { ...healthy.facts, takenAt: takenAt + 1, members };
+    const countsPassed = (known: Partial<ClusterKnowledge>) =>
+      viewOf(known).sections.some(({ title }) => /passed/.test(title));
+    assert.deepEqual([countsPassed({}), countsPassed({ live })], [true, false]);
+  });
+
   it('asks for a new health check if a tile has a newer result for one of its problems', () => {
     const health = sampleResult([sampleCheck('secretsEncryption', 'critical')], { quorum });
     const members = [sampleMember({ alarms: [{ memberId: 1n, type: 'NOSPACE' }] })];

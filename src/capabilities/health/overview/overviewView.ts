@@ -73,7 +73,9 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
   const attention: readonly ReportSection[] =
     findings.length > 0 ? [{ title: l10n.t('Needs Attention'), findings, isBrief }] : [];
-  const details = (findings.length > 0 ? rest : (report?.sections ?? [])).map(section => ({
+  // The members can show an outage seconds before the next check ends. Until then, the passed checks are from before it.
+  const isOvertaken = isBlocked && health?.kind === 'examined' && isBrief;
+  const details = (isOvertaken ? [] : findings.length > 0 ? rest : (report?.sections ?? [])).map(section => ({
     ...section,
     // If no member is reachable, these sections contain the remedy and stay expanded.
     isFolded: health?.kind === 'examined',
