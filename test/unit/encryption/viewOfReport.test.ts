@@ -164,7 +164,9 @@ resources:
       const source = new MemoryReader();
       source.put(...values);
       const audit = await auditEncryption(source, { prefixes, configuration });
-      return viewOfReport(audit, { ...context, hasConfiguration: true }).verdict;
+      const { verdict, namespaces } = viewOfReport(audit, { ...context, hasConfiguration: true });
+      assert.equal(namespaces[0]?.counts.labelled, cloud.length);
+      return verdict;
     };
     const objects = cloud.length === 1 ? '1 Secret' : `${cloud.length} Secrets`;
     const both = await sentenceOf(own, ...cloud);

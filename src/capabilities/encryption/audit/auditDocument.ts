@@ -343,9 +343,9 @@ function earlierSections({ rows, report }: AuditedCluster): readonly ReportSecti
 }
 
 const groupColumns: readonly { readonly state: string; readonly countOf: (group: GroupView) => number }[] = [
-  { state: 'Plaintext', countOf: ({ counts }) => counts.plaintext + counts.plain },
-  { state: 'Stale', countOf: ({ counts }) => counts.stale },
-  { state: 'Unreadable', countOf: ({ counts }) => counts.unreadable },
+  { state: l10n.t('Plaintext'), countOf: ({ counts }) => counts.plaintext + counts.plain },
+  { state: l10n.t('Stale key'), countOf: ({ counts }) => counts.stale },
+  { state: l10n.t('Unreadable'), countOf: ({ counts }) => counts.unreadable },
 ];
 
 function groupSections({ namespaces, types }: AuditView): readonly ReportSection[] {

@@ -73,8 +73,7 @@ function segmentsOf(
     ? isExpected(resource)
       ? 'plaintext'
       : 'plain'
-    : // Without its plugin, a value of KMS only has a label.
-      encryptedState(hasConfiguration && (provider !== 'kms' || (count.verified ?? 0) > 0));
+    : encryptedState(hasConfiguration && canDecrypt(count));
   const of = (state: AtRestState, some: number, note: string): Segment => ({
     label: note === '' ? label : `${label} · ${note}`,
     provider: provider.slice(0, 200),
@@ -89,13 +88,19 @@ function segmentsOf(
   ].filter(segment => segment.count > 0);
 }
 
+/** Without its plugin, a value of KMS only has a label. */
+function canDecrypt({ provider, verified = 0 }: ProviderCount): boolean {
+  return provider !== 'kms' || verified > 0;
+}
+
 /** Returns the counts by namespace over all resources, namespaces with problems first. */
 function namespacesOf(
   { resources }: AuditReport,
   { isExpected, hasConfiguration }: AuditContext,
 ): readonly GroupView[] {
   const groups = new Map<string, Record<AtRestState, number>>();
-  for (const { resource, namespaces } of resources) {
+  for (const { resource, namespaces, byProvider } of resources) {
+    const encrypted = encryptedState(hasConfiguration && byProvider.every(canDecrypt));
     for (const each of namespaces) {
       const { namespace, total, merelyStale = 0, unreadable = 0, unreadablePlaintext = 0 } = each;
       const counts = groups.get(namespace) ?? noCounts();
@@ -103,7 +108,7 @@ function namespacesOf(
       counts[isExpected(resource) ? 'plaintext' : 'plain'] += plain;
       counts.stale += merelyStale;
       counts.unreadable += unreadable;
-      counts[encryptedState(hasConfiguration)] += total - plain - merelyStale - unreadable;
+      counts[encrypted] += total - plain - merelyStale - unreadable;
       groups.set(namespace, counts);
     }
   }
@@ -115,14 +120,12 @@ function namespacesOf(
 
 function typesOf({ resources }: AuditReport, { hasConfiguration }: AuditContext): readonly GroupView[] {
   return resources
-    .flatMap(({ secretTypes = [] }) => secretTypes)
-    .map(({ type, total, plaintext: plain }) =>
-      groupOf(type, {
-        ...noCounts(),
-        plaintext: plain,
-        [encryptedState(hasConfiguration)]: Math.max(0, total - plain),
-      }),
-    )
+    .flatMap(({ secretTypes = [], byProvider }) => {
+      const encrypted = encryptedState(hasConfiguration && byProvider.every(canDecrypt));
+      return secretTypes.map(({ type, total, plaintext: plain }) =>
+        groupOf(type, { ...noCounts(), plaintext: plain, [encrypted]: Math.max(0, total - plain) }),
+      );
+    })
     .slice(0, 200);
 }
 
