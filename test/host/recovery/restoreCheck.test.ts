@@ -85,7 +85,7 @@ describe('what happens to restored keys afterwards', function () {
 
   it('is reported once if all are still there', async () => {
     const write = await restore();
-    assert.equal(write.sentence, 'Wrote 3 of 3 keys. Checking for a minute whether Kubernetes keeps them.');
+    assert.equal(write.sentence, 'Wrote 3 of 3 keys. If Kubernetes removes them within a minute, a warning follows.');
     await followRestoration(servicesOver(store, log, configuration), write, { delays: [0, 0] });
     assert.deepEqual(messages, [
       `info: All 3 restored keys are still there after 0 seconds. This is about the restore of '${names[0]}'.`,

@@ -326,7 +326,7 @@ export function writtenText(
     return l10n.t('Restored {0} of {1}.', ...counts);
   }
   return isFollowed
-    ? l10n.t('Wrote {0} of {1}. Checking for a minute whether Kubernetes keeps them.', ...counts)
+    ? l10n.t('Wrote {0} of {1}. If Kubernetes removes them within a minute, a warning follows.', ...counts)
     : l10n.t('Wrote {0} of {1}.', ...counts);
 }
 
