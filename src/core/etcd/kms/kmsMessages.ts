@@ -1,10 +1,12 @@
 /** The messages of a KMS v2 plugin. Field numbers: kubernetes/kubernetes, staging/src/k8s.io/kms/apis/v2/api.proto. */
+import { emptyBytes } from '../../base/bytes';
 import {
   BinaryWriter,
+  decoderOf,
+  field,
+  listField,
   type Method,
   readBytesToKeep,
-  readFields,
-  readFieldsAndItems,
   readText,
   writeBytes,
   writeMessage,
@@ -33,36 +35,32 @@ interface Named {
   readonly uid: string;
 }
 
-const nothing = new Uint8Array(0);
 /**
  * The maximum number of annotations. A plugin can use 32 kB of them, and their names are domain names (k8s.io/apiserver,
  * kmsv2/envelope.go).
  */
 const maxAnnotations = 1024;
 
+const keyIdAt = (number: number) => field(number, reader => reader.string(), '');
+const decodeDecrypted = decoderOf({ plaintext: field(1, readBytesToKeep, emptyBytes) });
+const decodeAnnotation = decoderOf({
+  name: field(1, reader => reader.string(), ''),
+  value: field<Uint8Array>(2, reader => reader.bytes().slice(), emptyBytes),
+});
+const decodeEncrypted = decoderOf(
+  {
+    ciphertext: field(1, readBytesToKeep, emptyBytes),
+    keyId: keyIdAt(2),
+    annotations: listField(3, reader => decodeAnnotation(reader.bytes())),
+  },
+  maxAnnotations,
+);
+
 export const kmsStatusMethod: Method<void, KmsStatus> = {
   path: '/v2.KeyManagementService/Status',
   isWrite: false,
-  encode: () => nothing,
-  decode: bytes => {
-    const status = { version: '', health: '', keyId: '' };
-    readFields(bytes, (fieldNumber, _wireType, reader) => {
-      switch (fieldNumber) {
-        case 1:
-          status.version = readText(reader);
-          return true;
-        case 2:
-          status.health = readText(reader);
-          return true;
-        case 3:
-          status.keyId = reader.string();
-          return true;
-        default:
-          return false;
-      }
-    });
-    return status;
-  },
+  encode: () => emptyBytes,
+  decode: decoderOf({ version: field(1, readText, ''), health: field(2, readText, ''), keyId: keyIdAt(3) }),
 };
 
 export const kmsDecryptMethod: Method<KmsCiphertext & Named, Uint8Array> = {
@@ -81,17 +79,7 @@ export const kmsDecryptMethod: Method<KmsCiphertext & Named, Uint8Array> = {
     }
     return writer.finish();
   },
-  decode: bytes => {
-    let plaintext: Uint8Array = nothing;
-    readFields(bytes, (fieldNumber, _wireType, reader) => {
-      if (fieldNumber !== 1) {
-        return false;
-      }
-      plaintext = readBytesToKeep(reader);
-      return true;
-    });
-    return plaintext;
-  },
+  decode: bytes => decodeDecrypted(bytes).plaintext,
 };
 
 export const kmsEncryptMethod: Method<{ readonly plaintext: Uint8Array } & Named, KmsCiphertext> = {
@@ -104,46 +92,10 @@ export const kmsEncryptMethod: Method<{ readonly plaintext: Uint8Array } & Named
     return writer.finish();
   },
   decode: bytes => {
-    let ciphertext: Uint8Array = nothing;
-    let keyId = '';
-    const annotations = new Map<string, Uint8Array>();
-    readFieldsAndItems(bytes, maxAnnotations, (fieldNumber, _wireType, reader) => {
-      switch (fieldNumber) {
-        case 1:
-          ciphertext = readBytesToKeep(reader);
-          return true;
-        case 2:
-          keyId = reader.string();
-          return true;
-        case 3:
-          readAnnotation(reader.bytes(), annotations);
-          return true;
-        default:
-          return false;
-      }
-    });
-    return { ciphertext, keyId, annotations };
+    const { annotations, ...encrypted } = decodeEncrypted(bytes);
+    if (annotations.length > maxAnnotations) {
+      throw new RangeError('A plugin has too many annotations');
+    }
+    return { ...encrypted, annotations: new Map(annotations.map(({ name, value }) => [name, value])) };
   },
 };
-
-/** Reads an entry of a map: {1 key, 2 value}. */
-function readAnnotation(bytes: Uint8Array, annotations: Map<string, Uint8Array>): void {
-  let name = '';
-  let value: Uint8Array = nothing;
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        name = reader.string();
-        return true;
-      case 2:
-        value = reader.bytes().slice();
-        return true;
-      default:
-        return false;
-    }
-  });
-  if (annotations.size >= maxAnnotations) {
-    throw new RangeError('A plugin has too many annotations');
-  }
-  annotations.set(name, value);
-}

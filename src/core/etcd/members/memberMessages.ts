@@ -1,7 +1,7 @@
 /** Messages that one member answers about itself. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto. */
 import { emptyBytes } from '../../base/bytes';
-import { decodeHeader, emptyHeader, type ResponseHeader } from '../header';
-import { BinaryWriter, type Method, readFields, readFieldsAndItems, readInt64, readUint64, writeInt64 } from '../wire';
+import { headerField, type ResponseHeader } from '../header';
+import { BinaryWriter, decoderOf, field, listField, type Method, readInt64, readUint64, writeInt64 } from '../wire';
 
 export interface MemberAlarm {
   readonly memberId: bigint;
@@ -25,40 +25,19 @@ export interface AuthenticationStatus {
 /** etcd can have at most one alarm of each type for each member. */
 const maxAlarms = 1000;
 
+const decodeAlarm = decoderOf<MemberAlarm>({
+  memberId: field(1, readUint64, 0n),
+  type: field(2, reader => reader.int32(), 0),
+});
+const decodeAlarms = decoderOf({ alarms: listField(2, reader => decodeAlarm(reader.bytes())) }, maxAlarms);
+
 /** AlarmRequest without an action is GET, for all members and all types. It goes through consensus, even though it only reads. */
 export const alarmListMethod: Method<void, readonly MemberAlarm[]> = {
   path: '/etcdserverpb.Maintenance/Alarm',
   isWrite: false,
   encode: () => emptyBytes,
-  decode: bytes => {
-    const alarms: MemberAlarm[] = [];
-    readFieldsAndItems(bytes, maxAlarms, (fieldNumber, _wireType, reader) => {
-      if (fieldNumber !== 2) {
-        return false;
-      }
-      alarms.push(decodeAlarm(reader.bytes()));
-      return true;
-    });
-    return alarms;
-  },
+  decode: bytes => decodeAlarms(bytes).alarms,
 };
-
-function decodeAlarm(bytes: Uint8Array): MemberAlarm {
-  const alarm = { memberId: 0n, type: 0 };
-  readFields(bytes, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 1:
-        alarm.memberId = readUint64(reader);
-        return true;
-      case 2:
-        alarm.type = reader.int32();
-        return true;
-      default:
-        return false;
-    }
-  });
-  return alarm;
-}
 
 /** Returns the hash of all keys and their history up to a revision, 0n for the current one. */
 export const hashKvMethod: Method<bigint, KeyspaceHash> = {
@@ -69,25 +48,11 @@ export const hashKvMethod: Method<bigint, KeyspaceHash> = {
     writeInt64(writer, 1, revision);
     return writer.finish();
   },
-  decode: bytes => {
-    const answer = { header: emptyHeader, hash: 0, compactRevision: 0n };
-    readFields(bytes, (fieldNumber, _wireType, reader) => {
-      switch (fieldNumber) {
-        case 1:
-          answer.header = decodeHeader(reader.bytes());
-          return true;
-        case 2:
-          answer.hash = reader.uint32();
-          return true;
-        case 3:
-          answer.compactRevision = readInt64(reader);
-          return true;
-        default:
-          return false;
-      }
-    });
-    return answer;
-  },
+  decode: decoderOf({
+    header: headerField,
+    hash: field(2, reader => reader.uint32(), 0),
+    compactRevision: field(3, readInt64, 0n),
+  }),
 };
 
 /** Since etcd 3.5. */
@@ -95,20 +60,5 @@ export const authStatusMethod: Method<void, AuthenticationStatus> = {
   path: '/etcdserverpb.Auth/AuthStatus',
   isWrite: false,
   encode: () => emptyBytes,
-  decode: bytes => {
-    const answer = { isEnabled: false, revision: 0n };
-    readFields(bytes, (fieldNumber, _wireType, reader) => {
-      switch (fieldNumber) {
-        case 2:
-          answer.isEnabled = reader.bool();
-          return true;
-        case 3:
-          answer.revision = readUint64(reader);
-          return true;
-        default:
-          return false;
-      }
-    });
-    return answer;
-  },
+  decode: decoderOf({ isEnabled: field(2, reader => reader.bool(), false), revision: field(3, readUint64, 0n) }),
 };

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster';
 import type { MemberChannel } from '../memberChannel';
 import { ServerStream } from '../serverStream';
 import { translateUnreadable } from '../translateError';
-import { readFields, readUint64 } from '../wire';
+import { decoderOf, field, readUint64 } from '../wire';
 
 export interface SnapshotChunk {
   /** In memory that the consumer can free. */
@@ -64,20 +64,7 @@ function decode(message: Uint8Array, endpoint: string): SnapshotChunk | undefine
 }
 
 /** Reads a SnapshotResponse (etcd-io/etcd, api/etcdserverpb/rpc.proto). The bytes are a view of the message. */
-function decodeChunk(message: Uint8Array): SnapshotChunk {
-  let bytes: Uint8Array = emptyBytes;
-  let remaining = 0;
-  readFields(message, (fieldNumber, _wireType, reader) => {
-    switch (fieldNumber) {
-      case 2:
-        remaining = Number(readUint64(reader));
-        return true;
-      case 3:
-        bytes = reader.bytes();
-        return true;
-      default:
-        return false;
-    }
-  });
-  return { bytes, remaining };
-}
+const decodeChunk = decoderOf<SnapshotChunk>({
+  remaining: field(2, reader => Number(readUint64(reader)), 0),
+  bytes: field(3, reader => reader.bytes(), emptyBytes),
+});
