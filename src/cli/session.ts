@@ -54,8 +54,6 @@ export class Session {
   exitCode: number = exitCodes.good;
 
   constructor() {
-    // For TLS to an IP address, Node.js would print DEP0123 to the error stream, which scripts parse.
-    process.noDeprecation ||= true;
     setMaxListeners(maxListeners);
     setMaxListeners(maxListeners, this.signal);
     for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {

@@ -1,4 +1,5 @@
 /** The connection to one member. It is opened when needed and again after it broke, always with a deadline. */
+import { checkServerIdentity } from 'node:tls';
 import {
   Client,
   type ClientOptions,
@@ -13,7 +14,7 @@ import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { reach } from './reach';
 import type { TlsMaterial } from './tlsMaterial';
-import { addressOf, type Target, type Transport } from './transport';
+import { addressOf, nameToAskFor, type Target, type Transport } from './transport';
 import type { EncodedRequest } from './wire';
 
 export interface ChannelOptions {
@@ -241,16 +242,17 @@ function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOption
     'path' in dialed
       ? `unix:${dialed.path}`
       : `dns:///${dialed.host.includes(':') ? `[${dialed.host}]` : dialed.host}:${dialed.port}`;
+  const name = tls.serverName ?? endpoint.host;
   // Without `ca`, gRPC trusts the same authorities as Node.
   const security = endpoint.isSecure
-    ? credentials.createSsl(tls.ca, tls.key, tls.certificate)
+    ? credentials.createSsl(tls.ca, tls.key, tls.certificate, {
+        checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
+      })
     : credentials.createInsecure();
   const options: ClientOptions = {
-    ...(endpoint.address && endpoint.isSecure && { 'grpc.ssl_target_name_override': endpoint.host }),
-    ...(tls.serverName !== undefined && {
-      'grpc.ssl_target_name_override': tls.serverName,
-      'grpc.default_authority': tls.serverName,
-    }),
+    // gRPC always sends a server name, and Node.js refuses an address in its place since version 25 (DEP0123).
+    'grpc.ssl_target_name_override': nameToAskFor(endpoint, name).servername ?? 'etcd.invalid',
+    ...(tls.serverName !== undefined && { 'grpc.default_authority': tls.serverName }),
     'grpc.max_receive_message_length': maxReceivedBytes,
     // Closing the channel then also closes its sockets, instead of leaving them in a shared pool.
     'grpc.use_local_subchannel_pool': 1,

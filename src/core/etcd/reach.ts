@@ -5,13 +5,13 @@
  * The check sends the HTTP/2 connection preface (RFC 9113, 3.4). A gRPC server responds with a SETTINGS frame.
  */
 import { X509Certificate } from 'node:crypto';
-import { connect as connectTcp, isIP, type Socket } from 'node:net';
+import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
 import { type ErrorFacts, EtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from './abort';
 import { isApiServer, type ReachOptions } from './apiServer';
 import type { TlsMaterial } from './tlsMaterial';
-import { addressOf, type Target } from './transport';
+import { addressOf, nameToAskFor, type Target } from './transport';
 
 /** The last stage that a connection reached. */
 type Stage = 'tcp' | 'tls' | 'http2';
@@ -274,9 +274,9 @@ function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptio
       stage = 'tls';
       secure = connectTls({
         socket: tcp,
-        // `host` is compared with the certificate. `servername` is sent to the server and must not be an address (RFC 6066, 3).
+        // `host` is compared with the certificate.
         host: tls.serverName ?? endpoint.host,
-        ...(nameToAskFor(endpoint, tls) && { servername: nameToAskFor(endpoint, tls) }),
+        ...nameToAskFor(endpoint, tls.serverName),
         ca: tls.ca,
         cert: tls.certificate,
         key: tls.key,
@@ -298,9 +298,4 @@ function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptio
       });
     });
   });
-}
-
-function nameToAskFor(endpoint: Target, tls: TlsMaterial): string | undefined {
-  const name = tls.serverName ?? endpoint.host;
-  return isIP(name) === 0 ? name : undefined;
 }

@@ -1,4 +1,5 @@
 /** The interface of tunnels, for members that this machine cannot dial. `core` only asks a tunnel for a local address of each endpoint. */
+import { isIP } from 'node:net';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import type { EtcdscopeError } from '../base/errors';
 import type { Endpoint } from './endpoint';
@@ -46,5 +47,11 @@ export function requestAddressOf(target: Target) {
 /** Returns the TLS option that compares the certificate with the endpoint, and not with the address that was dialed. */
 export function identityCheckOf({ address, host }: Target, serverName: string | undefined) {
   const check = (_: string, certificate: PeerCertificate) => checkServerIdentity(serverName ?? host, certificate);
-  return address ? { checkServerIdentity: check } : {};
+  return address || serverName ? { checkServerIdentity: check } : {};
+}
+
+/** Returns the TLS option with the name to send to the server. An address must not be sent (RFC 6066, 3). */
+export function nameToAskFor({ host }: Pick<Target, 'host'>, serverName?: string): { readonly servername?: string } {
+  const name = serverName ?? host;
+  return isIP(name) === 0 ? { servername: name } : {};
 }

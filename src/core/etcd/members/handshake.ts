@@ -4,7 +4,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
 import { onAbort } from '../abort';
 import type { TlsMaterial } from '../tlsMaterial';
-import { addressOf, identityCheckOf, type Target } from '../transport';
+import { addressOf, identityCheckOf, nameToAskFor, type Target } from '../transport';
 
 /** The details of a certificate. Those of a server are untrusted text unless the connection was authorized. */
 export interface CertificateDetails {
@@ -95,15 +95,6 @@ async function shakeHands(
       reject(new EtcdscopeError('connection.lost', { endpoint: url }));
     });
   });
-}
-
-/**
- * Returns the name to send to the server and to compare with the certificate. An address is compared but not sent (RFC
- * 6066, 3).
- */
-export function nameToAskFor({ host }: Target, serverName: string | undefined): { readonly servername?: string } {
-  const name = serverName ?? (isIP(host) === 0 ? host : undefined);
-  return name === undefined ? {} : { servername: name };
 }
 
 /** Returns undefined if the server presented no certificate. */

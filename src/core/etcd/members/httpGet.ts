@@ -5,8 +5,8 @@ import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { EtcdscopeError } from '../../base/errors';
 import type { TlsMaterial } from '../tlsMaterial';
-import { identityCheckOf, requestAddressOf, type Target } from '../transport';
-import { type CertificateDetails, httpProblem, nameToAskFor, serverCertificate } from './handshake';
+import { identityCheckOf, nameToAskFor, requestAddressOf, type Target } from '../transport';
+import { type CertificateDetails, httpProblem, serverCertificate } from './handshake';
 
 export interface HttpAnswer {
   readonly status: number;

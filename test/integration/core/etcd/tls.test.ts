@@ -1,4 +1,8 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import type { AddressInfo } from 'node:net';
+import { pipeline } from 'node:stream';
+import { connect, createServer } from 'node:tls';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { type EtcdOptions, openEtcd, type TlsOptions } from '../../../../src/core/etcd';
 import {
@@ -37,6 +41,37 @@ function certificatesOf(etcd: RunningEtcd): TestCertificates {
   assert.ok(etcd.certificates);
   return etcd.certificates;
 }
+
+withServer('TLS to an address', { tls: 'server' }, running => {
+  /** Runs a test against a proxy in front of etcd, whose certificate for a client that sends a name can be a different one. */
+  const throughProxy = async (
+    named: 'server' | 'wrongHostServer',
+    test: (options: EtcdOptions, names: unknown[]) => Promise<void>,
+  ) => {
+    const certificates = certificatesOf(running());
+    const { ca } = certificates;
+    const pair = (name: typeof named) => ({ cert: certificates[name].certificate, key: certificates[name].key });
+    const [names, ALPNProtocols] = [[] as unknown[], ['h2']];
+    const proxy = createServer({ ...pair('server'), ALPNProtocols }, socket => {
+      names.push(socket.servername);
+      const port = Number(new URL(running().endpoints[0] ?? '').port);
+      pipeline(socket, connect({ host: '127.0.0.1', port, ca, ALPNProtocols }), socket, () => undefined);
+    });
+    proxy.addContext('*.invalid', pair(named));
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const endpoints = [`https://127.0.0.1:${(proxy.address() as AddressInfo).port}`];
+    await test({ endpoints, tls: { ca } }, names).finally(() => proxy.close());
+  };
+
+  it('does not send the address as the name, which Node.js 25 refuses', () =>
+    throughProxy('server', async (options, names) => {
+      await writesAndReads(options);
+      assert.deepEqual(new Set(names), new Set([false, 'etcd.invalid']));
+    }));
+
+  it('compares the certificate of every connection with the address', () =>
+    throughProxy('wrongHostServer', options => assert.rejects(writesAndReads(options))));
+});
 
 withServer('TLS of the server', { tls: 'server' }, running => {
   it('connects with its authority', async () => {
