@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { usesTls } from '../../sources/settings/endpointInput';
 import { askWhere } from './askWhere';
-import { askCertificates } from './certificatesForm';
+import { askCertificates, isComplete } from './certificatesForm';
 import { type ConnectionDraft, fieldsOf, suggestedName } from './connectionDraft';
 import { askName } from './connectionFields';
 import { askConnection, type FormOptions } from './connectionForm';
@@ -29,8 +29,13 @@ export async function askNewConnection({
   const title = l10n.t('Add Connection');
   const found = given.length > 0 ? [] : await findClusters(process.env);
 
+  // A pasted command line has named the files already.
+  let hasFiles = false;
   const enterWhere: Step<ConnectionDraft> = async (draft, place) =>
-    mapAnswer(await askWhere({ ...place, title }, draft, programs, found), reach => ({ ...draft, ...reach }));
+    mapAnswer(await askWhere({ ...place, title }, draft, programs, found), reach => {
+      hasFiles = isComplete(reach.tls ?? {});
+      return { ...draft, ...reach };
+    });
   const enterName: Step<ConnectionDraft> = async (draft, place) => {
     const name = draft.name || freeName(givenName || suggestedName(draft), otherNames);
     return mapAnswer(await askName({ ...place, title }, name, otherNames), entered => ({ ...draft, name: entered }));
@@ -52,7 +57,7 @@ export async function askNewConnection({
     ({ endpoints, tls }) => [
       ...(given.length > 0 ? [] : [enterWhere]),
       enterName,
-      ...(usesTls(endpoints) && !tls?.source ? [chooseCertificates] : []),
+      ...(usesTls(endpoints) && !tls?.source && !hasFiles ? [chooseCertificates] : []),
       review,
     ],
   );

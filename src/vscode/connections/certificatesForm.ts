@@ -50,7 +50,12 @@ export async function askCertificates(place: StepPlace, draft: ConnectionDraft):
       }
       active = tls.keyFile === undefined ? 'keyFile' : 'certificateFile';
     }
+    const wasComplete = isComplete(tls);
     tls = await change(tls, active, place.title);
+    if (place.step !== undefined && !wasComplete && isComplete(tls)) {
+      // The next step shows all fields, and leads back here.
+      return { value: tls };
+    }
     if (active !== 'serverName' && isComplete(tls)) {
       active = 'done';
     } else if (isPrivate && active === 'caFile' && tls.caFile) {
@@ -127,7 +132,7 @@ export function isHalfPair({ certificateFile, keyFile }: TlsDraft): boolean {
   return (certificateFile === undefined) !== (keyFile === undefined);
 }
 
-function isComplete({ caFile, certificateFile, keyFile }: TlsDraft): boolean {
+export function isComplete({ caFile, certificateFile, keyFile }: TlsDraft): boolean {
   return caFile !== undefined && certificateFile !== undefined && keyFile !== undefined;
 }
 
