@@ -204,9 +204,9 @@ export function markText(mark: Mark): string {
       });
     case 'gap':
       return mark.from >= mark.to
-        ? l10n.t('Gap: events up to revision {to} were compacted', { to: numberText(Number(mark.to)) })
+        ? l10n.t('Gap: the history up to revision {to} was compacted', { to: numberText(Number(mark.to)) })
         : l10n.t(
-            'Gap: events of revisions {from} to {to} were compacted',
+            'Gap: revisions {from} to {to} were compacted, so events can be missing',
             numberTexts({ from: Number(mark.from), to: Number(mark.to) }),
           );
     case 'replaced':

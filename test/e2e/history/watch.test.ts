@@ -165,7 +165,7 @@ describe('watching keys', () => {
     await panel().getByRole('button', { name: 'Continue from the Oldest Revision' }).click();
     await panel().locator('.state-live').waitFor();
     await store.put(bytesFromText('/registry/watched'), bytesFromText('text after the gap'));
-    await rows().filter({ hasText: 'Gap: events of revisions 5 to' }).waitFor();
+    await rows().filter({ hasText: 'Gap: revisions 5 to' }).waitFor();
     await rows().filter({ hasText: 'text after the gap' }).waitFor();
   });
 });

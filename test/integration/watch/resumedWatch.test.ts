@@ -65,7 +65,7 @@ describe('a watch that an earlier window began', function () {
       const third = watching(store, again);
       await third.untilRow('/resumed/five');
       assert.deepEqual(third.rows(), [
-        `Gap: events of revisions ${again.revision + 1n} to ${revision} were compacted`,
+        `Gap: revisions ${again.revision + 1n} to ${revision} were compacted, so events can be missing`,
         `Watching from revision ${revision + 1n} on ${etcd.endpoints[0]}`,
         '/resumed/five',
       ]);

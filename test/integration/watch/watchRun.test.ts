@@ -79,12 +79,18 @@ describe('the run of a watch on a real etcd', function () {
     await eventually('the watch to end', () => assert.equal(run.state.kind, 'ended'));
     const ended = run.continue();
     await eventually('two events', () => assert.equal(figures().kept, 2));
-    assert.match(rows().join('\n'), new RegExp(`Gap: events of revisions 2 to ${compact} were compacted`));
+    assert.match(
+      rows().join('\n'),
+      new RegExp(`Gap: revisions 2 to ${compact} were compacted, so events can be missing`),
+    );
     run.stop();
     await ended;
     const oldest = watching('/compacted/', { from: 'oldest' });
     await eventually('two events', () => assert.equal(oldest.figures().kept, 2));
-    assert.match(oldest.rows()[0] ?? '', new RegExp(`Gap: events of revisions 1 to ${compact} were compacted`));
+    assert.match(
+      oldest.rows()[0] ?? '',
+      new RegExp(`Gap: revisions 1 to ${compact} were compacted, so events can be missing`),
+    );
     oldest.run.stop();
     await oldest.ended;
   });

@@ -121,7 +121,7 @@ describe('the rows of a watch', () => {
     const gap: ListEntry = { kind: 'mark', id: 1, time, mark: { what: 'gap', from: 3n, to: 9n } };
     assert.deepEqual(wordsOf(dropped, gap), [
       'the values are no longer known',
-      'Gap: events of revisions 3 to 9 were compacted',
+      'Gap: revisions 3 to 9 were compacted, so events can be missing',
     ]);
   });
 

@@ -90,7 +90,7 @@ describe('the run of a watch', () => {
     await run.start({ from: 'oldest' });
     assert.deepEqual(asked, [1n, 628n]);
     assert.deepEqual(texts(), [
-      'Gap: events of revisions 1 to 627 were compacted',
+      'Gap: revisions 1 to 627 were compacted, so events can be missing',
       'Watching from revision 628 on http://a:2379',
       '628 earlier',
     ]);
@@ -102,7 +102,7 @@ describe('the run of a watch', () => {
     );
     await run.start({ from: 'revision', revision: 439n, isEstimate: true });
     assert.deepEqual(asked, [439n, 628n]);
-    assert.equal(texts()[0], 'Gap: events of revisions 439 to 627 were compacted');
+    assert.equal(texts()[0], 'Gap: revisions 439 to 627 were compacted, so events can be missing');
   });
 
   it('ends where a compaction overtook it, and goes on from the oldest left', async () => {
@@ -126,7 +126,7 @@ describe('the run of a watch', () => {
     assert.deepEqual(texts().slice(1), [
       '11',
       'The watch ended',
-      'Gap: events of revisions 12 to 80 were compacted',
+      'Gap: revisions 12 to 80 were compacted, so events can be missing',
       'Watching from revision 81 on http://a:2379',
       '81 earlier',
     ]);
@@ -156,7 +156,7 @@ describe('the run of a watch', () => {
     assert.deepEqual(asked, [undefined, 15n, 21n]);
     assert.deepEqual(texts().slice(2), [
       'The watch ended',
-      'Gap: events of revisions 15 to 20 were compacted',
+      'Gap: revisions 15 to 20 were compacted, so events can be missing',
       'Watching from revision 21 on http://a:2379',
       '31',
     ]);
@@ -199,7 +199,7 @@ describe('the run of a watch', () => {
     assert.deepEqual(run.next, { ...start, revision: 7n });
     await run.start(start);
     assert.deepEqual(asked, [8n, 8n, 10n]);
-    assert.ok(texts().includes('Gap: events of revisions 8 to 9 were compacted'));
+    assert.ok(texts().includes('Gap: revisions 8 to 9 were compacted, so events can be missing'));
   });
 
   it('starts over if the cluster was replaced since an earlier window', async () => {
