@@ -88,6 +88,15 @@ async function checkedWrite(
   const target = { connectionId: configuration.id, key };
   const stored = before && (await decrypted(atRest, target, before.value));
   const given = await decrypted(atRest, target, content);
+  const trimmed =
+    isExact || !stored ? undefined : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
+  const { plaintext, layers } = await encoded(
+    target,
+    trimmed ?? given.plaintext,
+    before && stored && { ...before, value: stored.plaintext },
+    isExact,
+    store.etcdPrefixes,
+  );
   // kubectl prints the revision of an object, and the API server refuses to replace a later one.
   const version = textAt(decodeContent(key, given.plaintext, store.etcdPrefixes).object, 'metadata', 'resourceVersion');
   if (
@@ -105,15 +114,6 @@ async function checkedWrite(
       l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
     );
   }
-  const trimmed =
-    isExact || !stored ? undefined : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
-  const { plaintext, layers } = await encoded(
-    target,
-    trimmed ?? given.plaintext,
-    before && stored && { ...before, value: stored.plaintext },
-    isExact,
-    store.etcdPrefixes,
-  );
   if (stored && equalBytes(stored.plaintext, plaintext)) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }

@@ -154,6 +154,8 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
     const read = await revision();
     await change('put', { key, value: textAt(read, { theirs: '1' }) });
     assert.match(await refusal('put', { key, value: textAt(read, { mine: '1' }) }), /was changed since/);
+    const other = textAt(read, {}).replace('"web"', '"api"');
+    assert.doesNotMatch(await refusal('put', { key, value: other }), /was changed since/);
     await change('put', { key, value: textAt(read, { mine: '1' }), skipValidation: true });
   });
 
