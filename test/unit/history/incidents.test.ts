@@ -101,7 +101,7 @@ describe('the cause of a recorded incident', function () {
       textOf(await storyOf('several.db.gz', { since: '1612', namespace: 'sa' })),
       /▲ Deployment sa\/web: Pods not created \(FailedCreate\)/,
     );
-    assert.match(textOf(await storyOf('several.db.gz', { since: '1754' })), /began before this span is not shown/);
+    assert.match(textOf(await storyOf('several.db.gz', { since: '1754' })), /began before this span can be missing/);
   });
 
   it('counts preempted Pods once, and does not credit an annotation with their replacements', async () => {

@@ -133,19 +133,30 @@ export function wholeStory(story: Story): ReportView {
   return { ...view, sections: view.sections.toSpliced(1, 0, ...offers) };
 }
 
-/** Returns true for a deletion that has taken other objects or keys with it. */
+/** Returns true for a deletion that has taken other objects or keys with it, or that is one of many. */
 function isLoss({ cause: { action, object }, effects }: StoryLine): boolean {
-  return action === 'deleted' && effects.length > 0 && object?.kind !== 'Pod';
+  return (
+    action === 'deleted' &&
+    effects.some(({ link, count }) => link !== 'alongside' || count > 1) &&
+    object?.kind !== 'Pod'
+  );
 }
 
 /** The headline is the worst harm. */
 function verdictOf(story: Story): ReportView['verdict'] {
   const { harms, omittedHarms, lines, omittedLines, earlier, writes, focus } = story;
-  const [worst] = harms;
+  const [first] = lines;
+  const isUnwell = harms.some(({ isOver }) => !isOver);
+  // A deleted namespace is worse than a warning, and leaves nothing behind that could be unwell.
+  const isFirstWorse =
+    first && !focus && !first.role && levelOf(first) === 'warning' && (harms[0]?.symptom ?? 'warning') === 'warning';
+  const stopped = isUnwell ? undefined : lines.find(line => isStoppedController(line.cause));
+  const alarming = stopped ?? (isFirstWorse ? first : undefined);
+  const worst = alarming ? undefined : harms[0];
   const cause = lines.find(
     line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(harm => isSame(harm, worst)),
   );
-  const others = harms.length + omittedHarms - 1;
+  const others = harms.length + omittedHarms - (worst ? 1 : 0);
   const detail = [
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
@@ -158,7 +169,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
-    ...(story.omitsEarlierHarm && !worst ? [l10n.t('Trouble that began before this span is not shown.')] : []),
+    ...(story.omitsEarlierHarm ? [l10n.t('Trouble that began before this span can be missing.')] : []),
     // These numbers are from before the filters.
     ...(focus === undefined && story.filters.length === 0
       ? [
@@ -172,9 +183,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
   ].join(' ');
-  const isUnwell = harms.some(({ isOver }) => !isOver);
   const level = isUnwell ? (focus === undefined ? 'warning' : 'bad') : 'information';
-  const [first] = lines;
   if (story.unknownNamespace !== undefined) {
     const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
     return { level: 'bad', sentence, detail };
@@ -182,26 +191,15 @@ function verdictOf(story: Story): ReportView['verdict'] {
   if (story.unknownResource !== undefined) {
     return { level: 'bad', sentence: l10n.t('There is no resource {0}', nameText(story.unknownResource)), detail };
   }
-  if (story.isFocusUnread && !worst) {
+  if (story.isFocusUnread && harms.length === 0) {
     return {
       level: 'warning',
       sentence: l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
       detail,
     };
   }
-  const stopped = lines.find(line => isStoppedController(line.cause));
-  if (stopped && !isUnwell) {
-    return { level: 'warning', sentence: briefText(stopped), detail };
-  }
-  // A deleted namespace is worse than a warning, and leaves nothing behind that could be unwell.
-  if (
-    first &&
-    focus === undefined &&
-    !first.role &&
-    levelOf(first) === 'warning' &&
-    (!worst || worst.symptom === 'warning')
-  ) {
-    return { level: 'warning', sentence: briefText(first), detail };
+  if (alarming) {
+    return { level: 'warning', sentence: briefText(alarming), detail };
   }
   return { level, sentence: worst ? harmText(worst) : sentenceOf(story), detail };
 }
