@@ -5,15 +5,17 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes/diff/describeChange';
 import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, placeOf } from '../../report/connectionConfiguration';
 import { namesOf, quoted } from '../../report/keyInput';
 import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
 import { quantityText } from '../../report/quantityText';
 import type { QuestionParts } from '../clusterChange';
 
 /** Returns the line of a question that names the cluster. */
-export function connectionLine({ name, endpoints, production }: ConnectionConfiguration): string {
-  const where = name === endpoints.join() ? shortened(name) : `${shortened(name)} (${shortened(endpoints.join(', '))})`;
+export function connectionLine(configuration: ConnectionConfiguration): string {
+  const { name, endpoints, production } = configuration;
+  const where =
+    name === endpoints.join() ? shortened(name) : `${shortened(name)} (${shortened(placeOf(configuration))})`;
   return production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
 
