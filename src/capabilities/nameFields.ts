@@ -13,6 +13,9 @@ export const objectField = (naming: InputField['naming'] = 'read') =>
 export const prefixField = (naming: InputField['naming'] = 'read') =>
   nameField(naming, l10n.t('A prefix, or objects as for kubectl: pods, deploy/web. Default: all keys.'));
 
+/** An option, which `withResolvedPrefix` turns into a key. */
+export const prefixOption = () => field.key(l10n.t('Only keys with this prefix, or objects as for kubectl.'));
+
 /** The options that belong to a {@link nameField}. */
 export const namespaceFields = () => ({
   namespace: field.text(l10n.t('The Kubernetes namespace.')),

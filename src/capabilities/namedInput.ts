@@ -11,19 +11,49 @@ import type { Source } from './source';
 
 type Input = Readonly<Record<string, unknown>>;
 
+/** Returns the input with a key in place of a name in its option `prefix`, and the context to run it in. @throws what `resolveName` throws. */
+export async function withResolvedPrefix<Given extends Input>(
+  source: Source,
+  input: Given,
+  given: RunContext,
+): Promise<readonly [Given, RunContext]> {
+  const { prefix, namespace, from } = input;
+  if (typeof prefix !== 'string' || prefix === '') {
+    return [input, given];
+  }
+  const other = typeof from === 'string' ? await given.openSource?.(from) : undefined;
+  const hasScope = namespace !== undefined && /^[a-z]/i.test(prefix);
+  const text = hasScope ? `${prefix} -n ${namespace}` : prefix;
+  const { resolveName } = await import('./search');
+  const { key, kind } = await resolveName(source, text, { other, hasScope, signal: given.signal });
+  if (kind !== 'typed' && !hasScope) {
+    given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));
+  }
+  given.completeness?.isAbout([prefixRange(key)]);
+  const resolved = { ...input, prefix: kind === 'typed' ? prefix : keyText(key) };
+  return [resolved, { ...given, ...(other && { openSource: async () => other }) }];
+}
+
 /**
- * Returns the input with a key in place of a name, and the context to run it in.
+ * Returns the input with keys in place of names, and the context to run it in.
  * @throws what `resolveName` throws; `input.notOneObject` if the capability cannot take what was named.
  */
 export async function withResolvedName(
   { input: { fields }, effect, takesDirectory, takesNamespace }: Capability,
   source: Source,
-  input: Input,
-  given: RunContext,
+  typedInput: Input,
+  context: RunContext,
 ): Promise<readonly [Input, RunContext]> {
+  const { namespace, allNamespaces } = typedInput;
+  if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
+    throw new EtcdscopeError('input.notOneObject', { reason: 'scope' });
+  }
+  const [input, given] = fields.prefix?.isArgument
+    ? [typedInput, context]
+    : await withResolvedPrefix(source, typedInput, context);
   const [id = '', named] = Object.entries(fields).find(([, { naming }]) => naming) ?? [];
   const { naming: use, isRequired } = named ?? {};
-  const { namespace, allNamespaces, ...rest } = input;
+  const { namespace: _, allNamespaces: _all, ...rest } = input;
   const typed = String(input[id] ?? '');
   const scope = namespace === undefined ? (allNamespaces ? '-A' : '') : `-n ${namespace}`;
   const text = [typed, scope].filter(Boolean).join(' ');
@@ -31,16 +61,14 @@ export async function withResolvedName(
   if (!use) {
     return [input, given];
   }
-  if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
-    throw refusal('scope');
-  }
   // A single word is usually part of a name.
   if (use === 'query' && typed !== '' && /[ /]/.test(text) && (input.in ?? 'keys') === 'keys') {
     const { meaningOfQuery } = await import('./search');
     const { full = typed } = await meaningOfQuery(source, typed, { signal: given.signal });
     return [{ ...input, [id]: full }, given];
   }
-  if (use === 'query' || (takesNamespace && /^(\/|$)/.test(typed)) || (typed === '' && namespace === undefined)) {
+  const isWholeScope = takesNamespace && scope !== '' && /^(\/|$)/.test(typed);
+  if (use === 'query' || isWholeScope || (typed === '' && namespace === undefined)) {
     return [input, given];
   }
   if (scope !== '' && (typed === '' || typed !== typed.trim())) {

@@ -79,7 +79,8 @@ export async function applyChange(
     return isRefused ? exitCodes.error : exitCodes.good;
   }
   const confirmation = mustType === undefined ? '' : ` --confirm=${shellWord(mustType)}`;
-  terminal.warn(`\nNothing was changed. To make this change, run the command with: --yes${confirmation}`);
+  const how = options.dryRun ? 'without --dry-run, and with' : 'with';
+  terminal.warn(`\nNothing was changed. To make this change, run the command ${how}: --yes${confirmation}`);
   return options.dryRun ? exitCodes.good : exitCodes.error;
 }
 

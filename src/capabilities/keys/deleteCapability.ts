@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { EtcdscopeError } from '../../core/base/errors';
 import type { ShapeType } from '../../core/base/shape';
 import { readKey } from '../../core/keyspace/readKey';
 import { keyFromInput, prefixFromInput, quoted } from '../../report/keyInput';
@@ -27,6 +28,10 @@ export const deleteCapability: Capability<'cluster', ShapeType<typeof input>, Cl
     }
     const key = keyFromInput(typed);
     const current = await readKey(cluster.store, key);
+    // kubectl fails for a missing object, and etcdctl succeeds for a missing key.
+    if (!current && context.named?.kind === 'object') {
+      throw new EtcdscopeError('key.notFound', { key: typed });
+    }
     return current
       ? keyDeletion(cluster, current)
       : noChange(l10n.t('Nothing was deleted: {0} does not exist.', quoted(key)));

@@ -1,5 +1,5 @@
 /** The capabilities of this subject, and what `src/vscode/search` uses of their parts. */
-export { meaningOfQuery, type NameOptions, resolveName } from './resolveName';
+export { meaningOfQuery, resolveName } from './resolveName';
 export { resourceDirectories } from './resourceDirectories';
 export { searchCapability } from './searchCapability';
 export { allSearched, fieldHint, unsearchedSentences } from './unsearchedTexts';

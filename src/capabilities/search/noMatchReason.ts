@@ -1,6 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../core/base/keyValue';
+import { countKeys } from '../../core/keyspace/countKeys';
 import { parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
+import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { nameText } from '../../report/messageText';
 import { lacksNamespace } from '../knownRegistries';
 import type { Source } from '../source';
@@ -14,12 +16,16 @@ import { meaningOfQuery } from './resolveName';
 export async function noMatchReason(
   source: Source,
   typed: string,
-  options: CallOptions & QueryScope,
+  options: CallOptions & QueryScope & { readonly prefix?: string | undefined },
 ): Promise<{ readonly reason?: string | undefined; readonly full?: string | undefined }> {
   const text = scopedText(typed, options);
   const { typedWords, namespace, readings } = parseObjectQuery(text);
   if (readings[0]?.isBuiltIn && typedWords.some(word => /^(-l|--[a-z])/.test(word))) {
     return { reason: l10n.t("Of kubectl's options, only -n and -A work here.") };
+  }
+  const prefix = prefixFromInput(options.prefix ?? '');
+  if (prefix.length > 0 && (await countKeys(source.reader, prefix, { signal: options.signal })) === 0) {
+    return { reason: noKeysText(prefix) };
   }
   const { full, meant = full } = await meaningOfQuery(source, text, { signal: options.signal });
   // A deleted namespace still has objects on the page Deleted, so `full` is worth a search.

@@ -105,7 +105,7 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   }
   const meant = use === 'read' || lacksNamespace ? await lookup.similar(directories, scopes, name) : undefined;
   if (meant !== undefined || lacksNamespace) {
-    throw new EtcdscopeError('key.notFound', { key: text, meant, reason: 'name' });
+    throw new EtcdscopeError('key.notFound', { key: text, meant, reason: 'name', isSimilar: meant !== undefined });
   }
   return { kind: 'object', key: onlyOf(keys, text) };
 }

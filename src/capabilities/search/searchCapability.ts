@@ -19,7 +19,7 @@ import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
-import { nameField, namespaceFields } from '../nameFields';
+import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type KeyQuery, keyQuery } from './keyQuery';
@@ -37,7 +37,7 @@ const input = inputOf({
   ),
   ...namespaceFields(),
   in: field.choice(l10n.t('Where to search. Default: keys.'), 'keys', 'values', 'fields'),
-  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  prefix: prefixOption(),
   regex: field.flag(l10n.t('In values, the text is a regular expression.')),
   matchCase: field.flag(l10n.t('In values, upper and lower case differ.')),
   at: atField(),

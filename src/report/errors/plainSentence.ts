@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
+import { shellWord } from '../etcdctlCommand';
 import { shortened, withSuggestion } from '../messageText';
 import { errorSentence } from './errorSentences';
 import type { KnownConnections } from './knownConnections';
@@ -17,7 +18,11 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
     return unreadableFileSentence(error);
   }
   if (error.code === 'key.notFound') {
-    return withSuggestion(missingKeySentence(error), error.facts.meant);
+    const sentence = withSuggestion(missingKeySentence(error), error.facts.meant);
+    // A similar name must not suggest that the object has never existed.
+    return error.facts.isSimilar
+      ? `${sentence} ${l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.')}`
+      : sentence;
   }
   const [fact = '', ...advice] = errorSentence(error, connections).split(/(?<=\.) (?=[A-Z])/);
   return [fact, ...advice.map(withoutEditing).filter(sentence => !windowAdvice.test(sentence))].join(' ');
@@ -37,7 +42,7 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
   }
   const key = shortened(String(facts.key ?? ''));
   if (facts.isPrefix === true) {
-    return l10n.t("'{0}' is a prefix, not a key. To see its keys, run {1}.", key, 'etcdscope list PREFIX');
+    return l10n.t("'{0}' is a prefix, not a key. To see its keys, run {1}.", key, `etcdscope list ${shellWord(key)}`);
   }
   if (facts.lastRevision !== undefined) {
     return l10n.t("'{0}' was deleted. For its last value, add --at {1}.", key, String(facts.lastRevision));

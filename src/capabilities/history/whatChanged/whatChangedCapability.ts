@@ -8,15 +8,13 @@ import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
 import { countKeys } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import { keyText } from '../../../core/keyspace/keyText';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
-import { namespaceFields } from '../../nameFields';
+import { namespaceFields, prefixOption } from '../../nameFields';
 import { describeLogCopy } from '../../recovery/logActivity/logCopy';
-import type { NameOptions } from '../../search';
 import type { Source } from '../../source';
 import { sourceFacts } from '../../sourceFacts';
 import { sourceGaps } from '../../sourceGaps';
@@ -32,7 +30,7 @@ const input = inputOf({
   ),
   since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
   until: field.text(l10n.t('The last revision or time to include.')),
-  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  prefix: prefixOption(),
   namespace: field.text(l10n.t('Only what has changed or harmed this Kubernetes namespace.')),
   allNamespaces: namespaceFields().allNamespaces,
   resource: field.text(l10n.t('Only lines with writes of this resource, such as deployments.')),
@@ -67,23 +65,11 @@ function storyJson(story: Story): string {
   return jsonText({ ...story, lines });
 }
 
-/** Returns the input with keys and full types in place of kubectl's names. */
-async function withResolvedFilters(source: Source, input: StoryInput, options: NameOptions): Promise<StoryInput> {
-  const { prefix, resource, namespace, allNamespaces } = input;
-  if (namespace !== undefined && allNamespaces) {
-    throw new EtcdscopeError('input.notOneObject', { reason: 'scope' });
-  }
-  if (!prefix && !resource) {
-    return input;
-  }
-  const { meaningOfQuery, resolveName } = await import('../../search');
-  const hasScope = namespace !== undefined && /^[a-z]/i.test(prefix ?? '');
-  const name = hasScope ? `${prefix} -n ${namespace}` : prefix;
-  return {
-    ...input,
-    prefix: name && keyText((await resolveName(source, name, { ...options, hasScope })).key),
-    resource: resource && ((await meaningOfQuery(source, resource, options)).full ?? resource),
-  };
+/** Returns the input with the full name of a type in place of a short one. */
+async function withFullResource(source: Source, input: StoryInput, { signal }: RunContext): Promise<StoryInput> {
+  const { resource } = input;
+  const meaning = resource ? await (await import('../../search')).meaningOfQuery(source, resource, { signal }) : {};
+  return { ...input, resource: meaning.full ?? resource };
 }
 
 async function lacksResource(source: Source, type: string, { signal }: RunContext): Promise<boolean> {
@@ -99,8 +85,8 @@ export async function readStory(
   focus?: Uint8Array,
 ): Promise<Story> {
   const { signal, progress, conceal, openSource, auditLog } = context;
-  const earlier = given.from === undefined ? undefined : await openSource?.(given.from);
-  const { from, prefix = '', ...asked } = await withResolvedFilters(source, given, { signal, other: earlier });
+  const { from, prefix = '', ...asked } = await withFullResource(source, given, context);
+  const earlier = from === undefined ? undefined : await openSource?.(from);
   const own = source.store ?? source.reader;
   const history = earlier ? differenceHistory(earlier.reader, source.reader) : own;
   if (!hasWriteHistory(history) || (from !== undefined && !earlier)) {

@@ -4,7 +4,6 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import type { DifferenceKind, KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
 import { countKeys, currentRevision } from '../../../core/keyspace/countKeys';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readPast } from '../../../core/keyspace/readKey';
 import type { DescribedChange } from '../../../core/kubernetes';
@@ -22,6 +21,7 @@ import { resolveRevision } from '../../history/resolveRevision';
 import { atField, describeWrite } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { namespaceFields, prefixOption } from '../../nameFields';
 import { areDifferentClusters } from '../../sameCluster';
 import { type Source, sourceAt } from '../../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
@@ -35,8 +35,9 @@ const input = inputOf({
   ),
   since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
   at: atField(),
-  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  prefix: prefixOption(),
   namespace: field.text(l10n.t('Only the objects of this Kubernetes namespace.')),
+  allNamespaces: namespaceFields().allNamespaces,
   all: field.flag(l10n.t('Includes Events, Leases and other keys that change all the time.')),
   ...pageFields(),
 });
@@ -117,19 +118,14 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
     }
     const listed = await pageOf(wanted(), input);
     const { prefix = '', namespace } = input;
-    const counted = async (reader: KeyspaceReader) =>
-      namespace === undefined
-        ? countKeys(reader, prefixFromInput(prefix), { signal })
-        : (await namespaceKeys(reader, namespace, '')).length;
     // A misspelled prefix or namespace must not be reported as "No differences".
-    if (
-      listed.total + routine + restored === 0 &&
-      (prefix !== '' || namespace !== undefined) &&
-      (await counted(right)) === 0
-    ) {
-      throw new EtcdscopeError('key.notFound', {
-        key: namespace === undefined ? `${prefix}*` : `namespaces/${namespace}`,
-      });
+    if (listed.total + routine + restored === 0) {
+      if (prefix !== '' && (await countKeys(right, prefixFromInput(prefix), { signal })) === 0) {
+        throw new EtcdscopeError('key.notFound', { key: `${prefix}*` });
+      }
+      if (namespace !== undefined && (await namespaceKeys(right, namespace, '')).length === 0) {
+        throw new EtcdscopeError('key.notFound', { key: `namespaces/${namespace}` });
+      }
     }
     const items: Differences['keys']['items'] = [];
     for (const { kind, key } of listed.items) {

@@ -10,13 +10,13 @@ import type { ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { beforeThisSections, filesOf } from '../../backups/rebuild/earlierMoment';
-import { type Capability, field, inputOf } from '../../capability';
+import { type Capability, inputOf } from '../../capability';
 import { usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
 import { prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
-import { nameField, namespaceFields } from '../../nameFields';
+import { nameField, namespaceFields, prefixOption } from '../../nameFields';
 import { keyQuery } from '../../search/keyQuery';
 import { noMatchReason } from '../../search/noMatchReason';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
@@ -26,7 +26,7 @@ import { revisionBeforeDeletions } from './revisionBeforeDeletions';
 const input = inputOf({
   text: nameField('query', l10n.t('Words that the keys contain, with * and ?, or objects as for kubectl: cm -n shop.')),
   ...namespaceFields(),
-  prefix: field.key(l10n.t('Only keys with this prefix.')),
+  prefix: prefixOption(),
   ...pageFields(),
 });
 

@@ -13,6 +13,7 @@ import {
 } from '../../../capabilities/history';
 import { parseTime } from '../../../capabilities/history/resolveRevision';
 import { type JournalEntry, journalSection } from '../../../capabilities/history/whatChanged/journal';
+import { withResolvedPrefix } from '../../../capabilities/namedInput';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
@@ -251,7 +252,7 @@ async function read(
       auditLog: await auditLogOf(id, signal),
     };
     return object === undefined
-      ? whatChangedCapability.run(source, input, context)
+      ? whatChangedCapability.run(source, ...(await withResolvedPrefix(source, input, context)))
       : whyCapability.run(source, { key: object, limit: input.limit }, context);
   });
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
