@@ -54,6 +54,8 @@ export interface WorkbenchOptions {
   readonly language?: string;
   /** Shows VS Code's chat, as a new user has it. */
   readonly hasChat?: boolean;
+  /** Opens the folder in Restricted Mode. */
+  readonly isRestricted?: boolean;
   /** The folder of the extension. By default, the installed package. */
   readonly extension?: string;
   readonly size?: { readonly width: number; readonly height: number };
@@ -103,6 +105,7 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
       settings: settingsOf(options),
       automation: true,
       hasChat: options.hasChat,
+      isRestricted: options.isRestricted,
     });
     undo.push(() => server.stop());
     const browser = await launchChromium();

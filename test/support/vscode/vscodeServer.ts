@@ -43,6 +43,8 @@ export interface VscodeServerOptions {
   readonly automation?: boolean;
   /** Keeps the chat under automation. It follows every editor, which takes about a fifth of the browser's time. */
   readonly hasChat?: boolean;
+  /** Opens folders in Restricted Mode. */
+  readonly isRestricted?: boolean;
   /** Environment of the server, and thereby of the extension host. */
   readonly environment?: NodeJS.ProcessEnv;
 }
@@ -78,7 +80,7 @@ export async function startVscodeServer(options: VscodeServerOptions): Promise<V
       `--port=${options.port ?? 0}`,
       '--without-connection-token',
       '--accept-server-license-terms',
-      '--disable-workspace-trust',
+      ...(options.isRestricted ? [] : ['--disable-workspace-trust']),
       '--telemetry-level=off',
       `--server-data-dir=${options.serverDataDirectory}`,
       `--extensions-dir=${options.extensionsDirectory}`,
@@ -158,9 +160,14 @@ async function writeSettings({
   settings,
   automation,
   hasChat,
+  isRestricted = false,
 }: VscodeServerOptions): Promise<void> {
+  const trust = { 'security.workspace.trust.enabled': isRestricted, 'security.workspace.trust.startupPrompt': 'never' };
   for (const [scope, values] of [
-    ['User', { ...calmSettings, ...(automation && { ...stillSettings, 'chat.disableAIFeatures': !hasChat }) }],
+    [
+      'User',
+      { ...calmSettings, ...trust, ...(automation && { ...stillSettings, 'chat.disableAIFeatures': !hasChat }) },
+    ],
     ['Machine', settings ?? {}],
   ] as const) {
     const file = settingsFile(serverDataDirectory, scope);

@@ -7,6 +7,7 @@ import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../../shared/connections/connection';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
+import { hasEditor, urisOf } from '../openDocuments';
 
 /**
  * Returns the reader for a file that VS Code reads. VS Code also reads files without any user action, such as documents that it
@@ -53,10 +54,7 @@ export function requireConsent(connections: Pick<Connections, 'find'>, uri: vsco
 /** By connection, so that all of its tabs share one message. */
 const offers = new Map<string, Promise<unknown>>();
 
-/**
- * Waits until the user has connected, or has closed the message that offers it. A tab that is restored in Restricted Mode waits for this,
- * because VS Code shows a failed read as "an unexpected error".
- */
+/** Waits until the user has connected, or has closed the message that offers it. */
 export async function offerToConnect(connections: Connections, connectionId: string): Promise<void> {
   const connection = connections.find(connectionId);
   if (connection?.state.kind === 'disconnected' && !offers.has(connectionId)) {
@@ -93,6 +91,34 @@ export async function offerToConnect(connections: Connections, connectionId: str
     );
   }
   await offers.get(connectionId);
+}
+
+/**
+ * Waits until the cluster of a tab is no longer disconnected or the tab is closed, and offers to connect whenever the tab is selected. A tab
+ * that is restored in Restricted Mode waits for this, because VS Code shows a failed read as "an unexpected error".
+ */
+export async function waitForConnection(connections: Connections, uri: vscode.Uri): Promise<void> {
+  const [id, disposables] = [uri.toString(), new DisposableStore()];
+  const isWaiting = () =>
+    hasEditor(id) && /^(disconnected|connecting)$/.test(connections.find(uri.authority)?.state.kind ?? '');
+  await new Promise<void>(resolve => {
+    const check = (isSelected = false) => {
+      if (!isWaiting()) {
+        resolve();
+      } else if (isSelected) {
+        void offerToConnect(connections, uri.authority);
+      }
+    };
+    disposables.addAll(
+      connections.onDidChangeState(() => check()),
+      connections.onDidChangeList(() => check()),
+      vscode.window.tabGroups.onDidChangeTabs(({ changed }) =>
+        check(changed.some(tab => tab.isActive && urisOf(tab).some(each => each.toString() === id))),
+      ),
+    );
+    check(true);
+  });
+  disposables.dispose();
 }
 
 function notConnected({ configuration }: Connection): vscode.FileSystemError {

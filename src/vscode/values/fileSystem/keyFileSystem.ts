@@ -12,7 +12,7 @@ import { findOpenDocument, hasEditor, isOpenAsNotebook } from '../openDocuments'
 import { digestOfText, editionOf } from '../saving/edition';
 import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
 import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
-import { fileReader, offerToConnect, requireConsent } from './fileReader';
+import { fileReader, offerToConnect, requireConsent, waitForConnection } from './fileReader';
 import { explainUnreadable, fileSystemError } from './fileSystemError';
 import type { KeyFileSystemParts } from './fileSystemParts';
 import { FileWriter, type WriteOptions } from './fileWriter';
@@ -242,16 +242,14 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     task: () => Promise<T>,
     didFail?: (failure: vscode.FileSystemError, error: unknown) => void,
   ): Promise<T> {
-    if (
-      !vscode.workspace.isTrusted &&
-      hasEditor(uri.toString()) &&
-      findOpenDocument(uri.toString())?.isDirty !== false
-    ) {
+    const document = findOpenDocument(uri.toString());
+    if (!vscode.workspace.isTrusted && !document) {
+      await waitForConnection(this.services.connections, uri);
+    } else if (!vscode.workspace.isTrusted && document?.isDirty && hasEditor(uri.toString())) {
+      // Closing a tab with unsaved text reads the key, so this ends with the message.
       const offer = offerToConnect(this.services.connections, uri.authority);
       // A save that waits would write its text much later, when the user connects for a different reason.
-      if (!this.parts.bases.isBeingSaved(uri.toString())) {
-        await offer;
-      }
+      await (this.parts.bases.isBeingSaved(uri.toString()) ? undefined : offer);
     }
     requireConsent(this.services.connections, uri);
     try {
