@@ -1,9 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
 import { type Lines, questionOf } from '../../capabilities/clusterChange';
 import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec';
 import { recoveryNote } from '../../capabilities/keys';
 import { connectionLine } from '../../capabilities/keys/changeLines';
 import { emptiedText, withoutOwnerText } from '../../capabilities/keys/omittedObjects';
+import { isObjectKey } from '../../capabilities/values/documentFormat';
 import { hasCode } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { EtcdStore } from '../../core/etcd';
@@ -11,6 +13,7 @@ import { type JournaledChange, journaled } from '../../core/writes/changeJournal
 import { undoMove } from '../../core/writes/moveKeys';
 import { undoRewrite } from '../../core/writes/rewriteValues';
 import { type UndoOptions, type UndoResult, undoChanges, undoDeletion } from '../../core/writes/undo';
+import { commands } from '../../manifest/commands';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { quoted } from '../../report/keyInput';
@@ -115,7 +118,16 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     result.restored > 0 ? await recoveryNote(replaced, etcdPrefixesOf(connections, connectionId)) : undefined;
   const sentences = sentencesOf(result, write, isWhole);
   void services.journal().then(journal => journal.did(connectionId, sentences.filter(Boolean).join(' ')));
-  void show([...sentences, note, reason].filter(Boolean).join(' '));
+  // After most edits of a workload, its controller writes the status.
+  const key = result.conflicts === 1 && !result.gone ? result.firstConflict : undefined;
+  const isObject = key !== undefined && isObjectKey(key, etcdPrefixesOf(connections, connectionId));
+  const advice =
+    isObject &&
+    l10n.t('This also happens when Kubernetes updates a status. You can restore the former revision from the history.');
+  const message = [...sentences, advice, note, reason].filter(Boolean).join(' ');
+  void show(message, ...(isObject ? [l10n.t('Show History')] : [])).then(
+    answer => answer && vscode.commands.executeCommand(commands.showHistory, { connectionId, key }),
+  );
 }
 
 /**

@@ -352,6 +352,26 @@ describe('creating and deleting keys', function () {
         await closeEditors();
       }
     });
+
+    it('leads to the history of an object that was written since, as its controller does', async function () {
+      const name = '/registry/configmaps/shop/undone';
+      const metadata = { name: 'undone', namespace: 'shop' };
+      const object = JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata });
+      await cluster.put(name, object);
+      await answering(this, ['Delete Key'], () => run(commands.deleteKey, key(name)));
+      await cluster.put(name, object.replace('}}', '},"data":{"a":"b"}}'));
+      const shown: unknown[][] = [];
+      const { showWarningMessage } = vscode.window;
+      Object.assign(vscode.window, {
+        showWarningMessage: async (...given: unknown[]) => (given.includes('Undo') ? 'Undo' : void shown.push(given)),
+      });
+      try {
+        await run(commands.undoLastChange, undefined);
+      } finally {
+        Object.assign(vscode.window, { showWarningMessage });
+      }
+      assert.match(shown.join(), /^Nothing was undone.*updates a status.*,Show History$/);
+    });
   });
 
   describe('deleting a prefix', () => {
