@@ -111,7 +111,8 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
         (symptom
           ? signsOf(place)?.(current)?.symptom === symptom
           : listAt(current, 'status', 'conditions').some(each => textAt(each, 'reason') === reason));
-      const isOver = !isFailing && (!isRecent || (symptom !== undefined && !/Job$/.test(object.kind)));
+      const isOver =
+        !isFailing && (!isRecent || current === null || (symptom !== undefined && !/Job$/.test(object.kind)));
       const state = { count: 1, open: Number(!isOver), end: isOver ? last : undefined, messages: [] };
       harm = {
         root,

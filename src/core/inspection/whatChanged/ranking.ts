@@ -236,8 +236,10 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
     Math.abs(elapsed(change.moment, harm.created) ?? 60_000) <= 2000;
   // Running Pods have lived with it for long, or the whole workload has.
   const isRunning = !harm.created && /^(crash|notReady|memory|noEndpoints)$/.test(harm.symptom);
+  // A wrong selector empties its Service at once.
+  const minutes = isNew ? 3 : harm.symptom === 'noEndpoints' && link === 'own' ? 1 : 10;
   const isStale =
-    (isRunning || (isNew && link === 'own')) && (elapsed(change.moment, harm.start) ?? 0) > (isNew ? 3 : 10) * 60_000;
+    (isRunning || (isNew && link === 'own')) && (elapsed(change.moment, harm.start) ?? 0) > minutes * 60_000;
   const isRepaired = later.some(other => harm.end && isBetween(other.moment, harm.start, harm.end));
   return (
     // A change reaches a running Pod within seconds or never, and a new Pod whenever that is created.

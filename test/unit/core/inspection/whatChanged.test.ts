@@ -468,6 +468,35 @@ describe('the story of an invented incident', () => {
     assert.match((await story()).join('\n'), /^ConfigMap.*\nClusterRole cluster-admin: rules\[\d+\] added/);
   });
 
+  it('does not blame an earlier change of a selector for a Service that a scaling has emptied', async () => {
+    const service = '/registry/services/specs/shop/web';
+    cluster.edit(service, 'kubectl-edit', ({ spec }) => Object.assign(spec.selector, { a: 'b' }));
+    cluster.wait(5);
+    cluster.edit(service, 'kubectl-edit', ({ spec }) => delete spec.selector.a);
+    cluster.wait(180);
+    scale(0);
+    emptyEndpoints();
+    assert.match((await story())[0] ?? '', /^Deployment shop\/web: spec.replicas \d+ → 0.*Likely cause/);
+  });
+
+  it('takes the warnings of a deleted object as ended', async () => {
+    const key = '/registry/horizontalpodautoscalers/shop/gone';
+    const involvedObject = { kind: 'HorizontalPodAutoscaler', namespace: 'shop', name: 'gone' };
+    cluster.create(key, 'kubectl', { apiVersion: 'autoscaling/v2', kind: involvedObject.kind });
+    const firstTimestamp = cluster.time();
+    cluster.wait(10);
+    event('gone.1', controller, {
+      involvedObject,
+      reason: 'FailedGetScale',
+      firstTimestamp,
+      lastTimestamp: cluster.time(),
+    });
+    const areOver = async () => (await whatChanged(cluster)).harms.map(({ isOver }) => isOver);
+    assert.deepEqual(await areOver(), [false]);
+    cluster.write(key);
+    assert.deepEqual(await areOver(), [true]);
+  });
+
   it('counts a habit, and does not hide a different change of the same object in it', async () => {
     for (let round = 0; round < 8; round++) {
       cluster.edit(web, 'keda', ({ spec }) => Object.assign(spec, { replicas: 5 + (round % 2) }));
