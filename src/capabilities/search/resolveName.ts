@@ -3,6 +3,7 @@ import type { CallOptions } from '../../core/base/keyValue';
 import { countKeys } from '../../core/keyspace/countKeys';
 import type { Deletion } from '../../core/keyspace/history/deletedKeys';
 import { keyText } from '../../core/keyspace/keyText';
+import { readPast } from '../../core/keyspace/readKey';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { nearestName } from '../../core/kubernetes/encode/nearestName';
 import { pluralOf } from '../../core/kubernetes/references/objectKinds';
@@ -13,7 +14,13 @@ import { keyFromInput, prefixFromInput } from '../../report/keyInput';
 import { nameText } from '../../report/messageText';
 import { knownRegistries } from '../knownRegistries';
 import type { Source } from '../source';
-import { type ResourceDirectory, resourceDirectories, usedRegistries } from './resourceDirectories';
+import {
+  definedDirectory,
+  definitions,
+  type ResourceDirectory,
+  resourceDirectories,
+  usedRegistries,
+} from './resourceDirectories';
 
 export interface Named {
   readonly key: Uint8Array;
@@ -38,6 +45,7 @@ export interface NameOptions extends CallOptions {
 }
 
 const maxNamed = 5;
+const maxDeletedDefinitions = 100;
 
 /**
  * Returns the key or the prefix that a text names. A key of the store always wins over an object of the same spelling.
@@ -130,7 +138,9 @@ export async function meaningOfQuery(source: Source, text: string, options: Call
     return { meant: /^\/[\w./-]+$/.test(text) ? await keyMeantBy(text, lookup) : undefined };
   }
   const withType = (other: string) => text.slice(0, query.start) + other + text.slice(query.start + type.length);
-  const directories = await lookup.directoriesOf(type);
+  const current = await lookup.directoriesOf(type);
+  // A search must also work if the history cannot be read, as without a quorum.
+  const directories = current.length > 0 ? current : await lookup.formerDirectoriesOf(type).catch(() => []);
   if (directories.length > 0) {
     const found = directories.flatMap(
       ({ path }) => describeRegistryKey(keyFromInput(`${path}name`), source.etcdPrefixes) ?? [],
@@ -219,7 +229,8 @@ class Lookup {
   /** @param searchesHistory True to also find a type whose definition, or whose whole API server, was deleted. */
   async directoriesOf(type: string, searchesHistory = false): Promise<readonly ResourceDirectory[]> {
     const all = await this.ask(({ reader }) => resourceDirectories(reader, type, this.options));
-    const found = new Map(all.map(each => [each.path, each]));
+    const former = all.length === 0 && searchesHistory ? await this.formerDirectoriesOf(type) : [];
+    const found = new Map([...all, ...former].map(each => [each.path, each]));
     const [reading] = parseObjectQuery(type).readings;
     const { reader, etcdPrefixes } = this.sources[0] as Source;
     const registries = found.size === 0 && searchesHistory ? await knownRegistries(reader) : [];
@@ -236,6 +247,22 @@ class Lookup {
       }
     }
     return [...found.values()];
+  }
+
+  /** Returns the directories of a type whose definition was deleted. Only that has its short names. */
+  async formerDirectoriesOf(type: string): Promise<readonly ResourceDirectory[]> {
+    const { reader } = this.sources[0] as Source;
+    const found: ResourceDirectory[] = [];
+    for (const registry of await usedRegistries(reader, this.options)) {
+      for (const { key, revision } of (await this.deleted(`${registry}/${definitions}`)).slice(
+        0,
+        maxDeletedDefinitions,
+      )) {
+        const last = await readPast(reader, key, { ...this.options, revision: revision - 1n });
+        found.push(...(typeof last === 'object' ? definedDirectory(registry, last, type) : []));
+      }
+    }
+    return found;
   }
 
   async hasPrefix(prefix: string): Promise<boolean> {

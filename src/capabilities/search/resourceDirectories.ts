@@ -1,6 +1,6 @@
 import { bytesFromText } from '../../core/base/bytes';
 import { throwUnless } from '../../core/base/errors';
-import { type CallOptions, prefixRange } from '../../core/base/keyValue';
+import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { countKeys } from '../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -20,7 +20,7 @@ export interface ResourceDirectory {
   readonly isNamespaced: boolean;
 }
 
-const definitions = 'apiextensions.k8s.io/customresourcedefinitions/';
+export const definitions = 'apiextensions.k8s.io/customresourcedefinitions/';
 /** A cluster can have a thousand definitions of up to a megabyte. Plurals and regular kinds are found without this search. */
 const maxDefinitionBytes = 64 * 1024 * 1024;
 const maxCandidates = 20;
@@ -51,7 +51,7 @@ export async function resourceDirectories(
             .filter(() => registry !== '/openshift.io')
             .map(([path, { isNamespaced }]) => ({ path: `${registry}/${path}/`, isNamespaced }))
         : ((await aggregatedDirectory(reader, registry, reading, options)) ??
-          (await customDirectories(reader, registry, type.toLowerCase(), reading, options)))),
+          (await customDirectories(reader, registry, type, reading, options)))),
     );
   }
   return found;
@@ -95,37 +95,47 @@ async function customDirectories(
   options: CallOptions,
 ): Promise<readonly ResourceDirectory[]> {
   const prefix = bytesFromText(`${registry}/${definitions}`);
-  const split = (name: string) => {
-    const [resource = '', ...group] = name.split('.');
-    return { resource, group: group.join('.') };
-  };
-  const definedBy = (key: Uint8Array) => split(keyText(key.subarray(prefix.length)));
   const candidates: Uint8Array[] = [];
   for await (const { keys } of walkKeys(reader, prefix, options)) {
     candidates.push(
       ...keys.filter(key => reading.isKindOf(definedBy(key))).slice(0, maxCandidates - candidates.length),
     );
   }
-  const wanted = split(type);
   const found: ResourceDirectory[] = [];
   let bytes = 0;
   for await (const { keyValues } of walkValues(reader, candidates.length > 0 ? candidates : [prefix], options)) {
     for (const { key, value } of keyValues) {
       await yieldIfDue();
       bytes += value.length;
-      const { resource, group } = definedBy(key);
-      const spec = objectAt(decodeValue(key, value).object, 'spec');
-      const names = [textAt(spec, 'names', 'kind')?.toLowerCase(), ...listAt(spec, 'names', 'shortNames')];
-      if (
-        reading.isKindOf({ resource, group }) ||
-        (names.includes(wanted.resource) && group.startsWith(wanted.group))
-      ) {
-        found.push({ path: `${registry}/${group}/${resource}/`, isNamespaced: spec.scope !== 'Cluster' });
-      }
+      found.push(...definedDirectory(registry, { key, value }, type));
     }
     if (bytes > maxDefinitionBytes) {
       break;
     }
   }
   return found;
+}
+
+function split(name: string) {
+  const [resource = '', ...group] = name.split('.');
+  return { resource, group: group.join('.') };
+}
+
+function definedBy(key: Uint8Array) {
+  return split(keyText(key).replace(/.*\//s, ''));
+}
+
+/** Returns the directory of a CustomResourceDefinition, if a type is one of its names. */
+export function definedDirectory(
+  registry: string,
+  { key, value }: Pick<KeyValue, 'key' | 'value'>,
+  type: string,
+): readonly ResourceDirectory[] {
+  const [{ resource, group }, wanted] = [definedBy(key), split(type.toLowerCase())];
+  const spec = objectAt(decodeValue(key, value).object, 'spec');
+  const names = [textAt(spec, 'names', 'kind')?.toLowerCase(), ...listAt(spec, 'names', 'shortNames')];
+  const isMeant =
+    parseObjectQuery(type).readings[0]?.isKindOf({ resource, group }) ||
+    (names.includes(wanted.resource) && group.startsWith(wanted.group));
+  return isMeant ? [{ path: `${registry}/${group}/${resource}/`, isNamespaced: spec.scope !== 'Cluster' }] : [];
 }
