@@ -152,7 +152,7 @@ export function writerWords(origin: WriteOrigin | undefined): string {
     case 'writer':
       return nameText(origin.manager.name);
     case 'lastManager':
-      return l10n.t('not recorded (last manager: {manager})', { manager: nameText(origin.manager.name) });
+      return l10n.t('unknown (last manager: {manager})', { manager: nameText(origin.manager.name) });
     case 'thisWindow':
       return l10n.t('etcdscope (this window)');
     case 'unknown':

@@ -177,7 +177,7 @@ describe('the rows of a watch', () => {
       exported: { ...unknown, manager: 'kubectl-edit' },
     });
     assert.deepEqual(await told(object(2, 1)), {
-      by: 'not recorded (last manager: kubectl-edit)',
+      by: 'unknown (last manager: kubectl-edit)',
       facts: [
         'written by: unknown',
         'last manager: kubectl-edit of spec.replicas',

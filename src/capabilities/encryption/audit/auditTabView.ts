@@ -140,7 +140,7 @@ function listSections({ listed, omitted }: Pick<AuditRows, 'listed' | 'omitted'>
       stateLabel: l10n.t('At Rest'),
       states,
       columns: [
-        { id: 'namespace', label: l10n.t('Namespace'), minWidth: 90, weight: 1.2 },
+        { id: 'namespace', label: l10n.t('Namespace'), minWidth: 100, weight: 1.2 },
         { id: 'name', label: l10n.t('Name'), minWidth: 100, weight: 2, beside: 'atRest' },
         { id: 'atRest', label: l10n.t('Provider and Key'), minWidth: 150, weight: 2, from: 720 },
         { id: 'type', label: l10n.t('Type'), minWidth: 120, weight: 2, from: 900 },

@@ -259,13 +259,11 @@ function nothingText(since: bigint | undefined, existing: number, hasSource: boo
       String(since),
     );
   }
-  return existing === 0 && since > 1n
-    ? l10n.t(
-        'No such key was deleted since revision {0}. For an earlier deletion, restore from a snapshot or a write-ahead log (--from).',
-        String(since),
-      )
-    : l10n.t(
-        'No such key was deleted since revision {0} and is still missing. To restore former values, specify a revision.',
-        String(since),
-      );
+  return [
+    l10n.t('No such key was deleted since revision {0} and is still missing.', String(since)),
+    since > 1n && l10n.t('For an earlier deletion, restore from a snapshot or a write-ahead log (--from).'),
+    existing > 0 && l10n.t('To restore former values, specify a revision.'),
+  ]
+    .filter(Boolean)
+    .join(' ');
 }

@@ -231,7 +231,7 @@ function nothingFound(
   if (routine) {
     return {
       level: 'information',
-      sentence: l10n.t('Only routine deletions were found since {0}', since),
+      sentence: l10n.t('Of what was deleted since {0}, only routine keys are still missing', since),
       detail: earlier,
     };
   }
