@@ -48,7 +48,7 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly progress?: (share: number) => void;
   /** Receives what a stream cannot say in its output, as a sentence. */
   readonly warn?: (sentence: string) => void;
-  /** What the argument has named. The key of an object is no prefix of other keys. */
+  /** What the argument or the option `prefix` has named. The key of an object is no prefix of other keys. */
   readonly named?: Named;
   /** Receives what the answer lacks. It already knows the gaps of the source. */
   readonly completeness?: Completeness;

@@ -52,6 +52,11 @@ export async function readerAt(
   return readerAtRevision(reader, revision);
 }
 
+/** Returns false for a key that only begins with that of the named object. */
+export function isNamed({ named }: RunContext, key: Uint8Array): boolean {
+  return named?.kind !== 'object' || key.length === named.key.length;
+}
+
 /** Like {@link readerAt}. If an object was named, the reader has no other keys that begin with its key. */
 export async function namedReader(
   source: KeyspaceReader,

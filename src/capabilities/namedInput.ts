@@ -25,13 +25,14 @@ export async function withResolvedPrefix<Given extends Input>(
   const hasScope = namespace !== undefined && /^[a-z]/i.test(prefix);
   const text = hasScope ? `${prefix} -n ${namespace}` : prefix;
   const { resolveName } = await import('./search');
-  const { key, kind } = await resolveName(source, text, { other, hasScope, signal: given.signal });
+  const named = await resolveName(source, text, { other, hasScope, signal: given.signal });
+  const { key, kind } = named;
   if (kind !== 'typed' && !hasScope) {
     given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));
   }
   given.completeness?.isAbout([prefixRange(key)]);
   const resolved = { ...input, prefix: kind === 'typed' ? prefix : keyText(key) };
-  return [resolved, { ...given, ...(other && { openSource: async () => other }) }];
+  return [resolved, { ...given, named, ...(other && { openSource: async () => other }) }];
 }
 
 /**

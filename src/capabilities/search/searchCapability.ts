@@ -17,7 +17,7 @@ import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
-import { atField, contentOf, readerAt } from '../keyContent';
+import { atField, contentOf, namedReader } from '../keyContent';
 import { type Listed, pageFields, pageOf, pageText } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
@@ -176,7 +176,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   input,
   run: async (source, input, context) => {
     let unsearched = allSearched;
-    const reader = await readerAt(source.reader, input.at, context);
+    const reader = await namedReader(source.reader, input.at, context);
     const revision = await currentRevision(reader, context);
     const found = await pageOf(
       find(reader, input, context, each => {
@@ -197,7 +197,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   streams: {
     async *name(source, input, context) {
       let [unsearched, isEmpty] = [allSearched, true];
-      const reader = await readerAt(source.reader, input.at, context);
+      const reader = await namedReader(source.reader, input.at, context);
       for await (const { key } of find(reader, input, context, each => {
         unsearched = each;
       })) {

@@ -12,6 +12,7 @@ import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
+import { isNamed } from '../../keyContent';
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
 import { namespaceFields, prefixOption } from '../../nameFields';
 import { describeLogCopy } from '../../recovery/logActivity/logCopy';
@@ -106,6 +107,7 @@ export async function readStory(
     ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress, focus, auditLog },
     sinceTime,
     prefix: prefixFromInput(prefix),
+    includes: key => !prefix || isNamed(context, key),
     // A prefix also stands for what the user may read.
     registries: prefix === '' && !source.readable?.knownParts ? registries : [],
     limit: limit && Math.min(limit, maxLines),

@@ -18,7 +18,7 @@ import { goodIfSeen } from '../../../report/verdict';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
 import { resolveRevision } from '../../history/resolveRevision';
-import { atField, describeWrite } from '../../keyContent';
+import { atField, describeWrite, isNamed } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { namespaceFields, prefixOption } from '../../nameFields';
@@ -90,7 +90,9 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
       { source: later, codec },
       {
         prefix: prefixFromInput(input.prefix ?? ''),
-        includes: key => input.namespace === undefined || namespaceName(key, etcdPrefixes) === input.namespace,
+        includes: key =>
+          isNamed(context, key) &&
+          (input.namespace === undefined || namespaceName(key, etcdPrefixes) === input.namespace),
         signal,
         onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
       },

@@ -14,6 +14,7 @@ import { type Capability, inputOf } from '../../capability';
 import { usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
+import { isNamed } from '../../keyContent';
 import { prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { nameField, namespaceFields, prefixOption } from '../../nameFields';
@@ -71,9 +72,10 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   input,
   run: async (source, input, context) => {
     const { signal } = context;
+    const { matches } = keyQuery(input.text ?? '', await prefixesOfSources(source), input);
     const { searched, keys: found } = await findDeleted(source, {
       prefix: prefixFromInput(input.prefix ?? ''),
-      includes: keyQuery(input.text ?? '', await prefixesOfSources(source), input).matches,
+      includes: key => isNamed(context, key) && matches(key),
       signal,
     });
     const all: Deleted[] = [];

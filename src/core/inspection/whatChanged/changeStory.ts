@@ -4,6 +4,8 @@ import type { AuditLog, FoundUser } from '../../kubernetes/audit/auditLog';
 import type { FieldChange } from '../../kubernetes/diff';
 
 export interface StoryOptions extends WriteSpan {
+  /** Returns false for the keys with the prefix that are to be ignored. */
+  readonly includes?: (key: Uint8Array) => boolean;
   /** The maximum number of lines. By default 10, or fewer if the cause is clear. */
   readonly limit?: number | undefined;
   /** True if the changes that left no recorded trouble are lines too. */

@@ -38,6 +38,9 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const facts = new StoryFacts(source, options);
   let writes = 0;
   const read = await source.readWrites(options, write => {
+    if (options.includes?.(write.key) === false) {
+      return;
+    }
     writes++;
     facts.clock.sawRevision(write);
     const subject = facts.subjects.get(write.id) ?? newSubject(facts, write);
