@@ -19,6 +19,7 @@ export interface KeyQuery {
   readonly isForKubectl: boolean;
   /** Returns undefined if the key does not match. */
   matchOf(key: Uint8Array): KeyMatch | undefined;
+  /** As {@link matchOf}. If the text names one object with its namespace, `web` does not match `web-2`. */
   matches(key: Uint8Array): boolean;
   /**
    * Returns substrings that every matching key of a directory contains. They rule out most keys a hundred times faster than {@link
@@ -63,10 +64,12 @@ export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: Query
     }
     return spellingsOf(key).some(hasText) ? 'text' : undefined;
   };
+  const onlyObject = hasSyntax ? /^[a-z.]+\/[\w.:-]+$/i : /^[A-Z][\w.]+ [\w-]+\/[\w.:-]+$/;
+  const isExact = readings[0]?.isBuiltIn === true && onlyObject.test(parsed.typedWords.join(' '));
   return {
     isForKubectl: hasKind || hasSyntax,
     matchOf,
-    matches: key => matchOf(key) !== undefined,
+    matches: key => (isExact ? matchOf(key) === 'name' : matchOf(key) !== undefined),
     cluesIn: cluesOf(parsed, etcdPrefixes),
   };
 }

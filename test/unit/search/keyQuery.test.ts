@@ -48,6 +48,15 @@ describe('a search in the language of kubectl', () => {
     );
   });
 
+  it('selects only the object that is named with its namespace', () => {
+    const keys = ['specs/shop/web', 'specs/shop/web-2', 'endpoints/shop/web'].map(key => `/registry/services/${key}`);
+    const count = (text: string) => keys.map(bytesFromText).filter(keyQuery(text, registryPrefixes).matches).length;
+    assert.deepEqual(
+      ['svc/web -n shop', 'Service shop/web', 'svc/web* -n shop', 'svc web -n shop'].map(count),
+      [1, 1, 2, 2],
+    );
+  });
+
   it('takes the text literally for other keys', () => {
     assert.equal(matchOf('-n shop', '/apps/my-new-shop'), 'text');
     assert.equal(matchOf('svc', '/services/web'), undefined);
