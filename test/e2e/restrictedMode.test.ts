@@ -50,7 +50,7 @@ describe('a reload in Restricted Mode', function () {
     await waitForNotification(page, /Restricted Mode does not connect/);
     await activeEditor(page).click();
     await save(page);
-    await waitForNotification(page, /Failed to save/);
+    await waitForNotification(page, /Nothing was written: 'cluster' was not connected/);
 
     const select = async (name: string) => {
       await page.locator('.tab', { hasText: name }).click();

@@ -43,11 +43,11 @@ async function connectWithoutAsking(connections: Connections, id: string): Promi
  * before the user trusts the workspace.
  * @throws vscode.FileSystemError for such a file, unless the user has connected its cluster.
  */
-export function requireConsent(connections: Pick<Connections, 'find'>, uri: vscode.Uri): void {
+export function requireConsent(connections: Pick<Connections, 'find'>, uri: vscode.Uri, isSave = false): void {
   const connection = connections.find(uri.authority);
   const isAskedByWorkspace = !vscode.workspace.isTrusted || vscode.workspace.getWorkspaceFolder(uri) !== undefined;
   if (connection && connection.state.kind !== 'connected' && isAskedByWorkspace) {
-    throw notConnected(connection);
+    throw notConnected(connection, isSave);
   }
 }
 
@@ -121,8 +121,11 @@ export async function waitForConnection(connections: Connections, uri: vscode.Ur
   disposables.dispose();
 }
 
-function notConnected({ configuration }: Connection): vscode.FileSystemError {
+function notConnected({ configuration }: Connection, isSave = false): vscode.FileSystemError {
+  const name = shortened(configuration.name);
   return vscode.FileSystemError.Unavailable(
-    l10n.t("Connect to '{0}' to open its keys.", shortened(configuration.name)),
+    isSave
+      ? l10n.t("Nothing was written: '{0}' was not connected. Your text is still in the editor.", name)
+      : l10n.t("Connect to '{0}' to open its keys.", name),
   );
 }

@@ -242,16 +242,16 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     task: () => Promise<T>,
     didFail?: (failure: vscode.FileSystemError, error: unknown) => void,
   ): Promise<T> {
-    const document = findOpenDocument(uri.toString());
+    const [document, isSave] = [findOpenDocument(uri.toString()), this.parts.bases.isBeingSaved(uri.toString())];
     if (!vscode.workspace.isTrusted && !document) {
       await waitForConnection(this.services.connections, uri);
     } else if (!vscode.workspace.isTrusted && document?.isDirty && hasEditor(uri.toString())) {
       // Closing a tab with unsaved text reads the key, so this ends with the message.
       const offer = offerToConnect(this.services.connections, uri.authority);
       // A save that waits would write its text much later, when the user connects for a different reason.
-      await (this.parts.bases.isBeingSaved(uri.toString()) ? undefined : offer);
+      await (isSave ? undefined : offer);
     }
-    requireConsent(this.services.connections, uri);
+    requireConsent(this.services.connections, uri, isSave);
     try {
       return await task();
     } catch (error) {
