@@ -3,6 +3,7 @@ import type { ShapeType } from '../../core/base/shape';
 import type { HistoryEnd } from '../../core/keyspace/history/liveHistory';
 import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import { keyText } from '../../core/keyspace/keyText';
+import { readKey } from '../../core/keyspace/readKey';
 import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { unreadText, unrecordedReason, userWords, writerWords } from '../../report/changeWords';
@@ -48,6 +49,8 @@ interface Write extends Partial<RevisionDetails> {
 export interface History extends UnusedFiles {
   /** True if the file of `from` has added no revision. */
   readonly isFileUnused: boolean;
+  /** Set if the key does not exist, although its last known write has a value. */
+  readonly isGone?: true | undefined;
   readonly source: SourceFacts;
   readonly key: Uint8Array;
   /** Newest first. */
@@ -108,6 +111,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
         ...row.details,
       };
     });
+    const isLastInFile = all[0]?.written.type === 'put' && revisions[0]?.connectionId === file?.configuration.id;
     const statusWrites = all.length - shown.length;
     return {
       source: sourceFacts(source, revision),
@@ -115,6 +119,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
       writes: { ...rows, items },
       statusWrites,
       isFileUnused,
+      isGone: (isLastInFile && !(await readKey(source.reader, key, { signal, keysOnly: true }))) || undefined,
       ...limits,
     };
   },
@@ -123,7 +128,8 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
   formats: [{ ending: 'json', description: l10n.t('each write, with its changed fields'), write: jsonText }],
 };
 
-function historyReport({ source, key, writes, statusWrites, end, isFileUnused, ...unused }: History): ReportView {
+function historyReport(history: History): ReportView {
+  const { source, key, writes, statusWrites, end, isFileUnused, isGone, ...unused } = history;
   const notes = unusedFileNotes(unused);
   const names = { key: keyText(key), count: numberText(writes.total) };
   const ends: Readonly<Record<HistoryEnd, string>> = {
@@ -143,6 +149,7 @@ function historyReport({ source, key, writes, statusWrites, end, isFileUnused, .
             ? l10n.t("1 revision of '{key}'", names)
             : l10n.t("{count} revisions of '{key}'", names),
       detail: [
+        ...(isGone ? [l10n.t('The key does not exist now. Its deletion is not in the known history.')] : []),
         ...(statusWrites > 0
           ? [l10n.t('Not listed, because only the status has changed: {0}.', numberText(statusWrites))]
           : []),

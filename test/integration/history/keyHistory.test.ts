@@ -48,6 +48,7 @@ describe('the history of a key in several sources @anyEtcd', function () {
       await store.put(kubeSystem, namespace('one'));
       await etcd.etcdctl(['compact', '8']);
       const deleted = await history();
+      assert.match(await history('--from', backup), /The key does not exist now/);
       await write('helm', 'red');
       const recreated = await history('--from', backup);
       await rm(folder, { recursive: true, force: true });

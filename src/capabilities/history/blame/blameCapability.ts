@@ -82,7 +82,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
     }
     const [newest] = found.states;
     const content = !newest ? 'missing' : newest.concealed() === undefined ? 'noFields' : 'fields';
-    const isUnused = file && !found.states.some(state => state.source === file);
+    const isUnused = file && newest && !found.states.some(state => state.source === file);
     return {
       source: sourceFacts(source, await currentRevision(source.reader, { signal })),
       key,

@@ -32,6 +32,8 @@ export interface Story extends ChangeStory {
   readonly isFocusUnread?: boolean;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
+  /** Set if a prefix has kept the objects from being searched for what is compacted. */
+  readonly omitsRecords?: true | undefined;
   /** The requested start, if it is a time; in milliseconds since 1970. */
   readonly sinceTime?: number | undefined;
   /** True if nothing is to be shortened. */
@@ -60,7 +62,10 @@ const [maxHarms, maxNamed] = [3, 5];
 export function whatChangedView(story: Story, look: StoryViewOptions = {}): ReportView {
   const { source, earlier, lines, harms, folded, since, until, filters, focus } = story;
   const header = sourceHeader({ ...earlier, ...source });
-  const notice = [...(header.notice ?? []), ...gapTexts(story)].join(' ');
+  const advice = l10n.t(
+    'With a prefix, only the history is read. Filter by namespace or resource to also search what objects record.',
+  );
+  const notice = [...(header.notice ?? []), ...gapTexts(story), ...(story.omitsRecords ? [advice] : [])].join(' ');
   const times = [...lines, ...harms].flatMap(({ time }) => time ?? []).map(utcTimeText);
   const [day, ...otherDays] = look.timeText ? [] : new Set(times.map(text => text.slice(0, 10)));
   const timeText = (time: number) => {
