@@ -22,6 +22,14 @@ describe('the diagnosis of hostile logs', () => {
     assert.deepEqual((await diagnoseTexts({ log: log.join('\n') })).causes, []);
   });
 
+  it('takes no alarm from a write that was refused before a defragmentation', async () => {
+    const ready = line('info', 'ready to serve client requests');
+    const refused = line('warn', 'failed to apply request', { error: 'etcdserver: no space' });
+    const defragmented = line('info', 'finished defragmenting directory');
+    const count = async (...lines: string[]) => (await diagnoseTexts({ log: lines.join('\n') })).causes.length;
+    assert.deepEqual([await count(ready, refused, defragmented), await count(ready, defragmented, refused)], [0, 1]);
+  });
+
   it('takes no cause from the rest of a line that a runtime has split, or from the protocols of a caller', async () => {
     const whole = line('warn', 'rejected connection', { 'server-name': `${'a'.repeat(20_000)} walpb: crc mismatch` });
     const pieces = [`P ${whole.slice(0, 16_384)}`, `F ${whole.slice(16_384)}`];

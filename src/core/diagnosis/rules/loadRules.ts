@@ -26,7 +26,10 @@ export const alarms: Rule = cluster => {
       .map(({ name }) => ({ file: name, line: 0, text: alarm, time: 0 }));
   const standing = (alarm: string, reason: string) => {
     const disarmed = latestOf(linesOf(['disarmed'], alarm));
-    const lines = [latestOf([...linesOf(['alarm'], alarm)]), latestOf(linesOf(['applyFailed'], reason))];
+    // Since 3.6, etcd does not log that NOSPACE was disarmed. If that alarm outlasts a defragmentation, it refuses further writes.
+    const cured = alarm === 'NOSPACE' ? latestOf(runs.map(run => lastOf(run, 'defragmented'))) : undefined;
+    const refused = linesOf(['applyFailed'], reason).filter(line => isAfter(line, cured));
+    const lines = [latestOf(linesOf(['alarm'], alarm)), latestOf(refused)];
     const reported = clientErrors.filter(each => each.reason === reason).map(({ last }) => last);
     const logged = [...lines, ...reported].filter(line => line !== undefined).filter(line => isAfter(line, disarmed));
     return [...logged, ...stored(alarm)];
