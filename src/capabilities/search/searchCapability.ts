@@ -164,7 +164,9 @@ function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader
 }
 
 async function hintOf(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
-  return (await noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', { ...input, signal })).reason;
+  // A prefix without current keys can have had some at an earlier revision.
+  const options = { ...input, prefix: input.at === undefined ? input.prefix : undefined, signal };
+  return (await noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', options)).reason;
 }
 
 export const searchCapability: Capability<'keyspace', Input, Search> = {

@@ -108,6 +108,7 @@ describe('the command line @anyEtcd', function () {
       [1, /No key matches '\/none\/'/, 'search', 'web', '--prefix', '/none/'],
       [0, /configmaps\/to-be-deleted/, 'deleted', '--prefix', 'cm', '-n', 'to-be-deleted', '--snapshot', sample],
       [1, /• 1 created/, 'diff', '--since', '1', '--prefix', 'svc/web', '-n', 'shop'],
+      [1, /was found\n$/, 'search', 'zz', '--prefix=/registry/configmaps/to-be', '--at=967', '--snapshot', sample],
       [0, /Found 1 key/, 'search', 'web', '--prefix', 'svc/web', '-n', 'shop'],
       [1, /Did you mean .+ a backup/, 'history', 'deploy/wbe', '-n', 'shop'],
       [1, /does not exist/, 'delete', 'deploy/wbe', '-n', 'shop', '--yes'],
