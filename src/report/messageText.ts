@@ -49,6 +49,11 @@ export function setLanguage(language: string, translations: Readonly<Record<stri
   l10n.config({ contents: translations });
 }
 
+/** Formats a size: `1.9 GiB`. */
+export function bytesText(bytes: number): string {
+  return quantityText(bytes, 'bytes', textLanguage);
+}
+
 /** Formats a whole number, such as a count or a revision, with separators: `1,469`. */
 export function numberText(value: number | bigint): string {
   // The first call of `toLocaleString` loads the data of the locale, which takes a tenth of a short command.

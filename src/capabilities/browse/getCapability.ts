@@ -15,8 +15,7 @@ import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { numberReadings } from '../../core/kubernetes/render/numberReadings';
 import { renderJson, renderYaml } from '../../core/kubernetes/render/renderValue';
 import { keyFromInput, prefixFromInput } from '../../report/keyInput';
-import { keysText, nameText, numberText, textLanguage } from '../../report/messageText';
-import { quantityText } from '../../report/quantityText';
+import { bytesText, keysText, nameText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
@@ -229,7 +228,7 @@ function valueView({ source, keyValue, size, encryption, content, text, isObject
   const isLocked = isEncryptedAtRest(content.value);
   const label = encryption && [encryption.provider, encryption.version, encryption.keyName].map(nameText).join(' ');
   const rows = [
-    [l10n.t('Size'), quantityText(size, 'bytes', textLanguage)],
+    [l10n.t('Size'), bytesText(size)],
     [l10n.t('Created at revision'), numberText(createRevision)],
     [l10n.t('Last written at revision'), numberText(modRevision)],
     ...(version === 0n ? [] : [[l10n.t('Writes'), numberText(version)]]),

@@ -9,15 +9,7 @@ import { idOf } from '../../core/diagnosis/findMembers';
 import type { Run } from '../../core/diagnosis/logs/run';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { plainSentence } from '../../report/errors/plainSentence';
-import {
-  andMore,
-  millisecondsText,
-  numberText,
-  shortened,
-  textLanguage,
-  withoutControls,
-} from '../../report/messageText';
-import { quantityText } from '../../report/quantityText';
+import { andMore, bytesText, millisecondsText, numberText, shortened, withoutControls } from '../../report/messageText';
 import {
   againAction,
   exportAction,
@@ -247,7 +239,7 @@ function costSection(cluster: Cluster, title: string, costs: (run: Run) => Run['
       [{ code: shortened(name) || '…' }],
       [numberText(count)],
       [millisecondsText(total)],
-      [quantityText(maxBytes, 'bytes', textLanguage)],
+      [bytesText(maxBytes)],
     ]);
   const head = [[''], [l10n.t('Slow requests')], [l10n.t('Total time')], [l10n.t('Largest response')]];
   return rows.length > 0 && { title, table: { head, rows, numbers: [1, 2, 3] } };

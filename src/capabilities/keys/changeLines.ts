@@ -7,8 +7,7 @@ import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registry
 import { changeWords } from '../../report/changeWords';
 import { type ConnectionConfiguration, placeOf } from '../../report/connectionConfiguration';
 import { namesOf, quoted } from '../../report/keyInput';
-import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
-import { quantityText } from '../../report/quantityText';
+import { bytesText, nameText, numberText, shortened } from '../../report/messageText';
 import type { QuestionParts } from '../clusterChange';
 
 /** Returns the line of a question that names the cluster. */
@@ -77,7 +76,6 @@ export function deleteLabel(count: number): string {
  */
 export function changeLine(described: DescribedChange, [before, after]: readonly [number | undefined, number]): string {
   const { change, kind } = described;
-  const bytesText = (bytes: number) => quantityText(bytes, 'bytes', textLanguage);
   if (before === undefined && change.what === 'text') {
     return l10n.t('The value will be: {0}', change.after);
   }

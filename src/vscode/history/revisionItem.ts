@@ -8,8 +8,7 @@ import type { TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { FieldManager, ValueChange, WriteOrigin } from '../../core/kubernetes/diff';
 import { commands } from '../../manifest/commands';
 import { unrecordedReason, userWords, withPathEnds } from '../../report/changeWords';
-import { nameText, numberText, shortened, textLanguage } from '../../report/messageText';
-import { quantityText } from '../../report/quantityText';
+import { bytesText, nameText, numberText, shortened, textLanguage } from '../../report/messageText';
 
 /**
  * Returns the row of a revision: who wrote it, what it changed, and when. Clicking it shows the change. Kubernetes objects record a time.
@@ -118,7 +117,7 @@ function tooltipOf(row: RevisionRow): string[] {
       ? l10n.t('It is unknown when the key was created')
       : l10n.t('Version {0} since it was created at revision {1}', numberText(version), numberText(createRevision)),
     ...(lease === 0n ? [] : [l10n.t('Lease {0}', leaseText(lease))]),
-    ...(details ? [quantityText(details.size, 'bytes', textLanguage)] : []),
+    ...(details ? [bytesText(details.size)] : []),
   ];
 }
 

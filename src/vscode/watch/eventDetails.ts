@@ -5,8 +5,7 @@ import type { DescribedChange, FieldChange } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { DetailsView, FieldView } from '../../protocol/watch';
 import { changeWords, placeText, unreadText, writerFacts } from '../../report/changeWords';
-import { textLanguage } from '../../report/messageText';
-import { quantityText } from '../../report/quantityText';
+import { bytesText, textLanguage } from '../../report/messageText';
 import { describeOpened, originOf, withBefore } from './describeEntry';
 import type { RowTools } from './entryRows';
 import type { EventEntry } from './listEntry';
@@ -55,7 +54,6 @@ function summaryOf(described: DescribedChange | undefined): string {
 
 function factsOf(entry: EventEntry): DetailsView['facts'] {
   const { modRevision, createRevision, version, lease, change, size, before } = entry;
-  const bytes = (size: number) => quantityText(size, 'bytes', textLanguage);
   return [
     { name: l10n.t('revision'), value: modRevision.toLocaleString(textLanguage) },
     ...(change === 'deleted'
@@ -63,9 +61,12 @@ function factsOf(entry: EventEntry): DetailsView['facts'] {
       : [
           { name: l10n.t('created at'), value: createRevision.toLocaleString(textLanguage) },
           ...(version === 0n ? [] : [{ name: l10n.t('version'), value: version.toLocaleString(textLanguage) }]),
-          { name: l10n.t('value'), value: before ? `${bytes(before.length)} → ${bytes(size)}` : bytes(size) },
+          {
+            name: l10n.t('value'),
+            value: before ? `${bytesText(before.length)} → ${bytesText(size)}` : bytesText(size),
+          },
         ]),
-    ...(change === 'deleted' && before ? [{ name: l10n.t('value'), value: bytes(before.length) }] : []),
+    ...(change === 'deleted' && before ? [{ name: l10n.t('value'), value: bytesText(before.length) }] : []),
     ...(lease === 0n ? [] : [{ name: l10n.t('lease'), value: leaseText(lease) }]),
   ];
 }

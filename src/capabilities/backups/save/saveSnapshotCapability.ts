@@ -12,8 +12,7 @@ import { type SaveProgress, saveSnapshot } from '../../../core/operations/saveSn
 import { type SnapshotSource, snapshotSources, sourceName } from '../../../core/operations/snapshotSources';
 import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { nameText, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
+import { bytesText, nameText } from '../../../report/messageText';
 import { goodIfSeen } from '../../../report/verdict';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, required } from '../../capability';
@@ -128,7 +127,7 @@ function progressOf({ step, done, total }: SaveProgress, isPacked: boolean) {
   const part = done / Math.max(1, total);
   // The amount is rounded to whole percent, so that the text does not change with each of thousands of chunks.
   const shown = (Math.floor(part * 100) / 100) * total;
-  const amount = [shown, total].map(bytes => quantityText(bytes, 'bytes', textLanguage)) as [string, string];
+  const amount = [shown, total].map(bytesText) as [string, string];
   const text = {
     receive: l10n.t('{0} of {1}', ...amount),
     check: l10n.t('Checking {0} of {1}', ...amount),

@@ -4,8 +4,7 @@ import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { SavedSnapshot } from '../../../core/operations';
 import { namespaceWarning } from '../../../report/intermediaryText';
-import { nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
+import { bytesText, nameText, numberText } from '../../../report/messageText';
 
 export interface SavedResult {
   readonly saved: SavedSnapshot;
@@ -27,7 +26,7 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
     file: nameText(basename(saved.path)),
     keys: status.keys === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count: numberText(status.keys) }),
     revision: numberText(status.revision),
-    size: quantityText(size, 'bytes', textLanguage),
+    size: bytesText(size),
   });
   const warnings = [
     differingSource === undefined

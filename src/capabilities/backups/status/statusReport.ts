@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { DamageReason, SnapshotDescription } from '../../../core/snapshot';
-import { numberText, shortened, textLanguage } from '../../../report/messageText';
-import { quantityText, shareText } from '../../../report/quantityText';
+import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
+import { shareText } from '../../../report/quantityText';
 import { againAction, type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 
@@ -260,11 +260,11 @@ function spaceSections(description: SnapshotDescription): readonly ReportSection
     .map(({ name, entries, bytes: size }): readonly Prose[] => [
       [code(name)],
       [numberText(entries)],
-      [size === 0 ? l10n.t('inline') : quantityText(size, 'bytes', textLanguage)],
+      [size === 0 ? l10n.t('inline') : bytesText(size)],
       [size === 0 ? '' : shareText(size / Math.max(1, status.totalSize), textLanguage)],
     ]);
   const head = [l10n.t('Bucket'), l10n.t('Entries'), l10n.t('Size'), l10n.t('Share')];
-  const all = { pages: numberText(pages), size: quantityText(pageSize, 'bytes', textLanguage) };
+  const all = { pages: numberText(pages), size: bytesText(pageSize) };
   const free = { pages: numberText(freePages), share: shareText(freePages / Math.max(1, pages), textLanguage) };
   const pageRows = [
     [[l10n.t('File')], [bytes(fileSize)]],
@@ -303,5 +303,5 @@ function spanText(seconds: number): string {
 /** Returns a size with the exact number, which `ls -l` and etcdutl show. */
 function bytes(size: number): string {
   const exact = l10n.t('{size} bytes', { size: numberText(size) });
-  return size < 1024 ? exact : `${quantityText(size, 'bytes', textLanguage)} (${exact})`;
+  return size < 1024 ? exact : `${bytesText(size)} (${exact})`;
 }

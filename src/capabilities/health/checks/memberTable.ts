@@ -2,12 +2,12 @@ import * as l10n from '@vscode/l10n';
 import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { problemText } from '../../../report/errors/problemText';
-import { millisecondsText, numberText, textLanguage } from '../../../report/messageText';
+import { bytesText, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportSection } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import type { HealthResult } from './healthOutcome';
 import { byName, type Wording } from './healthView';
-import { bytesText, shareText } from './texts/measureText';
+import { shareText } from './texts/measureText';
 
 type Figure = (member: MemberFacts, facts: HealthFacts) => Prose[number] | undefined;
 

@@ -4,7 +4,7 @@ import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/healt
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { problemText } from '../../../report/errors/problemText';
 import { shownKey } from '../../../report/keyInput';
-import { nameText, numberText, textLanguage } from '../../../report/messageText';
+import { bytesText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import type { Verdict } from '../../../report/verdict';
@@ -44,7 +44,6 @@ export function loadOf(configuration: ConnectionConfiguration, { members, writte
 
 const sum = (numbers: readonly number[]) => numbers.reduce((all, each) => all + each, 0);
 const rate = (amount: number, { seconds }: MeasuredLoad) => quantityText(amount / seconds, 'perSecond', textLanguage);
-const bytesText = (bytes: number) => quantityText(bytes, 'bytes', textLanguage);
 const byteRate = (bytes: number, { seconds }: MeasuredLoad) => l10n.t('{0}/s', bytesText(Math.round(bytes / seconds)));
 const callsOf = ({ methods }: MeasuredLoad) => sum(methods.map(({ calls }) => calls));
 const cells = (row: readonly string[]) => row.map(text => [text]);

@@ -4,7 +4,7 @@ import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
 import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';
-import { shortened, textLanguage } from '../../../report/messageText';
+import { bytesText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
 import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
@@ -203,7 +203,7 @@ function spaceFigures(
   { thresholds }: ViewContext,
 ): Figures<'size' | 'inUse' | 'reclaimable' | 'quota'> {
   const { size, inUse, reclaimable, quota, quotaSource } = spaceOf(member);
-  const bytes = (value: number | undefined) => (value === undefined ? '' : quantityText(value, 'bytes', textLanguage));
+  const bytes = (value: number | undefined) => (value === undefined ? '' : bytesText(value));
   const share = size && reclaimable !== undefined ? reclaimable / size : undefined;
   const used = size !== undefined && quota !== undefined ? size / quota : undefined;
   return {

@@ -3,7 +3,7 @@ import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { highestOf } from '../../../core/health/members/quorum';
 import type { TileView } from '../../../report/membersView';
-import { numberText, shortened, textLanguage } from '../../../report/messageText';
+import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
 import { isRefused, memberIdText, memberName } from './memberFacts';
 import { quotaText } from './quotaText';
@@ -68,7 +68,7 @@ function largestTile(members: readonly MemberFacts[], { thresholds }: ViewContex
   const share = found.value / quota;
   return {
     label,
-    value: quantityText(found.value, 'bytes', textLanguage),
+    value: bytesText(found.value),
     detail: l10n.t('{share}, at {member}', { share: quotaText(share, found.member), member: memberName(found.member) }),
     ...(quotaSource !== 'assumed' && concernOf(share, thresholds.quotaUse)),
   };

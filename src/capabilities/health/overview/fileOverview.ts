@@ -1,7 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
-import { ageText, firstNames, keysText, nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
+import {
+  ageText,
+  bytesText,
+  firstNames,
+  keysText,
+  nameText,
+  numberText,
+  textLanguage,
+} from '../../../report/messageText';
 import type { ReportTile, ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { isCutOff } from '../../backups/status/statusReport';
@@ -74,7 +81,7 @@ function fileTiles({ description, modifiedAt, now }: FileKnowledge): readonly Re
     {
       ...fact,
       title: l10n.t('Space'),
-      figure: quantityText(fileSize, 'bytes', textLanguage),
+      figure: bytesText(fileSize),
       detail: keysText(status.keys),
       actions: [{ id: 'analyzeSpace', label: l10n.t('Analyze Space…') }],
     },

@@ -6,8 +6,8 @@ import type { CheckId } from '../../../core/health/healthReport';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { hasAlarm, wasNotAsked } from '../../../core/health/members/quorum';
 import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thresholds';
-import { millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
-import { quantityText, shareText } from '../../../report/quantityText';
+import { bytesText, millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { shareText } from '../../../report/quantityText';
 import { quorumText } from '../../../report/quorumText';
 import type { ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
@@ -93,7 +93,7 @@ export function spaceTile(
   const analyze = { id: 'analyzeSpace', label: l10n.t('Analyze Space…') };
   const tile = { title: l10n.t('Space'), age, actions: [analyze] };
   if (first?.size) {
-    return pending(tile, quantityText(first.size, 'bytes', textLanguage));
+    return pending(tile, bytesText(first.size));
   }
   const [fullest] = (facts?.members ?? [])
     .map(spaceOf)
@@ -106,12 +106,12 @@ export function spaceTile(
   }
   const isFull = hasAlarm(facts, 'NOSPACE');
   const isAssumed = fullest.quotaSource === 'assumed';
-  const size = quantityText(fullest.size, 'bytes', textLanguage);
+  const size = bytesText(fullest.size);
   if (isAssumed && !isFull) {
     return { ...tile, level: 'information', figure: size, detail: l10n.t('The members do not report their quota') };
   }
   const { share } = fullest;
-  const quota = quantityText(fullest.quota, 'bytes', textLanguage);
+  const quota = bytesText(fullest.quota);
   const measured = isAssumed ? { figure: size } : { figure: l10n.t('{size} of {quota}', { size, quota }), share };
   const { warning = 1, critical = 1 } = thresholdsWith(thresholds).quotaUse;
   const used = l10n.t('{0} of the quota is used', shareText(share, textLanguage));

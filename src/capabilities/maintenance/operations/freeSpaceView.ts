@@ -3,8 +3,8 @@ import { smallestQuota } from '../../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
 import { sharedEndpointText } from '../../../report/intermediaryText';
-import { millisecondsText, textLanguage } from '../../../report/messageText';
-import { quantityText, shareText } from '../../../report/quantityText';
+import { bytesText, millisecondsText, textLanguage } from '../../../report/messageText';
+import { shareText } from '../../../report/quantityText';
 import {
   prose,
   type ReportAction,
@@ -66,7 +66,7 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
     return { level: 'bad', ...obstacleText(obstacle, plan) };
   }
   const freed = plan.space.reduce((sum, { size, sizeAfter }) => sum + size - sizeAfter, 0);
-  const amount = quantityText(freed, 'bytes', textLanguage);
+  const amount = bytesText(freed);
   const cause = causeText(plan);
   if (isFull) {
     return fullVerdict(
@@ -106,7 +106,7 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
 
 /** @param freed in bytes, on all members together. */
 function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdict'] {
-  const amount = quantityText(freed, 'bytes', textLanguage);
+  const amount = bytesText(freed);
   const cause = causeText(plan);
   if (!isMeasured(plan)) {
     return {
@@ -184,10 +184,7 @@ function fullVerdict(plan: FreeSpacePlan, estimate: string): ReportView['verdict
   if (small) {
     const advice = l10n.t(
       'It has {quota}, while another member has {largest}. Give all members the largest --quota-backend-bytes, restart those that you changed, one at a time, then disarm the alarm. No keys have to be deleted.',
-      {
-        quota: quantityText(small.quota, 'bytes', textLanguage),
-        largest: quantityText(small.largest, 'bytes', textLanguage),
-      },
+      { quota: bytesText(small.quota), largest: bytesText(small.largest) },
     );
     return {
       level: 'bad',
@@ -217,8 +214,8 @@ function fullVerdict(plan: FreeSpacePlan, estimate: string): ReportView['verdict
       'The database of {name} has {size} in use, of {quota}. Delete keys that are not needed, which still works, or raise the quota.',
       {
         name: memberName(stillFull.member, plan),
-        size: quantityText(stillFull.inUse, 'bytes', textLanguage),
-        quota: quantityText(stillFull.quota ?? 0, 'bytes', textLanguage),
+        size: bytesText(stillFull.inUse),
+        quota: bytesText(stillFull.quota ?? 0),
       },
     )}${pause}`,
   };
@@ -308,7 +305,7 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['ver
   const time = l10n.t('It took {time}.', { time: millisecondsText(report.endedAt - report.startedAt) });
   const sentence = isAlarmOnly(plan)
     ? l10n.t('The alarm is disarmed. Writes work.')
-    : l10n.t('Freed {amount}. Writes work.', { amount: quantityText(Math.max(0, freed), 'bytes', textLanguage) });
+    : l10n.t('Freed {amount}. Writes work.', { amount: bytesText(Math.max(0, freed)) });
   const learner = uses.find(each => isLearner(each.member) && each.use >= nearlyFull);
   const dead = report.members.find(({ isAbsent }) => isAbsent);
   if (use < nearlyFull && (dead || learner)) {
@@ -356,7 +353,6 @@ function isStillFull(plan: FreeSpacePlan, steps: readonly StepReport[]): boolean
 }
 
 function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
-  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
   const isFreeing = plan.steps.length > 0 && !isAlarmOnly(plan);
   const bar = (forecast: SpaceForecast): ReportBar => {
     const ended = steps.find(({ step, sizeAfter }) => 'member' in step && step.member === forecast.member && sizeAfter);
@@ -364,7 +360,11 @@ function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
     const kept = Math.min(size, forecast.sizeAfter);
     const quota = forecast.quota && forecast.quota > 0 ? forecast.quota : undefined;
     const whole = Math.max(quota ?? 0, size);
-    const numbers = { size: bytes(size), inUse: bytes(Math.min(size, forecast.inUse)), quota: bytes(quota ?? 0) };
+    const numbers = {
+      size: bytesText(size),
+      inUse: bytesText(Math.min(size, forecast.inUse)),
+      quota: bytesText(quota ?? 0),
+    };
     const detail = quota
       ? l10n.t('{size} of {quota}, {inUse} in use', numbers)
       : l10n.t('{size}, {inUse} in use, quota unknown', numbers);
@@ -374,8 +374,8 @@ function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
         ended || !isFreeing
           ? detail
           : isMeasured(plan)
-            ? l10n.t('{detail}, about {after} afterwards', { detail, after: bytes(forecast.sizeAfter) })
-            : l10n.t('{detail}, at most {after} afterwards', { detail, after: bytes(forecast.sizeAfter) }),
+            ? l10n.t('{detail}, about {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) })
+            : l10n.t('{detail}, at most {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) }),
       parts: [
         { look: 'kept', share: kept / whole },
         { look: 'freed', share: (size - kept) / whole },
@@ -405,7 +405,7 @@ function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly 
 
 function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
   const rows = plan.largest.map(({ resource, count, estimatedBytes, isAtLeast }) => {
-    const size = quantityText(estimatedBytes, 'bytes', textLanguage);
+    const size = bytesText(estimatedBytes);
     return [
       [{ code: resource }],
       [count.toLocaleString(textLanguage)],

@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../../core/operations';
 import { surpriseText } from '../../../report/errors/texts/operationTexts';
 import { namespaceWarning } from '../../../report/intermediaryText';
-import { millisecondsText, nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
+import { bytesText, millisecondsText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportStep } from '../../../report/reportView';
 
 /** A plan, with what only some plans know about their steps. */
@@ -109,11 +108,7 @@ function detailOf(step: PlanStep, report: StepReport | undefined, plan: Describe
   }
   return sizeBefore === undefined || sizeAfter === undefined
     ? time
-    : l10n.t('{before} → {after} in {time}', {
-        before: quantityText(sizeBefore, 'bytes', textLanguage),
-        after: quantityText(sizeAfter, 'bytes', textLanguage),
-        time,
-      });
+    : l10n.t('{before} → {after} in {time}', { before: bytesText(sizeBefore), after: bytesText(sizeAfter), time });
 }
 
 /** Returns what a step has done, as a sentence. */
@@ -133,8 +128,8 @@ export function doneText(report: StepReport, plan: DescribedPlan): string {
         : l10n.t('Defragmented {member} in {time}: {before} → {after}.', {
             member,
             time,
-            before: quantityText(sizeBefore, 'bytes', textLanguage),
-            after: quantityText(sizeAfter, 'bytes', textLanguage),
+            before: bytesText(sizeBefore),
+            after: bytesText(sizeAfter),
           });
     case 'moveLeader':
       return l10n.t('{member} is the leader.', { member: memberName(step.to, plan) });

@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { Area } from '../../../core/inspection/space/spaceTree';
 import { roomyQuotaUse } from '../../../core/operations/plan';
 import { shownKey } from '../../../report/keyInput';
-import { durationText, nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText, shareText } from '../../../report/quantityText';
+import { bytesText, durationText, nameText, numberText, textLanguage } from '../../../report/messageText';
+import { shareText } from '../../../report/quantityText';
 import type { ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen } from '../../../report/verdict';
@@ -26,7 +26,6 @@ export function spaceVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
 function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
   const { report, database } = analysis;
   const { root } = report;
-  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
   if (root.keys === 0) {
     const sentence =
       report.isIncomplete || analysis.isPartial
@@ -40,24 +39,26 @@ function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
     ? l10n.t('{name} takes {share} of {size}', {
         name: nameText(shownKey(main.key)),
         share: shareText(share, textLanguage),
-        size: bytes(root.bytes),
+        size: bytesText(root.bytes),
       })
     : l10n.t('{count} keys take {size}, and none of them stands out', {
         count: numberText(root.keys),
-        size: bytes(root.bytes),
+        size: bytesText(root.bytes),
       });
   if (database === undefined) {
-    const past = l10n.t('Older revisions take another {size} until the next compaction.', { size: bytes(root.past) });
+    const past = l10n.t('Older revisions take another {size} until the next compaction.', {
+      size: bytesText(root.past),
+    });
     return { level: 'information', sentence: largest, detail: root.past > root.bytes * notablePast ? past : '' };
   }
   const { size, quota } = database;
   const used = size / quota;
   const file = l10n.t('The database file is {size}, {share} of its {quota} quota.', {
-    size: bytes(size),
+    size: bytesText(size),
     share: shareText(used, textLanguage),
-    quota: bytes(quota),
+    quota: bytesText(quota),
   });
-  const other = { other: bytes(size - root.bytes), size: bytes(size) };
+  const other = { other: bytesText(size - root.bytes), size: bytesText(size) };
   const isMostlyOther = size > minNotable && size > 2 * root.bytes;
   const rest = l10n.t('{other} of the {size} in the database file are not current keys', other);
   const advice = l10n.t(
@@ -83,7 +84,7 @@ function ownVerdict(analysis: SpaceAnalysis): ReportView['verdict'] {
     return { level: 'bad', sentence: forecast, detail: details(file, `${largest}.`, others) };
   }
   if (used < roomyQuotaUse && (left ?? soon) >= soon) {
-    const sizes = { size: bytes(size), quota: bytes(quota) };
+    const sizes = { size: bytesText(size), quota: bytesText(quota) };
     const detail = details(`${largest}.`, others, forecast);
     return goodIfSeen(
       database.isCertain === true && !analysis.isPartial && !report.isIncomplete,

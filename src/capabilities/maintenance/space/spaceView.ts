@@ -6,7 +6,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { counted, gapText } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
-import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { bytesText, nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import {
   againAction,
@@ -181,7 +181,7 @@ function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection {
       ],
       rows: largestPrefixes.map(({ prefix, bytes, keys, writer }) => [
         [{ code: shownKey(prefix) }],
-        [quantityText(bytes, 'bytes', textLanguage)],
+        [bytesText(bytes)],
         [shareText(bytes / root.bytes, textLanguage)],
         [quantityText(keys, 'count', textLanguage)],
         [writer === undefined ? '' : nameText(writer)],
@@ -211,7 +211,7 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
       const isPart = cause === 'managedFields';
       return [
         [names[cause]],
-        [quantityText(bytes, 'bytes', textLanguage)],
+        [bytesText(bytes)],
         [shareText(bytes / root.bytes, textLanguage)],
         [isPart ? '' : quantityText(keys, 'count', textLanguage)],
         [isPart || writes === 0 ? '' : quantityText(writes, 'count', textLanguage)],
@@ -243,7 +243,7 @@ function rankingTable(ranked: readonly RankedKey[], action: string): ReportTable
     head: [[l10n.t('Key')], [l10n.t('Size')], [l10n.t('Writes')], [l10n.t('Last written by')]],
     rows: shown.map(({ key, bytes, writes, writer }) => [
       [{ code: shownKey(key) }],
-      [quantityText(bytes, 'bytes', textLanguage)],
+      [bytesText(bytes)],
       // kine does not count the writes of a key.
       [writes === 0 ? '' : numberText(writes)],
       [writer === undefined ? '' : nameText(writer)],

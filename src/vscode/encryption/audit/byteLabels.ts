@@ -9,7 +9,7 @@ import type {
 import { keyText } from '../../../core/keyspace/keyText';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { numberText, shortened } from '../../../report/messageText';
-import { bytesText, type LabelledBytes, type Tone } from './rawBytesText';
+import { byteCountText, type LabelledBytes, type Tone } from './rawBytesText';
 
 const tones: Readonly<Record<EnvelopePartName, Tone>> = {
   prefix: 'name',
@@ -64,7 +64,7 @@ export function envelopeFacts(envelope: AtRestEnvelope): readonly string[] {
       l10n.t('Encrypted data key source: type {type} ({meaning}), {bytes}', {
         type: numberText(dekSourceType),
         meaning: dekSourceMeaning(dekSourceType),
-        bytes: bytesText(encryptedDekSource.length),
+        bytes: byteCountText(encryptedDekSource.length),
       }),
     );
     for (const [annotation, content] of [...annotations].slice(0, 20)) {

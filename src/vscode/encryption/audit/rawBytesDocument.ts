@@ -15,7 +15,7 @@ import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { envelopeFacts, labelledEnvelope, labelledPlaintext } from './byteLabels';
 import {
-  bytesText,
+  byteCountText,
   type LabelledBytes,
   type RawBytesText,
   rawBytesText,
@@ -50,7 +50,7 @@ export async function provideRawBytes(
       l10n.t('{connection} · revision {revision} · {size}', {
         connection: shortened(name),
         revision: numberText(keyValue.modRevision),
-        size: bytesText(keyValue.value.length),
+        size: byteCountText(keyValue.value.length),
       }),
     ];
     const { text, ranges } = describe(target.key, keyValue.value, head);

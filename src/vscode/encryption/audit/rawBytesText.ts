@@ -63,14 +63,14 @@ export function rawBytesText(value: Uint8Array, runs: readonly LabelledBytes[], 
     }
   };
   for (const { start, end, label, tone } of runs.slice(0, maxRuns)) {
-    lines.push(l10n.t('{label}: {bytes}', { label, bytes: bytesText(end - start) }));
+    lines.push(l10n.t('{label}: {bytes}', { label, bytes: byteCountText(end - start) }));
     if (end - start <= maxOfRun) {
       addBytes(start, end, tone);
       continue;
     }
     const half = maxOfRun / 2;
     addBytes(start, start + half, tone);
-    lines.push(`${indent}… ${l10n.t('{bytes} more', { bytes: bytesText(end - start - maxOfRun) })}`);
+    lines.push(`${indent}… ${l10n.t('{bytes} more', { bytes: byteCountText(end - start - maxOfRun) })}`);
     addBytes(end - half, end, tone);
   }
   if (runs.length > maxRuns) {
@@ -79,7 +79,7 @@ export function rawBytesText(value: Uint8Array, runs: readonly LabelledBytes[], 
   return { text: `${lines.join('\n')}\n`, ranges };
 }
 
-export function bytesText(count: number): string {
+export function byteCountText(count: number): string {
   return count === 1 ? l10n.t('1 byte') : l10n.t('{count} bytes', { count: numberText(count) });
 }
 

@@ -17,8 +17,7 @@ import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { StepReport } from '../../../core/operations';
 import { isCluster } from '../../../report/connectionConfiguration';
-import { nameText, shortened, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
+import { bytesText, nameText, shortened } from '../../../report/messageText';
 import type { ReportSection } from '../../../report/reportView';
 import { connectedCluster } from '../../shared/connections/connectedSource';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
@@ -129,12 +128,13 @@ async function chooseMembersToDefragment(
 
 function memberItem(member: MemberFacts, { leader }: ClusterFacts) {
   const { size, inUse } = spaceOf(member);
-  const bytes = (value: number) => quantityText(value, 'bytes', textLanguage);
   return {
     label: nameText(member.name || member.id.toString(16)),
     description: [
       ...(member.id === leader ? [l10n.t('leader')] : []),
-      ...(size === undefined || inUse === undefined ? [] : [l10n.t('{0}, {1} in use', bytes(size), bytes(inUse))]),
+      ...(size === undefined || inUse === undefined
+        ? []
+        : [l10n.t('{0}, {1} in use', bytesText(size), bytesText(inUse))]),
     ].join(' · '),
   };
 }

@@ -7,8 +7,7 @@ import { layersText } from '../../../core/kubernetes/layers/layer';
 import { commands } from '../../../manifest/commands';
 import { keyScheme } from '../../../manifest/ids';
 import { placeOf } from '../../../report/connectionConfiguration';
-import { nameText, numberText, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
+import { bytesText, nameText, numberText } from '../../../report/messageText';
 import { type Connection, type Connections, isKine, isReadOnly } from '../../shared/connections/connection';
 import { StatusBarEntry } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -253,7 +252,7 @@ function tooltipOf(
 
 /** Returns the size, with the exact number for users who compare it with a limit: `7.5 KiB (7,719 bytes)`. */
 function sizeText(size: number): string {
-  const text = quantityText(size, 'bytes', textLanguage);
+  const text = bytesText(size);
   return size < 1024 ? text : l10n.t('{0} ({1} bytes)', text, numberText(size));
 }
 

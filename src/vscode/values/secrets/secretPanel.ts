@@ -11,8 +11,7 @@ import type { StartData } from '../../../protocol/contract';
 import { type SecretEntryView, type SecretView, secretData } from '../../../protocol/secretData';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortenedKey } from '../../../report/keyInput';
-import { numberText, shortened, textLanguage } from '../../../report/messageText';
-import { quantityText } from '../../../report/quantityText';
+import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { resumeConnection } from '../../shared/connections/resumeConnection';
 import { setStatusBarMessage } from '../../shared/dialogs/dialogs';
 import { Panel } from '../../shared/panels/panel';
@@ -234,7 +233,7 @@ export class SecretPanel implements Disposable {
 }
 
 function noteOf({ size, text }: SecretEntry): Pick<SecretEntryView, 'note'> {
-  const shownSize = quantityText(size, 'bytes', textLanguage);
+  const shownSize = bytesText(size);
   if (text === undefined) {
     return { note: l10n.t('Binary value of {0}. It is copied as base64.', shownSize) };
   }

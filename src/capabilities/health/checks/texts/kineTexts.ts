@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../../core/health/checks/checkTools';
-import { millisecondsText } from '../../../../report/messageText';
+import { bytesText, millisecondsText } from '../../../../report/messageText';
 import type { Advice, TextsOf } from './checkText';
-import { bytesText } from './measureText';
 
 /** Texts about kine and its SQL database. */
 export const kineTexts: TextsOf<'kineReads' | 'kineSize'> = () => ({

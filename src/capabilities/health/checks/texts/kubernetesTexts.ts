@@ -1,10 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckMeasures } from '../../../../core/health/healthReport';
 import { counted, undecodableText } from '../../../../report/foundObjects';
-import { andMore, firstNames, nameText, numberText, numberTexts, shortened } from '../../../../report/messageText';
+import {
+  andMore,
+  bytesText,
+  firstNames,
+  nameText,
+  numberText,
+  numberTexts,
+  shortened,
+} from '../../../../report/messageText';
 import { unavailableApiAdvice, unavailableApiText } from '../../../../report/unavailableApiText';
 import type { Advice, CheckItem, TextsOf } from './checkText';
-import { bytesText, quantityText, shareText } from './measureText';
+import { quantityText, shareText } from './measureText';
 
 /** Texts about the objects of Kubernetes. */
 export const kubernetesTexts: TextsOf<

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Limit, Unit } from '../../../../core/health/healthReport';
-import { durationText, millisecondsText, numberText, textLanguage } from '../../../../report/messageText';
+import { bytesText, durationText, millisecondsText, numberText, textLanguage } from '../../../../report/messageText';
 import * as quantity from '../../../../report/quantityText';
 
 /** Returns a value with its unit, rounded for readability: `12.4 ms`, `1.9 GiB`, `37 %`. */
@@ -39,10 +39,6 @@ export function limitText({ unit, bad, warning, critical }: Limit, allowance: st
     ...(critical === undefined ? [] : [l10n.t('critical {limit}', { limit: side(critical) })]),
     ...(allowance === undefined ? [] : [l10n.t('ignored up to {allowance}', { allowance })]),
   ].join(', ');
-}
-
-export function bytesText(bytes: number): string {
-  return quantity.quantityText(bytes, 'bytes', textLanguage);
 }
 
 /** Returns a share in percent. A partial share is never rounded to 0% or 100%. */

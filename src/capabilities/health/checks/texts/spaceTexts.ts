@@ -5,10 +5,10 @@ import { clearStatusCommand } from '../../../../core/kubernetes/kubectlCommands'
 import { pathText } from '../../../../core/kubernetes/problem';
 import { patient } from '../../../../report/etcdctlCommand';
 import { atLimitAdvice } from '../../../../report/foundObjects';
-import { durationText, numberText, shortened } from '../../../../report/messageText';
+import { bytesText, durationText, numberText, shortened } from '../../../../report/messageText';
 import type { CheckItem, Cluster, TextsOf } from './checkText';
 import { kineCompactionAdvice } from './kineTexts';
-import { bytesText, quantityText, shareText } from './measureText';
+import { quantityText, shareText } from './measureText';
 import { defragmentOneByOne, failing } from './operatorCommands';
 
 /** Texts about the size of the database, and about what keeps it small. */

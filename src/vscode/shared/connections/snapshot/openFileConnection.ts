@@ -6,8 +6,7 @@ import type { SnapshotStore } from '../../../../core/snapshot';
 import { commands } from '../../../../manifest/commands';
 import type { ConnectionConfiguration, ConnectionFile } from '../../../../report/connectionConfiguration';
 import { errorSentence } from '../../../../report/errors/errorSentences';
-import { shortened, textLanguage } from '../../../../report/messageText';
-import { quantityText } from '../../../../report/quantityText';
+import { bytesText, shortened } from '../../../../report/messageText';
 import { closeFile, type OpenedFile, openSnapshotFile } from '../../../../sources/files/openFile';
 import { openLogFolder } from '../../../../sources/files/openLogFolder';
 import { findCorruption } from '../../../../sources/files/snapshotFile';
@@ -114,14 +113,13 @@ async function followSnapshot(
 }
 
 function confirmUnpacking(path: string, { unpacked, free }: UnpackingSizes): Promise<boolean> {
-  const sizeText = (bytes: number) => quantityText(bytes, 'bytes', textLanguage);
   return confirmDanger({
-    message: l10n.t("Unpack '{0}'? It needs {1} of disk space.", shortened(path), sizeText(unpacked)),
+    message: l10n.t("Unpack '{0}'? It needs {1} of disk space.", shortened(path), bytesText(unpacked)),
     detail: l10n.t(
       'The disk has {0} of free space. The unpacked copy is deleted when you close the snapshot.',
-      sizeText(free),
+      bytesText(free),
     ),
-    confirmLabel: l10n.t('Unpack {0}', sizeText(unpacked)),
+    confirmLabel: l10n.t('Unpack {0}', bytesText(unpacked)),
   });
 }
 
