@@ -19,7 +19,7 @@ export interface KeyQuery {
   readonly isForKubectl: boolean;
   /** Returns undefined if the key does not match. */
   matchOf(key: Uint8Array): KeyMatch | undefined;
-  /** As {@link matchOf}. If the text names one object with its namespace, `web` does not match `web-2`. */
+  /** As {@link matchOf}. If the text names one object, as `cm/web` does, `web-2` does not match. */
   matches(key: Uint8Array): boolean;
   /**
    * Returns substrings that every matching key of a directory contains. They rule out most keys a hundred times faster than {@link
@@ -64,14 +64,15 @@ export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: Query
     }
     return spellingsOf(key).some(hasText) ? 'text' : undefined;
   };
-  const onlyObject = hasSyntax ? /^[a-z.]+\/[\w.:-]+$/i : /^[A-Z][\w.]+ [\w-]+\/[\w.:-]+$/;
-  const isExact = readings[0]?.isBuiltIn === true && onlyObject.test(parsed.typedWords.join(' '));
-  return {
-    isForKubectl: hasKind || hasSyntax,
-    matchOf,
-    matches: key => (isExact ? matchOf(key) === 'name' : matchOf(key) !== undefined),
-    cluesIn: cluesOf(parsed, etcdPrefixes),
+  const isPrinted = readings[0]?.isBuiltIn && /^[A-Z][\w.]+ [\w-]+\/[\w.:-]+$/.test(parsed.typedWords.join(' '));
+  const isPath = /^[a-z][a-z\d.,-]*\/[\w.:-]+$/.test(words.join(' '));
+  const matches = (key: Uint8Array) => {
+    const match = matchOf(key);
+    // `pods/shop` is also a part of the keys of a namespace.
+    const isOtherName = isPath && match === 'kind' && (hasSyntax || !hasText(keyText(key)));
+    return isPrinted ? match === 'name' : match !== undefined && !isOtherName;
   };
+  return { isForKubectl: hasKind || hasSyntax, matchOf, matches, cluesIn: cluesOf(parsed, etcdPrefixes) };
 }
 
 /** The maximum number of clues. They are only an optimization, so further ones can be dropped. */

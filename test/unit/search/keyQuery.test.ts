@@ -48,12 +48,20 @@ describe('a search in the language of kubectl', () => {
     );
   });
 
-  it('selects only the object that is named with its namespace', () => {
+  it('selects only the object that is named', () => {
     const keys = ['specs/shop/web', 'specs/shop/web-2', 'endpoints/shop/web'].map(key => `/registry/services/${key}`);
     const count = (text: string) => keys.map(bytesFromText).filter(keyQuery(text, registryPrefixes).matches).length;
     assert.deepEqual(
       ['svc/web -n shop', 'Service shop/web', 'svc/web* -n shop', 'svc web -n shop'].map(count),
       [1, 1, 2, 2],
+    );
+    assert.deepEqual(['svc/web', 'svc/we', 'specs/shop', 'shop/web'].map(count), [1, 0, 2, 3]);
+    const widgets = ['web', 'web-2'].map(name => bytesFromText(`/registry/example.com/widgets/shop/${name}`));
+    assert.deepEqual(
+      ['widget/web -n shop', 'widgets.example.com/web', 'widgets/shop'].map(
+        text => widgets.filter(keyQuery(text, registryPrefixes).matches).length,
+      ),
+      [1, 1, 2],
     );
   });
 

@@ -89,8 +89,14 @@ export async function pickFilter(
   const chosen =
     configuration && (await new KeyPicker(services, configuration, { ...question, use: 'watch' }).choose());
   return typeof chosen === 'string'
-    ? { text: chosen.trim(), matches: keyQuery(chosen.trim(), etcdPrefixes).matches }
+    ? { text: chosen.trim(), matches: matcherOf(chosen.trim(), etcdPrefixes, question.among) }
     : chosen && { text: keyText(chosen), matches: key => equalBytes(key, chosen) };
+}
+
+/** While the user types, `cm/app` can be the beginning of a name. */
+function matcherOf(text: string, etcdPrefixes: EtcdPrefixes, among: readonly Uint8Array[] | undefined) {
+  const { matches, matchOf } = keyQuery(text, etcdPrefixes);
+  return !among || among.some(matches) ? matches : (key: Uint8Array) => matchOf(key) !== undefined;
 }
 
 /** Milliseconds without typing before a level is listed. */
@@ -273,7 +279,7 @@ class KeyPicker {
       yield { last: problem ? informationItem(problem) : undefined };
       return;
     }
-    const { matches } = keyQuery(text, this.etcdPrefixes);
+    const matches = matcherOf(text, this.etcdPrefixes, this.question.among);
     const among = this.question.among?.filter(key => matches(key));
     if (among) {
       yield { keys: among.slice(0, maxRankedKeys), last: lastItem(among, among.length > maxRankedKeys) };
