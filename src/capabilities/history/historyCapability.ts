@@ -8,7 +8,7 @@ import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { unreadText, unrecordedReason, userWords, writerWords } from '../../report/changeWords';
 import { keyFromInput } from '../../report/keyInput';
-import { numberText } from '../../report/messageText';
+import { nameText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
 import { jsonText } from '../../report/writers/dataFormats';
@@ -47,10 +47,8 @@ interface Write extends Partial<RevisionDetails> {
 }
 
 export interface History extends UnusedFiles {
-  /** True if the file of `from` has added no revision. */
-  readonly isFileUnused: boolean;
-  /** Set if the key does not exist, although its last known write has a value. */
-  readonly isGone?: true | undefined;
+  /** What the writes do not show: a deletion, or why the file of `from` has added nothing. */
+  readonly notes: readonly string[];
   readonly source: SourceFacts;
   readonly key: Uint8Array;
   /** Newest first. */
@@ -74,9 +72,15 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
     const { signal = new AbortController().signal, decrypt } = context;
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await context.openSource?.(input.from);
-    const { revisions, revision, ...limits } = await keyHistory(source, key, { files: file ? [file] : [], signal });
-    const isFileUnused =
-      file !== undefined && revisions.every(({ connectionId }) => connectionId !== file.configuration.id);
+    const { revisions, revision, end, ...unused } = await keyHistory(source, key, {
+      files: file ? [file] : [],
+      signal,
+    });
+    const isInFile = revisions.map(({ connectionId }) => connectionId === file?.configuration.id);
+    const notes = [...unusedFileNotes(unused)];
+    if (file && notes.length === 0 && !isInFile.includes(true)) {
+      notes.push(await unusedFileText(source, file));
+    }
     const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
     const open = async (_target: unknown, value: Uint8Array) => ({
       plaintext: (await decrypt?.({ key, value })) ?? value,
@@ -111,16 +115,20 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
         ...row.details,
       };
     });
-    const isLastInFile = all[0]?.written.type === 'put' && revisions[0]?.connectionId === file?.configuration.id;
+    const isLastInFile = revisions.at(-1)?.type === 'put' && isInFile.at(-1);
+    if (isLastInFile && !(await readKey(source.reader, key, { signal, keysOnly: true }))) {
+      const name = nameText(source.configuration.name);
+      notes.unshift(l10n.t('{0} does not have the key. Its deletion is not in the known history.', name));
+    }
     const statusWrites = all.length - shown.length;
     return {
       source: sourceFacts(source, revision),
       key,
       writes: { ...rows, items },
       statusWrites,
-      isFileUnused,
-      isGone: (isLastInFile && !(await readKey(source.reader, key, { signal, keysOnly: true }))) || undefined,
-      ...limits,
+      end,
+      notes,
+      ...unused,
     };
   },
   report: historyReport,
@@ -128,13 +136,14 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
   formats: [{ ending: 'json', description: l10n.t('each write, with its changed fields'), write: jsonText }],
 };
 
-function historyReport(history: History): ReportView {
-  const { source, key, writes, statusWrites, end, isFileUnused, isGone, ...unused } = history;
-  const notes = unusedFileNotes(unused);
+function historyReport({ source, key, writes, statusWrites, end, notes }: History): ReportView {
+  const hasCreation = writes.skip + writes.items.length === writes.total && writes.items.at(-1)?.version === 1n;
   const names = { key: keyText(key), count: numberText(writes.total) };
   const ends: Readonly<Record<HistoryEnd, string>> = {
     beginning: '',
-    compacted: l10n.t('Earlier revisions were compacted. A snapshot or a write-ahead log can have them.'),
+    compacted: hasCreation
+      ? l10n.t('If the key existed before this creation, those revisions were compacted.')
+      : l10n.t('Earlier revisions were compacted. A snapshot or a write-ahead log can have them.'),
     limit: l10n.t('There can be earlier revisions, which were not searched.'),
   };
   return {
@@ -149,7 +158,7 @@ function historyReport(history: History): ReportView {
             ? l10n.t("1 revision of '{key}'", names)
             : l10n.t("{count} revisions of '{key}'", names),
       detail: [
-        ...(isGone ? [l10n.t('The key does not exist now. Its deletion is not in the known history.')] : []),
+        ...notes,
         ...(statusWrites > 0
           ? [l10n.t('Not listed, because only the status has changed: {0}.', numberText(statusWrites))]
           : []),
@@ -157,7 +166,6 @@ function historyReport(history: History): ReportView {
           ? [l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.')]
           : []),
         ends[end],
-        ...(isFileUnused && notes.length === 0 ? [unusedFileText()] : notes),
       ]
         .join(' ')
         .trim(),

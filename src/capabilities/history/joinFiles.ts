@@ -115,6 +115,9 @@ async function contradicts(
 }
 
 /** Returns the note for a file that the user has named, and that adds nothing. */
-export function unusedFileText(): string {
-  return l10n.t('The file has no older values, or is not known to belong to the same cluster.');
+export async function unusedFileText(source: Source, file: Source): Promise<string> {
+  const name = nameText(file.configuration.name);
+  return (await areSameClusters(source, file))
+    ? l10n.t('{0} adds no older values.', name)
+    : l10n.t('{0} was not used: it is not known to belong to the same cluster.', name);
 }

@@ -42,10 +42,10 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
   }
   const key = shortened(String(facts.key ?? ''));
   if (facts.isPrefix === true) {
-    return l10n.t("'{0}' is a prefix, not a key. To see its keys, run {1}.", key, `etcdscope list ${shellWord(key)}`);
+    return l10n.t("'{0}' is a prefix, not a key. To see its keys, run: {1}", key, `etcdscope list ${shellWord(key)}`);
   }
   if (facts.lastRevision !== undefined) {
-    return l10n.t("'{0}' was deleted. For its last value, add --at {1}.", key, String(facts.lastRevision));
+    return l10n.t("'{0}' was deleted. For its last value, run get with --at {1}.", key, String(facts.lastRevision));
   }
   if (facts.gaps !== undefined) {
     return `${l10n.t("'{0}' was not found.", key)} ${facts.gaps}`;

@@ -93,6 +93,11 @@ describe('blame @anyEtcd', () => {
     assert.match(withGap, /Some writes between the sources are missing/);
   });
 
+  it('says why a file adds nothing', async () => {
+    const { store, source } = await clusterWith('one', created);
+    assert.match(await blame(source, 'image', await backupOf(store)), /backup adds no older values/);
+  });
+
   it('does not take the last manager of a restored object for its creator', async () => {
     const { source } = await clusterWith('one', scaled);
     assert.match(await blame(source, 'image'), /\| a \| helm \| 2020-01-01 00:00:00 UTC or earlier \|/);
@@ -114,6 +119,8 @@ describe('blame @anyEtcd', () => {
       { apiVersion: 'v1', kind: 'Namespace', metadata: { uid: 'two' } },
       '/registry/namespaces/kube-system',
     );
-    assert.doesNotMatch(await blame(source, 'image', await backupOf(restored.store)), /backup/);
+    const foreign = await blame(source, 'image', await backupOf(restored.store));
+    assert.match(foreign, /backup was not used: it is not known to belong to the same cluster/);
+    assert.doesNotMatch(foreign, /\| backup \|/);
   });
 });

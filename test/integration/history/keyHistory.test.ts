@@ -48,11 +48,12 @@ describe('the history of a key in several sources @anyEtcd', function () {
       await store.put(kubeSystem, namespace('one'));
       await etcd.etcdctl(['compact', '8']);
       const deleted = await history();
-      assert.match(await history('--from', backup), /The key does not exist now/);
+      assert.match(await history('--from', backup), /does not have the key/);
       await write('helm', 'red');
       const recreated = await history('--from', backup);
       await rm(folder, { recursive: true, force: true });
       assert.match(deleted, /If the key was deleted, a backup/);
+      assert.match(recreated, /If the key existed before this creation/);
       assert.match(recreated, /deleted and created again/);
       assert.match(stdout, /argocd +data.color.*green\n.*in several writes: data.color.*red.*blue/);
       assert.doesNotMatch(stdout, /bystander/);

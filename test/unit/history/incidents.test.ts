@@ -213,5 +213,13 @@ describe('the cause of a recorded incident', function () {
       assert.match(text, /Revision 40 · \S+leader has lost its lease, and no longer expires: pg1 → ghost/);
       assert.match(text, /Revision 34 · \S+leader was deleted\n/);
       assert.doesNotMatch(text, /(xlog_location|optime) \d/);
+      // Two states have only the last revision of a key.
+      const two = await whatChangedCapability.run(
+        source,
+        { from: 'file', since: '22' },
+        { openSource: async () => source },
+      );
+      assert.match(textOf(two), /After revision 22 · /);
+      assert.doesNotMatch(textOf(two), /Revision \d+ · /);
     }));
 });

@@ -30,7 +30,7 @@ export function beforeThisSections(
   const from = (files.length > 0 ? files : ['NOW.db']).map(path => `--from ${shellWord(path)}`).join(' ');
   const text = [
     l10n.t(
-      'This writes a snapshot of the whole cluster, and says which later writes it discards. Restoring single objects is usually enough.',
+      'This writes a snapshot of the whole cluster, and says which later writes it discards. Restoring single objects with etcdscope restore is usually enough.',
     ),
     ...(files.length > 0
       ? []

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText } from '../../../core/base/bytes';
 import { groupBy } from '../../../core/base/collections';
-import { throwIfAborted } from '../../../core/base/errors';
+import { EtcdscopeError, throwIfAborted } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import { currentRevision } from '../../../core/keyspace/countKeys';
@@ -64,7 +64,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   ignoredGaps: ['startsLate'],
   usesAuditLog: true,
   input,
-  run: async (source, input, { signal, decrypt, openSource, conceal, auditLog, completeness }) => {
+  run: async (source, input, { signal, decrypt, openSource, conceal, auditLog, completeness, named }) => {
     const key = keyFromInput(input.key);
     const file = input.from === undefined ? undefined : await openSource?.(input.from);
     const found = await readKeyStates(source, key, {
@@ -82,14 +82,19 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
     }
     const [newest] = found.states;
     const content = !newest ? 'missing' : newest.concealed() === undefined ? 'noFields' : 'fields';
-    const isUnused = file && newest && !found.states.some(state => state.source === file);
+    if (!newest && named?.lastRevision !== undefined) {
+      throw new EtcdscopeError('key.notFound', { key: input.key, lastRevision: named.lastRevision });
+    }
+    const isUnused = file && !found.states.some(state => state.source === file);
+    const onlyInFile = l10n.t('For a key that only the file has, use {0} instead of {1}.', '--snapshot', '--from');
+    const fileNotes = isUnused ? [newest ? await unusedFileText(source, file) : onlyInFile] : [];
     return {
       source: sourceFacts(source, await currentRevision(source.reader, { signal })),
       key,
       content,
       fields: await blamedFields(content === 'fields' ? found.states : [], input, signal),
       isChosen: input.field !== undefined,
-      notes: [...(content === 'fields' ? historyNotes(found) : []), ...(isUnused ? [unusedFileText()] : [])],
+      notes: [...(content === 'fields' ? historyNotes(found) : []), ...fileNotes],
     };
   },
   report: blameReport,

@@ -21,7 +21,7 @@ import { sourceFacts } from '../../sourceFacts';
 import { sourceGaps } from '../../sourceGaps';
 import { auditGaps } from '../auditUsers';
 import { parseRevision, parseTime, resolveRevision } from '../resolveRevision';
-import { gapTexts, type Story, wholeStory } from './whatChangedView';
+import { gapTexts, maxLines, type Story, wholeStory } from './whatChangedView';
 
 const input = inputOf({
   from: argument(
@@ -41,8 +41,6 @@ const input = inputOf({
 });
 
 export type StoryInput = ShapeType<typeof input>;
-
-const maxLines = 200;
 
 export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = {
   title: l10n.t('What Changed'),

@@ -56,6 +56,8 @@ interface StoryViewOptions {
   readonly actionOf?: (line: StoryLine, index: number) => ReportAction | undefined;
 }
 
+export const maxLines = 200;
+
 /** The maximum number of harms in one line, and of other things in a list. */
 const [maxHarms, maxNamed] = [3, 5];
 
@@ -135,7 +137,12 @@ export function wholeStory(story: Story): ReportView {
     commands: [`(umask 077; ${story.logCopy}); etcdscope changes --wal member.tgz`],
   };
   const offers = [...beforeThisSections(story.source, story.files, moments), ...(story.logCopy ? [fetching] : [])];
-  return { ...view, sections: view.sections.toSpliced(1, 0, ...offers) };
+  const more =
+    story.omittedLines > 0 && story.lines.length < maxLines
+      ? ` ${l10n.t('To list more, add {0}.', `--limit ${maxLines}`)}`
+      : '';
+  const verdict = { ...view.verdict, detail: `${view.verdict.detail}${more}` };
+  return { ...view, verdict, sections: view.sections.toSpliced(1, 0, ...offers) };
 }
 
 /** Returns true for a deletion that has taken other objects or keys with it, or that is one of many. */
@@ -245,9 +252,10 @@ function whenText({ isDifference, since }: Story, line: StoryLine, timeText: (ti
     return l10n.t('Time unknown');
   }
   if (notBefore === undefined) {
-    // Two states do not show when a key was deleted.
-    const isUnknown = isDifference && /^(deleted|leaseEnded)$/.test(cause.action);
-    return isUnknown ? l10n.t('After revision {0}', numberText(since)) : l10n.t('Revision {0}', numberText(revision));
+    // Two states show only the last write of a key, which can be a later one than the change.
+    return isDifference
+      ? l10n.t('After revision {0}', numberText(since))
+      : l10n.t('Revision {0}', numberText(revision));
   }
   return notAfter === undefined
     ? l10n.t('After {0}', timeText(notBefore))

@@ -42,7 +42,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
       throw new EtcdscopeError('input.notOneObject', { name: key });
     }
     if (!stored) {
-      throw new EtcdscopeError('key.notFound', { key, reason: 'name' });
+      throw new EtcdscopeError('key.notFound', { key, reason: 'name', lastRevision: context.named?.lastRevision });
     }
     // A namespace is as well as its objects.
     const namespace = object.what === 'namespace' ? object.name : undefined;

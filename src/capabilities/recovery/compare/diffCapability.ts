@@ -48,6 +48,7 @@ export interface Differences {
   readonly earlier: SourceFacts;
   readonly source: SourceFacts;
   readonly isOtherCluster: boolean;
+  readonly filters: readonly string[];
   readonly counts: Counts;
   /** The namespaces with most differences. */
   readonly namespaces: readonly (Counts & { readonly name: string })[];
@@ -55,7 +56,11 @@ export interface Differences {
   readonly routine: number;
   /** The number of restored Kubernetes objects that differ only in their new uids. They do not count as changed. */
   readonly restored: number;
-  readonly keys: Listed<{ readonly kind: DifferenceKind; readonly key: Uint8Array; readonly write?: DescribedChange }>;
+  readonly keys: Listed<{
+    readonly action: DifferenceKind;
+    readonly key: Uint8Array;
+    readonly write?: DescribedChange;
+  }>;
 }
 
 const maxCounted = 10_000;
@@ -135,7 +140,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
       const after = before && (await readPast(right, key, { revision: rightRevision, signal }));
       const areRead = typeof before === 'object' && typeof after === 'object';
       items.push({
-        kind,
+        action: kind,
         key,
         ...(areRead && {
           write: withoutOrigin(
@@ -148,6 +153,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
       earlier: sourceFacts(other, leftRevision),
       source: sourceFacts(source, rightRevision),
       isOtherCluster: other !== source && (await areDifferentClusters(other, source)),
+      filters: [prefix, namespace].flatMap(text => text || []),
       counts,
       namespaces: Array.from(byNamespace, ([name, each]) => ({ name, ...each }))
         .sort((a, b) => sumOf(b) - sumOf(a))
@@ -197,7 +203,10 @@ function differencesReport(differences: Differences): ReportView {
   return {
     ...sourceHeader({ ...source, ...(gap && { gap }) }),
     title: l10n.t('What Changed'),
-    facts: [`${atRevision(earlier.name, earlier.revision)} → ${atRevision(source.name, source.revision)}`],
+    facts: [
+      `${atRevision(earlier.name, earlier.revision)} → ${atRevision(source.name, source.revision)}`,
+      ...differences.filters.map(filter => l10n.t('only {0}', nameText(filter))),
+    ],
     verdict:
       keys.total > 0
         ? {
@@ -225,8 +234,8 @@ function differencesReport(differences: Differences): ReportView {
       {
         title: l10n.t('Keys'),
         text: pageText(keys),
-        items: keys.items.map(({ kind, key, write }) => [
-          `${kinds[kind]} `,
+        items: keys.items.map(({ action, key, write }) => [
+          `${kinds[action]} `,
           { code: keyText(key) },
           ...(write ? [`: ${changeWords({ ...write, change: withoutCompanions(write.change) })}`] : []),
         ]),

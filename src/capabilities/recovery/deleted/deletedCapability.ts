@@ -146,7 +146,7 @@ function deletedReport({ source, keys, since, time, expired, remnants, hint, bef
     verdict: {
       level: hint ? 'warning' : 'information',
       sentence: hint
-        ? `${l10n.t('No key matches')}. ${hint}`
+        ? `${l10n.t('Nothing was found')}. ${hint}`
         : l10n.t('Deleted since revision {revision}: {keys}', names),
       detail: [
         ...(remnants > 0
