@@ -31,32 +31,24 @@ interface Attempt {
 
 /** A configured connection and its state. It has at most one attempt to connect and one open source at a time. */
 export class ConnectionSession implements Connection, Disposable {
-  private currentState: ConnectionState = { kind: 'disconnected' };
+  state: ConnectionState = { kind: 'disconnected' };
   private attempt: Attempt | undefined;
   private opened: OpenedConnection | undefined;
   private history: HistoryMark | undefined;
   /** A watch and an open document still interpret keys while the cluster is connected again. */
   private readonly clusterPrefixes = new Set<string>();
   private replacedAt = Number.NEGATIVE_INFINITY;
-  private currentCondition: ClusterCondition | undefined;
+  condition: ClusterCondition | undefined;
   browsedRevision: bigint | undefined;
   generation: number | undefined;
   replacement: EtcdscopeError | undefined;
 
   constructor(
-    private currentConfiguration: ConnectionConfiguration,
+    public configuration: ConnectionConfiguration,
     private readonly open: OpenConnection,
     private readonly listener: SessionListener,
-    private currentIntent?: ConnectionIntent,
+    public intent?: ConnectionIntent,
   ) {}
-
-  get configuration(): ConnectionConfiguration {
-    return this.currentConfiguration;
-  }
-
-  get state(): ConnectionState {
-    return this.currentState;
-  }
 
   get source(): Source | undefined {
     return this.opened && this.sourceOf(this.opened);
@@ -66,22 +58,14 @@ export class ConnectionSession implements Connection, Disposable {
     return this.opened?.source.etcdPrefixes ?? (this.clusterPrefixes.size > 0 ? this.clusterPrefixes : undefined);
   }
 
-  get condition(): ClusterCondition | undefined {
-    return this.currentCondition;
-  }
-
-  get intent(): ConnectionIntent | undefined {
-    return this.currentIntent;
-  }
-
   /** True if it is connected or connecting. */
   get isWanted(): boolean {
-    return this.currentState.kind === 'connected' || this.currentState.kind === 'connecting';
+    return this.state.kind === 'connected' || this.state.kind === 'connecting';
   }
 
   /** Applies changes that matter only to the next attempt, such as a new name. An open source is not affected. */
   setConfiguration(configuration: ConnectionConfiguration): void {
-    this.currentConfiguration = configuration;
+    this.configuration = configuration;
   }
 
   /**
@@ -104,7 +88,7 @@ export class ConnectionSession implements Connection, Disposable {
    * @returns true if there is nothing to retry.
    */
   async check(signal: AbortSignal): Promise<boolean> {
-    const { currentState: state, opened } = this;
+    const { state, opened } = this;
     try {
       if (state.kind === 'failed' && isOutage(state.error)) {
         await this.connectAutomatically(signal);
@@ -139,7 +123,7 @@ export class ConnectionSession implements Connection, Disposable {
 
   /** The name of a connection, and other settings, can change while it stays open. */
   private sourceOf({ source }: OpenedConnection): Source {
-    return { ...source, configuration: this.currentConfiguration, generation: this.generation };
+    return { ...source, configuration: this.configuration, generation: this.generation };
   }
 
   private begin(): Attempt {
@@ -152,7 +136,7 @@ export class ConnectionSession implements Connection, Disposable {
     const attempt = this.attempt ?? this.begin();
     this.attempt = attempt;
     const end = () => {
-      if (this.attempt === attempt && this.currentState.kind !== 'connecting') {
+      if (this.attempt === attempt && this.state.kind !== 'connecting') {
         this.attempt = undefined;
         attempt.controller.abort();
       }
@@ -177,7 +161,7 @@ export class ConnectionSession implements Connection, Disposable {
       // A disconnect has already set the state, and a newer attempt may be in progress.
       throwIfAborted(signal);
       this.attempt = undefined;
-      const failure = withConnection(error, this.currentConfiguration.id);
+      const failure = withConnection(error, this.configuration.id);
       this.setState(hasCode(failure, 'cancelled') ? { kind: 'disconnected' } : { kind: 'failed', error: failure });
       throw failure;
     }
@@ -206,10 +190,10 @@ export class ConnectionSession implements Connection, Disposable {
     this.beginGeneration(error);
     if (isFirst) {
       // Unlike a disconnect by the user, this fires no event, so that expanded tree items stay expanded.
-      this.currentState = { kind: 'disconnected' };
+      this.state = { kind: 'disconnected' };
       this.connect({ mayAsk: false }).catch(() => undefined);
     } else {
-      this.setState({ kind: 'failed', error: withConnection(error, this.currentConfiguration.id) });
+      this.setState({ kind: 'failed', error: withConnection(error, this.configuration.id) });
     }
     outdated.close();
   }
@@ -219,14 +203,14 @@ export class ConnectionSession implements Connection, Disposable {
     this.replacedAt = performance.now();
     this.generation = (this.generation ?? 0) + 1;
     this.replacement = error;
-    this.listener.didReplaceCluster(withConnection(error, this.currentConfiguration.id));
+    this.listener.didReplaceCluster(withConnection(error, this.configuration.id));
   }
 
   /** Stops waiting when the attempt is aborted. If it succeeds later, closes the source immediately. */
   private openUnlessAborted(signal: AbortSignal): Promise<OpenedConnection> {
     return new Promise((resolve, reject) => {
       signal.addEventListener('abort', () => reject(new EtcdscopeError('cancelled')), { once: true });
-      this.open(this.currentConfiguration, {
+      this.open(this.configuration, {
         signal,
         changed: () => this.listener.didChangeSource(),
         mayAsk: () => this.attempt?.mayAsk === true,
@@ -243,23 +227,23 @@ export class ConnectionSession implements Connection, Disposable {
   }
 
   private setState(state: ConnectionState): void {
-    if (!isSameState(state, this.currentState)) {
-      this.currentState = state;
-      this.currentCondition = undefined;
-      this.currentIntent = state.kind === 'disconnected' ? 'closed' : 'open';
+    if (!isSameState(state, this.state)) {
+      this.state = state;
+      this.condition = undefined;
+      this.intent = state.kind === 'disconnected' ? 'closed' : 'open';
       this.listener.didChangeState(this);
     }
   }
 
   private setCondition(condition: ClusterCondition): void {
-    const { id } = this.currentConfiguration;
+    const { id } = this.configuration;
     const outage = condition.outage && withConnection(condition.outage, id);
     const alarm = condition.alarm && withConnection(condition.alarm, id);
     const isChanged =
-      outage?.message !== this.currentCondition?.outage?.message ||
-      alarm?.message !== this.currentCondition?.alarm?.message ||
-      condition.unreachable.join() !== (this.currentCondition?.unreachable ?? []).join();
-    this.currentCondition = { ...condition, ...(outage && { outage }), ...(alarm && { alarm }) };
+      outage?.message !== this.condition?.outage?.message ||
+      alarm?.message !== this.condition?.alarm?.message ||
+      condition.unreachable.join() !== (this.condition?.unreachable ?? []).join();
+    this.condition = { ...condition, ...(outage && { outage }), ...(alarm && { alarm }) };
     if (isChanged) {
       this.listener.didChangeCondition(this);
     }
