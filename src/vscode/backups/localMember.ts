@@ -83,7 +83,7 @@ async function restoreAndStart(snapshot: SnapshotStore, { etcd, restorer, guard,
   const title = l10n.t("Restoring '{0}'", name);
   const options = ['--name=local', `--initial-cluster=local=${peerUrl}`, `--initial-advertise-peer-urls=${peerUrl}`];
   try {
-    await withCancellableProgress(title, undefined, async (_report, signal) => {
+    await withCancellableProgress(title, async (_report, signal) => {
       const restoring = run(
         restorer,
         ['snapshot', 'restore', ...fileArguments(snapshot), `--data-dir=${data}`, ...options],

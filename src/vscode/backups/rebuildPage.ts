@@ -109,7 +109,7 @@ function rebuild({ paths, input }: Request, output: Request['input'] = {}): Prom
     output.file === undefined
       ? l10n.t("Reading all of '{0}'", shortened(basename(paths[0] ?? '')))
       : l10n.t("Writing '{0}'", shortened(basename(output.file)));
-  return withCancellableProgress(progressTitle, undefined, (report, signal) =>
+  return withCancellableProgress(progressTitle, (report, signal) =>
     withRemains(paths, signal, async remains => {
       const rebuilt = await rebuildCapability.run(
         remains,

@@ -59,7 +59,6 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   }
   const plan = await withCancellableProgress(
     l10n.t("Reading all of '{0}'", shortened(configuration.name)),
-    undefined,
     (report, signal) =>
       restoreGuideOf(source, { system, dataDirectory, cluster }, { signal, onProgress: share => report({ share }) }),
   );
@@ -98,7 +97,6 @@ async function examine(
   const snapshot = await connectedSource(connections, snapshotId);
   return withCancellableProgress(
     l10n.t("Checking the members of '{0}'", shortened(configuration.name)),
-    undefined,
     (_report, signal) => examineCluster(cluster, snapshot, signal),
   );
 }

@@ -42,7 +42,6 @@ export async function save(services: Services, target: unknown): Promise<void> {
   }
   const saving = withCancellableProgress(
     l10n.t("Saving a snapshot of '{0}' from {1}", shortened(name), shortened(sourceName(member))),
-    undefined,
     (onProgress, signal) =>
       saveAndAudit(source, path, {
         facts,
@@ -71,10 +70,8 @@ export async function save(services: Services, target: unknown): Promise<void> {
 }
 
 function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
-  return withCancellableProgress(
-    l10n.t("Checking the members of '{0}'", shortened(name)),
-    undefined,
-    (_report, signal) => membersToSaveFrom(store, signal),
+  return withCancellableProgress(l10n.t("Checking the members of '{0}'", shortened(name)), (_report, signal) =>
+    membersToSaveFrom(store, signal),
   );
 }
 

@@ -57,7 +57,7 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
 async function findEtcd({ connections, log }: Services, connectionId: string): Promise<ClusterEtcd> {
   let image: string | undefined;
   try {
-    image = await withCancellableProgress(l10n.t('Finding the image of etcd'), undefined, async (_, signal) =>
+    image = await withCancellableProgress(l10n.t('Finding the image of etcd'), async (_, signal) =>
       imageOfEtcd(await readableReader(connections, connectionId), signal),
     );
   } catch (error) {

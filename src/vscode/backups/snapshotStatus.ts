@@ -81,7 +81,7 @@ async function readStatus(services: SnapshotServices, snapshot: Connection): Pro
     kine: opened?.kind === 'snapshot' ? opened.file.kine : undefined,
   };
   const title = l10n.t("Reading all of '{0}'", shortened(configuration.name));
-  return withCancellableProgress(title, undefined, (report, signal) =>
+  return withCancellableProgress(title, (report, signal) =>
     snapshotStatusCapability.run(
       source,
       {},

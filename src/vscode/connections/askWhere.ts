@@ -311,7 +311,7 @@ async function search<T, const Reason extends string = never>(
   expected?: Reason,
 ): Promise<T | NoInfer<Reason> | undefined> {
   try {
-    return await withCancellableProgress(l10n.t('Searching {0}…', target), undefined, (_, signal) => find(signal));
+    return await withCancellableProgress(l10n.t('Searching {0}…', target), (_, signal) => find(signal));
   } catch (error) {
     const reason = hasCode(error, 'connection.tunnelDown', 'connection.tunnelRefused') && error.facts.reason;
     if (reason === expected) {

@@ -37,7 +37,7 @@ export async function testConnection(
   const name = shortened(configuration.name);
   try {
     const title = l10n.t("Testing the connection to '{0}'…", name);
-    const { isHealthy, lines } = await withCancellableProgress(title, undefined, async (_, signal) => {
+    const { isHealthy, lines } = await withCancellableProgress(title, async (_, signal) => {
       const opened = await openConnection(configuration, { signal });
       try {
         return await examine(opened.source, configuration, connections, signal);

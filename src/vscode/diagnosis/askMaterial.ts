@@ -118,9 +118,7 @@ async function askHosts(): Promise<ChosenMaterial | undefined> {
 
 async function askContext({ log }: Services): Promise<ChosenMaterial | undefined> {
   const title = l10n.t('Diagnose');
-  const contexts = await withCancellableProgress(title, undefined, (_report, signal) =>
-    listContexts(programTools(log), signal),
-  );
+  const contexts = await withCancellableProgress(title, (_report, signal) => listContexts(programTools(log), signal));
   const context = (
     await showQuickPick(
       contexts.map(label => ({ label })),

@@ -130,7 +130,6 @@ async function read({ log }: Services, material: ChosenMaterial): Promise<Diagno
   try {
     const diagnosis = await withCancellableProgress(
       l10n.t("Diagnosing '{0}'", shortened(material.name)),
-      undefined,
       (_report, signal) =>
         diagnoseCapability.run(
           gatherMaterial(material, { signal, opens, programs: programTools(log) }),

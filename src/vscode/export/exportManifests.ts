@@ -40,7 +40,7 @@ export async function exportManifests(services: Services, given: unknown, select
   }
   const targets = rows.length > 1 ? rows : [target];
   try {
-    const objects = await withCancellableProgress(l10n.t('Reading objects'), undefined, (report, signal) =>
+    const objects = await withCancellableProgress(l10n.t('Reading objects'), (report, signal) =>
       collect(services, targets, { progress: share => report({ share }), signal }),
     );
     await save(services, target, { title, ...objects });

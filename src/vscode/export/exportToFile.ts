@@ -83,7 +83,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
       ...new Completeness(shown, ranges).sentences,
       ...unexportedSentences(progress, omitted),
     ];
-    const last = await withCancellableProgress(l10n.t('Exporting keys'), undefined, async (report, signal) => {
+    const last = await withCancellableProgress(l10n.t('Exporting keys'), async (report, signal) => {
       let result: InspectionProgress = { inspected: 0, total: 0, withoutValue: 0 };
       const options: ExportOptions = {
         prefixes,

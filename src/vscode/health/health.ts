@@ -100,7 +100,7 @@ export class Health extends DisposableOwner {
       this.checks.stop(connectionId);
       this.fullyChecked.add(connectionId);
     }
-    return withCancellableProgress(title, undefined, (_report, signal) => {
+    return withCancellableProgress(title, (_report, signal) => {
       signal.addEventListener('abort', () => this.checks.stop(connectionId));
       return this.checks.run(connectionId);
     });

@@ -173,10 +173,14 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
     const { signal } = this.loading;
     const title = l10n.t("Reading the history of '{0}'", shortenedKey(key));
     try {
-      const history = await withCancellableProgress(title, signal, async (_report, either) => {
-        const source = await connectedSource(connections, connectionId);
-        return keyHistory(source, key, { files: otherFiles(connections, connectionId), signal: either });
-      });
+      const history = await withCancellableProgress(
+        title,
+        async (_report, either) => {
+          const source = await connectedSource(connections, connectionId);
+          return keyHistory(source, key, { files: otherFiles(connections, connectionId), signal: either });
+        },
+        signal,
+      );
       if (signal.aborted) {
         return;
       }

@@ -21,9 +21,7 @@ export async function openAuditLog(services: Services, given: unknown): Promise<
   }
   const paths = files.map(({ fsPath }) => fsPath);
   // A wrong file is reported now, and not with each later question.
-  await withCancellableProgress(title, undefined, (_report, signal) =>
-    auditLogIn(paths, signal).read(() => false, { signal }),
-  );
+  await withCancellableProgress(title, (_report, signal) => auditLogIn(paths, signal).read(() => false, { signal }));
   const { id, name } = connection.configuration;
   setAuditLogs(id, paths);
   void showInformationMessage(

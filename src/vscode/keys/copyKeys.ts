@@ -102,7 +102,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
 
 /** Returns undefined if the values are too large to copy together. */
 async function read(reader: KeyspaceReader, { rows }: CopyTarget): Promise<readonly KeyValue[] | undefined> {
-  return withCancellableProgress(l10n.t('Reading keys'), undefined, async (report, signal) => {
+  return withCancellableProgress(l10n.t('Reading keys'), async (report, signal) => {
     const found: KeyValue[] = [];
     let bytes = 0;
     const pages = rows.every(isKeyTarget) ? readSingle(reader, rows, signal) : readDirectories(reader, rows, signal);

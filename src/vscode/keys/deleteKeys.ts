@@ -41,7 +41,7 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     // Fails before anything is read.
     const cluster = await clusterToChange(services, connectionId, rows.map(rangeOfRow), 'any');
     const { reader, prefixes } = readerOfRows(cluster.store, rows);
-    const plan = await withCancellableProgress(l10n.t('Reading keys'), undefined, (_report, signal) =>
+    const plan = await withCancellableProgress(l10n.t('Reading keys'), (_report, signal) =>
       planDeletion(reader, prefixes, { maxKeys, maxValueBytes: maxUndoBytes }, { signal }),
     );
     await confirmAndApply(

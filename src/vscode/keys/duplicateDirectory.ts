@@ -43,7 +43,7 @@ export async function duplicateDirectory(
     source: { prefix: from },
     messageTypeOf: await loadMessageTypes(reader.etcdPrefixes),
   };
-  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), undefined, (_report, signal) =>
+  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), (_report, signal) =>
     planReplacements(reader, request, { signal }),
   );
   const notes = skippedSentences(planned.kept);

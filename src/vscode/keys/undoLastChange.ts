@@ -75,7 +75,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     const title = l10n.t('Undoing the last change');
     const states = recentWrites.statesOf(connectionId);
     await untilSettled(connectionId, store);
-    result = await withCancellableProgress(title, undefined, (_report, signal) =>
+    result = await withCancellableProgress(title, (_report, signal) =>
       journaled(store, journalOf(write, title), () => takeBack(services, store, write, { states, signal })),
     );
   } catch (error) {

@@ -28,7 +28,7 @@ export async function writeKeys(
   try {
     const cluster = await clusterToChange(services, connectionId);
     const typeOf = await loadMessageTypes(cluster.etcdPrefixes);
-    const change = await withCancellableProgress(l10n.t('Comparing keys'), undefined, (_report, signal) =>
+    const change = await withCancellableProgress(l10n.t('Comparing keys'), (_report, signal) =>
       keyWrites(cluster, desired, texts, { signal, typeOf }),
     );
     await confirmAndApply(services, cluster, change, { preview: shown => preview(shown, cluster.etcdPrefixes) });

@@ -62,7 +62,7 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
 async function membersOf({ connections }: Services, connectionId: string, name: string): Promise<ClusterFacts> {
   const store = await liveStore(connections, connectionId);
   const title = l10n.t("Checking the members of '{0}'", shortened(name));
-  return withCancellableProgress(title, undefined, async (_report, signal) => {
+  return withCancellableProgress(title, async (_report, signal) => {
     return collectMembers(store, { isBrief: true, signal });
   });
 }
@@ -122,7 +122,7 @@ async function recordsOf(
 ): Promise<readonly MemberRecords[]> {
   const store = await liveStore(connections, connectionId);
   const title = l10n.t("Reading the databases of '{0}'", shortened(name));
-  return withCancellableProgress(title, undefined, async (report, signal) => {
+  return withCancellableProgress(title, async (report, signal) => {
     const folder = await temporaryFolder();
     try {
       return await readMemberRecords(store, join(folder.path, 'snapshot.db'), {

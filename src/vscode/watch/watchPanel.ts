@@ -346,7 +346,7 @@ export class WatchPanel implements Disposable {
       format: l10n.t('JSON lines'),
     };
     await saveText(question, () =>
-      withCancellableProgress(l10n.t('Exporting events'), undefined, async (report, signal) => {
+      withCancellableProgress(l10n.t('Exporting events'), async (report, signal) => {
         const made: string[] = [];
         for await (const line of exportLines(events, tools, model.etcdPrefixes)) {
           throwIfAborted(signal);

@@ -131,7 +131,6 @@ async function askForDraft(
 async function firstDraft(connections: readonly Connection[], own?: Connection): Promise<Draft | undefined> {
   const { encrypted, unknown } = await withCancellableProgress(
     l10n.t('Searching for encrypted objects'),
-    undefined,
     (_report, signal) => findExistingEncryption(connections, signal),
   );
   const [concerned = []] = [encrypted, unknown].filter(({ length }) => length > 0);
@@ -237,7 +236,6 @@ async function isInUse(
   const reader = source.wholeReader;
   const uses = await withCancellableProgress(
     l10n.t('Checking that the API servers use this file'),
-    undefined,
     async (_report, signal) => {
       const { prefixes, registries } = await configuredPrefixes(reader, configuration, await findRegistries(reader));
       return countKeyUse(reader, { configuration, newKeys: [], prefixes, registries: registries.found, signal });

@@ -265,7 +265,6 @@ export class KeyRollouts extends DisposableOwner {
     const text = nextRolloutFile(configuration, rollout.keyName);
     const unreadable = await withCancellableProgress(
       l10n.t('Checking that API servers can read all objects with the next file'),
-      undefined,
       (_report, signal) => run.unreadableWith(text, signal),
     );
     if (unreadable > 0) {

@@ -97,7 +97,6 @@ export class Dashboards extends DisposableOwner {
     const connection = await chooseConnection(this.services, undefined, {
       title: l10n.t('Show Members'),
       applies: isCluster,
-      none: l10n.t('There is no connection to a cluster. Add one first.'),
     });
     return connection?.configuration.id;
   }

@@ -213,10 +213,8 @@ async function fetchAndRead(
   if (file?.scheme !== 'file') {
     return undefined;
   }
-  await withCancellableProgress(
-    l10n.t('Fetching the write-ahead log from {0}', shortened(ssh)),
-    undefined,
-    (_report, signal) => fetchLog(ssh, file.fsPath, programTools(log), signal),
+  await withCancellableProgress(l10n.t('Fetching the write-ahead log from {0}', shortened(ssh)), (_report, signal) =>
+    fetchLog(ssh, file.fsPath, programTools(log), signal),
   );
   await vscode.commands.executeCommand(commands.openSnapshot, file);
   const { id } =
@@ -244,7 +242,7 @@ async function read(
   // Unlike the tree, What Changed is not limited to the browsed revision.
   const source = await connectedSource(services.connections, sourceId);
   const progressTitle = l10n.t("Reading the writes of '{0}'", shortened(source.configuration.name));
-  const story = await withCancellableProgress(progressTitle, undefined, async (report, signal) => {
+  const story = await withCancellableProgress(progressTitle, async (report, signal) => {
     const context: RunContext = {
       signal,
       progress: share => report({ share }),

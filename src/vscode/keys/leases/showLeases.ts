@@ -26,7 +26,6 @@ export async function showLeases(services: Services, target: unknown): Promise<v
   const name = shortened(cluster.configuration.name);
   const { count, leases, isPartial } = await withCancellableProgress(
     l10n.t('Reading leases'),
-    undefined,
     async (_report, signal) => {
       const ids = await cluster.store.leases.list({ signal });
       return { count: ids.length, ...(await cluster.store.leases.readAll(ids, { signal, withKeys: true })) };

@@ -36,7 +36,7 @@ export async function showLocks(services: Services, target: unknown): Promise<vo
   const prefix = isPrefixTarget(target) ? target.prefix : new Uint8Array(0);
   const name = prefix.length > 0 ? shortenedKey(prefix) : shortened(cluster.configuration.name);
   const reader = await readableReader(services.connections, cluster.configuration.id);
-  const { locks, isPartial } = await withCancellableProgress(l10n.t('Looking for locks'), undefined, (report, signal) =>
+  const { locks, isPartial } = await withCancellableProgress(l10n.t('Looking for locks'), (report, signal) =>
     readLocks({ ...cluster, reader }, { prefix, signal, onProgress: share => report({ share }) }),
   );
   if (locks.length === 0) {
@@ -88,7 +88,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
   const { id: connectionId } = cluster.configuration;
   const { lock, isElection } = held;
   const reader = await readableReader(services.connections, connectionId);
-  const known = await withCancellableProgress(l10n.t('Reading clients'), undefined, (_report, signal) =>
+  const known = await withCancellableProgress(l10n.t('Reading clients'), (_report, signal) =>
     readClients({ ...cluster, reader }, lock.keys, { signal }),
   );
   const clients = known.filter(({ isGone }) => !isGone);

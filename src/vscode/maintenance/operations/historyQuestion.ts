@@ -12,7 +12,6 @@ const offered = [5 * 60_000, 60 * 60_000] as const;
 export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<Retention | undefined> {
   const [{ oldest, current }, recent] = await withCancellableProgress(
     l10n.t('Finding out how old the revisions are'),
-    undefined,
     async (_report, signal) => {
       const bounds = await historyBounds(store, signal);
       const find = (age: number) => revisionToKeep(store, age, bounds.oldest, signal).catch(() => undefined);

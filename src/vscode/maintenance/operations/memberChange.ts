@@ -75,10 +75,8 @@ export class MemberChanges implements Disposable {
 
   private async members(connectionId: string, name: string): Promise<ChangeFacts> {
     const store = await liveStore(this.services.connections, connectionId);
-    return withCancellableProgress(
-      l10n.t("Checking the members of '{0}'", shortened(name)),
-      undefined,
-      (_report, signal) => collectChangeFacts(store, signal),
+    return withCancellableProgress(l10n.t("Checking the members of '{0}'", shortened(name)), (_report, signal) =>
+      collectChangeFacts(store, signal),
     );
   }
 

@@ -104,7 +104,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
   private async prepare(connectionId: string, progress: string, make: MakePlan<P>): Promise<void> {
     const { connections } = this.services;
     const store = await liveStore(connections, connectionId);
-    const made = await withCancellableProgress(progress, undefined, (_report, signal) => make(store, signal));
+    const made = await withCancellableProgress(progress, (_report, signal) => make(store, signal));
     const interrupted = await interruptedRun(made.plan.clusterId);
     if (this.isRunning(connectionId)) {
       // It was started in the meantime, and its progress must stay visible.

@@ -64,20 +64,20 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   const source = await connectedCluster(services.connections, configuration.id);
   const { store } = source;
   const checking = l10n.t("Checking the members of '{0}'", name);
-  const facts = await withCancellableProgress(checking, undefined, (_report, signal) => factsForSteps(store, signal));
+  const facts = await withCancellableProgress(checking, (_report, signal) => factsForSteps(store, signal));
   const member = facts.members.find(({ id }) => isMemberTarget(target) && id.toString(16) === target.memberId);
   const chosen = await ask(facts, { title, store, member });
   if (chosen === undefined) {
     return;
   }
-  const { plan, apply, ...question } = await withCancellableProgress(checking, undefined, (_report, signal) =>
+  const { plan, apply, ...question } = await withCancellableProgress(checking, (_report, signal) =>
     changeOfSteps(source, { title, facts, chosen }, signal),
   );
   const inDialog: ChangeQuestion = { ...question, consequences: [dialogSection(plan)] };
   if (!apply) {
     void showInformationMessage(question.question);
   } else if (await confirmed(inDialog)) {
-    const { level, sentence } = await withCancellableProgress(`${title}: ${name}`, undefined, (progress, signal) =>
+    const { level, sentence } = await withCancellableProgress(`${title}: ${name}`, (progress, signal) =>
       apply({
         signal,
         onStep: event => {

@@ -34,7 +34,7 @@ export function compare(services: Services, request: ComparisonRequest): Promise
     source: await connectedSource(services.connections, request[side].connectionId),
     codec: valueCodec(services, request[side].connectionId, maxPluginCalls),
   });
-  return withCancellableProgress(l10n.t('Comparing keys'), undefined, async (report, signal) => {
+  return withCancellableProgress(l10n.t('Comparing keys'), async (report, signal) => {
     const sides = { left: await open('left'), right: await open('right') };
     const comparison = await listComparison(sides, request, { signal, progress: share => report({ share }) });
     const areOthers = await areDifferentClusters(sides.left.source, sides.right.source);

@@ -122,7 +122,7 @@ async function search(
   addEtcdPrefixes(source, cluster?.etcdPrefixes);
   const earlier = source.store && before?.generation === generation ? before : undefined;
   const held = earlier?.held ?? new HeldStates(maxReadBytes);
-  return withCancellableProgress(l10n.t('Searching for deleted keys'), undefined, async (_report, signal) => {
+  return withCancellableProgress(l10n.t('Searching for deleted keys'), async (_report, signal) => {
     const options = { prefix: selection.prefix, held, signal, auditLog: await auditLogOf(connectionId, signal) };
     const sources = [
       await locateDeleted(source, cluster ?? source, { ...options, earlier: earlier?.sources[0]?.keys }),

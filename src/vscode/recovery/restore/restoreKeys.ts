@@ -40,7 +40,7 @@ export async function restoreKeys(
     'Preparing to restore {0}',
     keysText(compared.differences.filter(({ left }) => left).length),
   );
-  const change = await withCancellableProgress(preparing, undefined, (_report, signal) =>
+  const change = await withCancellableProgress(preparing, (_report, signal) =>
     keysRestoration(cluster, source, compared, { signal }),
   );
   const { restored, write, sentence = '' } = (await confirmAndApply(services, cluster, change)) ?? {};

@@ -90,7 +90,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     isConcerned: key => !search.dismissed.has(hexFromBytes(key)),
     canWrite,
   };
-  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), undefined, (report, signal) => {
+  const planned = await withCancellableProgress(l10n.t('Preparing the changes'), (report, signal) => {
     const all = isAll ? (search.progress?.total ?? 0) : found.length;
     return planReplacements(reader, wanted, {
       signal,

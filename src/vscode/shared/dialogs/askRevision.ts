@@ -124,7 +124,7 @@ export function timeProblem(time: number, timed: number | undefined): string | u
 /** Shows progress while the revision of a time is searched, which can require many reads. */
 export function findingRevision<Result>(search: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
   const title = l10n.t('Finding the revision of that time');
-  return withCancellableProgress(title, undefined, (_report, signal) => search(signal));
+  return withCancellableProgress(title, (_report, signal) => search(signal));
 }
 
 /** Says so if the revision that was found is clearly older than requested, for example because there was no connection in between. */

@@ -236,8 +236,8 @@ export function signalOf(token: vscode.CancellationToken): AbortSignal {
 /** Runs a job. If it takes longer than `glance`, shows its progress with a button that cancels it. */
 export async function withCancellableProgress<T>(
   title: string,
-  signal: AbortSignal | undefined,
   job: (report: (progress: ProgressReport) => void, signal: AbortSignal) => Promise<T>,
+  signal?: AbortSignal,
 ): Promise<T> {
   const controller = new AbortController();
   let show: ((progress: ProgressReport) => void) | undefined;

@@ -34,7 +34,6 @@ export function capabilityReport<T>(
   { inspect, exported, savedAs, ...tab }: CapabilityTab<T>,
 ): ReportKind<T> {
   const { title, needs, formats } = capability;
-  const clusters = { applies: isCluster, none: l10n.t('There is no connection to a cluster. Add one first.') };
   /** What each result lacks. A result that a button of the tab replaces keeps the gaps of its connection. */
   const gaps = new RecentMap<string, readonly string[]>(maxTabs);
   const reportOf = (connectionId: string, content: T) =>
@@ -45,7 +44,10 @@ export function capabilityReport<T>(
     view: ({ connectionId, content, takenAt }) => ({ ...reportOf(connectionId, content), takenAt }),
     exported: { title: l10n.t('Export the Report'), suffix: 'report', formats, ...exported },
     run: async target => {
-      const connection = await chooseConnection(services, target, { title, ...(needs === 'cluster' && clusters) });
+      const connection = await chooseConnection(services, target, {
+        title,
+        ...(needs === 'cluster' && { applies: isCluster }),
+      });
       const source = connection && (await inspectedKeyspace(services, connection));
       const content = source && (await inspect(source));
       if (!connection || !source || content === undefined) {
@@ -78,7 +80,7 @@ export async function runWithProgress<Needs extends 'keyspace' | 'cluster', Inpu
   source: Sources[Needs],
   { input, title }: { readonly input: Input; readonly title: string },
 ): Promise<Result> {
-  return withCancellableProgress(title, undefined, (report, signal) =>
+  return withCancellableProgress(title, (report, signal) =>
     capability.run(source, input, {
       signal,
       progress: share => report({ share }),

@@ -13,10 +13,8 @@ export async function askToMove(
   request: MoveRequest,
   { skipsDialog, changed }: { readonly skipsDialog: boolean; readonly changed?: ChangedCopies | undefined },
 ): Promise<MoveOutcome | undefined> {
-  const change = await withCancellableProgress(
-    l10n.t('Looking for names that are taken'),
-    undefined,
-    (_report, signal) => keyMove(cluster, request, { changed, signal }),
+  const change = await withCancellableProgress(l10n.t('Looking for names that are taken'), (_report, signal) =>
+    keyMove(cluster, request, { changed, signal }),
   );
   return confirmAndApply(services, cluster, change, { skipsDialog });
 }

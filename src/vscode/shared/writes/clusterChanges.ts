@@ -140,7 +140,7 @@ function withTask<Outcome>(
 ): Promise<Outcome> {
   return task === undefined
     ? apply({})
-    : withCancellableProgress(task, undefined, (show, signal) => apply({ signal, progress: share => show({ share }) }));
+    : withCancellableProgress(task, (show, signal) => apply({ signal, progress: share => show({ share }) }));
 }
 
 interface Applied {

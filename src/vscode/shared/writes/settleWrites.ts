@@ -43,7 +43,7 @@ const unsettled = new Set<Lost>();
 export async function untilSettled(connectionId: string, store: EtcdStore): Promise<void> {
   const title = l10n.t('Waiting for writes that the cluster can still carry out');
   const nextKey = () => [...unsettled].find(lost => lost.connectionId === connectionId)?.write.ranges[0]?.key;
-  await withCancellableProgress(title, undefined, async (_report, signal) => {
+  await withCancellableProgress(title, async (_report, signal) => {
     for (let key = nextKey(); key; key = nextKey()) {
       // Only to fail if the cluster does not respond.
       await store.range({ key, countOnly: true }, { signal });

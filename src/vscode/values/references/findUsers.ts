@@ -31,16 +31,22 @@ export async function findUsers(services: Services, target: KeyTarget, signal?: 
   const reader = await services.connections.reader(connectionId);
   const budget = { pluginCalls: maxPluginCalls };
   const title = l10n.t('Searching for references to {0}', quoted(target.key));
-  const found = await withCancellableProgress(title, signal, (report, signal) =>
-    objectUsers(reader, target.key, {
-      revision,
-      signal,
-      onProgress: share => report({ share }),
-      open: async (key, value) => {
-        const { plaintext, protection } = await services.atRest.open({ connectionId, key }, value, { signal, budget });
-        return protection?.kind === 'locked' ? undefined : plaintext;
-      },
-    }),
+  const found = await withCancellableProgress(
+    title,
+    (report, signal) =>
+      objectUsers(reader, target.key, {
+        revision,
+        signal,
+        onProgress: share => report({ share }),
+        open: async (key, value) => {
+          const { plaintext, protection } = await services.atRest.open({ connectionId, key }, value, {
+            signal,
+            budget,
+          });
+          return protection?.kind === 'locked' ? undefined : plaintext;
+        },
+      }),
+    signal,
   );
   const locations: vscode.Location[] = [];
   for (const user of found.users) {

@@ -167,7 +167,7 @@ async function contentOf(services: Services, { saved, write }: SavedObject): Pro
   try {
     const reader = await services.connections.reader(connectionId);
     const title = l10n.t('Counting the objects in {0}', quoted(saved.key));
-    const content = await withCancellableProgress(title, undefined, (_report, signal) =>
+    const content = await withCancellableProgress(title, (_report, signal) =>
       namespaceContent(reader, saved.key, { signal }),
     );
     return content.count === 0 && isPartlyReadable(services.connections.find(connectionId)?.source)

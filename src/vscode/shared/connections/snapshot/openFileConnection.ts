@@ -38,22 +38,29 @@ export function openFileConnection(
   const { unpackingDirectory, log } = options;
   const { path } = file;
   const title = l10n.t("Opening '{0}'", shortened(configuration.name));
-  return withCancellableProgress(title, options.signal, async (onProgress, signal) => {
-    const opening = { unpackingDirectory, signal, onProgress };
-    if (file.kind === 'snapshot') {
-      const opened = await openSnapshotFile(path, { ...opening, confirmSize: sizes => confirmUnpacking(path, sizes) });
-      return followSnapshot(opened, path, configuration, options).catch(async (error: unknown) => {
-        await closeFile(opened);
-        throw error;
-      });
-    }
-    const { store, unpacked } = await openLogFolder(file, opening);
-    const { firstRevision, lastRevision, certain, likely } = store.report;
-    log.info(`${path}: revisions ${firstRevision} to ${lastRevision}, ${certain} changes certain, ${likely} likely`);
-    const close = () =>
-      void closeFile({ store, unpacked }).catch((error: unknown) => log.error(`Closing ${path}`, error));
-    return { source: walSource(configuration, store), close };
-  });
+  return withCancellableProgress(
+    title,
+    async (onProgress, signal) => {
+      const opening = { unpackingDirectory, signal, onProgress };
+      if (file.kind === 'snapshot') {
+        const opened = await openSnapshotFile(path, {
+          ...opening,
+          confirmSize: sizes => confirmUnpacking(path, sizes),
+        });
+        return followSnapshot(opened, path, configuration, options).catch(async (error: unknown) => {
+          await closeFile(opened);
+          throw error;
+        });
+      }
+      const { store, unpacked } = await openLogFolder(file, opening);
+      const { firstRevision, lastRevision, certain, likely } = store.report;
+      log.info(`${path}: revisions ${firstRevision} to ${lastRevision}, ${certain} changes certain, ${likely} likely`);
+      const close = () =>
+        void closeFile({ store, unpacked }).catch((error: unknown) => log.error(`Closing ${path}`, error));
+      return { source: walSource(configuration, store), close };
+    },
+    options.signal,
+  );
 }
 
 /** Checks an open snapshot in the background, and warns if its file changes. */
