@@ -64,7 +64,9 @@ function actionText({ cause, times = 1, duration }: Described): string {
         fields[0]?.after,
       );
     case 'deleted':
-      return l10n.t('{subject} was deleted', words);
+      return cause.existsAgain
+        ? l10n.t('{subject} was deleted, and exists again', words)
+        : l10n.t('{subject} was deleted', words);
     case 'missing':
       return l10n.t('{subject} does not exist', words);
     case 'restarted':

@@ -21,7 +21,14 @@ import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
 import { readTimes, readUsers, spanOf } from './readTimes';
 import { readRevisionDetails } from './revisionDetails';
-import { foldStatus, type RevisionDetails, type RevisionRow, revisionRows, rowWords } from './revisionRow';
+import {
+  foldStatus,
+  type RevisionDetails,
+  type RevisionRow,
+  restoreNotes,
+  revisionRows,
+  rowWords,
+} from './revisionRow';
 import { utcSpanText } from './timeSpanTexts';
 
 const input = inputOf({
@@ -115,6 +122,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
         ...row.details,
       };
     });
+    notes.push(...restoreNotes(rows.items));
     const isLastInFile = revisions.at(-1)?.type === 'put' && isInFile.at(-1);
     if (isLastInFile && !(await readKey(source.reader, key, { signal, keysOnly: true }))) {
       const name = nameText(source.configuration.name);

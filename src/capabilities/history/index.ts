@@ -13,6 +13,7 @@ export {
   isStatusRow,
   type RevisionRow,
   recordedTime,
+  restoreNotes,
   revisionRows,
   rowWords,
   type SourcedRevision,

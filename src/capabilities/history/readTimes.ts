@@ -49,6 +49,7 @@ async function dropRestoredWriters(
   for (const row of creations.slice(0, maxRows)) {
     const recorded = recordedTime(row);
     const seen = recorded && (await timeOfRevision(reader, row.written.modRevision, { signal }));
+    row.canBeRestore = recorded !== undefined && !seen;
     if (row.details && seen && recorded < seen.from - maxCreationDelay) {
       row.details = { ...row.details, origin: { kind: 'unknown' } };
     }

@@ -36,6 +36,8 @@ export interface RevisionRow extends ConnectionKey {
   readonly previous: SourcedRevision | undefined;
   /** True if the revision before it is a deletion, although this write has not created the key. */
   readonly lacksCreation?: true;
+  /** True for a creation whose recorded time nothing confirms. Added with the times. */
+  canBeRestore?: boolean;
   /** Added after the row is visible. */
   details?: RevisionDetails;
   /** When it was written, if that is known and the value does not show it. Added with the details. */
@@ -82,6 +84,12 @@ export function followsGap({ written, previous }: RevisionRow): boolean {
 /** Returns the time of a write if its value has recorded it. */
 export function recordedTime({ details }: RevisionRow): number | undefined {
   return details?.origin?.kind === 'writer' ? details.origin.time : undefined;
+}
+
+export function restoreNotes(rows: readonly RevisionRow[]): readonly string[] {
+  return rows.some(({ canBeRestore }) => canBeRestore)
+    ? [l10n.t('If the object was restored, its creation shows the time and the writer of the original.')]
+    : [];
 }
 
 /** Returns the first fields that a write has changed, the most informative first. */

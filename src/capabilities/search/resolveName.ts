@@ -28,6 +28,8 @@ export interface Named {
   readonly kind: 'typed' | 'object' | 'directory';
   /** True for a typed key that could also name objects of Kubernetes. */
   readonly hidesObjects?: boolean;
+  /** True if the text has no namespace, and only one has such an object. */
+  readonly isNamespaceGuessed?: boolean;
   /** For a deleted object, the revision that has its last value. */
   readonly lastRevision?: bigint | undefined;
 }
@@ -106,7 +108,8 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   }
   const found = await lookup.named(lacksNamespace ? scopes : keys, name);
   if (found.length > 0) {
-    return { kind: 'object', key: onlyOf(found, text), lastRevision: lookup.lastRevisions.get(found[0] ?? '') };
+    const lastRevision = lookup.lastRevisions.get(found[0] ?? '');
+    return { kind: 'object', key: onlyOf(found, text), lastRevision, isNamespaceGuessed: lacksNamespace };
   }
   if (canBeKey && (await lookup.wasDeleted(text))) {
     return typed;

@@ -1,6 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { changedFields, isStatusRow, type RevisionRow, recordedTime, rowWords } from '../../capabilities/history';
+import {
+  changedFields,
+  isStatusRow,
+  type RevisionRow,
+  recordedTime,
+  restoreNotes,
+  rowWords,
+} from '../../capabilities/history';
 import { timeSpanText } from '../../capabilities/history/timeSpanTexts';
 import { leaseText } from '../../core/base/keyValue';
 import type { KeyRevision } from '../../core/keyspace/history/liveHistory';
@@ -109,6 +116,7 @@ function tooltipOf(row: RevisionRow): string[] {
   return [
     l10n.t('Written at revision {0}', numberText(modRevision)),
     ...(details?.origin ? writerLines(details.origin) : []),
+    ...restoreNotes([row]),
     ...(/^(lastManager|unknown)$/.test(details?.origin?.kind ?? '') && details?.change
       ? [unrecordedReason(changedFields(row))]
       : []),

@@ -102,6 +102,8 @@ describe('the command line @anyEtcd', function () {
       [0, /cause of: Pod tenant-a\/gated: [^,]+\n/, 'changes', '-n', 'tenant-a', '--snapshot', sample],
       [2, /either the name of one namespace/, 'changes', '-n', 'shop', '-A'],
       [0, /: 0 keys/, 'deleted', 'models'],
+      [0, /If the object was restored/, 'history', 'cm/kube-root-ca.crt', '-n', 'shop', '--snapshot', sample],
+      [0, /'deploy\/api' is taken as '\S+payments\/api'/, 'get', 'deploy/api', '--snapshot', sample],
       [0, /: 0 keys/, 'deleted', 'cm/many', '--snapshot', sample],
       [1, /was deleted. For its last value, run get with --at 966/, 'why', 'cm/dead', '--snapshot', sample],
       [1, /was deleted. For its last value/, 'blame', 'cm/dead', '--snapshot', sample],

@@ -6,6 +6,7 @@ import { resolveName } from '../../../src/capabilities/search/resolveName';
 import type { Source } from '../../../src/capabilities/source';
 import { hasCode } from '../../../src/core/base/errors';
 import { keyText } from '../../../src/core/keyspace/keyText';
+import type { AuditEntry } from '../../../src/core/kubernetes/audit/auditLog';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { openAuditLog } from '../../../src/sources/material';
 import { openFileSource } from '../../../src/sources/openFileSource';
@@ -169,6 +170,30 @@ describe('the cause of a recorded incident', function () {
     await assert.rejects(storyOf('quota-late.db.gz', input, audited('README.md')), error =>
       hasCode(error, 'file.unreadable'),
     );
+  });
+
+  it('names everybody who has used the tool of a compacted change, and says that a deleted object is back', async () => {
+    const input = { since: '2026-12-27T12:00:00Z', all: true, limit: 200 };
+    const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
+    const entries = await log.read(() => true);
+    const { lines } = await storyOf('quota-late.db.gz', input, { auditLog: log });
+    const { cause } =
+      lines.find(({ cause }) => cause.isVague && cause.fields.length > 1 && cause.user) ?? assert.fail();
+    const last =
+      entries.findLast(each => each.name === cause.object?.name && each.manager === cause.writer) ?? assert.fail();
+    const earlier = (user: string, action: AuditEntry['action'], by: number) => ({
+      ...last,
+      user,
+      action,
+      from: last.from - by,
+      to: last.to - by,
+    });
+    const added = [earlier('dave', 'deleted', 9000), earlier('bob', 'changed', 1500)];
+    log.read = async () => [...entries, ...added].sort((a, b) => a.from - b.from);
+    const textBy = async (writer: string) =>
+      textOf(await storyOf('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
+    assert.match(await textBy('bob'), new RegExp(`at least one of .*bob \\| ${last.user}`));
+    assert.match(await textBy('dave'), /was deleted, and exists again \(probably user dave/);
   });
 
   it('has the time and the user of a compacted release, and no revision that is not its own', async () => {

@@ -57,7 +57,9 @@ export async function revisionChoice(
     ]);
   return {
     ...refusedChange(
-      l10n.t('Nothing was written: {0} was not deleted, but edited.', quoted(key)),
+      items.length > 0
+        ? l10n.t('Nothing was written: {0} was not deleted, but edited.', quoted(key))
+        : l10n.t('Nothing was written: {0} exists, and no former value is known.', quoted(key)),
       items.length > 0
         ? l10n.t('Specify the revision to restore, and {0} for a single field.', optionName('field'))
         : l10n.t('Earlier revisions were compacted. A snapshot or a write-ahead log can have them.'),

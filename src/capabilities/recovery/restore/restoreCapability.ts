@@ -63,7 +63,9 @@ const input = inputOf({
 
 export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
   title: l10n.t('Restore Keys'),
-  description: l10n.t('Restores keys from an earlier revision, a snapshot or a write-ahead log. Newer keys stay.'),
+  description: l10n.t(
+    'Restores keys from an earlier revision, a snapshot or a write-ahead log. Keys that were created since then stay.',
+  ),
   needs: 'cluster',
   effect: 'changes',
   input,

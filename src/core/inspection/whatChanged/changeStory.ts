@@ -84,6 +84,8 @@ export interface StoryCause {
   readonly isRecorded?: boolean | undefined;
   /** True if it is unknown which fields have changed. `fields` are then all that its writer owns. */
   readonly isVague?: boolean | undefined;
+  /** Set for a recorded deletion, if the object exists at the end of the span. */
+  existsAgain?: true | undefined;
 }
 
 export interface StoryEffect {

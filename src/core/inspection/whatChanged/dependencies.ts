@@ -380,6 +380,8 @@ export async function markUnused({ changes, until }: StoryFacts, objects: Object
     for (const change of own) {
       // Every namespace has a service account, so an empty list means that nothing could be read.
       change.isUnused = all.length > 0 && !words.has(change.cause.object?.name ?? '');
+      // However briefly it has existed, the next Pod needs it.
+      change.isUndone &&= !words.has(change.cause.object?.name ?? '');
     }
   }
 }

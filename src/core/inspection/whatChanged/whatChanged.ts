@@ -97,6 +97,11 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const ranked = await rank(facts, harms, spanStart, isWanted, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, harms.some(isWanted));
+  for (const { cause } of lines.filter(each => each.cause.isRecorded && each.cause.action === 'deleted')) {
+    // A restore is in no audit log, and has the old times.
+    const now = await objects.read({ key: cause.key, revision: facts.until }, without.content);
+    cause.existsAgain = (now && !textAt(now, 'metadata', 'deletionTimestamp')) || undefined;
+  }
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
       relations.filter(({ role }) => /^(likely|possible)$/.test(role)).map(({ harm }) => harm),
@@ -303,9 +308,11 @@ function harmOf({
 function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefined): Omit<StoryLine, 'harms'> {
   const line = change.finish(facts.clock);
   const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
-  const { key, action, writer, isRecorded } = cause;
+  const { key, action, writer, isRecorded, isVague, fields } = cause;
+  // A manager records only the time of its last request, but owns the fields of all who have used that tool.
+  const margin = !isVague ? 0 : fields.length > 1 ? Number.POSITIVE_INFINITY : 3000;
   const span = {
-    from: time ?? notBefore,
+    from: time === undefined ? notBefore : time - margin,
     to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : maxEstimateError),
   };
   const write = {

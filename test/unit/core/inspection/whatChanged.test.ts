@@ -128,6 +128,21 @@ describe('the story of an invented incident', () => {
     cluster.wait(2);
   });
 
+  it('does not fold the deletion of a young ConfigMap that a workload uses', async () => {
+    for (const name of ['needed', 'scratch']) {
+      cluster.create(`/registry/configmaps/shop/${name}`, 'kubectl', {
+        kind: 'ConfigMap',
+        metadata: { name, namespace: 'shop' },
+      });
+    }
+    cluster.edit(web, 'kubectl', ({ spec }) => {
+      spec.template.spec.containers[0].envFrom = [{ configMapRef: { name: 'needed' } }];
+    });
+    cluster.write('/registry/configmaps/shop/scratch');
+    cluster.write('/registry/configmaps/shop/needed');
+    assert.match((await story({ isUnfolded: false }))[0] ?? '', /^ConfigMap shop\/needed was deleted/);
+  });
+
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
     const keys = cluster.keys('/registry/deployments/').slice(0, 2);
     const from = Date.parse(cluster.time());
