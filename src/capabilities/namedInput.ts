@@ -97,7 +97,7 @@ export async function withResolvedName(
     given.warn?.(l10n.t("'{0}' is taken as a key. For objects of Kubernetes, add -n or -A.", shortened(text)));
   } else if (use === 'read' && isRequired && !takesDirectory && typed.endsWith('/')) {
     given.warn?.(l10n.t("'{0}' is taken as one key, not as a prefix.", shortened(text)));
-  } else if (kind !== 'typed' && scope === '' && (!isRequired || result.isNamespaceGuessed)) {
+  } else if (result.isNamespaceGuessed || (kind !== 'typed' && scope === '' && !isRequired)) {
     given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));
   }
   const resolved = { ...rest, [id]: keyText(key) };

@@ -95,7 +95,7 @@ export class WatchPanel implements Disposable {
       new Panel(services, {
         name: 'watch',
         connectionId,
-        title: l10n.t('Watch: {0}', scopeName(scope) || name),
+        title: l10n.t('Watch: {0}', scopeName(scope, this.model.etcdPrefixes) || name),
         icon: 'eye',
         contract: watch,
         startData: { language: textLanguage, translations: vscode.l10n.bundle, watch: number } satisfies StartData,

@@ -1,5 +1,7 @@
 import { keyText } from '../../core/keyspace/keyText';
+import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { shortenedKey } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
 import { isKeyTarget, type KeyTarget, type PrefixTarget } from '../shared/targets/keyTarget';
 
 /** The scope of a watch: one key, or all keys with a prefix. */
@@ -15,8 +17,12 @@ export function scopeText(scope: WatchScope): string {
   return isKeyTarget(scope) ? shortenedKey(scope.key) : `${shortenedKey(scope.prefix)}*`;
 }
 
-/** Returns the last part of the key or prefix, for the title of a tab. */
-export function scopeName(scope: WatchScope): string {
+/** Returns the name of the objects, or the last part of the key or prefix, for the title of a tab. */
+export function scopeName(scope: WatchScope, etcdPrefixes: EtcdPrefixes): string {
+  const { resource, namespace, name, what = 'other' } = describeRegistryKey(bytesOfScope(scope), etcdPrefixes) ?? {};
+  if (what !== 'other') {
+    return shortened([resource, namespace, name].filter(Boolean).join('/'));
+  }
   const text = shortenedKey(bytesOfScope(scope));
   const parts = text.split('/').filter(part => part !== '');
   return parts.at(-1) ?? text;

@@ -20,12 +20,12 @@ import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence, errorSummary } from '../../../report/errors/errorSentences';
 import { readableKeysText } from '../../../report/errors/errorSubject';
-import { prefixFromInput, prefixProblem } from '../../../report/keyInput';
+import { prefixFromInput, prefixProblem, quoted } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import { shownSource } from '../connections/connectedSource';
 import { etcdPrefixesOf } from '../connections/connection';
 import { keyCacheOf } from '../connections/keyCacheOf';
-import { createQuickPick } from '../dialogs/dialogs';
+import { createQuickPick, showInformationMessage } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import { delimiterOf } from '../settings';
 import type { KeyTarget, PrefixTarget } from '../targets/keyTarget';
@@ -65,7 +65,10 @@ export async function pickKey(
   }
   const { use } = question;
   const source = await shownSource(services.connections, connectionId);
-  const { key, kind } = await resolveName(source, chosen, { use: use === 'watch' ? use : 'read' });
+  const { key, kind, isNamespaceGuessed } = await resolveName(source, chosen, { use: use === 'watch' ? use : 'read' });
+  if (isNamespaceGuessed && use === 'watch') {
+    void showInformationMessage(l10n.t("'{0}' is taken as {1}.", shortened(chosen), quoted(key)));
+  }
   if (use === 'past' && kind === 'directory') {
     throw new EtcdscopeError('input.notOneObject', { name: chosen, reason: 'directory' });
   }
@@ -89,14 +92,8 @@ export async function pickFilter(
   const chosen =
     configuration && (await new KeyPicker(services, configuration, { ...question, use: 'watch' }).choose());
   return typeof chosen === 'string'
-    ? { text: chosen.trim(), matches: matcherOf(chosen.trim(), etcdPrefixes, question.among) }
+    ? { text: chosen.trim(), matches: keyQuery(chosen.trim(), etcdPrefixes).matches }
     : chosen && { text: keyText(chosen), matches: key => equalBytes(key, chosen) };
-}
-
-/** While the user types, `cm/app` can be the beginning of a name. */
-function matcherOf(text: string, etcdPrefixes: EtcdPrefixes, among: readonly Uint8Array[] | undefined) {
-  const { matches, matchOf } = keyQuery(text, etcdPrefixes);
-  return !among || among.some(matches) ? matches : (key: Uint8Array) => matchOf(key) !== undefined;
 }
 
 /** Milliseconds without typing before a level is listed. */
@@ -279,8 +276,8 @@ class KeyPicker {
       yield { last: problem ? informationItem(problem) : undefined };
       return;
     }
-    const matches = matcherOf(text, this.etcdPrefixes, this.question.among);
-    const among = this.question.among?.filter(key => matches(key));
+    const { matchOf } = keyQuery(text, this.etcdPrefixes);
+    const among = this.question.among?.filter(key => matchOf(key) !== undefined);
     if (among) {
       yield { keys: among.slice(0, maxRankedKeys), last: lastItem(among, among.length > maxRankedKeys) };
       if (among.length === 0) {
@@ -384,7 +381,11 @@ class KeyPicker {
       ...keys.map(key => ({ ...itemOfMatch(key, this.etcdPrefixes), ...(!question.among && { buttons }) })),
     ];
     // Enter accepts the first row: what is complete already, or else the first completion.
-    const isTypedFirst = question.use === 'watch' || (completions?.isDirectory && question.use === 'existing');
+    // `cm/web` can name a deleted object, and the rows are then only `web-2` and the like.
+    const { matches } = keyQuery(text, this.etcdPrefixes);
+    const areOthers = question.use === 'past' && keys.length > 0 && !keys.some(matches);
+    const isTypedFirst =
+      question.use === 'watch' || areOthers || (completions?.isDirectory && question.use === 'existing');
     const hasTyped = text !== '' && (question.use === 'past' || completions?.isPath || text.startsWith('/'));
     const items = [
       ...(question.tasksFor?.(text) ?? []),
