@@ -53,15 +53,15 @@ export async function browseNow({ connections }: Services): Promise<void> {
 
 /** Shows the history of a key: that of a row, that of an editor, or one that the user enters, which may no longer exist. */
 export async function showHistory(services: Services, view: HistoryView, given: unknown): Promise<void> {
-  const target = givenTarget(given) ?? (await askForKey(services));
+  const target = givenTarget(given) ?? (await askForKey(services, given));
   if (target) {
     await view.show(target);
   }
 }
 
-async function askForKey(services: Services): Promise<KeyTarget | undefined> {
+async function askForKey(services: Services, given: unknown): Promise<KeyTarget | undefined> {
   const title = l10n.t('Show History');
-  const connection = await chooseConnection(services, undefined, { title });
+  const connection = await chooseConnection(services, given, { title });
   const target = connection && (await pickKey(services, connection.configuration, { title, use: 'past' }));
   return isKeyTarget(target) ? target : undefined;
 }

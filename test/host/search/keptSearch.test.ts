@@ -126,6 +126,22 @@ describe('the keys that a search has kept', function () {
     await closeEditors();
   });
 
+  it('never take the place of an object with a similar name', async function () {
+    const maps = '/registry/configmaps/shop';
+    await Promise.all(['web', 'web-2', 'api-2'].map(name => cluster.put(`${maps}/${name}`, '{}')));
+    await cluster.store.delete(bytesFromText(`${maps}/web`));
+    await cluster.store.delete(bytesFromText(`${maps}/api-2`));
+    const history = await quickPickOf(this, commands.showHistory, { connectionId: 'writable' });
+    history.value = 'cm/web -n shop';
+    await eventually('the typed text first', () =>
+      assert.match(labelsOf(history).join(), /^Use What Was Typed,.*web-2/),
+    );
+    history.hide();
+    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
+    assert.doesNotMatch(JSON.stringify(await reportAfterFilter('cm/api -n shop')), /api-2/);
+    await closeEditors();
+  });
+
   it('can be gone when they are opened, which offers their history', async () => {
     const { showInformationMessage } = vscode.window;
     try {

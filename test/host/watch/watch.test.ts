@@ -31,9 +31,9 @@ describe('a watch', function () {
   const watchers = () => watchersOf(cluster.etcd);
 
   it('goes from a row of the tree to a panel, with Enter alone @packaged', async () => {
-    await watch({ connectionId, prefix: bytesFromText('/registry/pods/') });
+    await watch({ connectionId, prefix: bytesFromText('/registry/pods/shop/') });
     await eventually('the panel', () => assert.equal(panels().length, 1));
-    assert.equal(panels()[0]?.label, 'Watch: pods');
+    assert.equal(panels()[0]?.label, 'Watch: pods/shop');
     await eventually('one watch', async () => assert.equal(await watchers(), 1));
   });
 
