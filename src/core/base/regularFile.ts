@@ -4,7 +4,7 @@
  * place of snapshots prevented every extension in the window from reading files.
  */
 import { constants, rmSync, type Stats } from 'node:fs';
-import { type FileHandle, open, stat } from 'node:fs/promises';
+import { access, type FileHandle, open, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
@@ -26,6 +26,14 @@ const openFlags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0) | (constants.
 /** Replaces `~` at the start of a path with the user's home directory. */
 export function fullPath(path: string): string {
   return /^~[/\\]/.test(path) ? join(homedir(), path.slice(2)) : path;
+}
+
+/** Returns true if a path exists, and permits what `mode` asks for: by default, reading. */
+export function canAccess(path: string, mode = constants.R_OK): Promise<boolean> {
+  return access(path, mode).then(
+    () => true,
+    () => false,
+  );
 }
 
 /**

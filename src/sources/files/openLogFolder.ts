@@ -1,8 +1,8 @@
-import { access, readdir } from 'node:fs/promises';
+import { constants, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { makeOwnFolder, removeLeftFolders } from '../../core/base/ownNames';
-import { fullPath } from '../../core/base/regularFile';
+import { canAccess, fullPath } from '../../core/base/regularFile';
 import type { IncrementalBackup, JobOptions, WriteAheadLog } from '../../core/snapshot';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
 import { findIncrements } from '../../core/snapshot/increments/findIncrements';
@@ -60,15 +60,8 @@ export async function openLogFolder(
 
 /** Returns the paths that still exist. The unpacked copy of a compressed snapshot is deleted with the window that made it. */
 async function existing(paths: readonly string[]): Promise<readonly string[]> {
-  const found = await Promise.all(
-    paths.map(path =>
-      access(path).then(
-        () => path,
-        () => [],
-      ),
-    ),
-  );
-  return found.flat();
+  const exists = await Promise.all(paths.map(path => canAccess(path, constants.F_OK)));
+  return paths.filter((_, index) => exists[index]);
 }
 
 /** Returns the paths of the snapshots in a folder; undefined if the path is not a folder. */
@@ -91,10 +84,9 @@ export async function openBackup(
   parent: string,
   { onProgress, signal }: JobOptions,
 ): Promise<{ readonly store: WriteAheadLog; readonly unpacked: UnpackedSnapshot }> {
-  const options = signal ? { signal } : {};
   const isPacked = full !== undefined && (await readFormat(full)).format !== 'database';
   const database = isPacked
-    ? await unpackSnapshot(full, parent, { ...options, onProgress: share => onProgress?.(share * unpackingShare) })
+    ? await unpackSnapshot(full, parent, { signal, onProgress: share => onProgress?.(share * unpackingShare) })
     : undefined;
   const folder = await makeOwnFolder(parent);
   const values = unpackedAt(folder, folder);
@@ -110,10 +102,9 @@ export async function openBackup(
     },
   };
   try {
-    const file = database?.path ?? full;
-    const backup = { increments, ...(file !== undefined && { full: file }) };
+    const backup = { increments, full: database?.path ?? full };
     const store = await openIncrements(path, backup, {
-      ...options,
+      signal,
       folder,
       onProgress: share => onProgress?.(unpackingShare + share * (1 - unpackingShare)),
     });

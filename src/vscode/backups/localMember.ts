@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
 import { constants } from 'node:fs';
-import { access } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { basename, delimiter, isAbsolute, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -8,6 +7,7 @@ import { promisify } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { noteProcess } from '../../core/base/folderProcess';
+import { canAccess } from '../../core/base/regularFile';
 import type { SnapshotStore } from '../../core/snapshot';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
@@ -148,12 +148,7 @@ async function findProgram(names: readonly string[]): Promise<string | undefined
   const ending = process.platform === 'win32' ? '.exe' : '';
   const folders = (process.env.PATH ?? '').split(delimiter).filter(isAbsolute);
   for (const path of names.flatMap(name => folders.map(folder => join(folder, `${name}${ending}`)))) {
-    if (
-      await access(path, constants.X_OK).then(
-        () => true,
-        () => false,
-      )
-    ) {
+    if (await canAccess(path, constants.X_OK)) {
       return path;
     }
   }

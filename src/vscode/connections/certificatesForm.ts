@@ -2,8 +2,8 @@ import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
+import { canAccess } from '../../core/base/regularFile';
 import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';
-import { isReadable } from './foundClusters';
 import { askChoice, askText, type Choice, separator } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, type StepPlace } from './stepSequence';
 
@@ -192,7 +192,7 @@ async function chooseFile(field: FileField, tls: TlsDraft): Promise<string | und
 async function withUsualKey(tls: TlsDraft): Promise<TlsDraft> {
   if (tls.certificateFile !== undefined && tls.keyFile === undefined) {
     for (const keyFile of usualKeyFiles(tls.certificateFile)) {
-      if (await isReadable(keyFile)) {
+      if (await canAccess(keyFile)) {
         return { ...tls, keyFile };
       }
     }

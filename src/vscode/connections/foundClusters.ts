@@ -1,6 +1,5 @@
-import { constants } from 'node:fs';
-import { access } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
+import { canAccess } from '../../core/base/regularFile';
 import { parseEndpoint, splitEndpoints, usesTls } from '../../sources/settings/endpointInput';
 import { etcdOfApiServer } from '../../sources/tunnels/nodeFinder';
 import type { ConnectionDraft, TlsDraft } from './connectionDraft';
@@ -78,19 +77,19 @@ function fromEnvironment(environment: Readonly<Record<string, string | undefined
 
 async function fromKubeadm(folder: string): Promise<FoundCluster | undefined> {
   const caFile = join(folder, 'ca.crt');
-  if (!(await isReadable(caFile))) {
+  if (!(await canAccess(caFile))) {
     return undefined;
   }
   const endpoints = ['https://127.0.0.1:2379'];
   for (const pair of kubeadmPairs) {
     const [certificateFile, keyFile] = [join(folder, `${pair}.crt`), join(folder, `${pair}.key`)];
-    if ((await isReadable(certificateFile)) && (await isReadable(keyFile))) {
+    if ((await canAccess(certificateFile)) && (await canAccess(keyFile))) {
       const tls = { caFile, certificateFile, keyFile };
       return { source: 'kubeadm', draft: { endpoints, tls } };
     }
   }
   const [pair = ''] = kubeadmPairs;
-  if (!(await isReadable(join(folder, `${pair}.crt`)))) {
+  if (!(await canAccess(join(folder, `${pair}.crt`)))) {
     return undefined;
   }
   const copyOf = (file: string) => `${copiesFolder}/${file}`;
@@ -98,13 +97,4 @@ async function fromKubeadm(folder: string): Promise<FoundCluster | undefined> {
   const files = ['ca.crt', `${pair}.crt`, `${pair}.key`].map(file => join(folder, file)).join(' ');
   const copyCommand = `sudo install -d -m 700 -o "$USER" ${copiesFolder} && sudo install -m 600 -o "$USER" ${files} ${copiesFolder}`;
   return { source: 'kubeadm', draft: { endpoints, tls }, copyCommand };
-}
-
-export async function isReadable(path: string): Promise<boolean> {
-  try {
-    await access(path, constants.R_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
