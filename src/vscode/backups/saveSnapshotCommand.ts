@@ -4,7 +4,6 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { ageText, membersToSaveFrom, type SavedResult, saveAndAudit, savedText } from '../../capabilities/backups';
 import { hasCode } from '../../core/base/errors';
-import type { EtcdStore } from '../../core/etcd';
 import type { ClusterFacts } from '../../core/health/healthFacts';
 import { conditionOf } from '../../core/health/members/quorum';
 import { type SnapshotSource, snapshotSources, sourceName } from '../../core/operations/snapshotSources';
@@ -33,7 +32,8 @@ export async function save(services: Services, target: unknown): Promise<void> {
   }
   const { id, name } = connection.configuration;
   const source = await connectedCluster(services.connections, id);
-  const facts = await membersOf(source.store, name);
+  const checking = l10n.t("Checking the members of '{0}'", shortened(name));
+  const facts = await withCancellableProgress(checking, (_report, signal) => membersToSaveFrom(source.store, signal));
   const isQuorumLost = conditionOf(facts).outage !== undefined;
   const member = await chooseMember(facts, isQuorumLost, title);
   const path = member && (await choosePath(title, name));
@@ -67,12 +67,6 @@ export async function save(services: Services, target: unknown): Promise<void> {
   const kept = { level: isDoubtful ? 'warning' : 'good', sentence: basename(path) } as const;
   (await services.clusterStatus()).keep(connection.configuration, 'backup', kept);
   await showResult(saved);
-}
-
-function membersOf(store: EtcdStore, name: string): Promise<ClusterFacts> {
-  return withCancellableProgress(l10n.t("Checking the members of '{0}'", shortened(name)), (_report, signal) =>
-    membersToSaveFrom(store, signal),
-  );
 }
 
 /**

@@ -19,6 +19,7 @@ import {
 } from '../../core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { type MemberRecords, readMemberRecords } from '../../core/operations/etcdUpgrade/memberRecords';
 import { commandOfAction } from '../../manifest/commands';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';
 import { liveStore } from '../shared/connections/connectedSource';
@@ -38,7 +39,7 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
     savedAs: 'etcdUpgrade',
     inspect: async ({ configuration, reader }) => {
-      const facts = await membersOf(services, configuration.id, configuration.name);
+      const facts = await membersOf(services, configuration);
       const to = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);
       return to === undefined ? undefined : checkMembers(reader, { configuration, facts, to });
     },
@@ -51,7 +52,7 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
           change(checked({ ...known, configurations: [...configurations, ...files] }));
         }
       } else if (action === etcdUpgradeActions.records) {
-        change(checked({ ...known, records: await recordsOf(services, configuration.id, configuration.name) }));
+        change(checked({ ...known, records: await recordsOf(services, configuration) }));
       } else {
         await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
       }
@@ -59,12 +60,10 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
   });
 }
 
-async function membersOf({ connections }: Services, connectionId: string, name: string): Promise<ClusterFacts> {
-  const store = await liveStore(connections, connectionId);
+async function membersOf({ connections }: Services, { id, name }: ConnectionConfiguration): Promise<ClusterFacts> {
+  const store = await liveStore(connections, id);
   const title = l10n.t("Checking the members of '{0}'", shortened(name));
-  return withCancellableProgress(title, async (_report, signal) => {
-    return collectMembers(store, { isBrief: true, signal });
-  });
+  return withCancellableProgress(title, (_report, signal) => collectMembers(store, { isBrief: true, signal }));
 }
 
 /** Asks for the release. Returns undefined, with a message, if none is possible. */
@@ -117,10 +116,9 @@ function textOf(bytes: Buffer): string {
 
 async function recordsOf(
   { connections }: Services,
-  connectionId: string,
-  name: string,
+  { id, name }: ConnectionConfiguration,
 ): Promise<readonly MemberRecords[]> {
-  const store = await liveStore(connections, connectionId);
+  const store = await liveStore(connections, id);
   const title = l10n.t("Reading the databases of '{0}'", shortened(name));
   return withCancellableProgress(title, async (report, signal) => {
     const folder = await temporaryFolder();

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
-  type ChangeFacts,
   changeLabel,
   collectChangeFacts,
   memberActions,
@@ -61,7 +60,9 @@ export class MemberChanges implements Disposable {
       void showInformationMessage(l10n.t('The members are already being changed. Wait, or stop that first.'));
       return;
     }
-    const facts = await this.members(id, name);
+    const store = await liveStore(this.services.connections, id);
+    const checking = l10n.t("Checking the members of '{0}'", shortened(name));
+    const facts = await withCancellableProgress(checking, (_report, signal) => collectChangeFacts(store, signal));
     const memberId = isMemberTarget(target) ? target.memberId : undefined;
     const change = await askForChange(kind, facts, { cluster: shortened(name), memberId });
     if (change) {
@@ -71,13 +72,6 @@ export class MemberChanges implements Disposable {
 
   dispose(): void {
     this.tabs.dispose();
-  }
-
-  private async members(connectionId: string, name: string): Promise<ChangeFacts> {
-    const store = await liveStore(this.services.connections, connectionId);
-    return withCancellableProgress(l10n.t("Checking the members of '{0}'", shortened(name)), (_report, signal) =>
-      collectChangeFacts(store, signal),
-    );
   }
 
   private plan(id: string, name: string, change: MemberChange): Promise<void> {
