@@ -5,20 +5,22 @@ import type { EtcdStore } from '../../../core/etcd';
 import { numberText } from '../../../report/messageText';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 
-/** Milliseconds. Kubernetes keeps five minutes itself. */
-const offered = [5 * 60_000, 60 * 60_000] as const;
-
 /** Asks how much history a compaction keeps. Returns undefined if the user closes the question. */
 export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<Retention | undefined> {
+  // The ages are in milliseconds. Kubernetes keeps five minutes itself.
+  const offered = [
+    { label: l10n.t('The Last 5 Minutes'), age: 5 * 60_000 },
+    { label: l10n.t('The Last Hour'), age: 60 * 60_000 },
+  ];
   const [{ oldest, current }, recent] = await withCancellableProgress(
     l10n.t('Finding out how old the revisions are'),
     async (_report, signal) => {
       const bounds = await historyBounds(store, signal);
       const find = (age: number) => revisionToKeep(store, age, bounds.oldest, signal).catch(() => undefined);
-      return [bounds, await Promise.all(offered.map(find))] as const;
+      const found = offered.map(async each => ({ ...each, revision: await find(each.age) }));
+      return [bounds, await Promise.all(found)] as const;
     },
   );
-  const labels = [l10n.t('The Last 5 Minutes'), l10n.t('The Last Hour')];
   const items = [
     {
       label: l10n.t('No History'),
@@ -27,16 +29,9 @@ export async function askHistoryToKeep(store: EtcdStore, title: string): Promise
       revision: current,
       age: 0,
     },
-    ...recent.flatMap((revision, index) =>
+    ...recent.flatMap(({ label, age, revision }) =>
       revision !== undefined && revision > oldest
-        ? [
-            {
-              label: labels[index] ?? '',
-              description: l10n.t('from revision {0}', numberText(revision)),
-              revision,
-              age: offered[index],
-            },
-          ]
+        ? [{ label, description: l10n.t('from revision {0}', numberText(revision)), revision, age }]
         : [],
     ),
     { label: l10n.t('From a Revision…'), revision: undefined, age: undefined },
