@@ -69,10 +69,8 @@ export class OpenedSources {
     const { openFileSource, looksLikeLog } = await import('../sources/openFileSource');
     const { wal = [] } = this.options;
     const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
-    const [logs, databases] = [true, false].map(isLog => paths.filter((_, at) => areLogs[at] === isLog)) as [
-      string[],
-      string[],
-    ];
+    const logs = paths.filter((_, at) => areLogs[at]);
+    const databases = paths.filter((_, at) => !areLogs[at]);
     if (logs.length === 0 && databases.length > 1) {
       throw new UsageError('Give one snapshot. Several can only complete a write-ahead log.');
     }

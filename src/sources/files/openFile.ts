@@ -35,10 +35,8 @@ export async function openSnapshotFile(path: string, opening: FileOpening): Prom
   try {
     unpacked = await unpackDatabase(path, opening);
     const onProgress = stepProgress(opening, l10n.t('Reading keys…'), unpacked ? unpackingShare : 0);
-    return {
-      store: await openSnapshot(unpacked?.path ?? path, { signal, onProgress, kine: unpacked?.kine }),
-      unpacked,
-    };
+    const store = await openSnapshot(unpacked?.path ?? path, { signal, onProgress, kine: unpacked?.kine });
+    return { store, unpacked };
   } catch (error) {
     await unpacked?.remove();
     throw withPath(error, path);
@@ -50,7 +48,7 @@ export async function openSnapshotFile(path: string, opening: FileOpening): Prom
  * @throws EtcdscopeError the errors of `unpackSnapshot`, `unpackArchivedSnapshot` and `unpackKine`.
  */
 export async function unpackDatabase(path: string, opening: FileOpening): Promise<UnpackedSnapshot | undefined> {
-  const { unpackingDirectory, signal } = opening;
+  const { unpackingDirectory } = opening;
   const { format, content } = await readFormat(path);
   const isPacked = format === 'gzip' || format === 'zlib';
   const unpack =
@@ -64,7 +62,7 @@ export async function unpackDatabase(path: string, opening: FileOpening): Promis
   }
   await removeLeftFolders(unpackingDirectory);
   const onProgress = stepProgress(opening, l10n.t('Unpacking…'), 0, unpackingShare);
-  return unpack(path, unpackingDirectory, { ...opening, signal, onProgress });
+  return unpack(path, unpackingDirectory, { ...opening, onProgress });
 }
 
 /** Returns the listener for a step that is the part of the whole between `from` and `to`. */

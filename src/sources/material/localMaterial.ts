@@ -38,12 +38,9 @@ export async function isDataDirectory(path: string): Promise<boolean> {
 }
 
 async function isMemberFolder(path: string): Promise<boolean> {
-  const [snap, wal] = await Promise.all(
-    ['snap', 'wal'].map(name => readdir(join(path, name)).catch((): string[] => [])),
-  );
-  return [...(snap ?? []).map(name => `snap/${name}`), ...(wal ?? []).map(name => `wal/${name}`)].some(name =>
-    memberFile.test(name),
-  );
+  const namesIn = async (folder: string) =>
+    (await readdir(join(path, folder)).catch(() => [])).map(name => `${folder}/${name}`);
+  return (await Promise.all(['snap', 'wal'].map(namesIn))).flat().some(name => memberFile.test(name));
 }
 
 /** @throws EtcdscopeError `file.unreadable` if the path does not exist; `cancelled`. */

@@ -6,7 +6,6 @@ import { filesOf } from '../../capabilities/backups/rebuild/earlierMoment';
 import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
-import { isFile } from '../../report/connectionConfiguration';
 import { prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { exportAction, type ReportView } from '../../report/reportView';
@@ -144,13 +143,11 @@ async function askSources(
   { connections }: SnapshotServices,
   known: readonly string[],
 ): Promise<readonly string[] | undefined> {
-  const opened = connections.all
-    .filter(isFile)
-    .flatMap(({ configuration: { name, file } }) =>
-      file && !known.includes(file.path)
-        ? [{ label: shortened(name), detail: shortened(file.path), path: file.path }]
-        : [],
-    );
+  const opened = connections.all.flatMap(({ configuration: { name, file } }) =>
+    file && !known.includes(file.path)
+      ? [{ label: shortened(name), detail: shortened(file.path), path: file.path }]
+      : [],
+  );
   const items: readonly (vscode.QuickPickItem & { readonly isFolder?: boolean; readonly path?: string })[] = [
     {
       label: l10n.t('Data Directory…'),

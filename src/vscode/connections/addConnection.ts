@@ -22,10 +22,9 @@ export interface NewConnectionOptions extends Pick<FormOptions, 'otherNames' | '
 export async function askNewConnection({
   endpoints: given,
   name: givenName = '',
-  otherNames,
-  programs,
-  test,
+  ...form
 }: NewConnectionOptions): Promise<ConnectionDraft | undefined> {
+  const { otherNames, programs } = form;
   const title = l10n.t('Add Connection');
   const found = given.length > 0 ? [] : await findClusters(process.env);
 
@@ -43,14 +42,7 @@ export async function askNewConnection({
   const chooseCertificates: Step<ConnectionDraft> = async (draft, place) =>
     mapAnswer(await askCertificates({ ...place, title }, draft), tls => ({ ...draft, tls }));
   const review: Step<ConnectionDraft> = (draft, place) =>
-    askConnection(draft, {
-      place: { ...place, title },
-      acceptLabel: l10n.t('Save and Connect'),
-      otherNames,
-      programs,
-      isNew: true,
-      test,
-    });
+    askConnection(draft, { ...form, place: { ...place, title }, acceptLabel: l10n.t('Save and Connect'), isNew: true });
 
   const draft = await runSteps<ConnectionDraft>(
     { name: '', endpoints: given, askBeforeFirstChange: true },

@@ -10,7 +10,7 @@ import { commands } from '../../manifest/commands';
 import { extensionId, keyScheme, views } from '../../manifest/ids';
 import { isCluster } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
-import { andMore } from '../../report/messageText';
+import { firstTexts } from '../../report/messageText';
 import type { Connection, Connections } from '../shared/connections/connection';
 import { programTools } from '../shared/connections/remotePrompts';
 import { type ConnectionQuestion, connectionOfRow, pickConnection } from '../shared/dialogs/chooseConnection';
@@ -124,17 +124,12 @@ function confirmRemoval({ configuration: { id, name } }: Connection): Promise<bo
   const unsaved = vscode.workspace.textDocuments.filter(
     ({ uri, isDirty }) => isDirty && uri.scheme === keyScheme && uri.authority === id,
   );
-  const names = unsaved.slice(0, maxNamed).map(({ uri }) => quoted(targetFromUri(uri).key));
+  const names = firstTexts(unsaved, maxNamed, ({ uri }) => quoted(targetFromUri(uri).key));
   return confirmDanger({
     message: l10n.t("Remove the connection '{0}'?", name),
     detail: [
       ...(names.length > 0
-        ? [
-            l10n.t('These keys have unsaved changes, which can no longer be saved:'),
-            ...names,
-            ...andMore(unsaved.length - names.length),
-            '',
-          ]
+        ? [l10n.t('These keys have unsaved changes, which can no longer be saved:'), ...names, '']
         : []),
       l10n.t(
         'Its settings and its stored password and certificates, if any, are removed from VS Code. The cluster and its keys are not changed.',

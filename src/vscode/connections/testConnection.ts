@@ -107,7 +107,6 @@ function failures(
   unreachable: readonly MemberFacts[],
   connections: Pick<Connections, 'all'>,
 ): readonly string[] {
-  const context = { connections };
   const failed = [
     ...unreachable.map(({ name, id, status: { problem } }) => ({ place: name || id.toString(16), problem })),
     // A member that refuses to report its id is reachable.
@@ -118,7 +117,7 @@ function failures(
   return failed
     .slice(0, maxNamedMembers)
     .map(({ place, problem }) =>
-      problem ? `– ${shortened(place)}: ${problemText(problem, context).summary}` : `– ${shortened(place)}`,
+      problem ? `– ${shortened(place)}: ${problemText(problem, { connections }).summary}` : `– ${shortened(place)}`,
     );
 }
 

@@ -20,13 +20,9 @@ export async function pickObject(
     count > keys.length
       ? l10n.t('Choose one of the first {0} of {1} objects', numberText(keys.length), numberText(count))
       : l10n.t('Choose an object');
-  const [only] = keys;
-  if (count === 1 && only) {
-    await vscode.commands.executeCommand(command, { connectionId, key: only });
-    return;
-  }
   const items = keys.map(key => ({ label: shownKey(key), key }));
-  const chosen = await showQuickPick(items, { title: shortened(resource) || l10n.t('Objects'), placeHolder });
+  const title = shortened(resource) || l10n.t('Objects');
+  const chosen = count === 1 && items[0] ? items[0] : await showQuickPick(items, { title, placeHolder });
   if (chosen) {
     await vscode.commands.executeCommand(command, { connectionId, key: chosen.key });
   }

@@ -15,8 +15,7 @@ export async function askForChange(
   about: { readonly cluster: string; readonly memberId: string | undefined },
 ): Promise<MemberChange | undefined> {
   const { cluster, memberId } = about;
-  const label = changeLabel({ kind });
-  const title = `${label}: ${cluster}`;
+  const title = `${changeLabel({ kind })}: ${cluster}`;
   // etcd permits one learner at a time by default, so this is the one that an earlier plan has added.
   const pending = facts.members.find(({ isLearner }) => isLearner);
   if (pending && (kind === 'add' || kind === 'replace')) {
