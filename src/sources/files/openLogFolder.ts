@@ -88,7 +88,11 @@ export async function openBackup(
   const database = isPacked
     ? await unpackSnapshot(full, parent, { signal, onProgress: share => onProgress?.(share * unpackingShare) })
     : undefined;
-  const folder = await makeOwnFolder(parent);
+  const folder = await makeOwnFolder(parent).catch(async (error: unknown) => {
+    // The unpacked copy contains every Secret.
+    await database?.remove();
+    throw error;
+  });
   const values = unpackedAt(folder, folder);
   const unpacked: UnpackedSnapshot = {
     path,
