@@ -239,7 +239,9 @@ async function act(services: Services, action: string, page: Page): Promise<Page
         among,
         text: selection.filter?.text,
       });
-      return filter && select(services, page, { ...selection, filter });
+      const next = filter && (await select(services, page, { ...selection, filter }));
+      // The key can have been deleted since the last search.
+      return next?.rows.length === 0 ? again(next.selection) : next;
     }
     case 'openLog':
     case 'openSnapshot':

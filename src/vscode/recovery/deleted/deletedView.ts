@@ -235,6 +235,9 @@ function nothingFound(
       detail: earlier,
     };
   }
+  const sentence = filter
+    ? l10n.t("Nothing that matches '{name}' was deleted since {since} and is still missing", { since, name })
+    : l10n.t('Nothing that was deleted since {since} is still missing', { since });
   if (existing) {
     const { count, isMore, first } = existing;
     return {
@@ -245,12 +248,9 @@ function nothingFound(
           : isMore
             ? l10n.t("More than {count} existing keys contain '{name}'", { count: numberText(count), name })
             : l10n.t("{count} existing keys contain '{name}'", { count: numberText(count), name }),
-      detail: [l10n.t('No deletion since {since} was found that matches.', { since }), earlier].join(' '),
+      detail: `${sentence}. ${earlier}`,
     };
   }
-  const sentence = filter
-    ? l10n.t("Nothing that matches '{name}' was deleted since {since} and is still missing", { since, name })
-    : l10n.t('Nothing that was deleted since {since} is still missing', { since });
   return { level: 'information', sentence, detail: reason ? `${reason} ${earlier}` : earlier };
 }
 

@@ -350,7 +350,9 @@ class KeyPicker {
       yield* this.find(full, signal, true);
       return;
     }
-    yield { ...found, last: reason ? informationItem(reason) : lastItem([], false) };
+    // A deleted key is not listed, but has a past.
+    const none = this.question.use === 'past' ? undefined : lastItem([], false);
+    yield { ...found, last: reason ? informationItem(reason) : none };
   }
 
   private async currentKeyspace(): Promise<Source> {

@@ -18,7 +18,7 @@ export function skippedSentences(kept: PlannedReplacements['kept']): readonly st
     secret && l10n.t('Not changed, because secret values can only be changed one by one: {0}.', secret),
     skipped && l10n.t('Not changed, because the search takes too long in their values: {0}.', skipped),
     notText &&
-      l10n.t('Not searched and not changed, because the values are corrupted or not UTF-8 text: {0}.', notText),
+      l10n.t('Not searched and not changed, because the values are corrupted, binary or not UTF-8 text: {0}.', notText),
   ].filter(sentence => sentence !== undefined);
 }
 
