@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes/diff/describeChange';
-import { type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
 import { type ConnectionConfiguration, placeOf } from '../../report/connectionConfiguration';
 import { namesOf, quoted } from '../../report/keyInput';
@@ -18,13 +18,24 @@ export function connectionLine(configuration: ConnectionConfiguration): string {
   return production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
 
-/** Returns what it means to delete a Kubernetes object without the API server; undefined for other keys. */
-export function kubernetesLine(keyOrPrefix: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
-  return registryOfKey(keyOrPrefix, etcdPrefixes) !== undefined
+/** Returns what it means to delete Kubernetes objects without the API server; undefined for other keys and prefixes. */
+export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPrefixes): string | undefined {
+  if (keys.every(key => registryOfKey(key, etcdPrefixes) === undefined)) {
+    return undefined;
+  }
+  // Only a finalizer empties these two.
+  const hasContainer = keys.some(key =>
+    /^(namespace|definition)$/.test(describeRegistryKey(key, etcdPrefixes)?.what ?? ''),
+  );
+  const bypass = l10n.t(
+    'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission.',
+  );
+  const after = hasContainer
     ? l10n.t(
-        'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission. Kubernetes then deletes what the objects own, such as Pods and volume claims.',
+        'Kubernetes does NOT then delete the objects of a namespace or a CustomResourceDefinition, and Pods keep running. For that, use kubectl delete.',
       )
-    : undefined;
+    : l10n.t('Kubernetes then deletes what the objects own, such as Pods and volume claims.');
+  return `${bypass} ${after}`;
 }
 
 /** Returns the warning for a write that bypasses the API server; undefined if none of the keys belongs to one. */

@@ -59,7 +59,7 @@ export async function keyDeletionQuestion(
       lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
       await lockLine(store, [current]),
       keyMaterialLine([current], etcdPrefixes),
-      kubernetesLine(key, etcdPrefixes),
+      kubernetesLine([key], etcdPrefixes),
       undo,
     ],
     extent: { existingKeys: 1 },
@@ -102,7 +102,7 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
       await zeroDelimitedText(store, prefix),
     );
   }
-  const kubernetes = [prefix, ...keys].map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean);
+  const kubernetes = kubernetesLine([prefix, ...keys], cluster.etcdPrefixes);
   const { keyValues: first } = await store.range({ ...prefixRange(prefix), keysOnly: true, limit: maxLockKeys });
   const task = l10n.t('Deleting {0}…', keysText(count));
   return {

@@ -45,7 +45,7 @@ export function unsearchedSentences({
       l10n.t('Not searched, because it takes too long: {0}, such as {1}.', keysText(skipped), names(skippedKeys)),
     notText > 0 &&
       l10n.t(
-        'Not searched, because the values are corrupted or not UTF-8 text: {0}, such as {1}.',
+        'Not searched, because the values are corrupted, binary or not UTF-8 text: {0}, such as {1}.',
         keysText(notText),
         names(notTextKeys),
       ),

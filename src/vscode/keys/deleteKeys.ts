@@ -70,7 +70,7 @@ async function deletionOf(cluster: ChangedCluster, plan: ChangePlan): Promise<Cl
           cluster.store,
           plan.changes.flatMap(({ before }) => before ?? []),
         ),
-        keys.map(key => kubernetesLine(key, cluster.etcdPrefixes)).find(Boolean),
+        kubernetesLine(keys, cluster.etcdPrefixes),
         undoLine(cluster, canUndo(plan.changes) && 'memory'),
       ],
       list: deletedList(keys),

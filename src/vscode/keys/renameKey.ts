@@ -76,7 +76,7 @@ async function move(
     // A single key can be renamed without a question, because it can be undone. Dragging can happen by accident.
     const mustAsk = isPrefix || isProduction || given !== undefined;
     const options = { mustAsk, preserveFocus: row === undefined };
-    if (isCopy && isPrefix && !kubernetesLine(from, etcdPrefixesOf(services.connections, connectionId))) {
+    if (isCopy && isPrefix && !kubernetesLine([from], etcdPrefixesOf(services.connections, connectionId))) {
       await duplicateDirectory(services, connectionId, request, changed =>
         askAndMove(services, connectionId, request, { ...options, changed }),
       );
@@ -151,7 +151,7 @@ function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean, etcdPref
   if (isPrefix) {
     return l10n.t('The new prefix of these keys. You see a preview first.');
   }
-  if (kubernetesLine(from, etcdPrefixes)) {
+  if (kubernetesLine([from], etcdPrefixes)) {
     return l10n.t(
       'A Kubernetes object keeps its name. To create it with another one, run Export as YAML for kubectl apply.',
     );

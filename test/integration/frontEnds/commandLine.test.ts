@@ -102,6 +102,7 @@ describe('the command line @anyEtcd', function () {
       [0, /cause of: Pod tenant-a\/gated: [^,]+\n/, 'changes', '-n', 'tenant-a', '--snapshot', sample],
       [2, /either the name of one namespace/, 'changes', '-n', 'shop', '-A'],
       [0, /: 0 keys/, 'deleted', 'models'],
+      [0, /does NOT then delete the objects of a namespace/, 'delete', 'ns', 'shop', '--dry-run'],
       [0, /If the object was restored/, 'history', 'cm/kube-root-ca.crt', '-n', 'shop', '--snapshot', sample],
       [0, /'deploy\/api' is taken as '\S+payments\/api'/, 'get', 'deploy/api', '--snapshot', sample],
       [0, /: 0 keys/, 'deleted', 'cm/many', '--snapshot', sample],

@@ -163,7 +163,15 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const isFirstWorse =
     first && !focus && !first.role && levelOf(first) === 'warning' && (harms[0]?.symptom ?? 'warning') === 'warning';
   const stopped = isUnwell ? undefined : lines.find(line => isStoppedController(line.cause));
-  const alarming = stopped ?? (isFirstWorse ? first : undefined);
+  // Running Pods do not miss it, but the next one will.
+  const lost =
+    focus && !isUnwell
+      ? lines.find(
+          ({ cause }) =>
+            cause.existsAgain === false && /^(ConfigMap|Secret|ServiceAccount)$/.test(cause.object?.kind ?? ''),
+        )
+      : undefined;
+  const alarming = stopped ?? lost ?? (isFirstWorse ? first : undefined);
   const worst = alarming ? undefined : harms[0];
   const cause = lines.find(
     line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(harm => isSame(harm, worst)),
@@ -277,7 +285,7 @@ function findingOf(
 ): ReportFinding {
   const { role, link, through, harms, trigger, cause, revision } = line;
   const isCause = role === 'likely' || role === 'possible';
-  const when = trigger?.time === undefined ? [] : [timeText(trigger.time)];
+  const when = trigger?.time === undefined ? [] : [`${trigger.isTimeExact ? '' : '~'}${timeText(trigger.time)}`];
   const labeled = (label: string, text: string) => ({ label, text: [text] });
   const namedHarms = story.isUnfolded ? harms.length : isCause ? maxHarms : 1;
   const isTooEarly = line.time !== undefined && line.isTimeExact && line.time + 1000 <= (story.sinceTime ?? 0);

@@ -31,7 +31,7 @@ import {
 import { describeWrite } from '../../keyContent';
 import { writeOf } from '../../keys/applyPlan';
 import { type ChangedCluster, withReason } from '../../keys/changedCluster';
-import { connectionLine, kubernetesLine, maxListedKeys } from '../../keys/changeLines';
+import { bypassLine, connectionLine, maxListedKeys } from '../../keys/changeLines';
 import { withoutOwnerText } from '../../keys/omittedObjects';
 import { outcomeSentences } from '../../keys/outcomeSentences';
 import { recoveryNoteOf } from '../../keys/recoveryNote';
@@ -224,7 +224,7 @@ async function planLines(
   const expiring = deleted.filter(({ left }) => left !== undefined && left.lease !== 0n).length;
   const likely = wanted.filter(({ isLikely }) => isLikely).map(({ key }) => key);
   const remnants = wanted.filter(({ isRemnant }) => isRemnant).map(({ key }) => key);
-  const isKubernetes = wanted.some(({ key }) => kubernetesLine(key, cluster.etcdPrefixes) !== undefined);
+  const isKubernetes = bypassLine(wanted, cluster.etcdPrefixes) !== undefined;
   // `kubectl apply` is not recommended for volume claims: only a direct write keeps the uids that volumes refer to.
   const isApplySafer =
     isKubernetes &&

@@ -84,8 +84,8 @@ export interface StoryCause {
   readonly isRecorded?: boolean | undefined;
   /** True if it is unknown which fields have changed. `fields` are then all that its writer owns. */
   readonly isVague?: boolean | undefined;
-  /** Set for a recorded deletion, if the object exists at the end of the span. */
-  existsAgain?: true | undefined;
+  /** Whether a deleted object exists at the end of the span. Known if it `isRecorded`, or if the object in question uses it. */
+  existsAgain?: boolean | undefined;
 }
 
 export interface StoryEffect {
@@ -185,7 +185,7 @@ export interface StoryLine {
   /** The harms for which it has its role, the worst first. */
   readonly harms: readonly StoryHarm[];
   /** The later change that made the harm appear. */
-  readonly trigger?: Pick<StoryLine, 'cause' | 'time'> | undefined;
+  readonly trigger?: Pick<StoryLine, 'cause' | 'time' | 'isTimeExact'> | undefined;
   readonly effects: readonly StoryEffect[];
   readonly writes: number;
   readonly firstWrites: readonly StoryWrite[];

@@ -97,10 +97,13 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const ranked = await rank(facts, harms, spanStart, isWanted, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, harms.some(isWanted));
-  for (const { cause } of lines.filter(each => each.cause.isRecorded && each.cause.action === 'deleted')) {
+  const isUsed = ({ object }: StoryLine['cause']) => focus && object && focus.uses.has(idOf(focus.registry, object));
+  for (const { cause } of lines.filter(
+    ({ cause }) => cause.action === 'deleted' && (cause.isRecorded || isUsed(cause)),
+  )) {
     // A restore is in no audit log, and has the old times.
     const now = await objects.read({ key: cause.key, revision: facts.until }, without.content);
-    cause.existsAgain = (now && !textAt(now, 'metadata', 'deletionTimestamp')) || undefined;
+    cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
   }
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
@@ -335,7 +338,7 @@ function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries:
   const [first] = relations;
   const nearest = relations.find(({ through }) => !through) ?? first;
   const trigger = relations.find(each => each.trigger)?.trigger;
-  const { cause, time } = trigger ? finish(facts, trigger, entries) : {};
+  const started = trigger && finish(facts, trigger, entries);
   return {
     ...finish(facts, change, entries),
     role: first?.role,
@@ -345,6 +348,6 @@ function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries:
       .toSorted((a, b) => Number(a.through !== undefined) - Number(b.through !== undefined))
       .slice(0, maxListed)
       .map(({ harm }) => harmOf(harm)),
-    trigger: cause && { cause, time },
+    trigger: started && { cause: started.cause, time: started.time, isTimeExact: started.isTimeExact },
   };
 }

@@ -53,7 +53,7 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
     return;
   }
   await confirmAndApply(services, cluster, expiry(cluster, current, secondsFrom(typed)), {
-    skipsDialog: !kubernetesLine(key, cluster.etcdPrefixes),
+    skipsDialog: !kubernetesLine([key], cluster.etcdPrefixes),
   });
 }
 
@@ -67,7 +67,7 @@ function expiry(cluster: ChangedCluster, before: KeyValue, seconds: number | und
         ? l10n.t('Delete {0} in {1}?', quoted(key), time)
         : l10n.t('Keep {0} until it is deleted?', quoted(key)),
       confirmLabel: l10n.t('Set Time to Live'),
-      lines: [connectionLine(configuration), kubernetesLine(key, store.etcdPrefixes)],
+      lines: [connectionLine(configuration), kubernetesLine([key], store.etcdPrefixes)],
       extent: { existingKeys: 1 },
     }),
     apply: async () => {

@@ -109,7 +109,7 @@ async function revocation({ configuration, store }: LiveCluster, id: bigint): Pr
       confirmLabel: l10n.t('Revoke'),
       lines: [
         connectionLine(configuration),
-        keys.map(key => kubernetesLine(key, store.etcdPrefixes)).find(Boolean),
+        kubernetesLine(keys, store.etcdPrefixes),
         l10n.t('The client that has this lease is not asked. This cannot be undone.'),
       ],
       list: keys.length > 0 ? deletedList(keys) : undefined,

@@ -141,6 +141,15 @@ describe('the story of an invented incident', () => {
     cluster.write('/registry/configmaps/shop/scratch');
     cluster.write('/registry/configmaps/shop/needed');
     assert.match((await story({ isUnfolded: false }))[0] ?? '', /^ConfigMap shop\/needed was deleted/);
+    const ofWeb = await whatChanged(cluster, { since: BigInt(quiet.length + 1), focus: Buffer.from(web) });
+    const { verdict } = whatChangedView({
+      ...ofWeb,
+      focus: 'web',
+      source: { name: 'a' },
+      filters: [],
+      files: [],
+    } as unknown as Story);
+    assert.deepEqual([verdict.level, verdict.sentence], ['warning', 'ConfigMap shop/needed was deleted']);
   });
 
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
