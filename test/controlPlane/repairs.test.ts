@@ -153,6 +153,19 @@ describe('findings and restores, with a real API server', function () {
     assert.equal(await api.get(`${namespace}/secrets/revoked`), undefined);
   });
 
+  it('list only the changes that a restore makes: an object keeps its uid', async () => {
+    const { api } = plane;
+    const maps = '/api/v1/namespaces/twice/configmaps';
+    await api.create('/api/v1/namespaces', { metadata: { name: 'twice' } });
+    await api.create(maps, { metadata: { name: 'colors' }, data: { color: 'red' } });
+    const { source } = JSON.parse(await run('history', 'cm/colors', '-n', 'twice', '-o', 'json'));
+    await api.delete(`${maps}/colors`);
+    await api.create(maps, { metadata: { name: 'colors' }, data: { color: 'blue' } });
+    const preview = await run('restore', 'ns/twice', '--revision', source.revision, '--dry-run');
+    assert.match(preview, /data\.color blue → red/);
+    assert.doesNotMatch(preview, /metadata\.uid/);
+  });
+
   it('find deleted objects by a short name, and by the path that people expect', async () => {
     const { api } = plane;
     const services = '/api/v1/namespaces/default/services';
@@ -169,7 +182,7 @@ describe('findings and restores, with a real API server', function () {
     assert.match(await run('deleted', 'wg', '-n', 'default'), /etcdscope restore KEY\..*widgets\/default\/short/s);
     assert.match(
       await run('deleted', '/registry/services/default/gone'),
-      /No key matches\. Did you mean.*services\/specs\/default\/gone/,
+      /Nothing was found\. Did you mean.*services\/specs\/default\/gone/,
     );
   });
 

@@ -139,6 +139,8 @@ describe('the keys that a search has kept', function () {
     history.hide();
     await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
     assert.doesNotMatch(JSON.stringify(await reportAfterFilter('cm/api -n shop')), /api-2/);
+    await closeEditors();
+    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
     await cluster.store.delete(bytesFromText(`${maps}/web-2`));
     assert.equal((await reportAfterFilter('cm/web-2 -n shop')).verdict.sentence, '1 deleted key was found');
     await closeEditors();

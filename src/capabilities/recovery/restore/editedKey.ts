@@ -112,7 +112,7 @@ export async function fieldRestoration(
   ) {
     return refusedChange(
       l10n.t(
-        "Nothing was written: the two revisions have no common field '{0}'. Name a field as in spec.containers[web].image, or a whole list.",
+        "Nothing was written: the two revisions have no common field '{0}'. Name a field as in spec.template.spec.containers[web].image, or a whole list.",
         shortened(field),
       ),
     );

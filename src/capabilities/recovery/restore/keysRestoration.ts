@@ -15,8 +15,9 @@ import {
   planRestoration,
   type RestorationPlan,
 } from '../../../core/writes/restoration/restoration';
+import { valueToWrite, withLaterGeneration } from '../../../core/writes/restoration/valueToWrite';
 import { settleChanges } from '../../../core/writes/settleChanges';
-import { changeWords, unreadText } from '../../../report/changeWords';
+import { changeWords, unreadText, withoutCompanions } from '../../../report/changeWords';
 import { namesOf, quoted } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import type { RunContext } from '../../capability';
@@ -127,26 +128,37 @@ export async function keysRestoration(
   }
   // Overwritten keys come first, because the question lists only the first few keys.
   const listed = [...plan.changed, ...plan.deleted].slice(0, maxListedKeys);
-  const names = await Promise.all(listed.map(difference => listedText(cluster, source, difference, context)));
+  const names = await Promise.all(
+    listed.map(difference => listedText(cluster, source, difference, restoration, context)),
+  );
   const planned = { cluster, source, compared, plan, restoration, names };
   return { ...(await changeOf(planned, await findObstacles(from, to, restoration, { signal }))), override };
 }
 
 /** Returns the name of a key, and what changes in it if it is overwritten. */
 async function listedText(
-  { store }: ChangedCluster,
-  { wholeReader }: Source,
+  cluster: ChangedCluster,
+  source: Source,
   { key, kind, leftRevision: revision }: ListedDifference,
+  { uids }: Planned['restoration'],
   context: RunContext,
 ): Promise<string> {
   if (kind !== 'changed') {
     return quoted(key);
   }
-  const [current, former] = await Promise.all([readKey(store, key), readPast(wholeReader, key, { revision })]);
-  const words =
-    current && typeof former === 'object'
-      ? changeWords(await describeWrite(key, current.value, former.value, store.etcdPrefixes, context))
-      : unreadText();
+  const { reader, codec } = sidesOf(cluster, source).from;
+  const [current, former] = await Promise.all([readKey(cluster.store, key), readPast(reader, key, { revision })]);
+  let words = unreadText();
+  if (current && typeof former === 'object') {
+    // The object keeps its uid, and its generation continues.
+    const value = await withLaterGeneration(
+      codec,
+      { key, value: await valueToWrite(codec, former, { uids }) },
+      current.value,
+    );
+    const described = await describeWrite(key, current.value, value, cluster.store.etcdPrefixes, context);
+    words = changeWords({ ...described, change: withoutCompanions(described.change) });
+  }
   return `${l10n.t('{0} (overwritten)', quoted(key))}: ${words}`;
 }
 

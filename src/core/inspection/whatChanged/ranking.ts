@@ -197,8 +197,10 @@ function candidatesOf(
 }
 
 /** Kubernetes calls a node not ready 50 seconds after its last sign of life, and schedules Pods to it until then. */
-function isNoticedLate({ cause, moment }: Change, { start }: Harm): boolean {
-  return cause.action === 'failed' && (elapsed(start, moment) ?? 0) <= 90_000;
+function isNoticedLate({ cause, moment, id }: Change, { start, symptom, root }: Harm): boolean {
+  // A manager records only its last write, which need not be that of the selector.
+  const canBeEarlier = symptom === 'noEndpoints' && id === root && cause.isVague && cause.fields.length > 1;
+  return canBeEarlier || (cause.action === 'failed' && (elapsed(start, moment) ?? 0) <= 90_000);
 }
 
 /** Returns true if a Pod of a workload has started since a change, and was ready before a moment. */

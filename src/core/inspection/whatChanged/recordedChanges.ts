@@ -311,16 +311,22 @@ async function openingsOf(
   const [created, deleted] = ['creationTimestamp', 'deletionTimestamp'].map(name => timeAt(object, 'metadata', name));
   const grace = (numberAt(object, 'metadata', 'deletionGracePeriodSeconds') ?? 0) * 1000;
   const failure = failureOf(place, object);
+  const sets = kind === 'Deployment' ? await replicaSetsOf(facts, objects, place, object) : [];
   const exact: Opening[] = [
     ...(ownerOf(object) ? [] : [{ action: 'created' as const, time: created }]),
-    ...(kind === 'Deployment' ? await templateChanges(facts, objects, candidate, object) : []),
+    ...templateChanges(facts, candidate, object, sets),
   ];
   const isNear = (a: number | undefined, b: number | undefined) => Math.abs((a ?? Number.NaN) - (b ?? 0)) <= tolerance;
+  const isAlone = (name: string) =>
+    sets.every((each, at) =>
+      at === sets.length - 1 ? textAt(each, 'metadata', 'name') === name : !numberAt(each, 'spec', 'replicas'),
+    );
   for (const [index, { time, replicaSet, from, to }] of scalings.entries()) {
-    // A rollout scales two ReplicaSets. One that is stuck only starts the new one.
+    // A rollout scales two ReplicaSets. One that is stuck only starts the new one, and its rollback only ends that.
     const isRollout =
       scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000) ||
-      (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet);
+      (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet) ||
+      ([from ?? '0', to].includes('0') && !isAlone(replicaSet));
     if (!isRollout && !exact.some(each => isNear(each.time, time))) {
       const scaled = to === '0' ? 'toZero' : Number(to) > Number(from) ? 'up' : 'down';
       const fields = [{ path: 'spec.replicas', what: 'changed' as const, before: from, after: to }];
@@ -395,22 +401,24 @@ function ownedFields(fields: JsonObject): readonly FieldChange[] {
     .map(path => ({ path, what: 'changed' }));
 }
 
-/** A Deployment keeps the ReplicaSets of its last ten templates, so their former values are known. */
-async function templateChanges(
-  facts: StoryFacts,
-  objects: ObjectReader,
-  { key, place }: Candidate,
-  deployment: JsonObject,
-): Promise<readonly Opening[]> {
+/** Returns the ReplicaSets of a Deployment, the current one last; none if it has had only one. */
+async function replicaSetsOf(facts: StoryFacts, objects: ObjectReader, place: Place, deployment: JsonObject) {
   const numberOf = (each: JsonObject) =>
     Number(textAt(each, 'metadata', 'annotations', 'deployment.kubernetes.io/revision'));
   if (!(numberOf(deployment) > 1)) {
     return [];
   }
   const all = await objects.list(`${place.registry}/replicasets/${place.namespace}/${place.name}-`, facts.until);
-  const own = all
-    .filter(each => textAt(ownerOf(each), 'name') === place.name)
-    .sort((a, b) => numberOf(a) - numberOf(b));
+  return all.filter(each => textAt(ownerOf(each), 'name') === place.name).sort((a, b) => numberOf(a) - numberOf(b));
+}
+
+/** A Deployment keeps the ReplicaSets of its last ten templates, so their former values are known. */
+function templateChanges(
+  facts: StoryFacts,
+  { key }: Candidate,
+  deployment: JsonObject,
+  own: readonly JsonObject[],
+): Opening[] {
   const templates = own.map(each => {
     const template = objectAt(each, 'spec', 'template');
     const { 'pod-template-hash': _, ...labels } = objectAt(template, 'metadata', 'labels');

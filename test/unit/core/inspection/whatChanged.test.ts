@@ -145,7 +145,7 @@ describe('the story of an invented incident', () => {
     const { verdict } = whatChangedView({
       ...ofWeb,
       focus: 'web',
-      source: { name: 'a' },
+      source: { name: 'a', revision: 1n },
       filters: [],
       files: [],
     } as unknown as Story);
@@ -455,11 +455,15 @@ describe('the story of an invented incident', () => {
     assert.match(`${verdict.level} ${verdict.sentence}`, /^warning Lease kube-system\S+ was not renewed/);
   });
 
-  it('does not take the first step of a stuck rollout for a scaling', async () => {
+  it('does not take the first step of a stuck rollout for a scaling, nor its rollback', async () => {
+    cluster.edit(web, undefined, ({ metadata }) => {
+      metadata.annotations = { 'deployment.kubernetes.io/revision': '3' };
+    });
     const involvedObject = { kind: 'Deployment', namespace: 'shop', name: 'web' };
     for (const [name, message] of [
       ['a', 'web-a from 2 to 4'],
       ['b', 'web-b from 0 to 1'],
+      ['c', 'web-b from 1 to 0'],
     ]) {
       cluster.wait(60);
       const fields = { type: 'Normal', reason: 'ScalingReplicaSet', involvedObject, lastTimestamp: cluster.time() };
@@ -470,7 +474,25 @@ describe('the story of an invented incident', () => {
     cluster.edit(web, undefined, ({ status }) => Object.assign(status, { replicas: 5 }));
     const options = { since, sinceTime: Date.parse(cluster.time()) - 600_000, registries: ['/registry'] };
     const text = (await story({ ...options, focus: Buffer.from(web) })).join();
-    assert.deepEqual([/replicas 2 → 4/.test(text), /replicas 0 → 1/.test(text)], [true, false]);
+    assert.deepEqual([/replicas 2 → 4/.test(text), /replicas (0 → 1|1 → 0)/.test(text)], [true, false]);
+  });
+
+  it('suspects a selector whose manager has written again since the Service is empty', async () => {
+    const service = '/registry/services/specs/shop/web';
+    cluster.edit(service, undefined, ({ spec }) => Object.assign(spec, { selector: { app: 'nope' } }));
+    emptyEndpoints();
+    cluster.wait(10);
+    const fieldsV1 = { 'f:spec': { 'f:selector': {} }, 'f:metadata': { 'f:labels': { 'f:team': {} } } };
+    cluster.edit(service, undefined, ({ metadata }) => {
+      metadata.managedFields = [{ manager: 'kubectl-patch', operation: 'Update', time: cluster.time(), fieldsV1 }];
+    });
+    cluster.wait(10);
+    const { until: since } = await whatChanged(cluster);
+    const options = { since, sinceTime: Date.parse(cluster.time()) - 600_000, registries: ['/registry'] };
+    assert.match(
+      (await story({ ...options, focus: Buffer.from(service) }))[0] ?? '',
+      /spec\.selector.* cause of: Service/,
+    );
   });
 
   it('keeps a custom resource apart from the built-in kind of its name', async () => {
