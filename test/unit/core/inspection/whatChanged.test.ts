@@ -488,6 +488,7 @@ describe('the story of an invented incident', () => {
     });
     cluster.wait(10);
     const { until: since } = await whatChanged(cluster);
+    cluster.edit(service, undefined, () => undefined);
     const options = { since, sinceTime: Date.parse(cluster.time()) - 600_000, registries: ['/registry'] };
     assert.match(
       (await story({ ...options, focus: Buffer.from(service) }))[0] ?? '',
