@@ -82,10 +82,7 @@ const checkPatience = 5000;
 export async function checkPlan(store: EtcdStore, plan: Plan, options: AwaitOptions = {}): Promise<void> {
   const [step] = plan.steps;
   if (step) {
-    await awaitCluster({ store, plan }, facts => surpriseAt(step, plan, facts), {
-      patienceMilliseconds: checkPatience,
-      ...options,
-    });
+    await awaitStep(step, { store, plan }, { patienceMilliseconds: checkPatience, ...options });
   }
 }
 
@@ -112,11 +109,7 @@ export async function onceConnected<Result>(
     }
     onWait?.({ reason: 'notConnected' });
     await pause(checkInterval, undefined);
-    await awaitCluster(progress, facts => surpriseAt(step, progress.plan, facts), {
-      patienceMilliseconds,
-      signal,
-      onWait,
-    });
+    await awaitStep(step, progress, { patienceMilliseconds, signal, onWait });
   }
 }
 
@@ -139,17 +132,17 @@ export async function untilSnapshotSent(
     }
     onWait?.(surprise);
     await pause(checkInterval, undefined);
-    await awaitCluster(progress, facts => surpriseAt(step, progress.plan, facts), {
-      patienceMilliseconds,
-      signal,
-      onWait,
-    });
+    await awaitStep(step, progress, { patienceMilliseconds, signal, onWait });
   }
 }
 
-function surpriseAt(step: PlanStep, plan: Plan, facts: ClusterFacts): Surprise | undefined {
-  const condition = conditionOfStep(step, plan, facts);
-  return typeof condition === 'string' ? undefined : condition;
+/** Waits until a step can be carried out, or is fulfilled. */
+function awaitStep(step: PlanStep, progress: PlanInProgress, options: AwaitOptions): Promise<ClusterFacts> {
+  const check = (facts: ClusterFacts) => {
+    const condition = conditionOfStep(step, progress.plan, facts);
+    return typeof condition === 'string' ? undefined : condition;
+  };
+  return awaitCluster(progress, check, options);
 }
 
 /** Returns the error of a plan that stops because of a surprise. */

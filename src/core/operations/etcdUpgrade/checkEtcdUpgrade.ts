@@ -90,11 +90,13 @@ export function upgradeTargets(facts: ClusterFacts): readonly string[] {
 }
 
 /** Returns the minor release of the downgrade that is under way, if there is one. */
-function downgradeTarget({ members }: ClusterFacts): string | undefined {
-  const [downgrade] = members.flatMap(({ status }) =>
-    status.value?.downgrade?.isEnabled ? status.value.downgrade : [],
-  );
+function downgradeTarget(facts: ClusterFacts): string | undefined {
+  const downgrade = runningDowngrade(facts);
   return downgrade && /^\d+\.\d+/.exec(downgrade.targetVersion)?.[0];
+}
+
+function runningDowngrade({ members }: ClusterFacts) {
+  return members.map(({ status }) => status.value?.downgrade).find(downgrade => downgrade?.isEnabled);
 }
 
 function parseMinor(release: string): Release {
@@ -162,9 +164,7 @@ function clusterObstacles(facts: ClusterFacts): readonly UpgradeObstacle[] {
     const raisedBy = members.find(({ id }) => id === memberId);
     alarms.set(type, (alarms.get(type) ?? new Set()).add(raisedBy ? nameOf(raisedBy) : memberId.toString(16)));
   }
-  const [downgrade] = members.flatMap(({ status }) =>
-    status.value?.downgrade?.isEnabled ? status.value.downgrade : [],
-  );
+  const downgrade = runningDowngrade(facts);
   return [
     ...(memberList.value ? [] : [{ id: 'membersUnknown' } as const]),
     ...(conditionOf(facts).outage ? [{ id: 'noQuorum' } as const] : []),
@@ -186,16 +186,10 @@ function releaseObstacles(
     const release = releaseOf(member);
     return release && required && compareReleases(release, required) < 0;
   });
+  const names = outdated.map(namesIn(members));
   return [
     ...(required && outdated.length > 0
-      ? [
-          {
-            id: 'outdated',
-            members: outdated.map(namesIn(members)),
-            required: required.join('.'),
-            newest: newestOf(from),
-          } as const,
-        ]
+      ? [{ id: 'outdated', members: names, required: required.join('.'), newest: newestOf(from) } as const]
       : []),
     // etcd.io, "Upgrade etcd from 3.4 to 3.5": the format of the write-ahead log changed.
     ...(from === '3.4' ? [{ id: 'authenticationFormat' } as const] : []),
