@@ -51,20 +51,13 @@ type Unexported = Pick<InspectionProgress, 'withoutValue' | 'hasMoved'>;
 /** Returns what an export lacks. */
 export function unexportedSentences({ withoutValue, hasMoved }: Unexported, omitted: number): readonly string[] {
   return [
-    ...(hasMoved
-      ? [
-          l10n.t(
-            'This export is not of one revision, because the cluster was compacted in the meantime. Keys that were renamed can be missing. Export again.',
-          ),
-        ]
-      : []),
-    ...(withoutValue > 0
-      ? [l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue))]
-      : []),
-    ...(omitted > 0
-      ? [l10n.t('Not exported, because no shell can pass their zero bytes: {0}.', keysText(omitted))]
-      : []),
-  ];
+    hasMoved === true &&
+      l10n.t(
+        'This export is not of one revision, because the cluster was compacted in the meantime. Keys that were renamed can be missing. Export again.',
+      ),
+    withoutValue > 0 && l10n.t('Not exported, because no file has their values: {0}.', keysText(withoutValue)),
+    omitted > 0 && l10n.t('Not exported, because no shell can pass their zero bytes: {0}.', keysText(omitted)),
+  ].filter(sentence => sentence !== false);
 }
 
 /** Exports keys through its streams. The result of `run` only counts them. */

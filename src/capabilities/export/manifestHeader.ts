@@ -30,19 +30,13 @@ export function headerOf(
     count === 1 ? l10n.t('1 object from {0}', source) : l10n.t('{0} objects from {1}', numberText(count), source),
     ...new Set([...gaps, ...omissionLines(list.omitted)]),
     ...withoutValue.map(key => `  ${keyText(key)}`),
-    ...(hasSecrets || list.secrets === 0 ? [] : [l10n.t('Not included: Secrets ({0}).', numberText(list.secrets))]),
-    ...(list.namespaces.length > 0
-      ? [l10n.t('These namespaces must exist first: {0}.', namesOf(list.namespaces))]
-      : []),
+    !hasSecrets && list.secrets > 0 && l10n.t('Not included: Secrets ({0}).', numberText(list.secrets)),
+    list.namespaces.length > 0 && l10n.t('These namespaces must exist first: {0}.', namesOf(list.namespaces)),
     ...preparationLines(list),
     l10n.t('Read this file, then run: {0}', `kubectl apply ${list.isLarge ? '--server-side ' : ''}-f FILE`),
-    ...(list.definesKinds
-      ? [l10n.t('Run it twice: kubectl knows the new kinds only after their definitions were applied.')]
-      : []),
-    ...(list.isLarge
-      ? [l10n.t('Without --server-side, an object would be too large for the annotation that kubectl adds.')]
-      : []),
-  ];
+    list.definesKinds && l10n.t('Run it twice: kubectl knows the new kinds only after their definitions were applied.'),
+    list.isLarge && l10n.t('Without --server-side, an object would be too large for the annotation that kubectl adds.'),
+  ].filter(line => line !== false);
   // A name from the cluster must not end the comment.
   return lines.map(line => `# ${line.replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]/gu, ' ')}\n`).join('');
 }
@@ -63,15 +57,12 @@ export function preparationLines({ volumes, servicesWithNewAddresses: services }
           l10n.t('If a volume no longer exists, remove volumeName from its claim to get a new, empty one.'),
         ]
       : []),
-    ...(services.length > 0
-      ? [
-          l10n.t(
-            'These Services get new cluster IPs or node ports: {0}. Their comments have the former ones.',
-            namesOf(services.map(nameText)),
-          ),
-        ]
-      : []),
-  ];
+    services.length > 0 &&
+      l10n.t(
+        'These Services get new cluster IPs or node ports: {0}. Their comments have the former ones.',
+        namesOf(services.map(nameText)),
+      ),
+  ].filter(line => line !== false);
 }
 
 function namesOf(names: readonly string[]): string {
