@@ -122,6 +122,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
   ];
   const ofRoot = { role: root, key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), canRead: true, canWrite: true };
   const covering = [...(isComplete ? [ofRoot] : []), ...grants].filter(grant => key && isInRange(key, grant));
+  const emptyRoles = [...roles].flatMap(([role, own]) => (own.length === 0 && role !== root ? [role] : []));
   const finding = {
     level: 'warning',
     title: l10n.t('Permissions that may not cover what was meant'),
@@ -153,9 +154,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
         { id: 'user', label: l10n.t('Change…') },
       ),
       table(l10n.t('Permissions'), grantHead, grants, grantCells, { id: 'revoke', label: l10n.t('Revoke…') }),
-      ...[[...roles].flatMap(([role, own]) => (own.length === 0 && role !== root ? [role] : []))]
-        .filter(empty => empty.length > 0)
-        .map(empty => ({ title: l10n.t('Roles Without Permissions'), text: [namesText(empty)] })),
+      ...(emptyRoles.length > 0 ? [{ title: l10n.t('Roles Without Permissions'), text: [namesText(emptyRoles)] }] : []),
     ],
     actions: [
       { id: 'key', label: l10n.t('Check a Key…') },

@@ -1,7 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
-import type { Cluster } from '../../core/diagnosis/clusterPicture';
-import { currentRun } from '../../core/diagnosis/clusterPicture';
+import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Evidence } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
@@ -153,15 +152,13 @@ function reasonText(error: unknown): string {
 }
 
 function planAction(plan: NonNullable<Remedy['plan']>) {
-  return {
-    id: plan,
-    label: {
-      members: l10n.t('Show Members'),
-      restore: l10n.t('Plan a Restore…'),
-      rebuild: l10n.t('Rebuild Snapshot…'),
-      freeSpace: l10n.t('Free Space…'),
-    }[plan],
+  const labels = {
+    members: l10n.t('Show Members'),
+    restore: l10n.t('Plan a Restore…'),
+    rebuild: l10n.t('Rebuild Snapshot…'),
+    freeSpace: l10n.t('Free Space…'),
   };
+  return { id: plan, label: labels[plan] };
 }
 
 /** An outage is a failure, even if its cause is unknown. */

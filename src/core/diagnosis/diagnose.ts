@@ -1,5 +1,6 @@
 /** Finds out why an etcd does not work, from its logs and files. A new cause is one entry in `causeRules`, or in `logs/reasons.ts`. */
 
+import { groupBy } from '../base/collections';
 import { credentialsIn } from '../kubernetes/secrets/credentials';
 import { type Cluster, clusterOf } from './clusterPicture';
 import type { Evidence } from './evidence';
@@ -110,8 +111,7 @@ export async function diagnose(
 
 /** Returns one finding for each id, with all its members. */
 function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly Finding<Id>[] {
-  return [...new Set(findings.map(({ id }) => id))].map(id => {
-    const same = findings.filter(each => each.id === id);
+  return [...groupBy(findings, ({ id }) => id).values()].map(same => {
     // Each member gets its first line before any gets a second one.
     const lines = [0, 1, 2, 3].flatMap(index => same.flatMap(({ evidence }) => evidence[index] ?? []));
     const distinct = new Map(lines.map(line => [`${line.file}:${line.line}`, line]));

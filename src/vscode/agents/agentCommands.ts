@@ -9,8 +9,7 @@ import { keyWord, sourceWords } from '../../capabilities/commandText';
 import { isRecord } from '../../core/base/isRecord';
 import { readKey } from '../../core/keyspace/readKey';
 import { settings } from '../../manifest/ids';
-import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import { wayText } from '../../report/connectionConfiguration';
+import { type ConnectionConfiguration, wayText } from '../../report/connectionConfiguration';
 import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
 import { parseConnections } from '../../sources/settings/parseConnections';
@@ -56,10 +55,8 @@ function hostOf(services: AgentServices): AgentHost {
   return {
     connections: async () => {
       const section = vscode.workspace.getConfiguration(settings.section);
-      const [all, agentAccess] = [
-        connections.all.map(each => each.configuration),
-        section.get(settings.agentConnections),
-      ];
+      const all = connections.all.map(each => each.configuration);
+      const agentAccess = section.get(settings.agentConnections);
       const entries = [
         ...all.filter(({ file }) => !file),
         ...parseConnections(section.get(settings.connections)).ignored,
