@@ -22,12 +22,8 @@ export interface Remedy {
 }
 
 export function namesOfMembers(members: readonly Member[]): string {
-  return members.length === 0
-    ? 'etcd'
-    : firstNames(
-        members.map(({ name }) => nameText(name)),
-        5,
-      );
+  const names = members.map(({ name }) => nameText(name));
+  return names.length === 0 ? 'etcd' : firstNames(names, 5);
 }
 
 /** Returns the members through which the cluster can be changed: those that are not known to be out. */

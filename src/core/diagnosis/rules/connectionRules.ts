@@ -1,6 +1,6 @@
 /** Causes between members, or between a client and a member: TLS, certificates, names and firewalls. */
 import { isIP } from 'node:net';
-import { type Cluster, currentRun, isRecent } from '../clusterPicture';
+import { type Cluster, currentRun, type Failure, isRecent } from '../clusterPicture';
 import { type Evidence, isAfter, second } from '../evidence';
 import type { FoundCertificate } from '../files/certificateFile';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
@@ -59,7 +59,7 @@ export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): r
       .map(signal => ({ reporter, other: at(hostOf(signal.detail))[0], isBetweenPeers: true, signal })),
   );
   return [
-    ...failures.map(({ from, to, signal }) => ({ reporter: from, other: to, isBetweenPeers: true, signal })),
+    ...asHandshakes(failures),
     ...rejections,
     ...joins,
     ...clientErrors.map(signal => ({
@@ -69,6 +69,10 @@ export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): r
       signal,
     })),
   ].filter(({ signal }) => reasons.includes(signal.reason as Reason));
+}
+
+function asHandshakes(failures: readonly Failure[]): readonly Handshake[] {
+  return failures.map(({ from, to, signal }) => ({ reporter: from, other: to, isBetweenPeers: true, signal }));
 }
 
 /** A peer tries again every 100 ms, a client of gRPC after a second or more. */
@@ -199,6 +203,7 @@ export const certificates: Rule = (cluster, earlier) => {
   const logged = expiries.flatMap(({ signal }) => /is after (\S+?Z)/.exec(signal.last.text)?.[1] ?? []);
   const time = Math.min(...[...expired.map(({ certificate }) => certificate.validTo), ...logged].map(Date.parse));
   const early = handshakesOf(cluster, 'notYetValid');
+  const skewed = early.flatMap(({ reporter }) => reporter ?? []);
   const clientAuth = '1.3.6.1.5.5.7.3.2';
   const misused = handshakesOf(cluster, 'wrongUsage');
   // A folder of Kubernetes also has the certificates of other servers, such as apiserver.crt.
@@ -222,15 +227,7 @@ export const certificates: Rule = (cluster, earlier) => {
       isSuspected,
     ),
     ...certificateCause('cert-usage', misused, onlyForServers, isSuspected),
-    ...(early.length > 0
-      ? [
-          likely(
-            'clock-skew',
-            early.flatMap(({ reporter }) => reporter ?? []),
-            linesOf(early),
-          ),
-        ]
-      : []),
+    ...(early.length > 0 ? [likely('clock-skew', skewed, linesOf(early))] : []),
   ];
   const moved = (handshake: Handshake) =>
     earlier.some(({ id, members: own }) => id === 'address-changed' && own.includes(handshake.other as Member));
@@ -285,17 +282,14 @@ function lacksName({ certificate, role, member, evidence }: OwnedCertificate): b
 export const unreachablePeers: Rule = (cluster, earlier) => {
   const { failures, states } = cluster;
   const open = failures.filter(({ to }) => !isExplained(earlier, to) && !endOf(currentRun(to)));
-  const runsStill = ({ to, signal }: (typeof open)[number]) =>
-    (currentRun(to)?.to ?? 0) >= signal.last.time - 10 * second;
+  const runsStill = ({ to, signal }: Failure) => (currentRun(to)?.to ?? 0) >= signal.last.time - 10 * second;
   const dropped = open.filter(
     each =>
       each.signal.reason === 'noAnswer' ||
       (['silent', 'noRoute'].includes(each.signal.reason ?? '') && each.signal.count > 2 && runsStill(each)),
   );
   const unresolved = open.filter(({ signal }) => signal.reason === 'noAddress');
-  const asHandshakes = (list: typeof open) =>
-    list.map(({ from, to, signal }) => ({ reporter: from, other: to, isBetweenPeers: true, signal }));
-  const blamed = (list: typeof open) => {
+  const blamed = (list: readonly Failure[]) => {
     const odd = oddOneOut(asHandshakes(list));
     // One log cannot show whether its member is cut off or all are.
     return odd?.every(member => list.some(({ to }) => to === member))
@@ -305,22 +299,12 @@ export const unreachablePeers: Rule = (cluster, earlier) => {
         : list.map(({ to }) => to);
   };
   const isProven = dropped.some(each => runsStill(each) && states.get(each.to) !== 'down');
-  const subjectOf = (list: typeof open) =>
+  const subjectOf = (list: readonly Failure[]) =>
     [...new Set(list.map(({ to, signal }) => addressOf(to.listedUrl) || signal.detail))].join(', ');
+  const causeOf = (finding: typeof certain, id: CauseId, list: readonly Failure[]) =>
+    list.length > 0 ? [finding(id, blamed(list), linesOf(asHandshakes(list)), { subject: subjectOf(list) })] : [];
   return [
-    ...(dropped.length > 0
-      ? [
-          (isProven ? certain : likely)('peer-unreachable', blamed(dropped), linesOf(asHandshakes(dropped)), {
-            subject: subjectOf(dropped),
-          }),
-        ]
-      : []),
-    ...(unresolved.length > 0
-      ? [
-          likely('peer-name-unknown', blamed(unresolved), linesOf(asHandshakes(unresolved)), {
-            subject: subjectOf(unresolved),
-          }),
-        ]
-      : []),
+    ...causeOf(isProven ? certain : likely, 'peer-unreachable', dropped),
+    ...causeOf(likely, 'peer-name-unknown', unresolved),
   ];
 };

@@ -195,15 +195,8 @@ export const clockSkew: Rule = (cluster, earlier) => {
   });
   const isStalled = earlier.some(({ id }) => id === 'process-paused' || id === 'slow-disk');
   const peers = [...new Set(drifts.flatMap(({ peer }) => memberWithId(cluster, peer) ?? []))];
-  return drifts.length > 0 && !isStalled
-    ? [
-        likely(
-          'clock-skew',
-          peers.length === 1 ? peers : [],
-          drifts.map(({ last }) => last),
-        ),
-      ]
-    : [];
+  const lines = drifts.map(({ last }) => last);
+  return drifts.length > 0 && !isStalled ? [likely('clock-skew', peers.length === 1 ? peers : [], lines)] : [];
 };
 
 /** Returns the members that are slow, and much slower than those that are not listed. */

@@ -21,6 +21,7 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
       const ports = member.files.flatMap(({ name, port }) =>
         port ? [{ ...port, line: { file: name, line: 0, text: '', time: 0 } }] : [],
       );
+      const portLines = ports.map(({ line }) => line);
       const failure = failures.findLast(({ to }) => to === member)?.signal.last;
       if (faultsOf(run).some(({ reason }) => reason === 'join-failed')) {
         return hasCause ? [] : [certain('join-failed', [member], [lastOf(run, 'joinFailed'), endOf(run)])];
@@ -28,17 +29,11 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
       // A member that is in no list any more has left on purpose.
       if (states.get(member) === 'down' && (voters?.includes(member) !== false || failure || ports.length > 0)) {
         const absence = absenceOf(member);
-        const lines = [absence, endOf(run), failure, ...ports.map(({ line }) => line)];
+        const lines = [absence, endOf(run), failure, ...portLines];
         return [certain(absence ? 'not-running' : 'member-down', [member], lines)];
       }
       if (!hasCause && ports.length > 0 && ports.every(({ state }) => state === 'noAnswer')) {
-        return [
-          certain(
-            'member-down',
-            [member],
-            ports.map(({ line }) => line),
-          ),
-        ];
+        return [certain('member-down', [member], portLines)];
       }
       const identity = lastOf(run, 'identity');
       const served = member.runs.flatMap(each => (each !== run && lastOf(each, 'ready')) || []).at(-1);
@@ -80,15 +75,8 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
       : []),
   ];
   const isAlone = found.length + causes.length === 0 && clientErrors.length > 0;
-  return isAlone
-    ? [
-        certain(
-          'client-failed',
-          [],
-          clientErrors.map(({ last }) => last),
-        ),
-      ]
-    : found;
+  const clientLines = clientErrors.map(({ last }) => last);
+  return isAlone ? [certain('client-failed', [], clientLines)] : found;
 };
 
 /** A call whose client gives up, usually after 5 s, is logged only with its duration. */
@@ -141,17 +129,6 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
   });
   const time = Math.min(...expiring.map(({ certificate }) => Date.parse(certificate.validTo)));
   const owners = expiring.flatMap(({ member }) => member ?? []);
-  return [
-    ...ofMembers,
-    ...(expiring.length > 0
-      ? [
-          certain(
-            'cert-expires-soon',
-            owners,
-            expiring.map(({ evidence }) => evidence),
-            { time },
-          ),
-        ]
-      : []),
-  ];
+  const lines = expiring.map(({ evidence }) => evidence);
+  return [...ofMembers, ...(expiring.length > 0 ? [certain('cert-expires-soon', owners, lines, { time })] : [])];
 };

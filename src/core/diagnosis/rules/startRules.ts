@@ -158,7 +158,7 @@ export const damagedDirectory: Rule = ({ members, files, states }, earlier) =>
     member.files.flatMap(({ name, directory }) => {
       const witness = directory && witnessOfRemoval(files, directory);
       const problem = directory?.problem ?? (witness && 'removed');
-      const lineOf = (file: string) => ({ file, line: 0, text: '', time: 0 });
+      const file = problem === 'removed' ? (witness?.name ?? name) : name;
       // A start that fails leaves an empty database without a log.
       const isEmpty =
         problem === 'logMissing' && (typeof directory?.database !== 'object' || directory.database.status.keys === 0);
@@ -173,13 +173,7 @@ export const damagedDirectory: Rule = ({ members, files, states }, earlier) =>
       const finding = problem === 'logMissing' ? likely : certain;
       return problem === undefined || isEmpty || isElsewhere || isOldCopy || isExplained(earlier, member)
         ? []
-        : [
-            finding(
-              directoryCauses[problem],
-              [member],
-              [lineOf(problem === 'removed' ? (witness?.name ?? name) : name)],
-            ),
-          ];
+        : [finding(directoryCauses[problem], [member], [{ file, line: 0, text: '', time: 0 }])];
     }),
   );
 
@@ -214,15 +208,8 @@ export const stoppedFromOutside: Rule = (cluster, earlier) =>
     );
     const lines = [...kills.flatMap(run => lastOf(run, 'killed') ?? []).slice(-3), ...(memory ? [memory] : [])];
     if (kills.length > 0 || (memory && cluster.states.get(member) !== 'serving')) {
-      return lines.length > 0
-        ? [certain('killed', [member], lines)]
-        : [
-            likely(
-              'killed',
-              [member],
-              kills.slice(-3).map(run => lastOf(run, 'ready', 'starting')),
-            ),
-          ];
+      const starts = kills.slice(-3).map(run => lastOf(run, 'ready', 'starting'));
+      return [lines.length > 0 ? certain('killed', [member], lines) : likely('killed', [member], starts)];
     }
     const stops = loopOf(member, run => lastOf(run, 'stopSignal') !== undefined).map(run => lastOf(run, 'stopSignal'));
     const areOthersUp =
