@@ -59,6 +59,8 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   private active: { readonly number: number; readonly id: number | undefined } | undefined;
   private follows: boolean;
   private rowHeight = oneLine;
+  /** That of the list after its last resize, in pixels. */
+  private height = 0;
   private asked = '';
   private wantedFrom: number | undefined;
   private readonly filledColumns = new Set<Id>();
@@ -87,10 +89,9 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
     );
     this.element = element('div', { class: 'table-frame' }, this.scroller, this.empty);
     this.placeColumns();
-    let height = 0;
     new ResizeObserver(() => {
-      const wasInView = this.isActiveInView(height);
-      height = this.scroller.clientHeight;
+      const wasInView = this.isActiveInView(this.height);
+      this.height = this.scroller.clientHeight;
       const top = this.scroller.scrollTop / this.rowHeight;
       const isResized = this.sizeRows();
       this.placeColumns();
@@ -287,8 +288,11 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
   }
 
   private onScroll(): void {
-    // An active row near the end must not scroll away.
-    this.changeFollowing(this.isAtEnd && (this.follows || !this.active));
+    // A list that has just shrunk is not at its end, although the user has not scrolled.
+    if (this.scroller.clientHeight === this.height) {
+      // An active row near the end must not scroll away.
+      this.changeFollowing(this.isAtEnd && (this.follows || !this.active));
+    }
     this.draw();
     this.ask();
   }

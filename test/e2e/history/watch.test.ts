@@ -83,6 +83,14 @@ describe('watching keys', () => {
       .locator('.totals')
       .filter({ hasText: /[1-9]\d* changed/ })
       .waitFor();
+    // The toolbar can wrap between a scroll to the end and its event.
+    const following = await grid().evaluate(list => {
+      list.style.maxHeight = `${list.clientHeight - 60}px`;
+      list.dispatchEvent(new Event('scroll'));
+      list.style.maxHeight = '';
+      return list.ownerDocument.querySelector('[aria-label="Follow new events"]')?.ariaPressed;
+    });
+    assert.equal(following, 'true');
     await row.click();
     await details().getByRole('list', { name: 'What Changed' }).getByRole('listitem').first().waitFor();
     await checkPage('watch');
