@@ -6,8 +6,8 @@ import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { putTogether } from '../../support/putTogether';
 import { quickPickOf } from '../connections/quickInput';
-import { reportAfterFilter } from '../shownParts';
-import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
+import { reportAfter, reportAfterFilter } from '../shownParts';
+import { answering, closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 
 describe('the keys that a search has kept', function () {
   this.timeout(90_000);
@@ -143,6 +143,24 @@ describe('the keys that a search has kept', function () {
     await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
     await cluster.store.delete(bytesFromText(`${maps}/web-2`));
     assert.equal((await reportAfterFilter('cm/web-2 -n shop')).verdict.sentence, '1 deleted key was found');
+    await closeEditors();
+  });
+
+  it('are searched again before Deleted filters or restores them', async function () {
+    const putAndDelete = async (key: string, value: string) => {
+      await cluster.put(key, value);
+      await cluster.store.delete(bytesFromText(key));
+    };
+    await putAndDelete('/twice/a', 'first');
+    await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
+    await putAndDelete('/twice/b', 'first');
+    assert.equal((await reportAfterFilter('/twice/')).verdict.sentence, '2 deleted keys were found');
+    await reportAfterFilter('/twice/a');
+    await putAndDelete('/twice/a', 'second');
+    const { dialogs } = await answering(this, [], () => reportAfter('Restore /twice/a'));
+    assert.deepEqual(dialogs, []);
+    await answering(this, ['Restore Key'], () => reportAfter('Restore /twice/a'));
+    assert.equal(Buffer.from((await cluster.get('/twice/a'))?.value ?? []).toString(), 'second');
     await closeEditors();
   });
 

@@ -239,9 +239,9 @@ async function act(services: Services, action: string, page: Page): Promise<Page
         among,
         text: selection.filter?.text,
       });
-      const next = filter && (await select(services, page, { ...selection, filter }));
-      // The key can have been deleted since the last search.
-      return next?.rows.length === 0 ? again(next.selection) : next;
+      const next = { ...selection, filter };
+      // A key can have been deleted since the last search. Without the cluster, the held values are still of use.
+      return filter && again(next).catch(() => select(services, page, next));
     }
     case 'openLog':
     case 'openSnapshot':
@@ -265,12 +265,27 @@ async function act(services: Services, action: string, page: Page): Promise<Page
       }
       if (row) {
         const keys = rows.flatMap(each => each.keys);
+        const current = name === 'restore' && page.sources[0]?.kind === 'cluster' ? await again() : page;
+        if (isDeletedAgain(keys, page, current)) {
+          void showInformationMessage(
+            l10n.t('Nothing was restored: a key was created and deleted again. The page now has its later value.'),
+          );
+          return current;
+        }
         await actOnKeys(services, name, page, { ...row, ...groupOf(keys, undefined) });
       }
       return name === 'restore'
         ? again().catch(error => void services.log.error('Searching for deleted keys', error))
         : undefined;
   }
+}
+
+/** Returns true if the history of the cluster has a later deletion of one of the keys than at the earlier search. */
+function isDeletedAgain(keys: DeletedRow['keys'], earlier: Found, later: Found): boolean {
+  const [before, after] = [earlier, later].map(
+    ({ sources }) => new Map(sources[0]?.keys.map(({ key, leftRevision }) => [keyText(key), leftRevision])),
+  );
+  return keys.some(({ key }) => (after?.get(keyText(key)) ?? 0n) > (before?.get(keyText(key)) ?? 0n));
 }
 
 function run(command: string, target?: object): Thenable<unknown> {
