@@ -257,7 +257,10 @@ export function userOf(entries: EntriesById, write: SoughtWrite, etcdPrefixes: E
   const named = timely.filter(({ name }) => name !== '');
   // Without a time, the deletion is the last one. A garbage collector or a kubelet only finishes what the first request has begun.
   const created = own.findLast(entry => entry.name !== '' && entry.action === 'created' && entry.from <= to)?.from ?? 0;
-  const ofDeletion = named.find(entry => entry.from >= created) ?? timely.findLast(entry => entry.name === '');
+  const request = named.find(entry => entry.from >= created);
+  const ofCollection = timely.findLast(entry => entry.name === '' && entry.from <= (request?.from ?? entry.from));
+  const isBegun = request?.manager === 'kubelet' && ofCollection !== undefined && ofCollection.from >= created;
+  const ofDeletion = isBegun ? ofCollection : (request ?? ofCollection);
   const found = action === 'deleted' ? [ofDeletion ?? []].flat() : named.length > 0 ? named : timely;
   const names = [...new Set(found.map(({ user }) => user))];
   const [first] = found;

@@ -100,5 +100,10 @@ describe('the user of a write', () => {
       event(4, 'kubelet', 'delete'),
     ];
     assert.equal(await namesOf(lines, { action: 'deleted' }), 'alice?');
+    const all = event(3, 'controller', 'deletecollection', { objectRef: { resource: 'secrets', namespace: 'shop' } });
+    const finishedBy = (userAgent: string) =>
+      namesOf([all, event(4, 'last', 'delete', { userAgent })], { action: 'deleted' });
+    // A collection can have had a selector, so it explains only what a kubelet has finished.
+    assert.deepEqual([await finishedBy('kubelet/v1.34'), await finishedBy('kubectl/v1.34')], ['controller?', 'last?']);
   });
 });
