@@ -12,6 +12,7 @@ import {
   harmText,
   isUnrecorded,
   linkText,
+  objectText,
   roleText,
   routineTexts,
   subjectText,
@@ -56,6 +57,7 @@ interface StoryViewOptions {
   readonly actionOf?: (line: StoryLine, index: number) => ReportAction | undefined;
 }
 
+/** The maximum number of lines that can be asked for. */
 export const maxLines = 200;
 
 /** The maximum number of harms in one line, and of other things in a list. */
@@ -164,20 +166,16 @@ function verdictOf(story: Story): ReportView['verdict'] {
     first && !focus && !first.role && levelOf(first) === 'warning' && (harms[0]?.symptom ?? 'warning') === 'warning';
   const stopped = isUnwell ? undefined : lines.find(line => isStoppedController(line.cause));
   // Running Pods do not miss it, but the next one will.
-  const lost =
-    focus && !isUnwell
-      ? lines.find(
-          ({ cause }) =>
-            cause.existsAgain === false && /^(ConfigMap|Secret|ServiceAccount)$/.test(cause.object?.kind ?? ''),
-        )
-      : undefined;
-  const alarming = stopped ?? lost ?? (isFirstWorse ? first : undefined);
+  const lost = isUnwell ? undefined : lines.find(({ cause }) => cause.neededBy);
+  const alarming = stopped ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
   const worst = alarming ? undefined : harms[0];
   const cause = lines.find(
     line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(harm => isSame(harm, worst)),
   );
   const others = harms.length + omittedHarms - (worst ? 1 : 0);
+  const user = alarming?.cause.neededBy;
   const detail = [
+    ...(user ? [l10n.t('{0} still refers to it, so new Pods can fail.', objectText(user))] : []),
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
@@ -225,7 +223,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
 }
 
 /** Returns what was done to which object and by whom, without the fields. */
-function briefText(line: StoryLine): string {
+function briefText(line: Pick<StoryLine, 'cause'>): string {
   return causeText({ ...line, cause: { ...line.cause, fields: [], omittedFields: 0 } });
 }
 
@@ -237,7 +235,9 @@ function sentenceOf(story: Story): string {
   const { lines, omittedLines, folded, filters, focus, gap, isSinceUnknown, routineKinds, writes } = story;
   const count = lines.length + omittedLines + folded.count;
   if (focus !== undefined) {
-    return l10n.t('Kubernetes has recorded no trouble with {0}', focus);
+    return story.recordedSince === undefined
+      ? l10n.t('Kubernetes has recorded no trouble with {0}', focus)
+      : l10n.t('Kubernetes reports no trouble with {0} now', focus);
   }
   if (count > 0) {
     return count === 1 ? l10n.t('1 change was found') : l10n.t('{0} changes were found', numberText(count));
@@ -304,6 +304,7 @@ function findingOf(
       ...(isCause && link ? [labeled(l10n.t('Why'), linkText(link))] : []),
       ...(isCause && isFirst ? messageOf(harms) : []),
       ...(isCause && trigger ? [labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · '))] : []),
+      ...(cause.neededBy ? [labeled(l10n.t('Still used by'), objectText(cause.neededBy))] : []),
       ...effectTexts(line, story).map(({ label, text }) => labeled(label, text)),
       ...(isTooEarly ? [labeled(l10n.t('Before the requested time'), tooEarly)] : []),
       ...(isCause && isUnrecorded(cause) ? [labeled(l10n.t('Writer'), unrecordedReason(cause.fields))] : []),
@@ -315,18 +316,20 @@ function findingOf(
 }
 
 function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
-  const names = [...new Set(first.map(subjectText))];
+  // What is gone matters more than what was restarted.
+  const names = [...first.filter(({ action }) => action === 'deleted'), ...first].map(cause => briefText({ cause }));
   return {
     level: 'information',
-    title: l10n.t('{0} changes left no recorded trouble, or were undone', numberText(count)),
+    title: l10n.t('{0} changes left no recorded trouble', numberText(count)),
     items: [],
-    paragraphs: [{ label: l10n.t('Such as'), text: [names.slice(0, maxNamed).join(', ')] }],
+    paragraphs: [{ label: l10n.t('Such as'), text: [[...new Set(names)].slice(0, maxHarms).join('; ')] }],
     commands: [],
   };
 }
 
 function levelOf(line: StoryLine): Level {
-  const isAlarming = /^(hot|flood|failed|silent|malformed)$/.test(line.cause.action) || isLoss(line);
+  const isAlarming =
+    /^(hot|flood|failed|silent|malformed)$/.test(line.cause.action) || isLoss(line) || line.cause.neededBy;
   return line.role === 'likely' || line.role === 'possible' || isAlarming ? 'warning' : 'information';
 }
 
@@ -352,7 +355,7 @@ export function gapTexts(story: Story): readonly string[] {
     const missing = source.isKine
       ? l10n.t('Deletions and removed fields are missing: an audit log has them.')
       : l10n.t('Deletions and removed fields are missing: a write-ahead log or an audit log has them.');
-    return [begin, ...(hasAuditLog ? [] : [missing]), ...other];
+    return [begin, l10n.t('Trouble that has ended can be missing.'), ...(hasAuditLog ? [] : [missing]), ...other];
   }
   if (source.isKine && (isSinceUnknown || gap === 'compacted')) {
     return [l10n.t('This begins at revision {0}: kine has no earlier history.', revision)];

@@ -14,13 +14,14 @@ import { namespaceFields, objectField } from '../../nameFields';
 import { readStory, whatChangedCapability } from './whatChangedCapability';
 import { type Story, wholeStory } from './whatChangedView';
 
-const { since, until, limit } = whatChangedCapability.input.fields;
+const { since, until, all, limit } = whatChangedCapability.input.fields;
 
 const input = inputOf({
   key: objectField(),
   ...namespaceFields(),
   since: field.text(since?.description ?? ''),
   until: field.text(until?.description ?? ''),
+  all: field.flag(all?.description ?? ''),
   limit: field.count(limit?.description ?? ''),
 });
 
@@ -33,7 +34,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
   effect: 'reads',
   usesAuditLog: true,
   input,
-  run: async (source, { key, since, until, limit }, context) => {
+  run: async (source, { key, since, until, all, limit }, context) => {
     await knownRegistries(source.reader);
     const focus = keyFromInput(key);
     const object = objectOfKey(focus, source.etcdPrefixes);
@@ -48,12 +49,13 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     const namespace = object.what === 'namespace' ? object.name : undefined;
     return {
       isFocusUnread: !wholeObject(decodeValue(focus, stored.value)),
-      ...(await readStory(source, { since, until, limit, namespace }, context, focus)),
+      ...(await readStory(source, { since, until, all, limit, namespace }, context, focus)),
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };
   },
   report: wholeStory,
   // What is missing of the history is named, and is no failure of the object.
-  fails: ({ harms, isFocusUnread }) => isFocusUnread === true || harms.some(({ isOver }) => !isOver),
+  fails: ({ harms, lines, isFocusUnread }) =>
+    isFocusUnread === true || harms.some(({ isOver }) => !isOver) || lines.some(({ cause }) => cause.neededBy),
   formats: whatChangedCapability.formats,
 };

@@ -84,8 +84,10 @@ export interface StoryCause {
   readonly isRecorded?: boolean | undefined;
   /** True if it is unknown which fields have changed. `fields` are then all that its writer owns. */
   readonly isVague?: boolean | undefined;
-  /** Whether a deleted object exists at the end of the span. Known if it `isRecorded`, or if the object in question uses it. */
+  /** Whether a deleted object exists at the end of the span. */
   existsAgain?: boolean | undefined;
+  /** An object that still refers to this one, which was deleted and does not exist again. */
+  neededBy?: StoryObject | undefined;
 }
 
 export interface StoryEffect {

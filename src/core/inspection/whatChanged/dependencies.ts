@@ -361,8 +361,11 @@ async function admissionSelectorsOf(objects: ObjectReader, { registry, sample }:
 /** The number of namespaces that are searched for the users of changed objects. */
 const maxNamespaces = 30;
 
-/** Marks the changes of ConfigMaps and Secrets that nothing names. Those of system namespaces are often read through the API instead. */
-export async function markUnused({ changes, until }: StoryFacts, objects: ObjectReader): Promise<void> {
+/**
+ * Marks the changes of ConfigMaps and Secrets that nothing names, and the deletions of those that something still needs. Those of system
+ * namespaces are often read through the API instead.
+ */
+export async function markUsers({ changes, until, source }: StoryFacts, objects: ObjectReader): Promise<void> {
   const settings = changes.filter(
     ({ isDropped, cause: { object, action } }) =>
       !isDropped &&
@@ -377,11 +380,25 @@ export async function markUnused({ changes, until }: StoryFacts, objects: Object
       await Promise.all(resources.map(resource => objects.list(prefix.replace('*', resource), until)))
     ).flat();
     const words = new Set(all.flatMap(each => jsonOf({ ...each, metadata: undefined }).split(/[^\w.-]+/)));
+    const users = new Map<string, StoryObject>();
+    for (const state of own.some(({ cause }) => cause.action === 'deleted') ? all : []) {
+      const registry = prefix.slice(0, prefix.indexOf('/*/'));
+      const namespace = textAt(state, 'metadata', 'namespace');
+      const user = { kind: textAt(state, 'kind') ?? '', namespace, name: textAt(state, 'metadata', 'name') ?? '' };
+      const key = keyOf(registry, user);
+      for (const { kind, name } of key ? referencesOf(state, source.etcdPrefixes, { key }) : []) {
+        users.set(idOf(registry, { kind, namespace, name }), user);
+      }
+    }
     for (const change of own) {
+      const { key, action, object } = change.cause;
       // Every namespace has a service account, so an empty list means that nothing could be read.
-      change.isUnused = all.length > 0 && !words.has(change.cause.object?.name ?? '');
-      // However briefly it has existed, the next Pod needs it.
-      change.isUndone &&= !words.has(change.cause.object?.name ?? '');
+      change.isUnused = all.length > 0 && !words.has(object?.name ?? '');
+      if (action === 'deleted' && users.has(change.id) && (await objects.read({ key, revision: until })) === null) {
+        change.cause.neededBy = users.get(change.id);
+        // However briefly it has existed, the next Pod needs it.
+        change.isUndone = false;
+      }
     }
   }
 }

@@ -196,10 +196,11 @@ function candidatesOf(
   return best(found);
 }
 
-/** Kubernetes calls a node not ready 50 seconds after its last sign of life, and schedules Pods to it until then. */
+/** Returns true if a change can be earlier than a harm, although its time is later. */
 function isNoticedLate({ cause, moment, id }: Change, { start, symptom, root }: Harm): boolean {
   // A manager records only its last write, which need not be that of the selector.
   const canBeEarlier = symptom === 'noEndpoints' && id === root && cause.isVague && cause.fields.length > 1;
+  // Kubernetes calls a node not ready 50 seconds after its last sign of life, and schedules Pods to it until then.
   return canBeEarlier || (cause.action === 'failed' && (elapsed(start, moment) ?? 0) <= 90_000);
 }
 
@@ -448,13 +449,13 @@ function ordered(
   return lines.sort((a, b) => b.score - a.score || b.change.number - a.change.number);
 }
 
-/** A new policy keeps its own line, and so does a change of a key outside of Kubernetes: no harm may point to them. */
+/** A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: no harm may point to them. */
 function isMerged(first: Change, change: Change): boolean {
-  const { cause } = change;
-  return (
-    (cause.action !== 'changed' && !(cause.action === 'created' && riskOf(change) > 0.5)) ||
-    (cause.action === 'changed' && cause.object !== undefined && first.cause.object?.name !== cause.object.name)
-  );
+  const { action, object, neededBy } = change.cause;
+  if (action === 'changed') {
+    return object !== undefined && first.cause.object?.name !== object.name;
+  }
+  return !(action === 'created' && riskOf(change) > 0.5) && Boolean(neededBy) === Boolean(first.cause.neededBy);
 }
 
 /** The number of objects from which the work of a controller is no routine. */

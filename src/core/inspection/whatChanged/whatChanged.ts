@@ -13,7 +13,7 @@ import { internalRecords } from '../../kubernetes/registryObjects';
 import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
 import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
-import { addWarnings, type Dependent, dependentOf, keyOf, markUnused } from './dependencies';
+import { addWarnings, type Dependent, dependentOf, keyOf, markUsers } from './dependencies';
 import { takeObject } from './objectChanges';
 import { ObjectReader } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
@@ -85,7 +85,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   for (const harm of found.slice(0, maxExplained)) {
     harms.push(...[await dependentOf(facts, objects, harm)].filter(each => each !== undefined).filter(isHarm));
   }
-  await markUnused(facts, objects);
+  await markUsers(facts, objects);
   const byId = entries && groupBy(entries, idOfEntry);
   const isAskedFor = (change: Change) =>
     isStoppedController(change.cause) ||
@@ -97,13 +97,12 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const ranked = await rank(facts, harms, spanStart, isWanted, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, harms.some(isWanted));
-  const isUsed = ({ object }: StoryLine['cause']) => focus && object && focus.uses.has(idOf(focus.registry, object));
-  for (const { cause } of lines.filter(
-    ({ cause }) => cause.action === 'deleted' && (cause.isRecorded || isUsed(cause)),
-  )) {
+  for (const { cause } of lines.filter(({ cause }) => cause.action === 'deleted')) {
     // A restore is in no audit log, and has the old times.
     const now = await objects.read({ key: cause.key, revision: facts.until }, without.content);
     cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
+    const isUsed = cause.object && now === null && focus?.uses.has(idOf(focus.registry, cause.object));
+    cause.neededBy = isUsed ? focus?.object : cause.neededBy;
   }
   const explained = new Set(
     ranked.flatMap(({ relations }) =>

@@ -141,15 +141,26 @@ describe('the story of an invented incident', () => {
     cluster.write('/registry/configmaps/shop/scratch');
     cluster.write('/registry/configmaps/shop/needed');
     assert.match((await story({ isUnfolded: false }))[0] ?? '', /^ConfigMap shop\/needed was deleted/);
-    const ofWeb = await whatChanged(cluster, { since: BigInt(quiet.length + 1), focus: Buffer.from(web) });
-    const { verdict } = whatChangedView({
-      ...ofWeb,
-      focus: 'web',
-      source: { name: 'a', revision: 1n },
-      filters: [],
-      files: [],
-    } as unknown as Story);
-    assert.deepEqual([verdict.level, verdict.sentence], ['warning', 'ConfigMap shop/needed was deleted']);
+    const verdictOf = async (focus?: string) => {
+      const found = await whatChanged(cluster, {
+        since: BigInt(quiet.length + 1),
+        focus: focus ? Buffer.from(focus) : undefined,
+      });
+      const source = { name: 'a', revision: 1n };
+      const { verdict } = whatChangedView({ ...found, focus, source, filters: [], files: [] } as unknown as Story);
+      return `${verdict.level}: ${verdict.sentence}. ${verdict.detail}`;
+    };
+    for (const focus of [web, undefined]) {
+      assert.match(
+        await verdictOf(focus),
+        /^warning: ConfigMap shop\/needed was deleted. Deployment shop\/web still refers/,
+      );
+    }
+    for (const name of ['needed', 'scratch']) {
+      cluster.create(`/registry/configmaps/shop/${name}`, 'kubectl', { kind: 'ConfigMap' });
+    }
+    assert.match(await verdictOf(), /^information: \d+ changes were found/);
+    assert.match((await story()).join('\n'), /was deleted, and exists again/);
   });
 
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
