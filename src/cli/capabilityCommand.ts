@@ -62,7 +62,8 @@ export function defineCommand(name: CapabilityName, command: Command, capability
   const positional = fields.filter(([, { isArgument }]) => isArgument);
   // A name can have two words, as in `get deploy web`.
   const naming = positional.length === 1 ? positional[0]?.[1].naming : undefined;
-  command.description(description).allowExcessArguments(naming !== undefined);
+  const compares = positional[0]?.[0] === 'from';
+  command.description(description).allowExcessArguments(naming !== undefined || compares);
   for (const [name, field] of positional) {
     command.argument(field.isRequired ? `<${name}>` : `[${name}]`, field.description);
   }
@@ -121,7 +122,10 @@ export function defineCommand(name: CapabilityName, command: Command, capability
       throw new UsageError('A part of the name is empty. Check the variables in the command.');
     }
     const [first = ''] = command.args;
-    if (positional[0]?.[0] === 'from' && /^[a-z]+\/[\w-]+$/.test(first) && !existsSync(first)) {
+    if (compares && command.args.length > 1) {
+      throw new UsageError('Too many arguments. Name an object with --prefix, and a later file with --snapshot.');
+    }
+    if (compares && /^[a-z]+\/[\w-]+$/.test(first) && !existsSync(first)) {
       throw new UsageError(
         `There is no file ${first}. For an object, use --prefix ${first}, or run etcdscope history.`,
       );

@@ -24,18 +24,21 @@ export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPr
     return undefined;
   }
   // Only a finalizer empties these two.
-  const hasContainer = keys.some(key =>
+  const containers = keys.filter(key =>
     /^(namespace|definition)$/.test(describeRegistryKey(key, etcdPrefixes)?.what ?? ''),
   );
   const bypass = l10n.t(
     'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission.',
   );
-  const after = hasContainer
-    ? l10n.t(
+  const after = [
+    containers.length > 0 &&
+      l10n.t(
         'Kubernetes does NOT then delete the objects of a namespace or a CustomResourceDefinition, and Pods keep running. For that, use kubectl delete.',
-      )
-    : l10n.t('Kubernetes then deletes what the objects own, such as Pods and volume claims.');
-  return `${bypass} ${after}`;
+      ),
+    containers.length < keys.length &&
+      l10n.t('Kubernetes then deletes what the objects own, such as Pods and volume claims.'),
+  ];
+  return [bypass, ...after].filter(Boolean).join(' ');
 }
 
 /** Returns the warning for a write that bypasses the API server; undefined if none of the keys belongs to one. */

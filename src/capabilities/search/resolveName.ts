@@ -98,7 +98,8 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     });
     if (reason) {
       const escaped = `\\x${text.charCodeAt(0).toString(16)}${query.typedWords.join(' ').slice(1)}`;
-      throw new EtcdscopeError('input.notOneObject', { name: text, reason, found: namesText(keys), escaped });
+      const found = name === undefined ? namesText(keys) : nameText(`${path.type} ${name}`);
+      throw new EtcdscopeError('input.notOneObject', { name: text, reason, found, escaped });
     }
     return { kind: name === undefined ? 'directory' : 'object', key: onlyOf(keys, text) };
   }

@@ -45,7 +45,11 @@ function missingKeySentence({ facts }: EtcdscopeError): string {
     return l10n.t("'{0}' is a prefix, not a key. To see its keys, run: {1}", key, `etcdscope list ${shellWord(key)}`);
   }
   if (facts.lastRevision !== undefined) {
-    return l10n.t("'{0}' was deleted. For its last value, run get with --at {1}.", key, String(facts.lastRevision));
+    return l10n.t(
+      "'{0}' was deleted. Run history to see when, restore to bring it back, or get with --at {1} for its last value.",
+      key,
+      String(facts.lastRevision),
+    );
   }
   if (facts.gaps !== undefined) {
     return `${l10n.t("'{0}' was not found.", key)} ${facts.gaps}`;

@@ -17,9 +17,11 @@ import { hasCode } from '../../core/base/errors';
 import type { KeyHistory } from '../../core/keyspace/history/liveHistory';
 import { isInRange } from '../../core/keyspace/partition';
 import { readKey } from '../../core/keyspace/readKey';
+import { kindOfKey } from '../../core/kubernetes/references/objectKinds';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { contextKeys, views } from '../../manifest/ids';
 import { lastSegment, shortenedKey } from '../../report/keyInput';
+import { objectText } from '../../report/whatChangedTexts';
 import { setContext } from '../shared/commandRegistry';
 import { auditLogOf } from '../shared/connections/auditLogs';
 import { connectedSource, otherFiles, readableReader } from '../shared/connections/connectedSource';
@@ -186,13 +188,13 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
       }
       const connection = connections.find(connectionId)?.configuration.name ?? connectionId;
       this.rows = revisionRows(target, history.revisions);
-      this.view.description = `${lastSegment(key)} · ${connection}`;
+      const object = objectOfKey(key, etcdPrefixesOf(connections, connectionId));
+      const name = object ? objectText({ ...object, kind: kindOfKey(object) }) : lastSegment(key);
+      this.view.description = `${name} · ${connection}`;
       this.view.message = [messageOf(history) ?? [], unusedFileNotes(history)].flat().join(' ') || undefined;
       // The rows of an object would jump when its details fold them.
       this.details = this.readDetails(connectionId, signal);
-      await (objectOfKey(key, etcdPrefixesOf(connections, connectionId))
-        ? Promise.race([this.details, setTimeout(maxFoldingWait)])
-        : undefined);
+      await (object && Promise.race([this.details, setTimeout(maxFoldingWait)]));
       this.update();
     } catch (error) {
       throw errorAbout(error, target);

@@ -253,7 +253,9 @@ function withCheck(cluster: ChangedCluster, change: KeysRestoration, delay: numb
  */
 function nothingText(since: bigint | undefined, existing: number, hasSource: boolean): string {
   if (since === undefined) {
-    return l10n.t('The source has no such keys that the cluster lacks or has changed.');
+    return existing === 0
+      ? l10n.t('Neither the source nor the cluster has such a key. Check the name.')
+      : l10n.t('The source has no such keys that the cluster lacks or has changed.');
   }
   if (existing === 0 && hasSource) {
     return l10n.t(
