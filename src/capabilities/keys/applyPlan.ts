@@ -1,7 +1,6 @@
 import { isOutage } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
-import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
 import type { ChangePlan } from '../../core/writes/changePlan';
@@ -65,11 +64,10 @@ export function writeOf(changes: readonly AppliedChange[], range: KeyRange): Und
 
 /** Returns the outcome of a write or the deletion of one key. */
 export async function singleOutcome(
-  { configuration }: ChangedCluster,
+  { configuration, etcdPrefixes }: ChangedCluster,
   key: Uint8Array,
   write: Parameters<typeof singleWrite>[1],
   sentence: string,
-  etcdPrefixes: EtcdPrefixes,
 ): Promise<ChangeOutcome> {
   const { before, value, revision } = write;
   return {

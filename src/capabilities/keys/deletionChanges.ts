@@ -78,13 +78,7 @@ export async function keyDeletion(
     ...(await keyDeletionQuestion(cluster, current, undoLine(cluster, 'memory'), isAskedAgain)),
     apply: async () => {
       const { revision } = await cluster.store.delete(key, { expectedModRevision, expectedValue });
-      return singleOutcome(
-        cluster,
-        key,
-        { before: current, revision },
-        l10n.t('Deleted {0}.', quoted(key)),
-        cluster.etcdPrefixes,
-      );
+      return singleOutcome(cluster, key, { before: current, revision }, l10n.t('Deleted {0}.', quoted(key)));
     },
   };
 }

@@ -192,7 +192,7 @@ async function checkedWrite(
         expectedValue: before?.value,
       });
       const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(revision));
-      return singleOutcome(cluster, key, { before, value, revision }, sentence, store.etcdPrefixes);
+      return singleOutcome(cluster, key, { before, value, revision }, sentence);
     },
   };
 }

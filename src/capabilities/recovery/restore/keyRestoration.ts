@@ -150,13 +150,7 @@ export async function keyRestoration(
         shortened(configuration.name),
         numberText(revision),
       );
-      const outcome = await singleOutcome(
-        cluster,
-        key,
-        { before: current, value, revision },
-        sentence,
-        store.etcdPrefixes,
-      );
+      const outcome = await singleOutcome(cluster, key, { before: current, value, revision }, sentence);
       const restored = { applied: outcome.undo?.applied ?? [], uids: plan.uids, withoutOwner: [], rest: undefined };
       return withWarnings({ ...outcome, restored }, corruption);
     },
