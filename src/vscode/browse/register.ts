@@ -7,7 +7,14 @@ import { keyScheme, settings } from '../../manifest/ids';
 import { handleForCaller, registerCommand } from '../shared/commandRegistry';
 import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
-import { delimiterOf, groupsByNamespace, pageSize, refreshesItself, showsRowDetails } from '../shared/settings';
+import {
+  delimiterOf,
+  groupsByNamespace,
+  onDidChangeSettings,
+  pageSize,
+  refreshesItself,
+  showsRowDetails,
+} from '../shared/settings';
 import { type ConnectionTarget, isConnectionTarget, rowsOf } from '../shared/targets/keyTarget';
 import { targetFromUri } from '../shared/targets/keyUri';
 import { KeyspaceModel } from './keyspaceModel';
@@ -48,12 +55,7 @@ export function register(services: Services): Disposable {
     atRest.onDidChange(id => {
       model.refresh(model.connectionNode(id)).catch(error => log.error('Looking at encrypted values again', error));
     }),
-    vscode.workspace.onDidChangeConfiguration(event => {
-      const names = [settings.delimiter, settings.rowDetails];
-      if (names.some(name => event.affectsConfiguration(`${settings.section}.${name}`))) {
-        model.refreshAll();
-      }
-    }),
+    onDidChangeSettings([settings.delimiter, settings.rowDetails], () => model.refreshAll()),
   );
 
   const whenConnecting = disposables.add(

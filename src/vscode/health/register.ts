@@ -1,9 +1,8 @@
-import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { settings } from '../../manifest/ids';
 import { registerTabs } from '../shared/panels/registerTabs';
 import type { Services } from '../shared/services';
-import { healthIntervalMinutes } from '../shared/settings';
+import { healthIntervalMinutes, onDidChangeSettings } from '../shared/settings';
 
 const load = () => import('.');
 
@@ -41,13 +40,7 @@ export function register(services: Services): Disposable {
   const followInBackground = () => {
     follow().catch((error: unknown) => services.log.error('The interval of health checks', error));
   };
-  disposables.add(
-    vscode.workspace.onDidChangeConfiguration(event => {
-      if (event.affectsConfiguration(`${settings.section}.${settings.healthIntervalMinutes}`)) {
-        followInBackground();
-      }
-    }),
-  );
+  disposables.add(onDidChangeSettings([settings.healthIntervalMinutes], followInBackground));
   followInBackground();
   return disposables;
 }

@@ -78,3 +78,12 @@ function wholeNumber(
   }
   return Math.min(most, Math.max(least, Math.round(given)));
 }
+
+/** Calls a listener when one of these settings of the extension changes. */
+export function onDidChangeSettings(names: readonly string[], listener: () => void): vscode.Disposable {
+  return vscode.workspace.onDidChangeConfiguration(event => {
+    if (names.some(name => event.affectsConfiguration(`${settings.section}.${name}`))) {
+      listener();
+    }
+  });
+}

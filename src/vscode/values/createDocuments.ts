@@ -1,9 +1,7 @@
 import * as vscode from 'vscode';
-import type { ObjectForm } from '../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
-import type { KeyValue } from '../../core/base/keyValue';
 import { keyScheme, settings } from '../../manifest/ids';
-import type { DocumentOptions } from '../shared/targets/keyUri';
+import { onDidChangeSettings } from '../shared/settings';
 import { type Blame, createBlame } from './blame/createBlame';
 import type { DocumentServices } from './documentServices';
 import { DocumentStates } from './documentStates';
@@ -22,7 +20,7 @@ import { markProtection } from './marks/protectionMarks';
 import { OnceNotice } from './onceNotice';
 import { onDidCloseEditors, openDocuments, trackDocumentStates } from './openDocuments';
 import { documentSymbols, setDocumentLanguages } from './opening/documentLanguage';
-import { loadDocument, renderKey } from './opening/loadDocument';
+import { loadDocument } from './opening/loadDocument';
 import { ObjectForms } from './opening/objectForms';
 import { connectOpenedFolder } from './opening/openedFolder';
 import { EditCheck } from './problems/editCheck';
@@ -47,6 +45,9 @@ export interface Documents extends Disposable {
   readonly blame: Blame;
 }
 
+/** The settings that affect the text of documents. Those without unsaved changes are reloaded. */
+const textSettings = [settings.kubernetesLanguage, settings.kubernetesHideManagedFields, settings.protobufTypes];
+
 /** @param changes Notifies VS Code of changed files. */
 export function createDocuments(
   services: DocumentServices,
@@ -64,8 +65,6 @@ export function createDocuments(
       loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, heldValues, pendingKeys, forms }),
     ),
   );
-  const render = (connectionId: string, keyValue: KeyValue, form: ObjectForm, options?: DocumentOptions) =>
-    renderKey(connectionId, keyValue, form, services, options);
   const fileSystem = disposables.add(
     new KeyFileSystem(services, {
       bases,
@@ -76,7 +75,6 @@ export function createDocuments(
       problems,
       reads,
       saver: createSaver(services, memory),
-      render,
     }),
   );
 
@@ -90,7 +88,7 @@ export function createDocuments(
     }),
     completeNewObjects(connections, bases, forms),
     followKeys(services, fileSystem, bases),
-    followSettings(fileSystem),
+    onDidChangeSettings(textSettings, () => fileSystem.reload(openDocuments())),
     followMessageTypes(connections, fileSystem),
     atRest.onDidChange(connectionId =>
       fileSystem.reload(openDocuments().filter(({ uri }) => uri.authority === connectionId)),
@@ -125,14 +123,4 @@ export function createDocuments(
   const blame = disposables.add(createBlame(services, bases));
   const editing = { bases, fileSystem, notice, entryNotice: new OnceNotice(memory, 'knowsEntries'), permissions };
   return { fileSystem, forms, editing, blame, dispose: () => disposables.dispose() };
-}
-
-/** Reloads documents without unsaved changes when a setting that affects their text changes. */
-function followSettings(fileSystem: KeyFileSystem): Disposable {
-  const names = [settings.kubernetesLanguage, settings.kubernetesHideManagedFields, settings.protobufTypes];
-  return vscode.workspace.onDidChangeConfiguration(change => {
-    if (names.some(name => change.affectsConfiguration(`${settings.section}.${name}`))) {
-      fileSystem.reload(openDocuments());
-    }
-  });
 }

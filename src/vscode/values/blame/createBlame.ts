@@ -7,9 +7,10 @@ import { keyScheme, settings } from '../../../manifest/ids';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutIcons } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';
-import { showsBlame } from '../../shared/settings';
+import { onDidChangeSettings, showsBlame } from '../../shared/settings';
 import { targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates } from '../documentStates';
+import { registerLenses } from '../marks/registerLenses';
 import { findOpenDocument } from '../openDocuments';
 import { BlamedDocuments } from './blamedDocuments';
 import { blameHover, compareField, restoreField } from './blameHover';
@@ -36,19 +37,10 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
   disposables.addAll(
     { dispose: () => clearInterval(timer) },
     documents.onDidChange(redraw),
-    documents.onDidRead(() => lenses.fire()),
-    vscode.workspace.onDidChangeConfiguration(change => {
-      if (change.affectsConfiguration(`${settings.section}.${settings.blame}`)) {
-        redraw();
-      }
-    }),
-    vscode.languages.registerCodeLensProvider(
-      { scheme: keyScheme },
-      {
-        onDidChangeCodeLenses: lenses.event,
-        // If the key has changed since the text was read, other lenses report that instead.
-        provideCodeLenses: ({ uri }) => (showsBlame() && !bases.newsOf(uri.toString()) ? lensOf(documents, uri) : []),
-      },
+    onDidChangeSettings([settings.blame], redraw),
+    // If the key has changed since the text was read, other lenses report that instead.
+    registerLenses([lenses.event, documents.onDidRead], ({ uri }) =>
+      showsBlame() && !bases.newsOf(uri.toString()) ? lensOf(documents, uri) : [],
     ),
     vscode.languages.registerHoverProvider(
       { scheme: keyScheme },

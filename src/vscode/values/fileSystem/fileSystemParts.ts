@@ -1,7 +1,4 @@
 import type * as vscode from 'vscode';
-import type { ObjectForm } from '../../../capabilities/values/documentFormat';
-import type { KeyValue } from '../../../core/base/keyValue';
-import type { DocumentOptions } from '../../shared/targets/keyUri';
 import type { DocumentStates } from '../documentStates';
 import type { LoadedDocument } from '../opening/loadedDocument';
 import type { ObjectForms } from '../opening/objectForms';
@@ -21,10 +18,4 @@ export interface KeyFileSystemParts {
   readonly problems: EditProblems;
   readonly saver: DocumentSaver;
   readonly forms: ObjectForms;
-  render(
-    connectionId: string,
-    keyValue: KeyValue,
-    form: ObjectForm,
-    options?: DocumentOptions,
-  ): Promise<LoadedDocument>;
 }

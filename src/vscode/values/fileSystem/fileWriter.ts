@@ -13,6 +13,7 @@ import type { Services } from '../../shared/services';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
+import { renderKey } from '../opening/loadDocument';
 import { editDiagnostics } from '../problems/editCheck';
 import { AutomaticSaves } from '../saving/automaticSaves';
 import type { SaveRequest, SaveResult } from '../saving/documentSaver';
@@ -163,7 +164,7 @@ export class FileWriter extends DisposableOwner {
       this.readAfterSave.add(id);
       return;
     }
-    const document = await this.parts.render(target.connectionId, result.keyValue, forms.formOf(uri), target);
+    const document = await renderKey(target.connectionId, result.keyValue, forms.formOf(uri), this.services, target);
     const { rendered } = document;
     // Comments, quotes and the order of fields are not part of an object. Bytes that the user wrote as hexadecimal can be text.
     const isOtherwise = digestOfContent(rendered.content) !== digestOfContent(content);

@@ -2,13 +2,14 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import { RecentMap } from '../../../core/base/collections';
-import { type Disposable, DisposableOwner } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode, isOutage, throwUnless } from '../../../core/base/errors';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
 import type { Connections } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import type { Services } from '../../shared/services';
 import { findOpenDocument, hasEditor, isOpenAsNotebook } from '../openDocuments';
+import { renderKey } from '../opening/loadDocument';
 import { digestOfText, editionOf } from '../saving/edition';
 import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
 import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
@@ -28,11 +29,11 @@ const maxUnavailable = 100;
  * so that VS Code detects newer content exactly. DocumentStates and DocumentSaver handle the conflicts that VS Code cannot
  * detect.
  */
-export class KeyFileSystem implements LoadedFileSystem, Disposable {
+export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   private readonly writer: FileWriter;
   private readonly emptyFolders = new EmptyFolders();
-  private readonly deletedFiles = new DeletedFiles();
-  private readonly copiedFiles = new CopiedFiles();
+  private readonly deletedFiles = this.disposables.add(new DeletedFiles());
+  private readonly copiedFiles = this.disposables.add(new CopiedFiles());
   private readonly unreadFolders: UnreadFolders;
   private readonly unavailable = new RecentMap<string, true>(maxUnavailable);
 
@@ -40,17 +41,12 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
     private readonly services: Services,
     private readonly parts: KeyFileSystemParts,
   ) {
+    super();
     this.writer = new FileWriter(services, parts, uri => this.reload([{ uri }]));
     this.unreadFolders = new UnreadFolders(services.connections, folder => {
       this.showFolder(folder).catch(error => services.log.error(folder.path, error));
     });
-  }
-
-  dispose(): void {
-    this.writer.dispose();
-    this.unreadFolders.dispose();
-    this.deletedFiles.dispose();
-    this.copiedFiles.dispose();
+    this.disposables.addAll(this.writer, this.unreadFolders);
   }
 
   /** Returns true once for a file that could not be read because its cluster was not available. */
@@ -187,12 +183,13 @@ export class KeyFileSystem implements LoadedFileSystem, Disposable {
   }
 
   private async deleteKey(uri: vscode.Uri): Promise<void> {
-    const { bases, forms, render } = this.parts;
+    const { bases, forms } = this.parts;
     const { generation } = this.services.connections.find(uri.authority) ?? {};
     const deleted = await deleteFile(this.services, uri, {
       isRequested: this.deletedFiles.isRequested(uri),
       copied: this.copiedFiles.find(uri),
-      isCopiedWhole: async keyValue => isCopiedWhole(await render(uri.authority, keyValue, forms.formOf(uri))),
+      isCopiedWhole: async keyValue =>
+        isCopiedWhole(await renderKey(uri.authority, keyValue, forms.formOf(uri), this.services)),
     });
     this.deletedFiles.add(uri, deleted, generation, bases.digestsOf(uri.toString()));
   }

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { settings } from '../../../manifest/ids';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
+import { onDidChangeSettings } from '../../shared/settings';
 import { entryOfKey, messageTypeEntries } from '../../shared/values/messageTypes';
 import { watchFile } from '../../shared/watchFile';
 import { findTarget } from '../fileSystem/fileOfKey';
@@ -25,11 +26,9 @@ export function followMessageTypes(connections: Connections, fileSystem: Pick<Ke
     return all;
   };
   let watchers = watchAll();
-  const listener = vscode.workspace.onDidChangeConfiguration(change => {
-    if (change.affectsConfiguration(`${settings.section}.${settings.protobufTypes}`)) {
-      watchers.dispose();
-      watchers = watchAll();
-    }
+  const listener = onDidChangeSettings([settings.protobufTypes], () => {
+    watchers.dispose();
+    watchers = watchAll();
   });
   return vscode.Disposable.from(listener, { dispose: () => watchers.dispose() });
 }

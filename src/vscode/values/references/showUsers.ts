@@ -18,6 +18,7 @@ import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { findTarget } from '../fileSystem/fileOfKey';
+import { registerLenses } from '../marks/registerLenses';
 import { referencesAtPosition } from './documentReferences';
 import { type FoundUsers, findUsers } from './findUsers';
 
@@ -67,19 +68,13 @@ export function showUsers(services: Services): Disposable {
         },
       },
     ),
-    vscode.languages.registerCodeLensProvider(
-      { scheme: keyScheme },
-      {
-        onDidChangeCodeLenses: changes.event,
-        provideCodeLenses: ({ uri }) => {
-          const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
-          const key = uri.query === '' ? findTarget(uri)?.key : undefined;
-          return key && isObjectKey(key, etcdPrefixes) && !isShortLived(key, etcdPrefixes)
-            ? [new vscode.CodeLens(new vscode.Range(start, start), lensOf(uri, results.get(uri.toString())))]
-            : [];
-        },
-      },
-    ),
+    registerLenses([changes.event], ({ uri }) => {
+      const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
+      const key = uri.query === '' ? findTarget(uri)?.key : undefined;
+      return key && isObjectKey(key, etcdPrefixes) && !isShortLived(key, etcdPrefixes)
+        ? [new vscode.CodeLens(new vscode.Range(start, start), lensOf(uri, results.get(uri.toString())))]
+        : [];
+    }),
   );
 }
 
