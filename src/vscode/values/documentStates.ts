@@ -16,7 +16,7 @@
  */
 
 import { RecentMap } from '../../core/base/collections';
-import type { Disposable } from '../../core/base/disposable';
+import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { type Edition, modificationTime } from './saving/edition';
 
@@ -65,17 +65,13 @@ const maxDocuments = 500;
  */
 const maxReads = 4;
 
-export class DocumentStates implements Disposable {
+export class DocumentStates extends DisposableOwner {
   /** By URI, least recently used first. */
   private readonly states = new RecentMap<string, DocumentState>(maxDocuments);
-  private readonly changes = new Emitter<string>();
+  private readonly changes = this.disposables.add(new Emitter<string>());
 
   /** Fires with the URI of a document that shows a different edition, or whose {@link KeyNews} changed. */
   readonly onDidChange = this.changes.event;
-
-  dispose(): void {
-    this.changes.dispose();
-  }
 
   /** Records a text that was returned to VS Code, for an editor or for any other purpose. */
   wasRead(uri: string, edition: Edition): void {

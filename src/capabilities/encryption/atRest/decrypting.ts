@@ -1,7 +1,7 @@
 import type { ReadOptions } from '../../../core/inspection/inspect';
 import type { AtRest } from './atRestValues';
 
-/** The maximum number of calls to the plugins of KMS providers. */
+/** The default maximum number of calls to the plugins of KMS providers. */
 const maxPluginCalls = 1000;
 
 /** Returns a function that decrypts values as the connection permits, with a limited number of calls to plugins. */
@@ -9,8 +9,9 @@ export function decrypting(
   { atRest }: { readonly atRest: Pick<AtRest, 'open'> },
   connectionId: string,
   signal: AbortSignal | undefined,
+  pluginCalls = maxPluginCalls,
 ): NonNullable<ReadOptions['decrypt']> {
-  const budget = { pluginCalls: maxPluginCalls };
+  const budget = { pluginCalls };
   return async ({ key, value }) => {
     const { plaintext, protection } = await atRest.open({ connectionId, key }, value, { budget, signal });
     return protection?.kind === 'locked' ? undefined : plaintext;

@@ -5,6 +5,7 @@ import type { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
 import { keyText } from '../../../core/keyspace/keyText';
+import { readKey } from '../../../core/keyspace/readKey';
 import { isReadableAtRest } from '../../../core/kubernetes/atRest/atRestLabel';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { errorSentence } from '../../../report/errors/errorSentences';
@@ -36,11 +37,7 @@ export async function provideRawBytes(
 ): Promise<string> {
   try {
     const reader = await connections.reader(target.connectionId);
-    const { keyValues } = await reader.range(
-      { key: target.key, revision: target.revision },
-      { signal: signalOf(token) },
-    );
-    const [keyValue] = keyValues;
+    const keyValue = await readKey(reader, target.key, { revision: target.revision, signal: signalOf(token) });
     if (keyValue === undefined) {
       throw new EtcdscopeError('key.notFound', { connectionId: target.connectionId, key: keyText(target.key) });
     }

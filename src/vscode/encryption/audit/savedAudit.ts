@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { AuditRequest, SavedVerdict } from '../../../capabilities/encryption';
-import { hasCode } from '../../../core/base/errors';
+import { throwUnless } from '../../../core/base/errors';
 import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
 import { textLanguage } from '../../../report/messageText';
@@ -32,10 +32,8 @@ export function auditOf(kept: unknown): AuditRequest | undefined {
   try {
     return { connectionId, prefixes: prefixes.map(keyFromPath), ...(registries && { registries }) };
   } catch (error) {
-    if (hasCode(error, 'key.invalid')) {
-      return undefined;
-    }
-    throw error;
+    throwUnless(error, 'key.invalid');
+    return undefined;
   }
 }
 

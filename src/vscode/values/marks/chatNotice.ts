@@ -4,7 +4,7 @@
  */
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Disposable, DisposableStore } from '../../../core/base/disposable';
+import type { Disposable } from '../../../core/base/disposable';
 import { rawBytesScheme } from '../../../manifest/ids';
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import type { OnceNotice } from '../onceNotice';
@@ -13,16 +13,15 @@ import { implicitContext, placesThatReadEditors } from './chatContext';
 
 /** Shows the explanation when a document with secrets opens while the chat reads editors. */
 export function explainChat(notice: OnceNotice, onFailed: (error: unknown) => void): Disposable {
-  const disposables = new DisposableStore();
   const look = (document: vscode.TextDocument) => {
     if (notice.isNeeded && hasSecrets(document) && readingPlaces().length > 0) {
       explain(notice).catch(onFailed);
     }
   };
   // VS Code also reports a document as opened when its language changes.
-  disposables.add(vscode.workspace.onDidOpenTextDocument(look));
+  const listener = vscode.workspace.onDidOpenTextDocument(look);
   vscode.workspace.textDocuments.forEach(look);
-  return disposables;
+  return listener;
 }
 
 function hasSecrets({ languageId, uri }: vscode.TextDocument): boolean {

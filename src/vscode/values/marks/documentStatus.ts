@@ -73,10 +73,10 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
  * has the id of the connection (`resourceLabelFormatters` in package.json).
  */
 export function nameClusterOfTabs(connections: Connections): Disposable {
-  const disposables = new DisposableStore();
-  const changes = disposables.add(new vscode.EventEmitter<undefined>());
-  disposables.add(connections.onDidChangeList(() => changes.fire(undefined)));
-  disposables.add(
+  const changes = new vscode.EventEmitter<undefined>();
+  return vscode.Disposable.from(
+    changes,
+    connections.onDidChangeList(() => changes.fire(undefined)),
     vscode.window.registerFileDecorationProvider({
       onDidChangeFileDecorations: changes.event,
       provideFileDecoration: ({ scheme, authority }) => {
@@ -85,7 +85,6 @@ export function nameClusterOfTabs(connections: Connections): Disposable {
       },
     }),
   );
-  return disposables;
 }
 
 function clusterText({ configuration }: Connection): string {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
 import { type ObjectUser, objectUsers } from '../../../core/inspection/objectUsers';
@@ -29,23 +30,18 @@ const maxPlaces = 20;
 export async function findUsers(services: Services, target: KeyTarget, signal?: AbortSignal): Promise<FoundUsers> {
   const { connectionId, revision } = target;
   const reader = await services.connections.reader(connectionId);
-  const budget = { pluginCalls: maxPluginCalls };
   const title = l10n.t('Searching for references to {0}', quoted(target.key));
   const found = await withCancellableProgress(
     title,
-    (report, signal) =>
-      objectUsers(reader, target.key, {
+    (report, signal) => {
+      const decrypt = decrypting(services, connectionId, signal, maxPluginCalls);
+      return objectUsers(reader, target.key, {
         revision,
         signal,
         onProgress: share => report({ share }),
-        open: async (key, value) => {
-          const { plaintext, protection } = await services.atRest.open({ connectionId, key }, value, {
-            signal,
-            budget,
-          });
-          return protection?.kind === 'locked' ? undefined : plaintext;
-        },
-      }),
+        open: (key, value) => decrypt({ key, value }),
+      });
+    },
     signal,
   );
   const locations: vscode.Location[] = [];

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import { RecentMap } from '../../../core/base/collections';
-import type { Disposable } from '../../../core/base/disposable';
+import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import type { Connections } from '../../shared/connections/connection';
 import { isCurrentDocument } from '../fileSystem/fileOfKey';
@@ -19,13 +19,15 @@ const maxAllowed = 100;
  * VS Code backs up the unsaved changes of every writable document, and an extension cannot prevent that for its scheme. This
  * would write decrypted values to the user's profile, so their documents are read-only until the user chooses to edit them.
  */
-export class EditPermissions implements Disposable {
+export class EditPermissions extends DisposableOwner {
   private readonly allowed = new RecentMap<string, true>(maxAllowed);
-  private readonly changes = new Emitter<void>();
+  private readonly changes = this.disposables.add(new Emitter<void>());
 
   readonly onDidChange = this.changes.event;
 
-  constructor(private readonly connections: Pick<Connections, 'find'>) {}
+  constructor(private readonly connections: Pick<Connections, 'find'>) {
+    super();
+  }
 
   isWritable(uri: vscode.Uri, facts: EditFacts): boolean {
     // Unsaved changes must stay editable after a save was refused.
@@ -46,10 +48,6 @@ export class EditPermissions implements Disposable {
 
   forget(uri: vscode.Uri): void {
     this.allowed.delete(uri.toString());
-  }
-
-  dispose(): void {
-    this.changes.dispose();
   }
 
   private isSavable(uri: vscode.Uri, { isEditable }: EditFacts): boolean {
