@@ -3,7 +3,6 @@
  * when rows are expanded, and is notified of changes row by row.
  */
 
-import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '../../core/base/errors';
@@ -14,20 +13,13 @@ import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import { ChangeFollower, recountPath } from './changeFollower';
 import { ConnectionTree, setCount } from './connectionTree';
-import { RowDetails } from './rowDetails';
+import { RowDetails, type RowDetailsOptions } from './rowDetails';
 import type { ConnectionNode, KeyNode, LevelNode, LoadedLevel, LoadMoreNode, ParentNode, TreeNode } from './treeNode';
 
-export interface KeyspaceModelOptions {
+export interface KeyspaceModelOptions extends RowDetailsOptions {
   delimiterOf(configuration: ConnectionConfiguration): string;
-  /** Returns the number of rows per page. */
-  pageSize(): number;
-  /** Returns true if the rows of objects show more than their names. */
-  showsRowDetails(): boolean;
   /** Returns false while nobody can see the rows. */
   isVisible(): boolean;
-  logProblem(what: string, error: unknown): void;
-  /** Decrypts values for the details that rows show. */
-  readonly atRest?: Pick<AtRestValues, 'open'>;
 }
 
 export class KeyspaceModel implements Disposable {
@@ -53,13 +45,7 @@ export class KeyspaceModel implements Disposable {
     private readonly connections: Connections,
     private readonly options: KeyspaceModelOptions,
   ) {
-    this.details = new RowDetails({
-      isWanted: () => options.showsRowDetails(),
-      pageSize: () => options.pageSize(),
-      changed: rows => this.rowChanges.fire(rows),
-      logProblem: error => options.logProblem('Reading about rows', error),
-      ...(options.atRest && { atRest: options.atRest }),
-    });
+    this.details = new RowDetails(options, rows => this.rowChanges.fire(rows));
     this.follower = new ChangeFollower({
       changed: node => this.changes.fire(node),
       valueChanged: (tree, parent, row) => this.details.followMore(tree, parent, [row]),

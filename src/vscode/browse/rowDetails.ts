@@ -6,14 +6,12 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { KeyNode, LevelNode, ParentNode } from './treeNode';
 
 export interface RowDetailsOptions {
-  /** Returns true if the user enabled the details. */
-  isWanted(): boolean;
+  /** Returns true if the rows of objects show more than their names. */
+  showsRowDetails(): boolean;
   /** Returns the number of rows per page. */
   pageSize(): number;
-  /** Called with rows whose details changed. */
-  changed(rows: readonly KeyNode[]): void;
-  logProblem(error: unknown): void;
-  /** Decrypts values. */
+  logProblem(what: string, error: unknown): void;
+  /** Decrypts values for the details that rows show. */
   readonly atRest?: Pick<AtRestValues, 'open'>;
 }
 
@@ -34,7 +32,11 @@ export class RowDetails {
   private readonly limiters = new WeakMap<KeyspaceReader, Limiter>();
   private readonly underWay = new WeakMap<ParentNode, AbortController>();
 
-  constructor(private readonly options: RowDetailsOptions) {}
+  /** @param changed Called with rows whose details changed. */
+  constructor(
+    private readonly options: RowDetailsOptions,
+    private readonly changed: (rows: readonly KeyNode[]) => void,
+  ) {}
 
   /** Reads the details of a level that was listed, including those of its existing rows. */
   followListing(source: RowSource, parent: ParentNode, rows: readonly LevelNode[]): void {
@@ -45,7 +47,7 @@ export class RowDetails {
 
   /** Reads the details of rows that were added to a level, or whose values changed. */
   followMore(source: RowSource, parent: ParentNode, rows: readonly LevelNode[]): void {
-    if (!this.options.isWanted()) {
+    if (!this.options.showsRowDetails()) {
       return;
     }
     const ends = [source.signal, this.underWay.get(parent)?.signal].filter(signal => signal !== undefined);
@@ -74,7 +76,7 @@ export class RowDetails {
     const show = () => {
       shownAt = Date.now();
       if (waiting.length > 0) {
-        this.options.changed(waiting.splice(0));
+        this.changed(waiting.splice(0));
       }
     };
     let isRead = true;
@@ -92,7 +94,7 @@ export class RowDetails {
     } catch (error) {
       isRead = false;
       if (!hasCode(error, 'cancelled')) {
-        this.options.logProblem(error);
+        this.options.logProblem('Reading about rows', error);
       }
     }
     if (!signal.aborted) {

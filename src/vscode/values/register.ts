@@ -28,10 +28,9 @@ export function register(services: DocumentServices): Disposable {
     vscode.workspace.registerFileSystemProvider(keyScheme, files, { isCaseSensitive: true }),
     files,
     vscode.workspace.onDidOpenTextDocument(look),
-    registerCommand(services, commands.openAs, async target => {
-      const { forms, fileSystem } = await documents.get();
-      await (await load()).openAs({ services, forms, fileSystem }, target);
-    }),
+    registerCommand(services, commands.openAs, async target =>
+      (await load()).openAs(services, await documents.get(), target),
+    ),
     registerCommand(services, commands.openAsFolder, async row => (await load()).openAsFolder(services, row)),
     registerTabs(services, 'secretData', async () => new (await load()).SecretPanels(services), {
       showDecodedData: (panels, target) => panels.show(target),
@@ -45,9 +44,8 @@ export function register(services: DocumentServices): Disposable {
     registerCommands(services, ['showBlame', 'compareField', 'restoreField'], async (name, ...given) =>
       (await documents.get()).blame[name](given),
     ),
-    registerCommand(services, commands.toggleManagedFields, async uri => {
-      const { forms, fileSystem } = await documents.get();
-      (await load()).toggleManagedFields(forms, fileSystem, uri);
-    }),
+    registerCommand(services, commands.toggleManagedFields, async uri =>
+      (await load()).toggleManagedFields(await documents.get(), uri),
+    ),
   );
 }

@@ -50,17 +50,14 @@ export function unreadableFinding(group: VersionGroup, { stored, current }: Upgr
 }
 
 export function outdatedFinding(group: VersionGroup, { stored, current }: UpgradeCheck): Finding {
+  const text = l10n.t(
+    'Kubernetes {release} no longer serves their API version. It still reads such objects, and stores them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
+    { release: stored.release },
+  );
   return {
     level: 'information',
     ...subjectOf(group),
-    paragraphs: [
-      paragraph(
-        l10n.t(
-          'Kubernetes {release} no longer serves their API version. It still reads such objects, and stores them in a newer version when they are next written. You can rewrite them now, so that every later release can read them.',
-          { release: stored.release },
-        ),
-      ),
-    ],
+    paragraphs: [paragraph(text)],
     commands: migrationBlocks(group, current),
   };
 }
@@ -92,31 +89,25 @@ export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
 }
 
 export function undefinedFinding(group: VersionGroup): Finding {
+  const text = l10n.t(
+    'Their CustomResourceDefinition no longer has their API version, so every list of the resource fails. Add the version to the definition again, rewrite the objects, then remove it.',
+  );
   return {
     level: 'bad',
     ...subjectOf(group),
-    paragraphs: [
-      paragraph(
-        l10n.t(
-          'Their CustomResourceDefinition no longer has their API version, so every list of the resource fails. Add the version to the definition again, rewrite the objects, then remove it.',
-        ),
-      ),
-    ],
+    paragraphs: [paragraph(text)],
     commands: blocksOf(group.flatMap(({ resource }) => rewriteCommands(resource))),
   };
 }
 
 export function unservedFinding(group: VersionGroup, { current }: UpgradeCheck): Finding {
+  const text = l10n.t(
+    'Their CustomResourceDefinition no longer serves their API version. Rewrite the objects before a new release of the definition removes it.',
+  );
   return {
     level: 'information',
     ...subjectOf(group),
-    paragraphs: [
-      paragraph(
-        l10n.t(
-          'Their CustomResourceDefinition no longer serves their API version. Rewrite the objects before a new release of the definition removes it.',
-        ),
-      ),
-    ],
+    paragraphs: [paragraph(text)],
     commands: migrationBlocks(group, current),
   };
 }

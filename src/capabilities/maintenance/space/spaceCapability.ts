@@ -95,14 +95,10 @@ function areaRows(root: Area): readonly (readonly string[])[] {
   const rowsOf = (area: Area): readonly (readonly string[])[] => [
     [keyText(area.key), area.isPrefix ? 'prefix' : 'key', ...numbersOf(area)],
     ...area.parts.flatMap(rowsOf),
-    ...(area.rest.keys > 0 ? [restRow(area)] : []),
+    // The keys below a prefix that have no lines of their own.
+    ...(area.rest.keys > 0 ? [[keyText(area.key), 'smaller keys', ...numbersOf(area.rest)]] : []),
   ];
   return [['key', 'type', 'bytes', 'keys', 'writes', 'bytes of older revisions'], ...rowsOf(root)];
-}
-
-/** Returns the line for the keys below a prefix that have no lines of their own. */
-function restRow({ key, rest }: Area): readonly string[] {
-  return [keyText(key), 'smaller keys', ...numbersOf(rest)];
 }
 
 function numbersOf({ bytes, keys, writes, past }: Totals): readonly string[] {

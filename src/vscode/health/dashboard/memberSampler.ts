@@ -128,7 +128,10 @@ type Percentiles = Pick<
 function percentilesOf(later: MemberMetrics | undefined, earlier: MemberMetrics | undefined): Percentiles {
   const walFsync = between(later?.walFsync, earlier?.walFsync);
   const backendCommit = between(later?.backendCommit, earlier?.backendCommit);
-  const roundTrips = peerRoundTrips(later, earlier);
+  const before = new Map(earlier?.peerRoundTrips.map(({ memberId, histogram }) => [memberId, histogram]));
+  const roundTrips = (later?.peerRoundTrips ?? []).map(({ memberId, histogram }) =>
+    between(histogram, before.get(memberId)),
+  );
   return {
     walFsyncP50: worst([walFsync], 0.5),
     walFsyncP99: worst([walFsync], 0.99),
@@ -137,14 +140,6 @@ function percentilesOf(later: MemberMetrics | undefined, earlier: MemberMetrics 
     peerRoundTripP50: worst(roundTrips, 0.5),
     peerRoundTripP99: worst(roundTrips, 0.99),
   };
-}
-
-function peerRoundTrips(
-  later: MemberMetrics | undefined,
-  earlier: MemberMetrics | undefined,
-): readonly (Histogram | undefined)[] {
-  const before = new Map(earlier?.peerRoundTrips.map(({ memberId, histogram }) => [memberId, histogram]));
-  return (later?.peerRoundTrips ?? []).map(({ memberId, histogram }) => between(histogram, before.get(memberId)));
 }
 
 function between(later: Histogram | undefined, earlier: Histogram | undefined): Histogram | undefined {

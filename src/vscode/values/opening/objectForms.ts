@@ -44,21 +44,20 @@ function idOf(uri: vscode.Uri): string {
 
 /** Shows or hides the managedFields in a document, which is that of an editor's title or the active one. */
 export function toggleManagedFields(
-  forms: ObjectForms,
-  fileSystem: FileChanges,
+  parts: FormParts,
   uri: unknown = vscode.window.activeTextEditor?.document.uri,
 ): void {
   if (!(uri instanceof vscode.Uri) || uri.scheme !== keyScheme) {
     throw new EtcdscopeError('key.invalid');
   }
-  chooseForm(forms, fileSystem, uri, { hideManagedFields: !forms.formOf(uri).hideManagedFields });
+  chooseForm(parts, uri, { hideManagedFields: !parts.forms.formOf(uri).hideManagedFields });
 }
 
 /**
  * Shows a document in another form. Returns false for a document with unsaved changes, which remains the same, because it would have to
  * be reloaded.
  */
-export function chooseForm(forms: ObjectForms, fileSystem: FileChanges, uri: vscode.Uri, form: ChosenForm): boolean {
+export function chooseForm({ forms, fileSystem }: FormParts, uri: vscode.Uri, form: ChosenForm): boolean {
   if (findOpenDocument(idOf(uri))?.isDirty) {
     void showInformationMessage(l10n.t('Save or revert your changes first: the document must be read again.'));
     return false;
@@ -68,7 +67,8 @@ export function chooseForm(forms: ObjectForms, fileSystem: FileChanges, uri: vsc
   return true;
 }
 
-/** What makes VS Code read documents again. */
-export interface FileChanges {
-  reload(files: readonly { readonly uri: vscode.Uri }[]): void;
+export interface FormParts {
+  readonly forms: ObjectForms;
+  /** Makes VS Code read documents again. */
+  readonly fileSystem: { reload(files: readonly { readonly uri: vscode.Uri }[]): void };
 }

@@ -16,8 +16,7 @@ import { titleOfDocument } from '../../shared/targets/documentTitle';
 import { type DocumentFormat, uriFromKey } from '../../shared/targets/keyUri';
 import { loadMessageType } from '../../shared/values/messageTypes';
 import { fromEncoding } from '../../shared/values/textEncoding';
-import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
-import { type ChosenForm, chooseForm, type ObjectForms } from './objectForms';
+import { type ChosenForm, chooseForm, type FormParts } from './objectForms';
 import { pickMessageType } from './pickMessageType';
 import { readDecoded } from './readDecoded';
 import { formatsOf } from './renderAs';
@@ -35,14 +34,8 @@ interface FormatItem extends vscode.QuickPickItem {
   readonly needsType?: boolean;
 }
 
-export interface OpenAsParts {
-  readonly services: Services;
-  readonly forms: ObjectForms;
-  readonly fileSystem: Pick<KeyFileSystem, 'reload'>;
-}
-
 /** Lets the user select one of the formats in which a value can be shown, and opens it. */
-export async function openAs({ services, forms, fileSystem }: OpenAsParts, given: unknown): Promise<void> {
+export async function openAs(services: Services, parts: FormParts, given: unknown): Promise<void> {
   const target = givenTarget(given);
   if (!target) {
     void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
@@ -52,7 +45,7 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
   try {
     const { decoded: content, plaintext } = await readDecoded(services, target);
     const uri = uriFromKey(target);
-    const { language, isStored } = forms.formOf(uri);
+    const { language, isStored } = parts.forms.formOf(uri);
     const decoded = isStored ? decodeValue(key, plaintext) : content;
     const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
     const mode = editModeOf(key, decoded, etcdPrefixes);
@@ -85,7 +78,7 @@ export async function openAs({ services, forms, fileSystem }: OpenAsParts, given
     }
     // The document itself returns to its usual form.
     const isReplaced = form !== undefined || (isBinary && !picked.format);
-    if (!isReplaced || chooseForm(forms, fileSystem, uri, { ...(isStored && { isStored }), ...form })) {
+    if (!isReplaced || chooseForm(parts, uri, { ...(isStored && { isStored }), ...form })) {
       const shown = { ...target, format: picked.format, entry: undefined };
       const options = { viewColumn: vscode.ViewColumn.Active, preview: true };
       await vscode.commands.executeCommand('vscode.open', uriFromKey(shown, shown), options, titleOfDocument(shown));

@@ -25,15 +25,15 @@ export function createAskToReplace(
     if (current === undefined) {
       const create = l10n.t('Create Again');
       const message = [sentenceOfMissing(conflict), await sentenceOfLease(conflict, connection)].join(' ').trim();
-      return (await ask(message, detail, create)) === create ? 'overwrite' : undefined;
+      return (await showWarningMessage(message, { modal: true, detail }, create)) === create ? 'overwrite' : undefined;
     }
     const apply = l10n.t('Apply My Changes');
     const compare = l10n.t('Compare');
     const overwrite = l10n.t('Overwrite');
     const reload = l10n.t('Reload');
     const choices = [...(conflict.merged?.value ? [apply] : []), compare, overwrite, reload];
-    const details = [detail, ...changesOf(conflict)].join('\n');
-    switch (await ask(sentenceOfChanged(conflict, current.modRevision), details, ...choices)) {
+    const options = { modal: true, detail: [detail, ...changesOf(conflict)].join('\n') };
+    switch (await showWarningMessage(sentenceOfChanged(conflict, current.modRevision), options, ...choices)) {
       case apply:
         return 'merge';
       case overwrite:
@@ -50,10 +50,6 @@ export function createAskToReplace(
         return undefined;
     }
   };
-}
-
-async function ask(message: string, detail: string, ...choices: readonly string[]): Promise<string | undefined> {
-  return showWarningMessage(message, { modal: true, detail }, ...choices);
 }
 
 function sentenceOfMissing({ target, expectedRevision, isClusterReplaced }: SaveConflict): string {

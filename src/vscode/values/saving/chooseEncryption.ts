@@ -35,14 +35,14 @@ export class EncryptionChooser {
       return 'next';
     }
     const object = shortenedKey(target.key);
-    const choice = next
-      ? await this.ask(target, {
+    const { message, detail, keep, change } = next
+      ? {
           message: l10n.t("Encrypt '{0}' with the key '{1}'?", object, shortened(next.keyName)),
           detail: unusedKeyText(),
           keep: current && l10n.t("Keep Its Current Key '{0}'", shortened(current.keyName)),
           change: l10n.t('All API Servers Have Loaded It'),
-        })
-      : await this.ask(target, {
+        }
+      : {
           message: l10n.t("'{0}' is encrypted. Store it as plaintext?", object),
           detail: l10n.t(
             'The EncryptionConfiguration has identity first for this resource, or does not include it. Anyone who can read etcd, its data directory or a backup could read the value.',
@@ -50,32 +50,15 @@ export class EncryptionChooser {
           // The first button, because Enter must not store plaintext.
           keep: l10n.t('Keep It Encrypted'),
           change: l10n.t('Store Plaintext'),
-        });
-    if (next && choice === 'next') {
-      this.confirmed.add(id);
-    }
-    return choice;
-  }
-
-  private async ask(
-    { connectionId }: KeyTarget,
-    {
-      message,
-      detail,
-      keep,
-      change,
-    }: {
-      readonly message: string;
-      readonly detail: string;
-      readonly keep: string | undefined;
-      readonly change: string;
-    },
-  ): Promise<'current' | 'next'> {
-    const connection = connectionLineOf(this.connections, connectionId);
+        };
+    const connection = connectionLineOf(this.connections, target.connectionId);
     const options = { modal: true, detail: `${connection}\n${detail}` };
     const answer = await showWarningMessage(message, options, ...(keep === undefined ? [] : [keep]), change);
     if (answer === undefined) {
       throw new EtcdscopeError('cancelled');
+    }
+    if (next && answer === change) {
+      this.confirmed.add(id);
     }
     return answer === change ? 'next' : 'current';
   }
