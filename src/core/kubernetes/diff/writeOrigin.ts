@@ -116,7 +116,9 @@ interface LastManager {
 
 function newestManager(entries: readonly FieldsEntry[]): LastManager | undefined {
   const last = newest(entries);
-  return last && { manager: last.manager };
+  // Nothing shows which of two clients was the last within one second.
+  const rivals = entries.filter(({ time, manager }) => time === last?.time && manager.subresource !== 'status');
+  return last && rivals.length < 2 ? { manager: last.manager } : undefined;
 }
 
 /** Returns the owner of the most informative changed field. If the field was removed, returns its previous owner. */

@@ -175,6 +175,8 @@ describe('the origin of a write', () => {
     assert.deepEqual(writeOrigin({ after, isNew: false }), last);
     const unread = decodeValue(key, bytesFromText('k8s:enc:aescbc:v1:one:0123456789abcdef0123456789abcdef'));
     assert.deepEqual(writeOrigin({ before: unread, after, isNew: false }), last);
+    const tied = value([controller, update('kubectl-label', 1, {})], {});
+    assert.deepEqual(writeOrigin({ after: tied, isNew: false }), { kind: 'unknown', notBefore: at(1) });
   });
 
   it('is nothing of what is no object of Kubernetes, and nothing hostile throws', () => {
