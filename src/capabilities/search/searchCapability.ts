@@ -218,6 +218,11 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
 function searchView({ source, in: place, matches, unsearched, isConcealed, hint }: Search): ReportView {
   const hidden = isConcealed ? [l10n.t('Secrets and binary values were not searched, because they are hidden.')] : [];
   const items = [...unsearchedSentences(unsearched), ...hidden].map(text => [text]);
+  const scopes = {
+    keys: l10n.t('Only the names of keys were searched. To search their values, add {0}.', '--in values'),
+    values: '',
+    fields: fieldHint(),
+  };
   const isPartial = items.length > 0 || source.gap !== undefined;
   return {
     ...sourceHeader(source),
@@ -230,7 +235,7 @@ function searchView({ source, in: place, matches, unsearched, isConcealed, hint 
           : isPartial
             ? l10n.t('Nothing was found, but not everything was searched')
             : l10n.t('Nothing was found'),
-      detail: hint ?? (place === 'fields' && matches.total === 0 ? fieldHint() : ''),
+      detail: hint ?? (matches.total > 0 ? '' : scopes[place]),
     },
     sections: [
       ...(items.length > 0 ? [{ title: l10n.t('Not Searched'), items }] : []),

@@ -225,7 +225,7 @@ function texts(): Texts {
       title: l10n.t('Not as the policy requires: {objects}', { objects }),
       explanation:
         fact('providers') === ''
-          ? l10n.t('The policy of this connection requires encryption with any provider.')
+          ? l10n.t('The policy requires encryption with any provider. By default, it applies to Secrets.')
           : l10n.t('The policy of this connection permits only: {providers}.', {
               providers: shortened(fact('providers')),
             }),
