@@ -125,9 +125,9 @@ function fieldsText({ fields, omitted }: FieldChanges): string {
   const named = fields
     .slice(0, maxNamed)
     .map((field, index, all) =>
-      field.manager === undefined || field.manager === all[index + 1]?.manager
+      field.manager === all[index + 1]?.manager
         ? fieldText(field)
-        : `${fieldText(field)} (${l10n.t('managed by {0}', nameText(field.manager))})`,
+        : `${fieldText(field)} (${field.manager === undefined ? l10n.t('writer not recorded') : l10n.t('managed by {0}', nameText(field.manager))})`,
     );
   const others = fields.length - named.length + omitted;
   return [...named, ...(others > 0 ? [l10n.t('{count} more', { count: numberText(others) })] : [])].join(' · ');
@@ -164,7 +164,7 @@ export function writerWords(origin: WriteOrigin | undefined): string {
 
 /** Returns the user of a write. A match by object, verb and time alone is called probable. */
 export function userWords({ names, impersonator, isCertain }: FoundUser): string {
-  const users = names.map(nameText).join(' | ');
+  const users = names.map(nameText).reduce((first, second) => l10n.t('{0} or {1}', first, second));
   const user = impersonator === undefined ? users : l10n.t('{0}, impersonated by {1}', users, nameText(impersonator));
   return isCertain ? l10n.t('user {0}', user) : l10n.t('probably user {0}', user);
 }

@@ -172,6 +172,14 @@ describe('the cause of a recorded incident', function () {
     );
   });
 
+  it('puts a namespace first whose deletion only an audit log has', async () => {
+    const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
+    const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();
+    log.read = async () => [{ ...deletion, resource: 'namespaces', namespace: '', name: 'gone' }];
+    const input = { since: '2026-12-27T12:47:50Z', resource: 'namespaces' };
+    assert.match(textOf(await storyOf('quota-late.db.gz', input, { auditLog: log })), /▲ Namespace gone was deleted/);
+  });
+
   it('names everybody who has used the tool of a compacted change, and says that a deleted object is back', async () => {
     const input = { since: '2026-12-27T12:00:00Z', all: true, limit: 200 };
     const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
@@ -192,7 +200,7 @@ describe('the cause of a recorded incident', function () {
     log.read = async () => [...entries, ...added].sort((a, b) => a.from - b.from);
     const textBy = async (writer: string) =>
       textOf(await storyOf('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
-    assert.match(await textBy('bob'), new RegExp(`at least one of .*bob \\| ${last.user}`));
+    assert.match(await textBy('bob'), new RegExp(`at least one of .*bob or ${last.user}`));
     assert.match(await textBy('dave'), /was deleted, and exists again \(probably user dave/);
   });
 

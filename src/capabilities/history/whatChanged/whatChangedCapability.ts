@@ -110,6 +110,7 @@ export async function readStory(
     registries: prefix === '' && !source.readable?.knownParts ? registries : [],
     limit: limit && Math.min(limit, maxLines),
     isUnfolded: all,
+    lacksKeys: sourceGaps(source).length > 0,
     conceal: conceal?.compared,
   });
   if (!earlier && story.since > story.until) {

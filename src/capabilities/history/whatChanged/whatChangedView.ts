@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
-import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
+import { isAlarming, isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { keyText } from '../../../core/keyspace/keyText';
 import { unrecordedReason } from '../../../report/changeWords';
 import { atRevision, firstNames, nameText, numberText } from '../../../report/messageText';
@@ -175,7 +175,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const others = harms.length + omittedHarms - (worst ? 1 : 0);
   const user = alarming?.cause.neededBy;
   const detail = [
-    ...(user ? [l10n.t('{0} still refers to it, so new Pods can fail.', objectText(user))] : []),
+    ...(user ? [l10n.t('{0} still refers to it, and can fail without it.', objectText(user))] : []),
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
@@ -317,7 +317,9 @@ function findingOf(
 
 function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
   // What is gone matters more than what was restarted.
-  const names = [...first.filter(({ action }) => action === 'deleted'), ...first].map(cause => briefText({ cause }));
+  const names = [...first.filter(({ action }) => action === 'deleted'), ...first].map(cause =>
+    briefText({ cause: { ...cause, user: undefined, writer: undefined } }),
+  );
   return {
     level: 'information',
     title: l10n.t('{0} changes left no recorded trouble', numberText(count)),
@@ -328,9 +330,10 @@ function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
 }
 
 function levelOf(line: StoryLine): Level {
-  const isAlarming =
-    /^(hot|flood|failed|silent|malformed)$/.test(line.cause.action) || isLoss(line) || line.cause.neededBy;
-  return line.role === 'likely' || line.role === 'possible' || isAlarming ? 'warning' : 'information';
+  const { role, cause } = line;
+  const isSerious =
+    isLoss(line) || (isAlarming({ cause, size: 0, times: Number.POSITIVE_INFINITY }) && !cause.existsAgain);
+  return role === 'likely' || role === 'possible' || isSerious ? 'warning' : 'information';
 }
 
 /** Returns why a story does not cover the span that was asked for. */

@@ -25,6 +25,8 @@ export interface StoryOptions extends WriteSpan {
   readonly sinceTime?: number | undefined;
   /** The prefixes of the API servers whose objects are searched if the history does not cover the span. */
   readonly registries?: readonly string[] | undefined;
+  /** True if a key can exist although the source does not have it, as in a log without its beginning. */
+  readonly lacksKeys?: boolean;
   readonly auditLog?: AuditLog | undefined;
   /** Removes secrets from values before their fields are described. Set for agents. */
   readonly conceal?: ((key: Uint8Array, value: Uint8Array) => Uint8Array) | undefined;
@@ -67,7 +69,7 @@ export interface StoryCause {
   readonly object?: StoryObject;
   /** The field manager that the write recorded. A deletion records none. */
   readonly writer?: string | undefined;
-  /** If two states are compared: the managers of the changed fields. */
+  /** If two states are compared: the manager of all changed fields. If they differ, each field names its own. */
   readonly managers?: readonly string[] | undefined;
   readonly user?: FoundUser | undefined;
   /** The changed fields. They never contain a value of a Secret. */
@@ -86,7 +88,7 @@ export interface StoryCause {
   readonly isVague?: boolean | undefined;
   /** Whether a deleted object exists at the end of the span. */
   existsAgain?: boolean | undefined;
-  /** An object that still refers to this one, which was deleted and does not exist again. */
+  /** An object that still refers to this one, which does not exist. */
   neededBy?: StoryObject | undefined;
 }
 

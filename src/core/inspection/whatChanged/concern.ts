@@ -91,7 +91,7 @@ export function isStoppedController({ action, object }: Change['cause']): boolea
 
 /** Returns true for what is alarming whatever has followed from it. */
 export function isAlarming({
-  cause: { action, object, writer = '' },
+  cause: { action, object, writer = '', isRecorded, neededBy },
   size,
   times,
 }: Pick<Change, 'cause' | 'size' | 'times'>): boolean {
@@ -100,7 +100,9 @@ export function isAlarming({
     return times >= 1000;
   }
   const isContainer = /^(Namespace|CustomResourceDefinition|Node)$/.test(object?.kind ?? '');
-  return /^(hot|flood|failed|silent|malformed)$/.test(action) || (action === 'deleted' && isContainer && size > 0);
+  // An audit log does not show what a deletion has taken along.
+  const isLoss = action === 'deleted' && isContainer && (size > 0 || isRecorded === true);
+  return /^(hot|flood|failed|silent|malformed)$/.test(action) || isLoss || neededBy !== undefined;
 }
 
 /** Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2. */

@@ -4,7 +4,7 @@ import { bytesFromText, equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import { fieldAt, type JsonObject, type JsonValue, listAt, objectAt, textAt } from '../../kubernetes/json';
 import { placesOf } from '../../kubernetes/references/objectKinds';
-import { referencesOf } from '../../kubernetes/references/referencesOf';
+import { isExpected, type Reference, referencesOf } from '../../kubernetes/references/referencesOf';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { shownMessage } from '../../kubernetes/secrets/shownValue';
 import { canPrecede, elapsed } from './change';
@@ -204,7 +204,8 @@ export async function dependentOf(
     const references = referencesOf(visit.state, facts.source.etcdPrefixes, visit).filter(
       ({ kind, path }) => !/^(Namespace|Node)$/.test(kind) && path[0] !== 'status' && !path.includes('labels'),
     );
-    for (const { kind, name, keys, path, isGuess } of references.slice(0, maxUsed)) {
+    for (const reference of references.slice(0, maxUsed)) {
+      const { kind, name, keys, path, isGuess } = reference;
       const place = keys[0] && placeOf(keys[0], facts.source.etcdPrefixes);
       const id = idOf(registry, { kind, name, namespace: place?.namespace });
       const use = path.includes('imagePullSecrets')
@@ -216,11 +217,24 @@ export async function dependentOf(
             : 'other';
       const isNew = !uses.has(id) || kind === 'ServiceAccount';
       uses.set(id, uses.get(id) === 'volume' ? 'volume' : use);
-      const isRead = /^(ConfigMap|Secret|PersistentVolumeClaim|StorageClass)$/.test(kind) || words.has(name);
+      // Only the object that was asked about has no count. Its running Pods do not miss anything, but the next one will.
+      const isNeeded = harm.count === 0 && needs(visit.state, reference);
+      const isRead =
+        /^(ConfigMap|Secret|PersistentVolumeClaim|StorageClass)$/.test(kind) || words.has(name) || isNeeded;
       const key = isNew && isRead && path[0] !== 'metadata' ? keys[0] : undefined;
       const used = key && (await objects.read({ key, revision: sample.revision }));
-      if (key && used === null && !isGuess && words.has(name) && !facts.changes.some(each => each.id === id)) {
-        facts.record(place, { key, revision: sample.revision }, { action: 'missing', kind, isRecorded: true });
+      if (key && used === null && !isGuess && (words.has(name) || isNeeded)) {
+        const known = facts.changes.findLast(each => each.id === id);
+        const neededBy = isNeeded ? object : undefined;
+        if (!known && (words.has(name) || !facts.options.lacksKeys)) {
+          facts.record(
+            place,
+            { key, revision: sample.revision },
+            { action: 'missing', kind, isRecorded: true, neededBy },
+          );
+        } else if (known?.cause.action === 'deleted' && neededBy) {
+          known.cause.neededBy = neededBy;
+        }
       } else if (key && used && kind === 'PersistentVolumeClaim' && visits.length < maxUsed) {
         visits.push({ key, state: used });
       } else if (kind === 'Secret' && used && harm.messages.length > 0) {
@@ -270,6 +284,12 @@ export async function dependentOf(
     hosts: new Set([...names, ...words].map(name => name.split('.', 2).join('.'))),
     preemptedBy: preemptor && idOf(registry, preemptor),
   };
+}
+
+/** Returns true if an object requires what it refers to. Images are often pulled without their Secret. */
+function needs(object: JsonObject, reference: Reference): boolean {
+  const isOfPods = /^(ConfigMap|Secret|ServiceAccount|PersistentVolumeClaim)$/.test(reference.kind);
+  return isOfPods && !reference.path.includes('imagePullSecrets') && isExpected(object, reference);
 }
 
 /** A program that crashes can print the Secrets that it uses, and its last output becomes the message. */
@@ -386,7 +406,8 @@ export async function markUsers({ changes, until, source }: StoryFacts, objects:
       const namespace = textAt(state, 'metadata', 'namespace');
       const user = { kind: textAt(state, 'kind') ?? '', namespace, name: textAt(state, 'metadata', 'name') ?? '' };
       const key = keyOf(registry, user);
-      for (const { kind, name } of key ? referencesOf(state, source.etcdPrefixes, { key }) : []) {
+      const references = key ? referencesOf(state, source.etcdPrefixes, { key }) : [];
+      for (const { kind, name } of references.filter(each => needs(state, each))) {
         users.set(idOf(registry, { kind, namespace, name }), user);
       }
     }
@@ -395,7 +416,7 @@ export async function markUsers({ changes, until, source }: StoryFacts, objects:
       // Every namespace has a service account, so an empty list means that nothing could be read.
       change.isUnused = all.length > 0 && !words.has(object?.name ?? '');
       if (action === 'deleted' && users.has(change.id) && (await objects.read({ key, revision: until })) === null) {
-        change.cause.neededBy = users.get(change.id);
+        change.cause.neededBy ??= users.get(change.id);
         // However briefly it has existed, the next Pod needs it.
         change.isUndone = false;
       }

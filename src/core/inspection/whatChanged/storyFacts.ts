@@ -267,11 +267,14 @@ export class StoryFacts {
       showsNewText: true,
     });
     const fields = fieldsOf(change).filter(({ path }) => !isCompanion(path));
-    const managers = [...new Set(fields.flatMap(({ manager }) => manager ?? []))];
+    const isMixed = new Set(fields.map(({ manager }) => manager)).size > 1;
+    const managers = isMixed ? [] : [fields[0]?.manager ?? []].flat();
     return {
       action: isRestart(fields) ? 'restarted' : 'changed',
       kind,
-      fields: fields.slice(0, maxFields).map(({ manager: _, ...field }) => field),
+      fields: fields
+        .slice(0, maxFields)
+        .map(({ manager, ...field }) => (isMixed && manager ? { ...field, manager } : field)),
       omittedFields: Math.max(0, fields.length - maxFields) + (change.what === 'fields' ? change.omitted : 0),
       // Between two states, the last writer is of no use: it has usually only updated the status.
       ...(this.isDifference ? { managers } : authorOf(origin)),

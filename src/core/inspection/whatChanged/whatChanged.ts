@@ -101,8 +101,6 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     // A restore is in no audit log, and has the old times.
     const now = await objects.read({ key: cause.key, revision: facts.until }, without.content);
     cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
-    const isUsed = cause.object && now === null && focus?.uses.has(idOf(focus.registry, cause.object));
-    cause.neededBy = isUsed ? focus?.object : cause.neededBy;
   }
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
@@ -139,7 +137,12 @@ function linesOf(
   const { writer, resource, isUnfolded } = facts.options;
   const isByWriter = ({ cause }: StoryLine) =>
     writer === undefined ||
-    [cause.writer, ...(cause.managers ?? []), ...(cause.user?.names ?? [])].some(name => name?.includes(writer));
+    [
+      cause.writer,
+      ...(cause.managers ?? []),
+      ...cause.fields.map(({ manager }) => manager),
+      ...(cause.user?.names ?? []),
+    ].some(name => name?.includes(writer));
   // A filter by writer or resource asks for the changes themselves.
   const isComplete = isUnfolded || (writer ?? resource) !== undefined;
   const isBySystem = ({ cause }: Change) => systemWriter.test(cause.writer ?? '');

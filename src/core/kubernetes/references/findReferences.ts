@@ -1,12 +1,11 @@
 import { isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
 import { firstNotBefore } from '../../base/collections';
 import { readPlainScalar } from '../encode/plainScalar';
-import { type FieldPath, fieldAt, isJsonObject, type JsonValue, objectAt, setProperty } from '../json';
+import { type FieldPath, type JsonValue, setProperty } from '../json';
 import { readYamlDocument } from '../parseStoredYaml';
 import { ProblemError } from '../problem';
 import type { EtcdPrefixes } from '../registryPath';
-import { isKnownKind } from './objectKinds';
-import { type Reference, referencesOf } from './referencesOf';
+import { isExpected, type Reference, referencesOf } from './referencesOf';
 
 /** The references in a text, and the places where the user can point at them. */
 export interface LocatedReferences {
@@ -153,23 +152,4 @@ function addPlace(node: unknown, path: FieldPath, isFieldName: boolean, places: 
   if (range) {
     places.push({ path, isFieldName, start: range[0], end: range[1] });
   }
-}
-
-/** Fields that only describe or select. An object that they name need not exist. */
-const descriptive: ReadonlySet<unknown> = new Set(
-  'status labels annotations matchLabels selector nodeSelector'.split(' '),
-);
-
-/** Returns true if the object that a reference names is expected to exist, so that its absence deserves a warning. */
-function isExpected(object: JsonValue, { path, kind, isGuess }: Reference): boolean {
-  if (!isJsonObject(object) || isGuess || object.kind === 'Event' || path.some(part => descriptive.has(part))) {
-    return false;
-  }
-  // The fields of a custom resource can mean anything, such as a Secret that its controller creates.
-  if (!isKnownKind(String(object.kind))) {
-    return path[0] === 'metadata';
-  }
-  // A static volume is bound by the name of its storage class, which need not exist.
-  const isBound = object.kind === 'PersistentVolume' || Boolean(objectAt(object, 'spec').volumeName);
-  return fieldAt(object, [...path.slice(0, -1), 'optional']) !== true && !(kind === 'StorageClass' && isBound);
 }

@@ -163,6 +163,33 @@ describe('the story of an invented incident', () => {
     assert.match((await story()).join('\n'), /was deleted, and exists again/);
   });
 
+  it('names what a healthy workload requires and is missing, unless the source can lack it', async () => {
+    cluster.edit(web, 'kubectl', ({ spec }) => {
+      const references = [{ name: 'gone' }, { name: 'spare', optional: true }];
+      spec.template.spec.containers[0].envFrom = references.map(configMapRef => ({ configMapRef }));
+    });
+    const needed = async (lacksKeys: boolean) => {
+      const { lines } = await whatChanged(cluster, {
+        since: BigInt(quiet.length + 1),
+        focus: Buffer.from(web),
+        lacksKeys,
+      });
+      return lines.filter(({ cause }) => cause.neededBy).map(causeText);
+    };
+    assert.deepEqual([await needed(false), await needed(true)], [['ConfigMap shop/gone does not exist'], []]);
+  });
+
+  it('does not give a field of two compared states to the manager of a different one', async () => {
+    cluster.edit(web, undefined, ({ metadata, spec }) => {
+      spec.replicas = 0;
+      metadata.annotations.owner = 'web';
+      const fieldsV1 = { 'f:metadata': { 'f:annotations': { 'f:owner': {} } } };
+      metadata.managedFields = [{ manager: 'kubectl-annotate', operation: 'Update', time: cluster.time(), fieldsV1 }];
+    });
+    const found = await whatChanged(differenceHistory(cluster, cluster), { since: BigInt(quiet.length) });
+    assert.match(firstOf(found), /→ 0 \(writer not recorded\) · .*added: web \(managed by kubectl-annotate\)$/);
+  });
+
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
     const keys = cluster.keys('/registry/deployments/').slice(0, 2);
     const from = Date.parse(cluster.time());
