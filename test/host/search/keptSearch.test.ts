@@ -6,7 +6,7 @@ import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
 import { putTogether } from '../../support/putTogether';
 import { quickPickOf } from '../connections/quickInput';
-import { reportAfter, reportAfterFilter } from '../shownParts';
+import { reportAfter, reportAfterFilter, shownReport } from '../shownParts';
 import { answering, closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
 
 describe('the keys that a search has kept', function () {
@@ -155,12 +155,23 @@ describe('the keys that a search has kept', function () {
     await vscode.commands.executeCommand(commands.showDeletedKeys, { connectionId: 'writable' });
     await putAndDelete('/twice/b', 'first');
     assert.equal((await reportAfterFilter('/twice/')).verdict.sentence, '2 deleted keys were found');
-    await reportAfterFilter('/twice/a');
     await putAndDelete('/twice/a', 'second');
     const { dialogs } = await answering(this, [], () => reportAfter('Restore /twice/a'));
     assert.deepEqual(dialogs, []);
     await answering(this, ['Restore Key'], () => reportAfter('Restore /twice/a'));
     assert.equal(Buffer.from((await cluster.get('/twice/a'))?.value ?? []).toString(), 'second');
+
+    const key = bytesFromText('/twice/a');
+    await answering(this, ['Delete Key'], async () =>
+      vscode.commands.executeCommand(commands.deleteKey, { connectionId: 'writable', key }),
+    );
+    await eventually('the notice', () => assert.match(String(shownReport()?.notice), /^Keys have changed since/));
+    await cluster.etcd.etcdctl(['compact', '--physical', String((await cluster.put('/twice/c', '')).revision)]);
+    const compacted = await reportAfter('Search Again');
+    assert.match(JSON.stringify(compacted), /deleted again later/);
+    assert.equal(compacted.notice, undefined);
+    const asked = await answering(this, [undefined], () => reportAfter('Restore /twice/a'));
+    assert.match(asked.dialogs[0]?.detail ?? '', /CAN BE OUTDATED, because they have existed again/);
     await closeEditors();
   });
 

@@ -14,6 +14,8 @@ export interface ListedDifference extends KeyDifference {
   readonly isAfterEnd?: boolean;
   /** As in `DeletedKey`. */
   readonly isRemnant?: boolean;
+  /** True if the key has existed again since, and its later value is compacted. */
+  readonly isSuperseded?: boolean | undefined;
   /** Who has deleted it, according to an audit log. */
   user?: FoundUser | undefined;
 }

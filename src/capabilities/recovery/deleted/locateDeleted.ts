@@ -22,7 +22,7 @@ import { maxListed } from '../compare/differenceList';
 import { readKnownTimes } from '../logActivity/knownTimes';
 import { estimatesText, limitsOf, unconfirmedText } from '../logActivity/logProblems';
 import { type DeletionGroup, deletionGroups, type LinkedDeletion, readLinks } from './deletionGroups';
-import { type FoundDeletion, findDeleted } from './findDeleted';
+import { findDeleted } from './findDeleted';
 
 /** The deleted keys that one source has. */
 export interface SearchedSource {
@@ -50,7 +50,7 @@ export interface LocateOptions extends AuditContext {
   /** Holds the values of a cluster. */
   readonly held: HeldStates;
   /** What an earlier search of this source has found. A compaction has removed it from the history, but not from `held`. */
-  readonly earlier?: readonly FoundDeletion[] | undefined;
+  readonly earlier?: readonly LinkedDeletion[] | undefined;
 }
 
 /**
@@ -77,6 +77,7 @@ export async function locateDeleted(
   for await (const [each, now] of withCurrentStates(source.reader, kept, { signal, keysOnly: true })) {
     found.push({
       ...each,
+      isSuperseded: each.isSuperseded || each.recreatedBy !== undefined,
       recreatedBy: now && (source.store?.hasWritten(now.createRevision) ? 'thisWindow' : 'other'),
     });
   }

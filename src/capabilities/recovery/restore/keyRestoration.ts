@@ -23,7 +23,7 @@ import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
 import type { RestorationOutcome } from './keysRestoration';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
-import { likelyText, remnantText, restoreNotes } from './restoreNotes';
+import { doubtLines, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import {
   corruptionLines,
@@ -126,8 +126,7 @@ export async function keyRestoration(
       lines: [
         isOther && l10n.t('⚠ THIS VALUE IS FROM A DIFFERENT CLUSTER.'),
         ...corruption,
-        difference.isLikely && likelyText(quoted(key)),
-        difference.isRemnant && remnantText(quoted(key)),
+        ...doubtLines([difference]),
         connectionLine(configuration),
         sourceLine(source, leftRevision),
         stateLine(current, isRetry),

@@ -43,7 +43,7 @@ import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
 import { isHeld, type KeyRestorePlan, leftOutTexts, lostTexts, planOf, planWithout } from './keyRestorePlan';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
-import { likelyText, remnantText } from './restoreNotes';
+import { doubtLines } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import {
   corruptionLines,
@@ -234,8 +234,7 @@ async function planLines(
   const leased = changed.filter(({ right }) => right !== undefined && right.lease !== 0n).length;
   const takenOver = changed.filter(isHeld).map(({ key }) => key);
   const expiring = deleted.filter(({ left }) => left !== undefined && left.lease !== 0n).length;
-  const likely = wanted.filter(({ isLikely }) => isLikely).map(({ key }) => key);
-  const remnants = wanted.filter(({ isRemnant }) => isRemnant).map(({ key }) => key);
+  const remnants = wanted.filter(({ isRemnant }) => isRemnant);
   const isKubernetes = bypassLine(wanted, cluster.etcdPrefixes) !== undefined;
   // `kubectl apply` is not recommended for volume claims: only a direct write keeps the uids that volumes refer to.
   const isApplySafer =
@@ -243,8 +242,7 @@ async function planLines(
     !wanted.some(({ key }) => describeRegistryKey(key, cluster.etcdPrefixes)?.resource === 'persistentvolumeclaims') &&
     (await hasApiServer(cluster.store, wanted));
   return [
-    likely.length > 0 && likelyText(namesOf(likely)),
-    remnants.length > 0 && remnantText(namesOf(remnants)),
+    ...doubtLines(wanted),
     compared.findsDeletedKeys
       ? deletedLater + remnants.length < deleted.length && l10n.t('Each key as it was before its deletion.')
       : sourceLine(source, wanted[0]?.leftRevision ?? 0n),

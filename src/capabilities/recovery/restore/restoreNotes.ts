@@ -6,6 +6,9 @@ import { isJsonObject, textAt } from '../../../core/kubernetes/json';
 import { corruptions } from '../../../core/kubernetes/problem';
 import { isKnownKind } from '../../../core/kubernetes/references/objectKinds';
 import { isBeingDeleted } from '../../../core/writes/beforeDeletion';
+import { namesOf } from '../../../report/keyInput';
+import type { Lines } from '../../clusterChange';
+import type { ListedDifference } from '../compare/differenceList';
 
 export interface Restoration {
   /** The key and the value to restore. */
@@ -28,19 +31,27 @@ export interface Restoration {
   readonly isKubernetes: boolean;
 }
 
-/** Returns the warning for keys of a log that lacks its beginning. */
-export function likelyText(keys: string): string {
-  return l10n.t(
-    '⚠ ESTIMATES, because the log lacks its beginning: {keys}. A value can be one that etcd refused. Check them first.',
-    { keys },
+/** Returns the warnings for values that need not be the last ones of their keys. */
+export function doubtLines(all: readonly ListedDifference[]): Lines {
+  const [likely, remnants, superseded] = (['isLikely', 'isRemnant', 'isSuperseded'] as const).map(doubt =>
+    namesOf(all.filter(each => each[doubt]).map(({ key }) => key)),
   );
-}
-
-/** Warns of values from free pages. */
-export function remnantText(keys: string): string {
-  return l10n.t('⚠ CAN BE OUTDATED, because only unused parts of the file still have them: {keys}. Check them first.', {
-    keys,
-  });
+  return [
+    likely &&
+      l10n.t(
+        '⚠ ESTIMATES, because the log lacks its beginning: {keys}. A value can be one that etcd refused. Check them first.',
+        { keys: likely },
+      ),
+    remnants &&
+      l10n.t('⚠ CAN BE OUTDATED, because only unused parts of the file still have them: {keys}. Check them first.', {
+        keys: remnants,
+      }),
+    superseded &&
+      l10n.t(
+        '⚠ CAN BE OUTDATED, because they have existed again since: {keys}. A write-ahead log can have later values.',
+        { keys: superseded },
+      ),
+  ].filter(Boolean);
 }
 
 /** Returns the notes. The most serious ones are last, where they are most visible. */

@@ -78,6 +78,7 @@ export function deletedPage(services: Services): ReportKind<Page> {
     title,
     tabTitle: name => l10n.t('Deleted: {0}', name),
     closesWithConnection: true,
+    isOutdatedByWrites: true,
     view: ({ content }) => deletedView(content),
     run: async target => {
       // The page of a cluster also searches the open files, but that of a file would miss what was just deleted.

@@ -72,6 +72,8 @@ export interface ReportKind<T> {
   readonly closed?: (tab: ReportTab<T>) => void;
   /** True if nothing in the report works once its connection is removed. */
   readonly closesWithConnection?: boolean;
+  /** True if the report says when this window has changed keys since its `takenAt`. */
+  readonly isOutdatedByWrites?: boolean;
 }
 
 /** What a tab keeps for the next window. */
@@ -88,6 +90,9 @@ interface OpenTab<T> {
   tab: ReportTab<T | typeof lost>;
   /** Why the result could not be replaced with a new one. */
   failure?: string | undefined;
+  /** When this window has last changed keys of the connection, in milliseconds since 1970. */
+  writtenAt?: number;
+  isActing?: boolean;
   /** What the page shows. It is left alone if nothing has changed, so that selected text stays selected. */
   shown?: { readonly view: ReportView; readonly json: string };
 }
@@ -110,6 +115,17 @@ export class ReportTabs<T> extends DisposableOwner {
     if (kind.closesWithConnection) {
       const closeRemoved = () => [...this.open.keys()].filter(id => !connections.find(id)).map(id => this.close(id));
       this.disposables.add(connections.onDidChangeList(closeRemoved));
+    }
+    if (kind.isOutdatedByWrites) {
+      const noteWrite = (connectionId: string) => {
+        const entry = this.open.get(connectionId);
+        // An action of the report itself is followed by a new result.
+        if (entry && !entry.isActing) {
+          entry.writtenAt = Date.now();
+          this.update(connectionId);
+        }
+      };
+      this.disposables.add(services.keyChanges.event(({ connectionId }) => noteWrite(connectionId)));
     }
   }
 
@@ -252,13 +268,14 @@ export class ReportTabs<T> extends DisposableOwner {
     }
   }
 
-  private viewOf({ tab, failure: reason }: OpenTab<T>): ReportView {
+  private viewOf({ tab, failure: reason, writtenAt = 0 }: OpenTab<T>): ReportView {
     if (!hasContent(tab)) {
       return lostView(this.kind.title ?? this.kind.tabTitle(tab.name), tab.name);
     }
     const view = this.kind.view(tab);
     if (reason === undefined) {
-      return view;
+      const outdated = `${l10n.t('Keys have changed since this search. Search again.')} `;
+      return writtenAt > (view.takenAt ?? writtenAt) ? { ...view, notice: [outdated, ...(view.notice ?? [])] } : view;
     }
     const time = dateTimeText(tab.takenAt, textLanguage);
     return {
@@ -279,6 +296,7 @@ export class ReportTabs<T> extends DisposableOwner {
     if (!shown || !offers(shown.view, action)) {
       return;
     }
+    entry.isActing = true;
     try {
       if (action === againAction && run) {
         await this.repeat(entry);
@@ -295,6 +313,8 @@ export class ReportTabs<T> extends DisposableOwner {
         this.services.log.error(`${this.panel}: ${action}`, error);
         await showError(this.services, error);
       }
+    } finally {
+      entry.isActing = false;
     }
   }
 
