@@ -104,7 +104,7 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     command.option('--out <file>', 'Writes the output to a file that only you can read, completely or not at all.');
     if (!capability.fails) {
       command.addOption(
-        new Option('--fail-on <level>', 'The lowest level that ends with 1.')
+        new Option('--fail-on <level>', 'The lowest level that ends with 1, as an incomplete answer does.')
           .choices(['warning', 'error'])
           .default('error'),
       );

@@ -89,6 +89,20 @@ describe('the cause of a recorded incident', function () {
     });
   }
 
+  it('has the users of an audit log if two states are compared', () =>
+    withSource(pathOf('preemption.tar.gz'), async source => {
+      const context = { ...audited('preemption.tar.gz'), openSource: async () => source };
+      const story = await whatChangedCapability.run(
+        source,
+        { from: 'earlier', since: '2026-12-26T12:14:01Z', all: true, limit: 50 },
+        context,
+      );
+      const changes = story.lines.filter(
+        ({ cause }) => cause.action === 'changed' && cause.object?.kind === 'ConfigMap',
+      );
+      assert.ok(changes.length > 0 && changes.every(({ cause }) => cause.user), textOf(story));
+    }));
+
   it('is only possible if a second change fits, and no message decides', async () => {
     const story = await storyOf('egress-busy.db.gz', { since: '41959' });
     assert.deepEqual(

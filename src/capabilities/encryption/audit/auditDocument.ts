@@ -191,7 +191,7 @@ function policySections({ report: { policy } }: AuditedCluster): readonly Report
       ? l10n.t('The policy is met.')
       : policy.isViolated
         ? l10n.t('The policy is not met.')
-        : l10n.t('No violation was found, but not everything could be checked.'),
+        : l10n.t('No violation was found in the current values, but not everything could be checked.'),
   ];
   return [{ title: l10n.t('Policy'), text, table: { head, rows, numbers: [2, 3] } }];
 }

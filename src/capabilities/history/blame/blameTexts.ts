@@ -186,7 +186,10 @@ export function fieldNotes(story: BlameHistory): readonly string[] {
   if (!write.isExact) {
     return [
       write.isLikely
-        ? l10n.t('{0} owns the object around this field. An admission plugin may have added the field.', managers)
+        ? l10n.t(
+            '{0} owns the object around this field: it has set that as a whole, as for a selector, or an admission plugin has added the field.',
+            managers,
+          )
         : l10n.t(
             'According to managedFields, {0} owns this field. Its time is the last change of any of its fields.',
             managers,

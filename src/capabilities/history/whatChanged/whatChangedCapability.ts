@@ -5,7 +5,7 @@ import type { ShapeType } from '../../../core/base/shape';
 import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { differenceHistory } from '../../../core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../core/inspection/whatChanged/whatChanged';
-import { countKeys } from '../../../core/keyspace/countKeys';
+import { countKeys, currentRevision } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { prefixFromInput } from '../../../report/keyInput';
@@ -21,6 +21,7 @@ import { sourceFacts } from '../../sourceFacts';
 import { sourceGaps } from '../../sourceGaps';
 import { auditGaps } from '../auditUsers';
 import { parseRevision, parseTime, resolveRevision } from '../resolveRevision';
+import { timeOfRevision } from '../revisionTimes';
 import { gapTexts, maxLines, type Story, wholeStory } from './whatChangedView';
 
 const input = inputOf({
@@ -101,9 +102,14 @@ export async function readStory(
     return isSinceUnknown ? undefined : Promise.reject(error);
   });
   const sinceTime = asked.since && parseRevision(asked.since) === undefined ? parseTime(asked.since) : undefined;
+  const earlierTime =
+    earlier &&
+    auditLog &&
+    (await timeOfRevision(earlier.reader, since ?? (await currentRevision(earlier.reader, { signal })), { signal }));
   const story = await whatChanged(history, {
     ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress, focus, auditLog },
     sinceTime,
+    earlierTime: earlierTime?.from,
     prefix: prefixFromInput(prefix),
     includes: key => !prefix || isNamed(context, key),
     // A prefix also stands for what the user may read.
@@ -136,6 +142,7 @@ export async function readStory(
     files: filesOf(source.configuration),
     earlier: earlier && sourceFacts(earlier, story.since),
     filters: [prefix, namespace, resource, writer].flatMap(text => text || []),
+    writer,
     isSinceUnknown,
     omitsRecords: (startsLate && registries.some(each => prefix.startsWith(each))) || undefined,
     sinceTime,

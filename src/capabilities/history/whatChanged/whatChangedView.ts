@@ -27,6 +27,7 @@ export interface Story extends ChangeStory {
   /** The earlier source, if two states are compared. */
   readonly earlier?: SourceFacts | undefined;
   readonly filters: readonly string[];
+  readonly writer?: string | undefined;
   /** The object that was asked about. */
   readonly focus?: string | undefined;
   /** True if it is encrypted or corrupted. */
@@ -184,6 +185,9 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(worst && story.filters.length > 0 && lines.length + story.folded.count === 0
       ? [`${l10n.t('No change matches the filter')}.`]
+      : []),
+    ...(story.writer !== undefined && lines.length === 0 && !story.hasAuditLog
+      ? [l10n.t('Writers are field managers. An audit log adds the users.')]
       : []),
     ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),

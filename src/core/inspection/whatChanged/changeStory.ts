@@ -23,6 +23,8 @@ export interface StoryOptions extends WriteSpan {
    * before its end, or where the history does if that is earlier.
    */
   readonly sinceTime?: number | undefined;
+  /** If two states are compared: the time of the earlier one, in milliseconds since 1970. Without it, an audit log shows few users. */
+  readonly earlierTime?: number | undefined;
   /** The prefixes of the API servers whose objects are searched if the history does not cover the span. */
   readonly registries?: readonly string[] | undefined;
   /** True if a key can exist although the source does not have it, as in a log without its beginning. */

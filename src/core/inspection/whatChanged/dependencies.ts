@@ -286,10 +286,14 @@ export async function dependentOf(
   };
 }
 
+const settingKinds = /^(ConfigMap|Secret)$/;
+const neededKinds = /^(ConfigMap|Secret|ServiceAccount|PersistentVolumeClaim)$/;
+
 /** Returns true if an object requires what it refers to. Images are often pulled without their Secret. */
 function needs(object: JsonObject, reference: Reference): boolean {
-  const isOfPods = /^(ConfigMap|Secret|ServiceAccount|PersistentVolumeClaim)$/.test(reference.kind);
-  return isOfPods && !reference.path.includes('imagePullSecrets') && isExpected(object, reference);
+  return (
+    neededKinds.test(reference.kind) && !reference.path.includes('imagePullSecrets') && isExpected(object, reference)
+  );
 }
 
 /** A program that crashes can print the Secrets that it uses, and its last output becomes the message. */
@@ -382,14 +386,14 @@ async function admissionSelectorsOf(objects: ObjectReader, { registry, sample }:
 const maxNamespaces = 30;
 
 /**
- * Marks the changes of ConfigMaps and Secrets that nothing names, and the deletions of those that something still needs. Those of system
+ * Marks the changes of ConfigMaps and Secrets that nothing names, and the deletions of what something still needs. Those of system
  * namespaces are often read through the API instead.
  */
 export async function markUsers({ changes, until, source }: StoryFacts, objects: ObjectReader): Promise<void> {
   const settings = changes.filter(
     ({ isDropped, cause: { object, action } }) =>
       !isDropped &&
-      /^(ConfigMap|Secret)$/.test(object?.kind ?? '') &&
+      (action === 'deleted' ? neededKinds : settingKinds).test(object?.kind ?? '') &&
       /^(changed|deleted)$/.test(action) &&
       !/system$|^openshift/.test(object?.namespace ?? ''),
   );
@@ -414,7 +418,7 @@ export async function markUsers({ changes, until, source }: StoryFacts, objects:
     for (const change of own) {
       const { key, action, object } = change.cause;
       // Every namespace has a service account, so an empty list means that nothing could be read.
-      change.isUnused = all.length > 0 && !words.has(object?.name ?? '');
+      change.isUnused = settingKinds.test(object?.kind ?? '') && all.length > 0 && !words.has(object?.name ?? '');
       if (action === 'deleted' && users.has(change.id) && (await objects.read({ key, revision: until })) === null) {
         change.cause.neededBy ??= users.get(change.id);
         // However briefly it has existed, the next Pod needs it.

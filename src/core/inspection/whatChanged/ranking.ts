@@ -357,7 +357,9 @@ function relationsOf(
       riskOf(each) > 0.05 &&
       each !== first.change &&
       canPrecede(first.change.moment, each.moment) &&
-      canPrecede(each.moment, harm.created ?? harm.start),
+      canPrecede(each.moment, harm.created ?? harm.start) &&
+      // The real trigger can be compacted.
+      !(each.cause.isRecorded && (elapsed(each.moment, harm.created ?? harm.start) ?? 0) > 60_000),
   );
   const repair =
     harm.end &&

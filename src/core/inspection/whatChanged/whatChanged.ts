@@ -60,7 +60,10 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   }
   await settle(facts);
   const spanStart = recordedSince ?? facts.clock.first;
-  const entries = await options.auditLog?.read(({ to }) => to >= (spanStart ?? 0) - 60_000, options);
+  const entries = await options.auditLog?.read(
+    ({ to }) => to >= (options.earlierTime ?? (spanStart ?? 0) - 60_000),
+    options,
+  );
   if (entries && recordedSince !== undefined) {
     addAudited(facts, entries, recordedSince, registries[0] ?? '');
   }
@@ -317,7 +320,7 @@ function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefi
   // A manager records only the time of its last request, but owns the fields of all who have used that tool.
   const margin = !isVague ? 0 : fields.length > 1 ? Number.POSITIVE_INFINITY : 3000;
   const span = {
-    from: time === undefined ? notBefore : time - margin,
+    from: time === undefined ? (notBefore ?? facts.options.earlierTime) : time - margin,
     to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : maxEstimateError),
   };
   const write = {

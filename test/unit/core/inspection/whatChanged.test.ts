@@ -179,6 +179,14 @@ describe('the story of an invented incident', () => {
     assert.deepEqual([await needed(false), await needed(true)], [['ConfigMap shop/gone does not exist'], []]);
   });
 
+  it('says what still uses a deleted ServiceAccount', async () => {
+    cluster.create('/registry/serviceaccounts/shop/runner', 'kubectl', { kind: 'ServiceAccount' });
+    cluster.edit(web, 'kubectl', ({ spec }) => Object.assign(spec.template.spec, { serviceAccountName: 'runner' }));
+    cluster.write('/registry/serviceaccounts/shop/runner');
+    const { lines } = await whatChanged(cluster, { since: BigInt(quiet.length + 1) });
+    assert.deepEqual([lines[0]?.cause.object?.name, lines[0]?.cause.neededBy?.name], ['runner', 'web']);
+  });
+
   it('does not give a field of two compared states to the manager of a different one', async () => {
     cluster.edit(web, undefined, ({ metadata, spec }) => {
       spec.replicas = 0;
