@@ -28,8 +28,6 @@ export interface CollectFactsOptions {
   readonly deadlineMilliseconds?: number;
   /** For a check that nobody has asked for: the members do not hash their data, and only a sample of the values is read. */
   readonly isLight?: boolean;
-  /** Called for each member as soon as its own answers are complete, while other members are still pending. */
-  readonly onMember?: (member: MemberFacts) => void;
 }
 
 const defaultDeadline = 6000;
@@ -49,43 +47,38 @@ const maxLightBytes = 256 * 1024;
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
  */
 export async function collectFacts(store: EtcdStore, options: CollectFactsOptions = {}): Promise<HealthFacts> {
-  const { signal, onMember, isLight, deadlineMilliseconds = defaultDeadline } = options;
+  const { signal, isLight, deadlineMilliseconds = defaultDeadline } = options;
   store.requireEtcd();
   throwIfAborted(signal);
   const started = performance.now();
   const deadline = new Deadline(deadlineMilliseconds);
-  const chosen = new FirstOne<ReachedMember>();
-  const standings = new FirstOne<readonly MemberStanding[]>();
+  const chosen = firstOne<ReachedMember>();
+  const standings = firstOne<readonly MemberStanding[]>();
   const asking = { access: store.memberAccess, deadline, signal };
-  const probing = new MemberProbing({ ...asking, onMember });
+  const probing = new MemberProbing(asking);
   const sample = (endpoint: string) => {
     const reader = store.memberAccess.reader(endpoint, () => ({ timeoutMilliseconds: deadline.left, signal }));
     return sampleKeyspace(reader, deadline, signal, isLight ? maxLightBytes : undefined);
   };
   let sampling: Promise<SampledKeyspace> | undefined;
-  const surveying = surveyMembers(
-    store,
-    {
-      signal,
-      deadlineMilliseconds: Math.min(maxForMembers, deadlineMilliseconds * shareForMembers),
-      onMember: member => probing.complete(member),
+  const surveying = surveyMembers(store, {
+    signal,
+    deadlineMilliseconds: Math.min(maxForMembers, deadlineMilliseconds * shareForMembers),
+    onMember: member => probing.complete(member),
+    onReached: reached => {
+      probing.begin(reached);
+      // A learner neither reads keys for clients nor lists alarms.
+      if (!sampling && !reached.status.value?.isLearner) {
+        chosen.settle(reached);
+        sampling = sample(reached.endpoint);
+        // Awaited below, unless the signal has cancelled everything before.
+        sampling.catch(() => undefined);
+      }
     },
-    {
-      onReached: reached => {
-        probing.begin(reached);
-        // A learner neither reads keys for clients nor lists alarms.
-        if (!chosen.isFound && !reached.status.value?.isLearner) {
-          chosen.find(reached);
-          sampling = sample(reached.endpoint);
-          // Awaited below, unless the signal has cancelled everything before.
-          sampling.catch(() => undefined);
-        }
-      },
-      onAllReached: members => standings.find(members),
-    },
-  ).finally(() => {
-    chosen.giveUp();
-    standings.giveUp();
+    onAllReached: standings.settle,
+  }).finally(() => {
+    chosen.settle(undefined);
+    standings.settle(undefined);
   });
   const [cluster, whole, { consistency, hashes }, revisionGap] = await Promise.all([
     surveying,
@@ -200,23 +193,10 @@ async function alarmsOf(
 }
 
 /** A value that is found once or not at all. */
-class FirstOne<Value> {
-  isFound = false;
-  readonly wait: Promise<Value | undefined>;
-  private settle: (value: Value | undefined) => void = () => {};
-
-  constructor() {
-    this.wait = new Promise(resolve => {
-      this.settle = resolve;
-    });
-  }
-
-  find(value: Value): void {
-    this.isFound = true;
-    this.settle(value);
-  }
-
-  giveUp(): void {
-    this.settle(undefined);
-  }
+function firstOne<Value>() {
+  let settle: (value: Value | undefined) => void = () => {};
+  const wait = new Promise<Value | undefined>(resolve => {
+    settle = resolve;
+  });
+  return { wait, settle };
 }

@@ -77,7 +77,7 @@ export interface ReachedMember {
 }
 
 /** Receives intermediate results, so that the caller can send further requests while the survey is running. */
-export interface SurveyListeners {
+interface SurveyOptions extends CollectMembersOptions {
   /** Called for each member that answers, when further requests no longer distort the timing of its reads. */
   readonly onReached?: (member: ReachedMember) => void;
   /** Called once, after {@link onReached} was called for the last member that answers and no other member is pending. */
@@ -85,15 +85,11 @@ export interface SurveyListeners {
 }
 
 /** Does the same as {@link collectMembers}, and reports intermediate results. */
-export async function surveyMembers(
-  store: EtcdStore,
-  options: CollectMembersOptions,
-  listeners: SurveyListeners = {},
-): Promise<ClusterFacts> {
+export async function surveyMembers(store: EtcdStore, options: SurveyOptions): Promise<ClusterFacts> {
   const { signal, deadlineMilliseconds = defaultDeadlineMilliseconds } = options;
   throwIfAborted(signal);
   await store.memberAccess.prepare(signal);
-  return new Survey(store, new Deadline(deadlineMilliseconds), options, listeners).run();
+  return new Survey(store, new Deadline(deadlineMilliseconds), options).run();
 }
 
 class Survey {
@@ -108,10 +104,9 @@ class Survey {
   constructor(
     private readonly store: EtcdStore,
     private readonly deadline: Deadline,
-    private readonly options: CollectMembersOptions,
-    private readonly listeners: SurveyListeners,
+    private readonly options: SurveyOptions,
   ) {
-    this.answers = new EndpointAnswers(store, deadline, options.signal);
+    this.answers = new EndpointAnswers(store.memberAccess, deadline, options.signal);
     this.configured = store.memberAccess.endpoints;
   }
 
@@ -271,10 +266,10 @@ class Survey {
     const { endpoint } = member;
     this.standings.push(member);
     if (endpoint !== undefined) {
-      this.listeners.onReached?.({ ...member, endpoint });
+      this.options.onReached?.({ ...member, endpoint });
     }
     if (this.standings.length === this.memberCount) {
-      this.listeners.onAllReached?.(this.standings);
+      this.options.onAllReached?.(this.standings);
     }
   }
 

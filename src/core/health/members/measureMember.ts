@@ -140,15 +140,18 @@ interface ClockReading {
 export function clockOffset(readings: readonly ClockReading[]): ClockOffset | undefined {
   let offset: ClockOffset | undefined;
   for (const { date, sentAt, answeredAt } of readings) {
-    if (date === undefined) {
-      continue;
+    if (date !== undefined) {
+      offset = narrowedOffset(offset, { lowest: date - answeredAt, highest: date + 1000 - sentAt });
     }
-    const one = { lowest: date - answeredAt, highest: date + 1000 - sentAt };
-    const both = offset && {
-      lowest: Math.max(offset.lowest, one.lowest),
-      highest: Math.min(offset.highest, one.highest),
-    };
-    offset = both && both.lowest <= both.highest ? both : one;
   }
   return offset;
+}
+
+/** Returns the bounds that both agree on, or else the later ones. */
+export function narrowedOffset(earlier: ClockOffset | undefined, later: ClockOffset): ClockOffset {
+  const both = earlier && {
+    lowest: Math.max(earlier.lowest, later.lowest),
+    highest: Math.min(earlier.highest, later.highest),
+  };
+  return both && both.lowest <= both.highest ? both : later;
 }

@@ -1,12 +1,5 @@
-import type {
-  ClusterMember,
-  EtcdStore,
-  Intermediary,
-  MemberAccess,
-  MemberCallOptions,
-  MemberStatus,
-  Members,
-} from '../../etcd';
+import { getOrCreate } from '../../base/collections';
+import type { ClusterMember, Intermediary, MemberAccess, MemberCallOptions, MemberStatus, Members } from '../../etcd';
 import { isListOfProxies } from '../../etcd/members/intermediaries';
 import { type EndpointFacts, type Fact, factOf, notAsked, type Problem } from '../healthFacts';
 import { metricsOwnerAt } from '../metrics/fetchMetrics';
@@ -103,26 +96,21 @@ export class EndpointAnswers {
   private readonly asked = new Map<string, Promise<EndpointAnswer>>();
   private readonly answered = new Map<string, EndpointAnswer>();
   private readonly lists = new Map<string, Promise<Fact<Members>>>();
-  private readonly access: MemberAccess;
 
   constructor(
-    store: EtcdStore,
+    private readonly access: MemberAccess,
     private readonly deadline: Deadline,
     private readonly signal: AbortSignal | undefined,
-  ) {
-    this.access = store.memberAccess;
-  }
+  ) {}
 
   /** Rejects with `cancelled` only. */
   ask(url: string): Promise<EndpointAnswer> {
-    let answer = this.asked.get(url);
-    if (!answer) {
-      answer = this.question(url);
+    return getOrCreate(this.asked, url, () => {
+      const answer = this.question(url);
       // The caller may have stopped waiting before the request fails.
       answer.catch(() => undefined);
-      this.asked.set(url, answer);
-    }
-    return answer;
+      return answer;
+    });
   }
 
   /** Returns the answer if it has already arrived. */
@@ -132,15 +120,13 @@ export class EndpointAnswers {
 
   /** Returns the member list of the member at this address. Rejects with `cancelled` only. */
   members(url: string): Promise<Fact<Members>> {
-    let members = this.lists.get(url);
-    if (!members) {
-      members = factOf(this.access.members(url, this.options)).then(list =>
+    return getOrCreate(this.lists, url, () => {
+      const members = factOf(this.access.members(url, this.options)).then(list =>
         list.value && isListOfProxies(list.value) ? notAsked('grpcProxy') : list,
       );
       members.catch(() => undefined);
-      this.lists.set(url, members);
-    }
-    return members;
+      return members;
+    });
   }
 
   private async question(url: string): Promise<EndpointAnswer> {

@@ -9,7 +9,7 @@ import {
   type ProbeFacts,
 } from '../healthFacts';
 import type { DeadlineOptions } from './deadline';
-import { clockOffset } from './measureMember';
+import { clockOffset, narrowedOffset } from './measureMember';
 
 /** The maximum size of a probe's response, which has one line of about 50 bytes per part. */
 const maxBytes = 64 * 1024;
@@ -91,12 +91,7 @@ async function withoutCertificate(
 /** Each response contains a time in seconds. Together they narrow the bounds of the offset. */
 function narrowed(first: Fact<ClockOffset>, answers: readonly HttpAnswer[]): Fact<ClockOffset> {
   const more = clockOffset(answers);
-  if (!first.value || !more) {
-    return more ? known(more) : first;
-  }
-  const lowest = Math.max(first.value.lowest, more.lowest);
-  const highest = Math.min(first.value.highest, more.highest);
-  return known(lowest <= highest ? { lowest, highest } : more);
+  return more ? known(narrowedOffset(first.value, more)) : first;
 }
 
 function probeOf(
@@ -137,18 +132,13 @@ function readHealth({ status, body }: HttpAnswer): ProbeFacts {
   return { isOk: status === 200 && /"health"\s*:\s*"?true/.test(body.toString()), parts: [] };
 }
 
-interface ProbingOptions extends DeadlineOptions {
-  /** Called for each member when all of its answers are complete. */
-  readonly onMember?: (member: MemberFacts) => void;
-}
-
 /** Probes each member as soon as it is reached, and adds the results to its facts. */
 export class MemberProbing {
   /** By the address at which each member answered. */
   private readonly probes = new Map<string, Promise<Probes>>();
   private readonly completed = new Map<MemberFacts, Promise<MemberFacts>>();
 
-  constructor(private readonly options: ProbingOptions) {}
+  constructor(private readonly options: DeadlineOptions) {}
 
   begin(member: Parameters<typeof probeMember>[0]): void {
     const work = probeMember(member, this.options);
@@ -171,8 +161,6 @@ export class MemberProbing {
   private async add(member: MemberFacts): Promise<MemberFacts> {
     const { endpoint = '', metricsUrl } = member;
     const probes = await (metricsUrl ? probeMember({ endpoint, metricsUrl }, this.options) : this.probes.get(endpoint));
-    const whole = probes ? withProbes(member, probes) : member;
-    this.options.onMember?.(whole);
-    return whole;
+    return probes ? withProbes(member, probes) : member;
   }
 }
