@@ -3,6 +3,7 @@
  * report.
  */
 
+import type { MemberStatus } from '../../etcd';
 import type { Fact, HealthFacts, MemberFacts, Problem, QuorumFacts } from '../healthFacts';
 import type {
   Allowance,
@@ -83,6 +84,12 @@ export function findingOf(member: MemberFacts, { problem, ...answer }: MemberAns
     ...answer,
     ...(problem && { problem: reported(problem) }),
   };
+}
+
+/** Returns the finding for the status of a member; unknown if it has reported none. */
+export function findingOfStatus(member: MemberFacts, judge: (status: MemberStatus) => MemberAnswer): MemberFinding {
+  const { value, problem } = member.status;
+  return findingOf(member, value ? judge(value) : { status: 'unknown', problem });
 }
 
 /** Returns the first problem among findings, as the reason why a check is unknown. */

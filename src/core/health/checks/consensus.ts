@@ -1,20 +1,15 @@
 /** Checks whether the members agree on the leader and the term, and how far each has progressed. */
 import { known, type MemberFacts } from '../healthFacts';
 import { highestOf } from '../members/quorum';
-import { type Check, findingOf, firstProblem, hex, mapFact, missingMetric, worstOfMembers } from './checkTools';
+import { type Check, findingOfStatus, firstProblem, hex, mapFact, missingMetric, worstOfMembers } from './checkTools';
 import { perHour, readingsOf } from './latency';
 
 export const leaderAgreement: Check<'leaderAgreement'> = ({ members }) => {
-  const findings = members.map(member => {
-    const { value, problem } = member.status;
-    if (!value) {
-      return findingOf(member, { status: 'unknown', problem });
-    }
-    return findingOf(
-      member,
-      value.leader === 0n ? { status: 'critical' } : { status: 'ok', details: [hex(value.leader)] },
-    );
-  });
+  const findings = members.map(member =>
+    findingOfStatus(member, ({ leader }) =>
+      leader === 0n ? { status: 'critical' } : { status: 'ok', details: [hex(leader)] },
+    ),
+  );
   const answered = findings.filter(({ status }) => status !== 'unknown');
   if (answered.length === 0) {
     return {
@@ -49,13 +44,9 @@ export const leaderChanges: Check<'leaderChanges'> = ({ members }, thresholds) =
   );
 
 export const raftTerm: Check<'raftTerm'> = ({ members }) => {
-  const findings = members.map(member => {
-    const { value, problem } = member.status;
-    return findingOf(
-      member,
-      value ? { status: 'ok', details: [value.raftTerm.toString()] } : { status: 'unknown', problem },
-    );
-  });
+  const findings = members.map(member =>
+    findingOfStatus(member, ({ raftTerm }) => ({ status: 'ok', details: [raftTerm.toString()] })),
+  );
   const terms = [...new Set(findings.flatMap(({ details }) => details ?? []))].sort();
   return {
     id: 'raftTerm',

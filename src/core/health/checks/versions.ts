@@ -12,7 +12,7 @@ import {
   parseRelease,
   type Release,
 } from './advisories';
-import { type Check, findingOf, firstProblem, worstStatus } from './checkTools';
+import { type Check, findingOfStatus, firstProblem, worstStatus } from './checkTools';
 
 /** Members run different versions only during an upgrade. */
 export const versionsEqual: Check<'versionsEqual'> = ({ members }) => {
@@ -88,19 +88,17 @@ function findingsOf(
 ): readonly MemberFinding[] {
   return members
     .filter(({ isStarted }) => isStarted)
-    .map(member => {
-      const { value, problem } = member.status;
-      if (!value) {
-        return findingOf(member, { status: 'unknown', problem });
-      }
-      const version = value.version.slice(0, maxVersionCharacters);
-      const release = parseRelease(version);
-      if (!release) {
-        return findingOf(member, { status: 'unknown', details: [version] });
-      }
-      const { status, details = [] } = judge(release, member);
-      return findingOf(member, { status, details: [version, ...details] });
-    });
+    .map(member =>
+      findingOfStatus(member, value => {
+        const version = value.version.slice(0, maxVersionCharacters);
+        const release = parseRelease(version);
+        if (!release) {
+          return { status: 'unknown', details: [version] };
+        }
+        const { status, details = [] } = judge(release, member);
+        return { status, details: [version, ...details] };
+      }),
+    );
 }
 
 const maxVersionCharacters = 60;
