@@ -1,5 +1,5 @@
 import { alarmNoSpace } from './checks/alarms';
-import { type Check, gravestStatus, isProblem } from './checks/checkTools';
+import { type Check, isProblem } from './checks/checkTools';
 import { kineSize } from './checks/kine';
 import { compaction, databaseSize, quotaUse, quotaUseOf, reclaimableSpace } from './checks/space';
 import type { ClusterFacts, HealthFacts } from './healthFacts';
@@ -10,9 +10,8 @@ import { defaultThresholds } from './thresholds';
 export function spaceConcern(facts: HealthFacts, more: readonly Check[] = []): HealthCheck | undefined {
   const found = [alarmNoSpace, quotaUse, compaction, databaseSize, kineSize, reclaimableSpace, ...more]
     .flatMap(check => check(facts, defaultThresholds) ?? [])
-    .filter(({ status }) => status === 'warning' || status === 'critical');
-  const worst = gravestStatus(found.map(({ status }) => status));
-  return found.find(({ status }) => status === worst) as HealthCheck | undefined;
+    .filter(({ status }) => isProblem(status));
+  return (found.find(({ status }) => status === 'critical') ?? found[0]) as HealthCheck | undefined;
 }
 
 /** As {@link spaceConcern}, for a view that has only asked the members. */

@@ -6,6 +6,7 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectMembers } from '../../../core/health/members/collectMembers';
+import { hasAlarm, highestOf } from '../../../core/health/members/quorum';
 import { findMemberFiles } from '../../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
 import type { JobOptions } from '../../../core/snapshot/jobs/runJob';
@@ -146,12 +147,11 @@ export async function examineCluster(
 ): Promise<DamagedCluster> {
   const { configuration, store } = cluster;
   const facts = await collectMembers(store, { signal, isBrief: true });
-  const revisions = facts.members.map(({ status }) => status.value?.header.revision ?? 0n);
   return {
     name: configuration.name,
-    revision: revisions.reduce((highest, next) => (next > highest ? next : highest), 0n),
+    revision: highestOf(facts.members, ({ header }) => header.revision),
     hasQuorum: facts.quorum?.isProven ?? false,
-    hasDifferentData: facts.members.some(({ alarms }) => alarms.some(({ type }) => type === 'CORRUPT')),
+    hasDifferentData: hasAlarm(facts, 'CORRUPT'),
     isOther: await areDifferentClusters(snapshot, cluster),
     members: facts.members
       .filter(({ isLearner }) => !isLearner)

@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../base/collections';
 import { HistogramBuilder } from './histogram';
 import type { MemberMetrics, PeerHistogram } from './memberMetrics';
 import { prometheusSamples } from './prometheusText';
@@ -101,12 +102,7 @@ function seriesOf(family: string, labels: ReadonlyMap<string, string>): string |
 }
 
 function builderOf(builders: Map<string, HistogramBuilder>, series: string): HistogramBuilder | undefined {
-  let builder = builders.get(series);
-  if (!builder && builders.size < maxSeries) {
-    builder = new HistogramBuilder();
-    builders.set(series, builder);
-  }
-  return builder;
+  return builders.size < maxSeries ? getOrCreate(builders, series, () => new HistogramBuilder()) : builders.get(series);
 }
 
 function boundOf(text: string | undefined): number {
