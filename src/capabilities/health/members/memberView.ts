@@ -67,18 +67,14 @@ export function roleOf(member: MemberFacts): MemberView['role'] {
 }
 
 export function roleText(role: MemberView['role']): string {
-  switch (role) {
-    case 'leader':
-      return l10n.t('Leader');
-    case 'follower':
-      return l10n.t('Follower');
-    case 'learner':
-      return l10n.t('Learner');
-    case 'unstarted':
-      return l10n.t('Not started');
-    case 'unknown':
-      return '';
-  }
+  const texts: Readonly<Record<MemberView['role'], string>> = {
+    leader: l10n.t('Leader'),
+    follower: l10n.t('Follower'),
+    learner: l10n.t('Learner'),
+    unstarted: l10n.t('Not started'),
+    unknown: '',
+  };
+  return texts[role];
 }
 
 /** Returns whether the member is reachable, or why not. */

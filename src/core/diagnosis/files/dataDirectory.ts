@@ -129,7 +129,7 @@ async function readDatabase(path: string, options: JobOptions): Promise<DataDire
   } catch (error) {
     throwUnless(error, 'snapshot.notDatabase');
     // etcd initializes an empty file.
-    return hasCode(error, 'snapshot.notDatabase') && error.facts.reason === 'empty' ? 'missing' : 'invalid';
+    return error.facts.reason === 'empty' ? 'missing' : 'invalid';
   }
 }
 

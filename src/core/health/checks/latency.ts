@@ -132,13 +132,9 @@ function isMuchSlowerLeader(
 
 export const backendCommit = p99Check('backendCommit', 'backendCommit', 'etcd_disk_backend_commit_duration_seconds');
 
-type HistogramField = {
-  [Field in keyof MemberMetrics]-?: MemberMetrics[Field] extends Histogram | undefined ? Field : never;
-}[keyof MemberMetrics];
-
 function p99Check<Id extends 'requestLatency' | 'walFsync' | 'backendCommit'>(
   id: Id,
-  field: HistogramField,
+  field: 'requests' | 'walFsync' | 'backendCommit',
   metric: string,
 ): Check<Id> {
   return ({ members }, thresholds) =>

@@ -15,12 +15,8 @@ export async function withOtherPorts(
   member: MemberFacts,
   { access, deadline, signal }: DeadlineOptions,
 ): Promise<MemberFacts> {
-  const {
-    endpoint,
-    isEndpointShared,
-    isStarted,
-    peerUrls: [peerUrl],
-  } = member;
+  const { endpoint, isEndpointShared, isStarted } = member;
+  const [peerUrl] = member.peerUrls;
   const options = { timeoutMilliseconds: Math.min(maxMilliseconds, deadline.left), signal };
   // With --listen-client-http-urls, this port serves no HTTP at all.
   const hasHttp =

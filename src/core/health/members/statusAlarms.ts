@@ -22,14 +22,8 @@ export function alarmOfError(text: string): AlarmFacts | undefined {
 
 /** @param type The name of an AlarmType, or its number (etcd-io/etcd, api/etcdserverpb/rpc.proto). */
 export function alarmType(type: string | number): AlarmType {
-  switch (type) {
-    case 'NOSPACE':
-    case 1:
-      return 'NOSPACE';
-    case 'CORRUPT':
-    case 2:
-      return 'CORRUPT';
-    default:
-      return 'unknown';
+  if (type === 'NOSPACE' || type === 1) {
+    return 'NOSPACE';
   }
+  return type === 'CORRUPT' || type === 2 ? 'CORRUPT' : 'unknown';
 }

@@ -105,15 +105,5 @@ function readNumber(text: string): number | undefined {
   if (/^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d+)?$/i.test(text)) {
     return Number(text);
   }
-  switch (text) {
-    case '+Inf':
-    case 'Inf':
-      return Number.POSITIVE_INFINITY;
-    case '-Inf':
-      return Number.NEGATIVE_INFINITY;
-    case 'NaN':
-      return Number.NaN;
-    default:
-      return undefined;
-  }
+  return /^([+-]?Inf|NaN)$/.test(text) ? Number(text.replace('Inf', 'Infinity')) : undefined;
 }
