@@ -127,12 +127,13 @@ export function namesSecret(text: string): boolean {
   return mentionsSecret(text) || hasCredential(text);
 }
 
-/** Returns true if a short text is a credential or contains one, also as JSON or in base64. */
+/** Returns true if a short text is a credential or contains one, also as JSON, as the YAML of a Secret or in base64. */
 export function holdsCredential(text: string): boolean {
   return (
     hasCredential(text) ||
     looksRandom(text) ||
     (text.includes('{') && (text.includes('"kty"') || containsSecretObject(Buffer.from(text)))) ||
+    (/\bkind: *["']?Secret\b/.test(text) && /[dD]ata:/.test(text)) ||
     isEncodedCredential(text)
   );
 }
