@@ -311,7 +311,9 @@ function findingOf(
       ...(cause.neededBy ? [labeled(l10n.t('Still used by'), objectText(cause.neededBy))] : []),
       ...effectTexts(line, story).map(({ label, text }) => labeled(label, text)),
       ...(isTooEarly ? [labeled(l10n.t('Before the requested time'), tooEarly)] : []),
-      ...(isCause && isUnrecorded(cause) ? [labeled(l10n.t('Writer'), unrecordedReason(cause.fields))] : []),
+      ...(isCause && isUnrecorded(cause) && !cause.isRecorded
+        ? [labeled(l10n.t('Writer'), unrecordedReason(cause.fields))]
+        : []),
       ...(action ? [] : [key]),
     ],
     commands: [],

@@ -162,7 +162,12 @@ function deletedReport({ source, keys, since, time, expired, remnants, hint, bef
           : []),
         ...(keys.items.some(({ hasValue }) => !hasValue) ? [missingValueHint()] : []),
         ...(since > 1n && !source.isKine
-          ? [l10n.t('For earlier deletions, read a write-ahead log, or compare with a snapshot.')]
+          ? [
+              l10n.t(
+                'For earlier deletions, read a write-ahead log, compare with a snapshot, or run {0}.',
+                'etcdscope changes --audit-log FILE',
+              ),
+            ]
           : []),
         ...(expired > 0 ? [l10n.t('Not listed, because they expire by design: {0}.', keysText(expired))] : []),
       ].join(' '),

@@ -332,9 +332,11 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
     facts.routine.bookkeeping++;
   } else {
     const change = openChange(seen, withTaints(described, seen));
-    if (kind !== 'Node' || !isOnlyMetadata(change)) {
+    // A rollout that is under way remains the work of the change that has begun it.
+    const isBeside = own && /^(Deployment|StatefulSet|DaemonSet)$/.test(kind);
+    if (!isOnlyMetadata(change) || (kind !== 'Node' && !isBeside)) {
       mark(seen, change, removals);
-    } else if (part !== 'annotations') {
+    } else if (kind === 'Node' && part !== 'annotations') {
       facts.marks.set(`labeled ${id}`, { change, removals });
     }
     const { target } = change.traits;

@@ -180,7 +180,7 @@ const maxEstimateError = 12_000;
 /** Moves an estimated time up to the exact times of earlier revisions. */
 function inOrderOfRevisions(line: StoryLine, _: number, all: readonly StoryLine[]): StoryLine {
   const { time, isTimeExact, revision, cause } = line;
-  if (time === undefined || isTimeExact || cause.isRecorded) {
+  if (time === undefined || isTimeExact || cause.isRecorded || cause.user?.time === time) {
     return line;
   }
   const earlier = all.flatMap(each => (each.isTimeExact && each.revision < revision && each.time) || []);

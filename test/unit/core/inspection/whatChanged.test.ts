@@ -187,6 +187,23 @@ describe('the story of an invented incident', () => {
     assert.deepEqual([lines[0]?.cause.object?.name, lines[0]?.cause.neededBy?.name], ['runner', 'web']);
   });
 
+  it('does not give the rest of a rollout to an annotation', async () => {
+    cluster.edit(web, 'kubectl-set', ({ spec }) => Object.assign(spec.template.spec.containers[0], { image: 'web:2' }));
+    cluster.edit(web, 'kubectl-annotate', ({ metadata }) => Object.assign(metadata.annotations, { owner: 'web' }));
+    const [set = ''] = cluster.keys('/registry/replicasets/shop/web-');
+    cluster.edit(set, 'kube-controller-manager', ({ spec }) => Object.assign(spec, { replicas: 7 }));
+    const lines = (await story()).filter(line => line.includes('Then: 1 ReplicaSet'));
+    assert.match(lines.join('\n'), /^Deployment.* → web:2 \(by kubectl-set\)[^\n]*$/);
+  });
+
+  it('does not show the short YAML of a Secret in a ConfigMap', async () => {
+    const key = '/registry/configmaps/shop/manifests';
+    cluster.create(key, 'helm', { kind: 'ConfigMap', data: { a: 'none' } });
+    cluster.edit(key, 'helm', ({ data }) => Object.assign(data, { a: 'kind: Secret\ndata:\n  x: aHVzaA==\n' }));
+    const text = (await story()).join();
+    assert.deepEqual([/data\.a/.test(text), /aHVzaA/.test(text)], [true, false], text);
+  });
+
   it('does not give a field of two compared states to the manager of a different one', async () => {
     cluster.edit(web, undefined, ({ metadata, spec }) => {
       spec.replicas = 0;
