@@ -68,12 +68,12 @@ export function undoLine(
   if (from === 'history') {
     return isKubernetes
       ? l10n.t(
-          'You can undo this until you close the window or the cluster is compacted. Kubernetes compacts it every 5 minutes by default.',
+          'You can undo this until you close or reload the window, or the cluster is compacted. Kubernetes compacts it every 5 minutes by default.',
         )
-      : l10n.t('You can undo this until you close the window or the cluster is compacted.');
+      : l10n.t('You can undo this until you close or reload the window, or the cluster is compacted.');
   }
   return from
-    ? l10n.t('You can undo this until you close the window.')
+    ? l10n.t('You can undo this until you close or reload the window.')
     : l10n.t('This is too large to undo. Save a snapshot first if you are not sure.');
 }
 

@@ -142,7 +142,10 @@ describe('replacing in values', function () {
     const { dialogs } = await answering(this, ['Replace'], () =>
       replaceInValues({ connectionId, prefix: bytesFromText('/large/') }, 'old', 'new'),
     );
-    assert.match(dialogs[0]?.detail ?? '', /undo this until you close the window or the cluster is compacted/);
+    assert.match(
+      dialogs[0]?.detail ?? '',
+      /undo this until you close or reload the window, or the cluster is compacted/,
+    );
     const starts = async () =>
       new Set(await Promise.all(names.map(async name => valueText(await cluster.get(name))?.slice(0, 4))));
     assert.deepEqual(await starts(), new Set(['new ']));

@@ -175,7 +175,7 @@ describe('editing objects like code', function () {
       const { uri } = await openEditor(uriOf(used));
       const lens = await untilLens(uri, /^Who Uses This/);
       await vscode.commands.executeCommand(lens.command, ...(lens.arguments ?? []));
-      await untilLens(uri, /^Used by 1 Pod$/);
+      await untilLens(uri, /^Used by 1 Pod · as of \d/);
       const start = new vscode.Position(0, 0);
       const found = await vscode.commands.executeCommand<vscode.Location[]>(
         'vscode.executeReferenceProvider',

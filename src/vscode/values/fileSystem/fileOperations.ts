@@ -67,7 +67,7 @@ export async function deleteFile(
     );
   }
   const undo = isRequested
-    ? l10n.t('You can undo this in the Explorer until you close the window.')
+    ? l10n.t('You can undo this in the Explorer until you close or reload the window.')
     : undoLine(cluster, 'memory');
   if (!(await confirmed(await keyDeletionQuestion(cluster, current, undo), { intro: exactKey(current.key) }))) {
     throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was deleted.'));

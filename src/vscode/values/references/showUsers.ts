@@ -2,6 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { momentText } from '../../../capabilities/history/timeSpanTexts';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
@@ -30,7 +31,9 @@ export function showUsers(services: Services): Disposable {
   const changes = new vscode.EventEmitter<void>();
   const search = async (target: KeyTarget, signal?: AbortSignal) => {
     const { locations, ...result } = await findUsers(services, target, signal);
-    results.set(uriFromKey(target, { revision: target.revision }).toString(), result);
+    // The result is not updated, and "no references" invites a deletion.
+    const text = `${result.text} · ${l10n.t('as of {0}', momentText(Date.now()))}`;
+    results.set(uriFromKey(target, { revision: target.revision }).toString(), { ...result, text });
     changes.fire();
     return locations;
   };

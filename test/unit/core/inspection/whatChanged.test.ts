@@ -199,9 +199,9 @@ describe('the story of an invented incident', () => {
   it('does not show the short YAML of a Secret in a ConfigMap', async () => {
     const key = '/registry/configmaps/shop/manifests';
     cluster.create(key, 'helm', { kind: 'ConfigMap', data: { a: 'none' } });
-    cluster.edit(key, 'helm', ({ data }) => Object.assign(data, { a: 'kind: Secret\ndata:\n  x: aHVzaA==\n' }));
+    cluster.edit(key, 'helm', ({ data }) => Object.assign(data, { b: 'kind: Secret\ndata:\n  x: aHVzaA==\n' }));
     const text = (await story()).join();
-    assert.deepEqual([/data\.a/.test(text), /aHVzaA/.test(text)], [true, false], text);
+    assert.deepEqual([/data\.b/.test(text), /aHVzaA/.test(text)], [true, false], text);
   });
 
   it('does not give a field of two compared states to the manager of a different one', async () => {
