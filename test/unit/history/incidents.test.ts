@@ -181,6 +181,8 @@ describe('the cause of a recorded incident', function () {
     const input = { since: '2026-12-27T12:47:50Z', writer: 'dmitri' };
     const story = await storyOf('quota-late.db.gz', input, audited('quota-late.audit.log.gz'));
     assert.match(textOf(story), /ConfigMap analytics\/release-notes-2025 was deleted \(probably user dmitri/);
+    // The outage is the work of somebody else.
+    assert.match(textOf(story), /▲ \d+ changes? w\w+ found\n +Other signs of harm/);
     await assert.rejects(storyOf('quota-late.db.gz', input, audited('README.md')), error =>
       hasCode(error, 'file.unreadable'),
     );
@@ -210,11 +212,13 @@ describe('the cause of a recorded incident', function () {
       from: last.from - by,
       to: last.to - by,
     });
-    const added = [earlier('dave', 'deleted', 9000), earlier('bob', 'changed', 1500)];
+    const overwritten = { ...earlier('ana', 'changed', 300), manager: 'kubectl-other' };
+    const added = [earlier('dave', 'deleted', 9000), earlier('bob', 'changed', 1500), overwritten];
     log.read = async () => [...entries, ...added].sort((a, b) => a.from - b.from);
     const textBy = async (writer: string) =>
       textOf(await storyOf('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
     assert.match(await textBy('bob'), new RegExp(`at least one of .*bob or ${last.user}`));
+    assert.match(await textBy('kubectl-other'), /probably user ana, by kubectl-other/);
     assert.match(await textBy('dave'), /was deleted, and exists again \(probably user dave/);
   });
 

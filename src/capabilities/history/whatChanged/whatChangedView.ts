@@ -169,10 +169,11 @@ function verdictOf(story: Story): ReportView['verdict'] {
   // Running Pods do not miss it, but the next one will.
   const lost = isUnwell ? undefined : lines.find(({ cause }) => cause.neededBy);
   const alarming = stopped ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
-  const worst = alarming ? undefined : harms[0];
-  const cause = lines.find(
-    line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(harm => isSame(harm, worst)),
-  );
+  const causeOf = (harm: StoryHarm | undefined) =>
+    lines.find(line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(each => isSame(each, harm)));
+  // Above the changes of one writer, the harm of a different one would accuse the wrong person.
+  const worst = alarming ? undefined : harms.find(harm => story.writer === undefined || causeOf(harm));
+  const cause = causeOf(worst);
   const others = harms.length + omittedHarms - (worst ? 1 : 0);
   const user = alarming?.cause.neededBy;
   const detail = [

@@ -455,6 +455,7 @@ export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], fr
     const { action, subresource } = entry;
     const isSame = ({ cause, moment: { time = 0 } }: Change) =>
       (cause.action === 'deleted') === (action === 'deleted') &&
+      (cause.writer ?? entry.manager) === entry.manager &&
       time >= entry.from - tolerance &&
       time <= entry.to + tolerance;
     const sameKind = facts.changes.find(
