@@ -111,6 +111,18 @@ describe('the cause of a recorded incident', function () {
     );
   });
 
+  it('is not dated by a failure that the same ReplicaSet had at its creation', async () => {
+    const story = await storyOf('quota-young.db.gz', { namespace: 'billing' });
+    assert.match(
+      textOf(story),
+      /ResourceQuota billing\/q was created.*\n *Likely cause of[\s\S]*Trigger: .*replicas 2 → 4/,
+    );
+    assert.deepEqual(
+      keysOf(story, 'likely').filter(key => key.startsWith('deployments')),
+      [],
+    );
+  });
+
   it('has not ended only because it began before the span', async () => {
     assert.match(
       textOf(await storyOf('several.db.gz', { since: '1612', namespace: 'sa' })),

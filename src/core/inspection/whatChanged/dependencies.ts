@@ -127,6 +127,10 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
       reported.add(harm);
       byRoot.set(root, [...(byRoot.get(root) ?? []), harm]);
     }
+    // The condition of a ReplicaSet has the time and the message of this failure. Its Events can also be about an earlier one.
+    if (harm?.reason === 'FailedCreate' && about.kind === 'ReplicaSet' && !reported.has(harm)) {
+      continue;
+    }
     if (harm && (harm.symptom !== symptom || !isOfEarlierIncident(warning, key, harm))) {
       harm.symptom = harm.symptom === 'notReady' && symptom === 'configuration' ? symptom : harm.symptom;
       harm.reason ??= reason;
