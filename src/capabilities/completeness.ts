@@ -112,8 +112,14 @@ function gapSentences(gap: SourceGap): readonly string[] {
       return [gapText('file'), l10n.t('Some of its pages are corrupted.')];
     case 'startsLate':
       return [gapText('file'), l10n.t('The log lacks its beginning.')];
+    case 'corruptedLog':
+      return [l10n.t('Writes can be missing: this write-ahead log is corrupted.')];
     case 'endsEarly':
-      return [l10n.t('Writes can be missing: this write-ahead log is corrupted, or ends before its database does.')];
+      return [
+        l10n.t(
+          'Writes can be missing: this write-ahead log ends before its database does, as when etcd is still running.',
+        ),
+      ];
     default:
       return [corruptionSentence()];
   }

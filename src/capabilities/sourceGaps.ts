@@ -10,10 +10,11 @@ import type { Corruption, Source } from './source';
  * Why keys can be missing or wrong, besides a {@link Corruption}:
  * - `unreadablePages`: parts of a snapshot cannot be read.
  * - `startsLate`: a write-ahead log lacks the keys that were last written before it begins.
- * - `endsEarly`: a file of a write-ahead log is corrupted, or a database has later writes.
+ * - `corruptedLog`: a file of a write-ahead log is corrupted.
+ * - `endsEarly`: a database has later writes than the log, as on a running member, whose log is read first.
  * - `permissions`: the user can read only a part of the keyspace.
  */
-export type SourceGap = Corruption | 'unreadablePages' | 'startsLate' | 'endsEarly' | 'permissions';
+export type SourceGap = Corruption | 'unreadablePages' | 'startsLate' | 'corruptedLog' | 'endsEarly' | 'permissions';
 
 /**
  * Returns the gaps of a source. Call it after a read, because only a read shows what the user cannot read.
@@ -34,7 +35,8 @@ export function sourceGaps(source: Source, revision = source.revision): readonly
       const isLatest = revision === undefined || revision >= file.revision;
       return [
         ...(isIncompleteAt(file, revision ?? file.revision) ? (['startsLate'] as const) : []),
-        ...(corruptedFiles > 0 || (newerDatabases > 0 && isLatest) ? (['endsEarly'] as const) : []),
+        ...(corruptedFiles > 0 ? (['corruptedLog'] as const) : []),
+        ...(newerDatabases > 0 && isLatest ? (['endsEarly'] as const) : []),
         ...(hasWrongDigest ? (['wrongDigest'] as const) : []),
       ];
     }

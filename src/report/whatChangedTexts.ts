@@ -194,7 +194,7 @@ export function effectTexts(
   { isDifference }: ChangeStory,
 ): readonly { readonly label: string; readonly text: string }[] {
   // Two states do not show when anything was deleted.
-  const labels = { alongside: isDifference ? l10n.t('Also') : l10n.t('At the same time'), follows: l10n.t('Then') };
+  const labels = { alongside: isDifference ? l10n.t('Also') : l10n.t('Around the same time'), follows: l10n.t('Then') };
   return Object.entries(labels).flatMap(([link, label]) => {
     const own = effects.filter(effect => effect.link === link);
     return own.length > 0 ? [{ label, text: firstNames(own, maxEffects, effectText) }] : [];

@@ -5,6 +5,7 @@ import { count, type Shape, type ShapeType } from '../../core/base/shape';
 import { factOf } from '../../core/health/healthFacts';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes';
+import { maxCreationDelay } from '../../core/kubernetes/diff/writeOrigin';
 import { changeWords, writerWords } from '../../report/changeWords';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
@@ -79,12 +80,11 @@ async function* watch(
         if (update.type === 'put' || update.type === 'delete') {
           const { type, key, value, previous, modRevision: revision, version } = update;
           const isKnown = previous !== undefined || version === 1n;
-          yield {
-            type,
-            key,
-            revision,
-            ...(isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context))),
-          };
+          const described = isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context));
+          // A restored object has the manager and the time of an earlier write.
+          const time = described && described.origin?.kind === 'writer' ? described.origin.time : undefined;
+          const isRestored = since === undefined && time !== undefined && time < Date.now() - maxCreationDelay;
+          yield { type, key, revision, ...described, ...(isRestored && { origin: { kind: 'unknown' } }) };
         } else if (update.type !== 'progress') {
           yield update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
         }

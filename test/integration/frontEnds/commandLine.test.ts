@@ -5,6 +5,7 @@ import { chmod, cp, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promis
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { parseXml } from '@rgrove/parse-xml';
 import { parse, parseAllDocuments } from 'yaml';
@@ -118,7 +119,16 @@ describe('the command line @anyEtcd', function () {
       [1, /No key matches '\/none\/'/, 'search', 'web', '--prefix', '/none/'],
       [0, /configmaps\/to-be-deleted/, 'deleted', '--prefix', 'cm', '-n', 'to-be-deleted', '--snapshot', sample],
       [1, /only \S+specs\/shop\/web .+• 1 created/s, 'diff', '--since', '1', '--prefix', 'svc/web', '-n', 'shop'],
-      [1, /was found\n$/, 'search', 'zz', '--prefix=/registry/configmaps/to-be', '--at=967', '--snapshot', sample],
+      [
+        1,
+        /was found\n +Only the names/,
+        'search',
+        'zz',
+        '--prefix=/registry/configmaps/to-be',
+        '--at=967',
+        '--snapshot',
+        sample,
+      ],
       [0, /Found 1 key/, 'search', 'web', '--prefix', 'svc/web', '-n', 'shop'],
       [1, /Did you mean .+ a backup/, 'history', 'deploy/wbe', '-n', 'shop'],
       [1, /does not exist/, 'delete', 'deploy/wbe', '-n', 'shop', '--yes'],
@@ -303,6 +313,18 @@ describe('the command line @anyEtcd', function () {
     child.kill('SIGINT');
     const { code, stdout } = await result;
     assert.deepEqual([code, stdout], [0, `${revision + 1n}\tput\t/watched/db-password\t\tnew value\n`]);
+  });
+
+  it('does not name the manager of an earlier write as the writer of a restored object', async () => {
+    const managedFields = [{ manager: 'kubectl-patch', operation: 'Update', time: '2026-01-01T00:00:00Z' }];
+    const value = bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'Widget', metadata: { managedFields } }));
+    const result = ended(startCommandLine(['watch', '/restored/', '--limit', '1'], variables));
+    // Nothing shows when the watch has begun.
+    for (let [index, isOver] = [0, false]; !isOver; index++) {
+      await store.put(bytesFromText(`/restored/${index}`), value);
+      isOver = await Promise.race([result.then(() => true), sleep(200, false)]);
+    }
+    assert.match((await result).stdout, /\tnot recorded\tnew Widget/);
   });
 
   it('leaves no file after Ctrl+C while a cluster does not answer', async () => {

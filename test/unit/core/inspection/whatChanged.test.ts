@@ -232,7 +232,7 @@ describe('the story of an invented incident', () => {
         (await story({ auditLog, writer: user })).join('\n'),
         new RegExp(`^Deployment \\S+/${name}: [^\\n]+$`),
       );
-      assert.doesNotMatch((await story({ auditLog, writer: user })).join(), /At the same time/);
+      assert.doesNotMatch((await story({ auditLog, writer: user })).join(), /Around the same time/);
     }
     assert.match((await story({ focus: Buffer.from(keys[1] ?? '') })).join(), /replicas \d+ → 9/);
   });
@@ -794,8 +794,8 @@ describe('the story of keys outside of Kubernetes', () => {
     ['/config/mode', '/vault/password'].map(key => history.write(key, 'new'));
     [...jobs, ...members].map(key => history.write(key));
     assert.deepEqual(textsOf(await whatChanged(history, { limit: 4 })), [
-      '/services/a/1 was deleted. At the same time: 1 key deleted',
-      '/jobs/1 was deleted. At the same time: 2 keys deleted',
+      '/services/a/1 was deleted. Around the same time: 1 key deleted',
+      '/jobs/1 was deleted. Around the same time: 2 keys deleted',
       '/vault/password was changed',
       '/config/mode: old → new',
     ]);
