@@ -98,13 +98,16 @@ export function defineCommand(name: CapabilityName, command: Command, capability
   // This is etcdctl's name for the same option.
   command.addOption(new Option('-w, --write-out <format>').choices(outputs).hideHelp());
   if (effect === 'changes') {
-    command.option('--yes', 'Makes the change. Without it, only the consequences are printed.');
+    command.option('--yes', 'Makes the change. Without it, or with --dry-run, only the consequences are printed.');
     command.option('--confirm <text>', 'For production and for many keys: the text that a run without it asks for.');
   } else {
     command.option('--out <file>', 'Writes the output to a file that only you can read, completely or not at all.');
     if (!capability.fails) {
       command.addOption(
-        new Option('--fail-on <level>', 'The lowest level that ends with 1, as an incomplete answer does.')
+        new Option(
+          '--fail-on <level>',
+          'Exits with 1 from this level: ▲ warning, ✕ error. So does an incomplete answer.',
+        )
           .choices(['warning', 'error'])
           .default('error'),
       );
