@@ -363,8 +363,8 @@ export function gapTexts(story: Story): readonly string[] {
       utcTimeText(recordedSince),
     );
     const missing = source.isKine
-      ? l10n.t('Deletions and removed fields are missing: an audit log has them.')
-      : l10n.t('Deletions and removed fields are missing: a write-ahead log or an audit log has them.');
+      ? l10n.t('Earlier deletions and removed fields are missing: an audit log has them.')
+      : l10n.t('Earlier deletions and removed fields are missing: a write-ahead log or an audit log has them.');
     return [begin, l10n.t('Trouble that has ended can be missing.'), ...(hasAuditLog ? [] : [missing]), ...other];
   }
   if (source.isKine && (isSinceUnknown || gap === 'compacted')) {

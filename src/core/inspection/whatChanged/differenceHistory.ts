@@ -52,7 +52,10 @@ export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader
           break;
         }
       }
-      found.sort((a, b) => a.rank - b.rank || Number(a.revision - b.revision));
+      // A deletion has no revision here, and a Pod is deleted before it is replaced.
+      const placeOf = ({ rank, right }: (typeof found)[number]) =>
+        order[rank] === 'pods' && !right ? rank - 0.5 : rank;
+      found.sort((a, b) => placeOf(a) - placeOf(b) || Number(a.revision - b.revision));
       for (const batch of batchesOf<(typeof found)[number]>(found, together)) {
         const read = async (reader: KeyspaceReader, revision: bigint) => {
           const keys = batch.map(({ key }) => ({ key, revision }));

@@ -373,7 +373,9 @@ function withTaints(described: Opening, { place, before, after }: ObjectWrite): 
     return described;
   }
   const [former = [], current = []] = [before, after].map(node =>
-    listAt(node, 'spec', 'taints').map(each => `${textAt(each, 'key')}:${textAt(each, 'effect')}`),
+    listAt(node, 'spec', 'taints').map(
+      each => `${[textAt(each, 'key'), textAt(each, 'value') || []].flat().join('=')}:${textAt(each, 'effect')}`,
+    ),
   );
   const taints = current.filter(taint => !former.includes(taint));
   const fields = described.fields?.map(field =>

@@ -215,6 +215,18 @@ describe('the story of an invented incident', () => {
     assert.match(firstOf(found), /→ 0 \(writer not recorded\) · .*added: web \(managed by kubectl-annotate\)$/);
   });
 
+  it('counts the replacement of an evicted Pod as an effect, also between two states', async () => {
+    const [key = ''] = pods();
+    const pod = cluster.object(key);
+    const taint = { key: 'team', value: 'a', effect: 'NoExecute' };
+    cluster.edit(`/registry/minions/${pod.spec.nodeName}`, 'kubectl', ({ spec }) => spec.taints.push(taint));
+    cluster.write(key);
+    cluster.create(`${key}x`, controller, pod);
+    cluster.wait(10);
+    const found = await whatChanged(differenceHistory(cluster, cluster), { since: BigInt(quiet.length) });
+    assert.match(textsOf(found).join('\n'), /^Node .*team=a:NoExecute.* Then: 1 Pod deleted, 1 Pod created$/);
+  });
+
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
     const keys = cluster.keys('/registry/deployments/').slice(0, 2);
     const from = Date.parse(cluster.time());
