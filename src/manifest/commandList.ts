@@ -515,7 +515,7 @@ export const commandList = {
     menus: [keyspace.row('3_edit@2', is('key', 'prefix'), is('former'))],
   },
   showDeletedKeys: {
-    title: 'Show Deleted Keys',
+    title: 'Show Deleted',
     menus: [keyspace.row('2_open@6', is('connection')), inSearch('2_deleted@1', is('prefix'), one)],
   },
   planRestore: { title: 'Restore Plan…', menus: [keyspace.row('4_audit@3', is('connection snapshot'))] },

@@ -80,11 +80,11 @@ describe('a directory that is opened as a folder', function () {
     await etcd.etcdctl(['put', '/shop/gone', '1']);
     await etcd.etcdctl(['del', '/shop/gone']);
     await openViewContainer(page, 'etcd');
-    await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Show Deleted Keys');
+    await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Show Deleted');
     await panelPage(page).getByRole('button', { name: 'Restore /shop/gone' }).waitFor();
     await expandRow(treeRow(page, 'Laboratory'));
     await treeRow(page, 'No keys').waitFor();
-    assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('Show Deleted Keys'));
+    assert.ok((await contextMenuTitles(treeRow(page, 'Laboratory'))).includes('Show Deleted'));
   });
 
   it('has its keys after the window has reloaded', async () => {

@@ -62,7 +62,7 @@ describe('a compressed backup from after a deletion and a compaction', () => {
 
   it('still has the deleted objects, which can be restored', async () => {
     const { page, screenshot } = workbench();
-    await chooseFromContextMenu(row('shop'), 'Show Deleted Keys');
+    await chooseFromContextMenu(row('shop'), 'Show Deleted');
     // The server may have needed some of the pages since.
     const sentence = panel()
       .getByRole('paragraph')

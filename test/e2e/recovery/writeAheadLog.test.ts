@@ -76,7 +76,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await row('leases').waitFor();
-    await chooseFromContextMenu(row('kubernetes-a'), 'Show Deleted Keys');
+    await chooseFromContextMenu(row('kubernetes-a'), 'Show Deleted');
     await panel().getByRole('paragraph').getByText('can be in the write-ahead log of a member').waitFor();
     await panel().locator('summary', { hasText: 'Copy the Write-Ahead Log' }).click();
     await panel()

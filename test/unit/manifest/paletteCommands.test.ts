@@ -51,7 +51,7 @@ describe('the command palette', () => {
       backup: 'Save Snapshot…',
       restore: 'Restore Plan…',
       rebuild: 'Rebuild Snapshot…',
-      undelete: 'Show Deleted Keys',
+      undelete: 'Show Deleted',
       'who changed': 'Show History…',
       members: 'Show Members',
       quota: 'Free Space…',
@@ -70,6 +70,14 @@ describe('the command palette', () => {
         typed,
       );
     }
+  });
+
+  // VS Code puts the most recently used match first.
+  it('has only one match for "delete key"', () => {
+    assert.deepEqual(
+      palette().filter(title => /delete.* key/i.test(title)),
+      ['Delete Key…'],
+    );
   });
 
   it('omits what only makes sense with Kubernetes for an etcd without it', () => {

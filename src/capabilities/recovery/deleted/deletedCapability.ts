@@ -62,7 +62,7 @@ export interface DeletedKeys {
 }
 
 export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, DeletedKeys> = {
-  title: l10n.t('Show Deleted Keys'),
+  title: l10n.t('Show Deleted'),
   description: l10n.t(
     'Lists the keys that were deleted and do not exist again, with the revision that has their last value.',
   ),
