@@ -3,7 +3,7 @@ import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
-import { registryPrefixes } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, registryPrefixes } from '../../core/kubernetes/registryPath';
 import { applyChanges } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
 import { holdsWatchedObjects } from '../../core/writes/distinctRevisions';
@@ -48,11 +48,14 @@ export async function keyDeletionQuestion(
 ): Promise<ChangeQuestion> {
   const { key, modRevision, lease } = current;
   const revision = numberText(modRevision);
+  // In Kubernetes, an entry of these objects is also called a key.
+  const hasEntries = /^(secrets|configmaps)$/.test(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
   return questionOf(configuration, {
     question: l10n.t('Delete the key {0}?', quoted(key)),
     confirmLabel: l10n.t('Delete Key'),
     lines: [
       connectionLine(configuration),
+      hasEntries && l10n.t('This deletes the WHOLE object, with all its entries.'),
       isAskedAgain
         ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
         : l10n.t('Last changed at revision {0}.', revision),

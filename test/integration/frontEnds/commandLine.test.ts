@@ -161,6 +161,7 @@ describe('the command line @anyEtcd', function () {
       [0, /No key matches '\/none'/, 'watch', '/none', '--seconds', '1'],
       [0, /\d+ passed\. To list them, add --all\.\n$/, 'health', '--only', 'operation'],
       [2, /name is empty/, 'delete', 'cm', '', '-n', 'shop', '--prefix', '--yes'],
+      [0, /deletes the WHOLE object/, 'delete', 'cm/app-config', '-n', 'shop', '--dry-run'],
       [1, /No key matches/, 'export', 'cm/nothing-like-it', '-n', 'shop'],
       [1, /namespace shpo does not exist/, 'deleted', '-n', 'shpo'],
       [1, /"incomplete": \["Not listed/, 'get', 'secrets', '-A', '-o', 'json'],
