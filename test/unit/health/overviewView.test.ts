@@ -77,6 +77,16 @@ describe('the Overview', () => {
     assert.deepEqual([countsPassed({}), countsPassed({ live })], [true, false]);
   });
 
+  it('warns of a blocked upgrade, but not below an outage, which it has checked at once', () => {
+    const kept = { etcdUpgrade: result('bad', 0) };
+    assert.equal(viewOf({ kept }).verdict.level, 'warning');
+    const members = [sampleMember({ linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } })];
+    const now = takenAt + day;
+    const live = { ...healthy.facts, takenAt: now, members };
+    assert.doesNotMatch(JSON.stringify(viewOf({ kept, live, now }).verdict), /Upgrades/);
+    assert.ok(isHealthOvertaken(knowledge({ health: healthy, live, now })));
+  });
+
   it('asks for a new health check if a tile has a newer result for one of its problems', () => {
     const health = sampleResult([sampleCheck('secretsEncryption', 'critical')], { quorum });
     const members = [sampleMember({ alarms: [{ memberId: 1n, type: 'NOSPACE' }] })];

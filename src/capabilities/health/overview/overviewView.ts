@@ -99,7 +99,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   };
 }
 
-/** Returns true if this window has written since the health check, or if a tile has a newer result for one of its problems. */
+/** Returns true if this window has written since the health check, or if a tile has an outage or a newer result for one of its problems. */
 export function isHealthOvertaken({ health, live, kept, changes, thresholds, now }: ClusterKnowledge): boolean {
   if (health?.kind !== 'examined') {
     return false;
@@ -117,6 +117,7 @@ export function isHealthOvertaken({ health, live, kept, changes, thresholds, now
   const isNewer = (at: number) => at > facts.takenAt && at <= now;
   return (
     changes.some(({ at }) => isNewer(at)) ||
+    (!!live && !!conditionOf(live).outage && !conditionOf(facts).outage && isNewer(live.takenAt - liveAge)) ||
     results.some(
       ({ at = 0, tile }) =>
         isNewer(at) && report.checks.some(({ id, status }) => tile.checks?.includes(id) && isProblem(status)),
@@ -245,9 +246,10 @@ function problemsOf(
     };
   });
   // The members are read more often than the health check runs, so their tiles can know of a problem first.
-  const ofTiles = tiles.flatMap(({ level, problem, actions, checks = [], isThreat }) => {
+  const ofTiles = tiles.flatMap(({ level, problem, actions, checks = [], isThreat, isDimmed }) => {
     const isFound = found.some((each, index) => each.level === level && checks.some(id => id === ids[index]));
-    return problem && !isFound && (level === 'bad' || level === 'warning')
+    // Below an outage, the advice of an earlier check would read as its remedy.
+    return problem && !isFound && (isThreat || !isDimmed) && (level === 'bad' || level === 'warning')
       ? [{ level, sentence: problem, actions: actions.slice(0, 1), isThreat, area: areaOfCheck(checks[0] ?? 'quorum') }]
       : [];
   });

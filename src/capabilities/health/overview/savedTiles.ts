@@ -85,13 +85,15 @@ export function upgradesTile(
     .flatMap(({ name, result }) => (result ? [{ ...result, sentence: `${name}: ${result.sentence}` }] : []))
     .sort((a, b) => levelRanks[a.level] - levelRanks[b.level] || a.at - b.at);
   const isPartial = worst?.level === 'good' && checks.some(({ result }) => !result);
-  return savedTile(
+  const tile = savedTile(
     { title: l10n.t('Upgrades'), actions },
     isPartial ? { ...worst, level: 'information', summary: l10n.t('Partly checked') } : worst,
     now,
     { good: l10n.t('No obstacle found'), bad: l10n.t('Blocked') },
     l10n.t('What would break with the next release?'),
   );
+  // An obstacle to a later upgrade is no emergency.
+  return tile.level === 'bad' ? { ...tile, level: 'warning' } : tile;
 }
 
 /** Shows the last search, unless a later health check has found objects that cannot be listed or deleted. */
