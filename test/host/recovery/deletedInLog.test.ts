@@ -84,6 +84,13 @@ describe('the write-ahead log of a member', function () {
     await closeEditors();
   });
 
+  it('is offered by What Changed for what the cluster has compacted', async () => {
+    await untilConnected('writable');
+    await vscode.commands.executeCommand(commands.whatChanged, { connectionId: 'writable', hasAllHistory: true });
+    assert.match(JSON.stringify((await reportAfter(/^Read Write-Ahead Log/)).sections), /\/lost\/.* deleted/);
+    await closeEditors();
+  });
+
   it('restores deleted keys to the cluster, and no others', async function () {
     const target = { connectionId: connectionId(), prefix: emptyBytes };
     await untilConnected('writable');

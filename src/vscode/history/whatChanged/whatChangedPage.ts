@@ -14,6 +14,8 @@ import {
 import { parseTime } from '../../../capabilities/history/resolveRevision';
 import { type JournalEntry, journalSection } from '../../../capabilities/history/whatChanged/journal';
 import { withResolvedPrefix } from '../../../capabilities/namedInput';
+import { areSameClusters } from '../../../capabilities/sameCluster';
+import type { Source } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
@@ -25,13 +27,19 @@ import { commands } from '../../../manifest/commands';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { lastSegment } from '../../../report/keyInput';
 import { numberText, shortened, textLanguage } from '../../../report/messageText';
-import { againAction, exportAction, type ReportAction, type ReportView } from '../../../report/reportView';
+import {
+  againAction,
+  exportAction,
+  offeredActions,
+  type ReportAction,
+  type ReportView,
+} from '../../../report/reportView';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import { causeText, effectTexts } from '../../../report/whatChangedTexts';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { fetchLog } from '../../../sources/tunnels/fetchLog';
 import { auditLogOf } from '../../shared/connections/auditLogs';
-import { connectedSource, readableParts } from '../../shared/connections/connectedSource';
+import { connectedSource, otherFiles, readableParts } from '../../shared/connections/connectedSource';
 import { programTools } from '../../shared/connections/remotePrompts';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { withCancellableProgress } from '../../shared/dialogs/dialogs';
@@ -50,8 +58,10 @@ interface ShownStory {
   readonly input: StoryInput;
   /** The object that was asked about, as `whyCapability` takes it. */
   readonly object?: string | undefined;
-  /** The connection that was read: that of the tab, or a write-ahead log that was fetched for it. */
+  /** The connection that was read: that of the tab, or a write-ahead log of its cluster. */
   readonly sourceId: string;
+  /** An open write-ahead log of the cluster, if the history is too short. */
+  readonly wal: Source['configuration'] | undefined;
   readonly story: Story;
   /** See `Connection.generation`. */
   readonly generation: number | undefined;
@@ -170,6 +180,8 @@ async function act(
       return again((await openAuditLog(services, { connectionId })) ? input : undefined);
     case 'fetch':
       return fetchAndRead(services, connectionId, content);
+    case 'wal':
+      return read(services, connectionId, { ...content, sourceId: content.wal?.id ?? sourceId });
     case 'open': {
       const { cause, revision } = story.lines[Number(index)] ?? {};
       await (cause &&
@@ -251,12 +263,17 @@ async function read(
     };
     return object === undefined
       ? whatChangedCapability.run(source, ...(await withResolvedPrefix(source, input, context)))
-      : whyCapability.run(source, { key: object, limit: input.limit }, context);
+      : whyCapability.run(source, { key: object, limit: input.limit, all: input.all }, context);
   });
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
   const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];
   const journal = entries.filter(({ time }) => time >= from && time <= to).slice(-maxJournal);
-  return { input, object, sourceId, story: { ...story, journal }, generation: source.generation };
+  let wal: ShownStory['wal'];
+  const isShort = !story.earlier && (story.gap || story.isSinceUnknown || (!input.since && story.since > 1n));
+  for (const file of source.store && isShort ? otherFiles(services.connections, id) : []) {
+    wal = file.kind === 'wal' && (await areSameClusters(file, source)) ? file.configuration : wal;
+  }
+  return { input, object, sourceId, wal, story: { ...story, journal }, generation: source.generation };
 }
 
 function localTime(time: number): string {
@@ -290,7 +307,7 @@ function lineAction({ writes, cause }: StoryLine, index: number): ReportAction |
   };
 }
 
-function viewOf({ story, opened, input, object }: ShownStory): ReportView {
+function viewOf({ story, opened, input, object, wal }: ShownStory): ReportView {
   const view = whatChangedView(story, { timeText: localTime, actionOf: lineAction });
   if (opened) {
     return {
@@ -310,7 +327,10 @@ function viewOf({ story, opened, input, object }: ShownStory): ReportView {
   return {
     ...view,
     facts: [...view.facts, zoneText()],
-    verdictActions: story.logCopy ? [{ id: 'fetch', label: l10n.t('Fetch Write-Ahead Log…') }] : [],
+    verdictActions: offeredActions(
+      [wal, 'wal', l10n.t("Read Write-Ahead Log '{0}'", shortened(wal?.name ?? ''))],
+      [story.logCopy, 'fetch', l10n.t('Fetch Write-Ahead Log…')],
+    ),
     actions: actions.filter(action => action !== false),
   };
 }
