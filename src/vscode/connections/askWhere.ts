@@ -66,7 +66,8 @@ export async function askWhere(
         row('managed', l10n.t('EKS, GKE or AKS'), 'circle-slash', l10n.t('Not reachable: the provider keeps it')),
       ],
       onText: text => {
-        typed = text;
+        // The start of the row's name only selects the row.
+        typed = l10n.t('Reachable from Here').toLowerCase().startsWith(text.toLowerCase()) ? '' : text;
       },
     });
     if (where === undefined || where === 'back') {
