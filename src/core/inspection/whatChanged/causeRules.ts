@@ -6,7 +6,7 @@
  * with 62 points. The restart matches only `nearby`. So the edit is the likely cause, and the restart, which created the Pods, is its
  * trigger. Had a Pod started and become ready between the edit and the harm, `ranking.ts` would take most of these points away.
  */
-import { fieldAt, numberAt, textAt, timeAt } from '../../kubernetes/json';
+import { fieldAt, listAt, numberAt, objectAt, textAt, timeAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { type Change, canPrecede, elapsed } from './change';
 import type { Link, StoryObject, Symptom } from './changeStory';
@@ -135,6 +135,8 @@ const setsQuotedAddress: Condition = ({ cause: { fields }, traits: { values = []
 const isRestricting: Condition = ({ traits }) => !traits.isPermissive;
 const hasTaintNamed: Condition = ({ traits: { aliases = [] } }, { text }) =>
   aliases.some(taint => text.includes(`{${taint}:`));
+/** The scheduler also reports the taints of nodes whose labels rule them out anyway. */
+const isEligible: Condition = (change, harm) => eligibility(change, harm)?.includes(true) ?? true;
 const selectsPod: Condition = ({ traits: { selectors } }, { labels }) =>
   selectors?.some(each => matchesSelector(each, labels)) ?? true;
 const isSelected: Condition = ({ traits: { labels }, cause }, { selector, object }) =>
@@ -237,11 +239,12 @@ export const rules: readonly Rule[] = [
 
   // Its node, and the nodes that it could have.
   rule('node', 90, /^Node$/, /^(evicted|notReady|terminating)$/, isOnNode, either(was(/^(failed|deleted)$/), has(/^spec\.taints/))),
-  rule('node', 88, /^Node$/, /^unschedulable$/, hasTaintNamed, has(/^spec\.taints/)),
-  rule('node', 76, /^Node$/, /^unschedulable$/, says(/untolerated taint/), either(was(/^failed$/), canHave(/^spec\.taints/))),
-  rule('node', 78, /^Node$/, /^unschedulable$/, says(/were unschedulable/), canHave(/^spec\.unschedulable/)),
+  rule('node', 88, /^Node$/, /^unschedulable$/, isEligible, hasTaintNamed, has(/^spec\.taints/)),
+  rule('node', 76, /^Node$/, /^unschedulable$/, isEligible, says(/untolerated taint/), either(was(/^failed$/), canHave(/^spec\.taints/))),
+  rule('node', 78, /^Node$/, /^unschedulable$/, isEligible, says(/were unschedulable/), canHave(/^spec\.unschedulable/)),
+  rule('node', 88, /^Node$/, /^unschedulable$/, (change, harm) => eligibility(change, harm)?.join() === 'true,false'),
   rule('node', 70, /^Node$/, /^unschedulable$/, says(/affinity|selector|topology|label/), either(isGone, (change, harm) => canHave(/^metadata\.labels/)(change, harm) && selectsByLabel(change, harm))),
-  rule('node', 55, /^Node$/, /^(unschedulable|evicted)$/, not(says(/unbound immediate/)), either(was(/^(failed|deleted)$/), has(/^spec\.(taints|unschedulable)/))),
+  rule('node', 55, /^Node$/, /^(unschedulable|evicted)$/, isEligible, not(says(/unbound immediate/)), either(was(/^(failed|deleted)$/), has(/^spec\.(taints|unschedulable)/))),
   rule('room', 48, workloadKinds, /^unschedulable$/, says(/Insufficient|Too many pods/), not(isOwn), needsRoom),
   rule('room', 64, /^(Deployment|StatefulSet|Job|HorizontalPodAutoscaler)$/, /^notCreated$/, says(/exceeded quota/), isInNamespace, not(isOwn), either(needsRoom, has(/Replicas$/))),
   rule('room', 45, /^(DaemonSet|Job)$/, /^evicted$/, says(/low on resource|Pressure/), isImposed),
@@ -290,6 +293,18 @@ export const rules: readonly Rule[] = [
 function isSilent(name: string): Condition {
   return ({ cause: { action, object } }, { messages }) =>
     action === 'silent' && object?.namespace === 'kube-system' && object.name === name && messages.length === 0;
+}
+
+/** Returns whether the labels of a node suit the Pod, before and after its change; undefined if they are unknown. */
+function eligibility({ traits }: Change, { state }: Dependent): readonly boolean[] | undefined {
+  const matchLabels = objectAt(state, 'spec', 'nodeSelector');
+  const affinity = objectAt(state, 'spec', 'affinity', 'nodeAffinity');
+  const terms = listAt(affinity, 'requiredDuringSchedulingIgnoredDuringExecution', 'nodeSelectorTerms');
+  // A label selector cannot compare numbers.
+  const known = terms.length === 0 || /"(Gt|Lt)"/.test(jsonOf(terms)) ? [{}] : terms;
+  return traits.labels?.map(
+    each => matchesSelector({ matchLabels }, each) && known.some(term => matchesSelector(term, each)),
+  );
 }
 
 /** Returns true if the Pod asks for a label that was changed on the node. */

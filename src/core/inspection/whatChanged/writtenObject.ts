@@ -160,7 +160,7 @@ export interface Traits {
   readonly aliases?: readonly string[];
   /** The Pod selectors of a NetworkPolicy or a Service. */
   readonly selectors?: readonly JsonValue[];
-  /** The labels of a Pod, or of the Pods of a workload. */
+  /** The labels of a Pod or a node, or of the Pods of a workload. */
   readonly labels?: readonly JsonValue[];
   /** The subjects of a binding, as `namespace/name` of a service account or as the name of a group. */
   readonly subjects?: readonly string[];
@@ -196,7 +196,7 @@ export function traitsOf(kind: string, before: JsonObject | undefined, after: Js
       .filter((each): each is T => each !== undefined && jsonOf(each).length <= maxTrait);
   const [from, to] = [before, after].map(each => fieldAt(each, ['spec', 'replicas']));
   const isScaled = typeof from === 'number' && typeof to === 'number' && from !== to;
-  const labels = both(object => [podLabelsOf(object)]);
+  const labels = both(object => [kind === 'Node' ? objectAt(object, 'metadata', 'labels') : podLabelsOf(object)]);
   const [targetKind, target] = ['kind', 'name'].map(field =>
     textAt(after, 'spec', 'scaleTargetRef', field)?.slice(0, 253),
   );

@@ -227,6 +227,37 @@ describe('the story of an invented incident', () => {
     assert.match(textsOf(found).join('\n'), /^Node .*team=a:NoExecute.* Then: 1 Pod deleted, 1 Pod created$/);
   });
 
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: 'disk', operator: 'In', values: ['ssd'] }] }];
+  for (const demand of [
+    { nodeSelector: { disk: 'ssd' } },
+    { affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } } },
+  ]) {
+    it(`blames a removed label, not the taint of a node that the ${Object.keys(demand)} rules out`, async () => {
+      const label = (labels: object) =>
+        cluster.edit('/registry/minions/worker-1', 'kubectl-label', ({ metadata }) =>
+          Object.assign(metadata, { labels }),
+        );
+      label({ disk: 'ssd' });
+      cluster.edit('/registry/minions/worker-2', 'kubectl', ({ spec }) =>
+        spec.taints.push({ key: 'a', effect: 'NoSchedule' }),
+      );
+      cluster.wait(10);
+      label({ disk: 'hdd' });
+      cluster.wait(10);
+      const pod = cluster.object(pods()[0] ?? '');
+      const message = "1 node(s) had untolerated taint(s), 2 node(s) didn't match Pod's node affinity/selector.";
+      const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
+      const [spec, status] = [
+        { ...pod.spec, ...demand, nodeName: undefined },
+        { phase: 'Pending', conditions },
+      ];
+      const metadata = { ownerReferences: pod.metadata.ownerReferences };
+      cluster.create('/registry/pods/shop/web-new', controller, { ...pod, metadata, spec, status });
+      const causes = (await story()).filter(line => line.includes(' cause of'));
+      assert.match(causes.join('\n'), /^Node worker-1: .*ssd → hdd.*Likely cause of.*$/);
+    });
+  }
+
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
     const keys = cluster.keys('/registry/deployments/').slice(0, 2);
     const from = Date.parse(cluster.time());
