@@ -181,6 +181,19 @@ describe('the command line @anyEtcd', function () {
     }
   });
 
+  it('takes a StatefulSet as the API server returns it, with the kind of its claim templates', async () => {
+    const { items } = truthFiles().get('statefulsets.apps.json') as { items: { metadata: object; spec: object }[] };
+    const { metadata, spec, ...rest } = items[0] ?? assert.fail();
+    assert.match(JSON.stringify(spec), /"kind":"PersistentVolumeClaim"/);
+    const file = join(folder, 'statefulSet.json');
+    const edited = { ...rest, metadata: { ...metadata, resourceVersion: undefined }, spec: { ...spec, replicas: 7 } };
+    await writeFile(file, JSON.stringify(edited));
+    const { code, stdout } = await run(['put', 'sts/postgres', '-n', 'data-platform', '-f', file, '--dry-run']);
+    assert.equal(code, 0, stdout);
+    assert.match(stdout, /spec\.replicas \d → 7/);
+    assert.doesNotMatch(stdout, /volumeClaimTemplates/);
+  });
+
   it('reports errors as JSON if JSON was asked for', async () => {
     const codes = [];
     for (const args of [

@@ -122,7 +122,9 @@ class ObjectReader {
 
   private message(type: MessageType, node: TextNode, before: JsonValue | undefined): JsonValue | undefined {
     if (type.json === 'object') {
-      return node.kind === 'map' ? this.object(type, node, before) : this.wrong(node, 'object');
+      // The API server adds these to the claim templates of a StatefulSet, and protobuf does not store them.
+      const otherNames = type.name === 'core.v1.PersistentVolumeClaim' ? typeMetaNames : [];
+      return node.kind === 'map' ? this.object(type, node, before, otherNames) : this.wrong(node, 'object');
     }
     for (const field of type.fields) {
       if (field && takes(field, node)) {
