@@ -12,6 +12,9 @@ describe('a search in the language of kubectl', () => {
   const cases: readonly (readonly [text: string, key: string, match: KeyMatch | undefined])[] = [
     ['svc', 'services/specs/shop/web', 'kind'],
     ['svc', 'services/endpoints/shop/web', undefined],
+    ['svc', 'serving.knative.dev/services/shop/web', undefined],
+    ['services', 'serving.knative.dev/services/shop/web', 'kind'],
+    ['events.events.k8s.io', 'events/shop/web.1', 'kind'],
     ['ep web', 'services/endpoints/shop/web', 'name'],
     ['cm app-config', 'configmaps/shop/app-config', 'name'],
     ['app ConfigMap', 'configmaps/shop/app-config', 'kind'],

@@ -73,16 +73,18 @@ function readingOf(words: readonly string[], index: number): KindReading {
   const [list = '', ...name] = (words[index] as string).split('/');
   const kinds = list.split(',').map(each => {
     const [kind = '', ...group] = each.split('.');
-    return { resources: kind ? [kind, pluralOf(kind), shortNames.get(kind) ?? kind] : [], group: group.join('.') };
+    const resources = kind ? [kind, pluralOf(kind), shortNames.get(kind) ?? kind] : [];
+    // A short name is not that of a custom resource with the same plural, such as the services of Knative.
+    const groups = shortNames.has(kind) && group.length === 0 ? /^[^.]*$|\.(k8s|openshift)\.io$/ : /^/;
+    // Both groups of Events are stored in one place.
+    return { resources, groups, group: group.join('.').replace(/^events\.k8s\.io$/, '') };
   });
   const named = kinds.flatMap(({ resources }) => resources);
   const renamed = [...knownResources].filter(([, { resource }]) => resource !== undefined && named.includes(resource));
   return {
     directories: [...new Set([...named, ...renamed.map(([path]) => path.split('/').at(-1))])].map(each => `/${each}/`),
-    isKindOf: object =>
-      kinds.some(
-        ({ resources, group }) => resources.includes(object.resource) && (object.group ?? '').startsWith(group),
-      ),
+    isKindOf: ({ resource, group = '' }) =>
+      kinds.some(each => each.resources.includes(resource) && group.startsWith(each.group) && each.groups.test(group)),
     isBuiltIn: kinds.some(({ resources }) => resources.some(resource => builtInResources.has(resource))),
     otherWords: [...words.filter((_, at) => at !== index), ...(name.length > 0 ? [name.join('/')] : [])],
   };
