@@ -164,6 +164,7 @@ async function run(
   const decrypt = decrypting({ atRest }, id, signal);
   const needed = neededSource(capability.needs, source);
   const explain = (error: unknown) => Promise.reject(completeness?.explain(error) ?? error);
+  const notes: string[] = [];
   const [input, context] = await withResolvedName(capability, source, checked, {
     atRest,
     decrypt,
@@ -172,12 +173,13 @@ async function run(
     completeness,
     openSource,
     auditLog,
+    warn: sentence => notes.push(sentence),
   }).catch(explain);
-  const result = await capability.run(needed, input, context).catch(explain);
+  const result = await capability.run(needed, input, { ...context, warn: undefined }).catch(explain);
   const gaps = completeness?.sentences ?? (isCorruptedSnapshot(source) ? [corruptionSentence()] : []);
-  const report = textOfReport(conceal.answer(withGaps(capability.report(result), gaps), input), {
-    showsAll: input.all === true,
-  });
+  const view = withGaps(capability.report(result), gaps);
+  const answer = conceal.answer({ ...view, facts: [...view.facts, ...notes] }, input);
+  const report = textOfReport(answer, { showsAll: input.all === true });
   if (capability.effect !== 'changes' || !(result as ClusterChange).apply) {
     return [report, ''];
   }

@@ -47,7 +47,7 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   /** Called with the part of the work that is done, from 0 to 1. */
   readonly progress?: (share: number) => void;
   /** Receives what a stream cannot say in its output, as a sentence. */
-  readonly warn?: (sentence: string) => void;
+  readonly warn?: ((sentence: string) => void) | undefined;
   /** What the argument or the option `prefix` has named. The key of an object is no prefix of other keys. */
   readonly named?: Named;
   /** Receives what the answer lacks. It already knows the gaps of the source. */

@@ -93,6 +93,7 @@ const questions: readonly (readonly [
     { what: 'list', prefix: '/registry/pods/' },
     /\/registry\/pods\/ci\/ +7/,
   ],
+  ['Which namespace has deploy/api?', 'read', { what: 'get', key: 'deploy/api' }, /is taken as '\S+payments\/api'/],
   ['Which image does shop/web run?', 'read', { what: 'get', key: web }, /^ +(- )?image: \S+/m],
   [
     'With which key is this Secret encrypted?',
