@@ -4,7 +4,7 @@ import type { Prose, ReportFinding, ReportSection, ReportStep, ReportTable, Repo
 import { verdictsOf } from '../reportView';
 import type { Level } from '../verdict';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
-import { terminalCommand, terminalName } from './terminalCommands';
+import { terminalAdvice, terminalCommand, terminalName } from './terminalCommands';
 
 export interface TextOptions {
   /** The width in characters; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can be copied. */
@@ -188,7 +188,9 @@ const minLastColumn = 40;
 
 function plain(prose: Prose): string {
   return prose
-    .map(part => oneLine(typeof part === 'string' ? part : 'code' in part ? part.code : terminalName(part.strong)))
+    .map(part =>
+      oneLine(typeof part === 'string' ? terminalAdvice(part) : 'code' in part ? part.code : terminalName(part.strong)),
+    )
     .join('');
 }
 

@@ -3,14 +3,18 @@ const commandsByTitle: ReadonlyMap<string, string> = new Map(
   Object.entries({
     'Add Member': 'member add',
     'Audit Encryption at Rest': 'audit',
+    Defragment: 'defragment',
+    'Delete Key': 'delete KEY',
     'Delete Prefix': 'delete PREFIX --prefix',
     Diagnose: 'diagnose',
     'Edit Peer URLs': 'member update',
+    'Export as YAML for kubectl apply': 'manifests',
     'Find Leftovers': 'leftovers',
     'Free Space': 'free-space',
     'Move Leader': 'move-leader',
     'Promote Member': 'member promote',
     'Remove Member': 'member remove',
+    Restore: 'restore KEY --revision N',
     'Restore Plan': 'snapshot restore-plan',
     'Run Health Check': 'health',
     'Save Snapshot': 'snapshot save FILE',
@@ -27,4 +31,11 @@ export function terminalCommand(title: string): string | undefined {
 /** Returns the emphasized words of a sentence as a terminal shows them. */
 export function terminalName(words: string): string {
   return terminalCommand(words) ?? (words.startsWith('etcd: ') ? `"${words}" in VS Code` : words);
+}
+
+/** Replaces the titles in sentences that cannot emphasize them, such as those of errors and headlines. */
+export function terminalAdvice(text: string): string {
+  return text
+    .replace(/(?<=^|\. )Run Health Check(?=\.| [a-z])/g, title => `Run ${terminalName(title)}`)
+    .replace(/(?<=\. Run )Free Space|(?<=, (?:use|and choose) )Export as YAML for kubectl apply/g, terminalName);
 }

@@ -198,7 +198,7 @@ function textsOf(leftover: Leftover): Texts {
           l10n.t('{resource}: {count} objects cannot be decoded', { resource, count: numberText(more) }),
         ),
         text: l10n.t(
-          'If the API server cannot read such an object either, every list that contains it fails, also those of controllers. Check with `kubectl get` before you change anything. If that fails, show its history and choose **Restore…** in the menu of an earlier revision soon: Kubernetes compacts the history every 5 minutes, and after that only a snapshot has it. Only if there is no earlier revision and nobody needs the object, choose **Delete Key…** in the menu of its row. After that, controllers can take up to 30 seconds to see changes to this resource again.',
+          'If the API server cannot read such an object either, every list that contains it fails, also those of controllers. Check with `kubectl get` before you change anything. If that fails, show its history and use **Restore…** on an earlier revision soon: Kubernetes compacts the history every 5 minutes, and after that only a snapshot has it. Only if there is no earlier revision and nobody needs the object, use **Delete Key…**. After that, controllers can take up to 30 seconds to see changes to this resource again.',
         ),
         command: objectCommands(leftover, 'get'),
       };
