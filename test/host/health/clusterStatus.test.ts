@@ -12,7 +12,9 @@ const healthy: ClusterVerdict = {
   problems: [],
   isOutage: false,
   icon: 'pass',
-  checkedAt: Date.now(),
+  get checkedAt() {
+    return Date.now();
+  },
   command: { command: 'etcdscope.showOverview', title: 'Open Overview', arguments: [{ connectionId: 'a)b' }] },
 };
 const plaintext: ClusterVerdict = {
@@ -52,7 +54,9 @@ describe('the status of a cluster', () => {
     try {
       status.set('a)b', healthy);
       assert.deepEqual(shown(), ['$(pass) production: Healthy', undefined]);
-      status.set('a)b', plaintext);
+      status.set('a)b', { ...plaintext, checkedAt: Date.now() - 600_000 });
+      assert.match(shown()[0] ?? '', /plaintext \(10.min.+ago\)$/);
+      status.set('a)b', { ...plaintext, checkedAt: Date.now() });
       assert.deepEqual(shown(), ['$(pass) production: 9 Secrets in plaintext', 'statusBarItem.warningBackground']);
       status.set('a)b', { ...healthy, problems: ['2 of 3 voting members are reachable.'], icon: 'warning' });
       assert.deepEqual(shown(), ['$(warning) production: 2 problems', 'statusBarItem.warningBackground']);

@@ -171,7 +171,7 @@ describe('all clusters at a glance', () => {
     ];
     assert.equal(
       allClustersText(clusters),
-      'c: no quorum · 1 more at risk · 1 with findings · 2 not checked · 1 not connected',
+      'c: no quorum · 1 more down or at risk · 1 with findings · 2 not checked · 1 not connected',
     );
   });
 });

@@ -103,7 +103,7 @@ export function allClustersText(standings: readonly (ClusterSummary & { readonly
   };
   return [
     ...(first ? [`${shortened(first.name)}: ${first.summary}`] : []),
-    ...(others.length > 0 ? [l10n.t('{0} more at risk', numberText(others.length))] : []),
+    ...(others.length > 0 ? [l10n.t('{0} more down or at risk', numberText(others.length))] : []),
     ...counted('findings', count => l10n.t('{0} with findings', count)),
     ...counted('fine', count => l10n.t('{0} without findings', count)),
     ...counted('unchecked', count => l10n.t('{0} not checked', count)),

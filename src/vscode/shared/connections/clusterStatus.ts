@@ -148,9 +148,11 @@ export class ClusterStatus extends DisposableOwner {
     const { name, summary, urgency, verdicts, connection } = first;
     const [worst] = verdicts;
     const more = others.filter(each => isAboutAvailability(each) || each.urgency === 'findings').length;
+    // An audit is not repeated, and a good check only if the user has set an interval.
+    const isOld = !isAboutAvailability(first) && Date.now() - (worst?.checkedAt ?? 0) > 2 * ageInterval;
     const text = [
       `${shortened(name)}: ${summary}`,
-      ...(urgency === 'closed' && worst ? [`(${ageText(worst.checkedAt)})`] : []),
+      ...((urgency === 'closed' || isOld) && worst ? [`(${ageText(worst.checkedAt)})`] : []),
       ...(more > 0
         ? [`· ${more === 1 ? l10n.t('1 more cluster') : l10n.t('{0} more clusters', numberText(more))}`]
         : []),
