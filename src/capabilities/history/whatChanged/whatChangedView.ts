@@ -172,7 +172,10 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const causeOf = (harm: StoryHarm | undefined) =>
     lines.find(line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(each => isSame(each, harm)));
   // Above the changes of one writer, the harm of a different one would accuse the wrong person.
-  const worst = alarming ? undefined : harms.find(harm => story.writer === undefined || causeOf(harm));
+  const own = alarming ? [] : harms.filter(harm => story.writer === undefined || causeOf(harm));
+  // Of equal harms, the headline takes that of the first line.
+  const equals = own.filter(each => (['symptom', 'isOver', 'pods'] as const).every(by => each[by] === own[0]?.[by]));
+  const worst = equals.find(harm => causeOf(harm) === first) ?? own[0];
   const cause = causeOf(worst);
   const others = harms.length + omittedHarms - (worst ? 1 : 0);
   const user = alarming?.cause.neededBy;
