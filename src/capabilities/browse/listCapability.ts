@@ -140,7 +140,7 @@ function listingView({ source, prefix, count, entries, next, note }: Listing): R
       {
         title: l10n.t('Entries'),
         table: {
-          head: [[l10n.t('Key or directory')], [l10n.t('Keys')]],
+          head: [[l10n.t('Key or directory')], entries.every(({ isLeaf }) => isLeaf) ? [] : [l10n.t('Keys')]],
           rows: entries.map(({ key, isLeaf, count }) => [[{ code: keyText(key) }], isLeaf ? [] : [numberText(count)]]),
           numbers: [1],
         },
