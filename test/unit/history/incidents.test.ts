@@ -242,6 +242,13 @@ describe('the cause of a recorded incident', function () {
     assert.deepEqual([line.revision, line.readableAt], [undefined, String(story.until)]);
   });
 
+  it('blames neither a restored namespace, nor an Event of its restore, nor a removed taint', async () => {
+    const story = await storyOf('repaired-late.db.gz', {}, audited('repaired-late.audit.log.gz'));
+    const likely = story.lines.filter(({ role }) => role === 'likely').map(({ cause }) => cause.user?.names.join());
+    assert.deepEqual(likely, ['ivan', 'mallory']);
+    assert.doesNotMatch(textOf(story), /not ?allocated/i);
+  });
+
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
     assert.match(

@@ -235,7 +235,7 @@ export const rules: readonly Rule[] = [
   rule('uses', 40, settings, /^crash$/, isUsedAs('variable'), isAltered),
   rule('uses', 70, /^(?!ConfigMap$|Secret$|ServiceAccount$)/, /^(configuration|unschedulable|notCreated|waiting|warning)$/, isUsed, not(isOwn), isAltered),
   rule('uses', 62, settings, /^warning$/, isUsed, isAltered),
-  rule('uses', 62, /^StorageClass$/, /^waiting$/, either(isGone, has(/is-default-class/), canHave(/$^/))),
+  rule('uses', 62, /^StorageClass$/, /^waiting$/, either(isGone, canHave(/is-default-class|^metadata\.annotations$/))),
 
   // Its node, and the nodes that it could have.
   rule('node', 90, /^Node$/, /^(evicted|notReady|terminating)$/, isOnNode, either(was(/^(failed|deleted)$/), has(/^spec\.taints/))),
@@ -250,8 +250,8 @@ export const rules: readonly Rule[] = [
   rule('room', 45, /^(DaemonSet|Job)$/, /^evicted$/, says(/low on resource|Pressure/), isImposed),
 
   // Its namespace, and admission.
-  rule('namespace', 88, /^Namespace$/, /^notCreated$/, isInNamespace, says(/PodSecurity/), canHave(/pod-security/)),
-  rule('namespace', 88, /^Namespace$/, any, isInNamespace, isGone),
+  rule('namespace', 88, /^Namespace$/, /^notCreated$/, isInNamespace, says(/PodSecurity/), canHave(/pod-security|^metadata\.labels$/)),
+  rule('namespace', 88, /^Namespace$/, any, isInNamespace, isGone, ({ cause }, { end }) => !cause.existsAgain || end !== undefined),
   rule('namespace', 86, /^Namespace$/, /^notCreated$/, isInNamespace, says(/webhook|Policy/), canHave(/^metadata\.labels/), hasAdmittedLabel),
   rule('namespace', 40, /^Namespace$/, /^(crash|notReady|unschedulable)$/, isInReach, canHave(/^metadata\./)),
   rule('namespace', 86, /^LimitRange$/, /^notCreated$/, isInNamespace, says(/usage per|ratio per|must be less than or equal|must specify/)),
@@ -316,7 +316,7 @@ function selectsByLabel(change: Change, { state }: Dependent): boolean {
 /** Returns true if a change can have set or removed a label that some selectors, in JSON, have. */
 function hasLabelOf({ cause: { fields, writer } }: Change, selectors: string): boolean {
   // A cordon writes as `kubectl`, and a label as `kubectl-label`.
-  const isUnknown = fields.length === 0 && writer !== 'kubectl';
+  const isUnknown = fields.every(({ path }) => path === 'metadata.labels') && writer !== 'kubectl';
   return (
     isUnknown || fields.some(({ path }) => selectors.includes(`"${path.replace(/^metadata\.labels\W|\]$/g, '')}"`))
   );

@@ -150,11 +150,13 @@ function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start
 }
 
 /** Returns true if a warning can describe a harm of its workload. */
-function fits({ about, last }: Warning, harm: Harm, symptom: Symptom | undefined): boolean {
+function fits({ about, last, reason }: Warning, harm: Harm, symptom: Symptom | undefined): boolean {
   const isOfPods = /^(image|configuration|crash|memory|notReady)$/.test(harm.symptom);
   // A kubelet reports a failed probe shortly before the Pod stops being ready.
-  const isDuring = (elapsed(last, harm.start) ?? 0) <= maxWarningAge;
-  return isDuring && (about.kind === 'Pod' ? isOfPods && (symptom ?? 'configuration') === 'configuration' : !symptom);
+  const age = elapsed(last, harm.start) ?? 0;
+  return about.kind === 'Pod'
+    ? age <= maxWarningAge && isOfPods && (symptom ?? 'configuration') === 'configuration'
+    : age <= minWarning && !symptom && (harm.symptom !== 'noEndpoints' || reason.includes('Endpoint'));
 }
 
 /** Returns the workload of an object. For a Pod that is gone, that is derived from its name. */

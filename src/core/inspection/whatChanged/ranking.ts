@@ -258,7 +258,7 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
       : 0) +
     (isReloaded ? 12 : 0) +
     (isStale ? -25 : 0) +
-    (isReplaced ? -30 : 0) +
+    (isReplaced || (change.cause.existsAgain && !harm.end && link !== 'named') ? -30 : 0) +
     (isRepaired ? 15 : 0) +
     (change.isUndone && link !== 'named' ? -20 : 0)
   );

@@ -436,6 +436,13 @@ function templateChanges(
   });
 }
 
+/** The commands of kubectl that can change only one field. */
+const fieldsOfTools = new Map([
+  ['kubectl-taint', 'spec.taints'],
+  ['kubectl-label', 'metadata.labels'],
+  ['kubectl-annotate', 'metadata.annotations'],
+]);
+
 /** Adds the requests of people and pipelines that have left no trace in an object: deletions, removed fields, scalings. */
 export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], from: number, registry: string): void {
   const byId = groupBy(facts.changes, ({ id }) => id);
@@ -463,7 +470,8 @@ export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], fr
     );
     const id = sameKind?.id ?? idOf(registry, { ...place, kind: kindOf(place) });
     if (place.what !== 'pod' && !byId.get(id)?.some(isSame)) {
-      const fields = subresource === 'scale' ? [{ path: 'spec.replicas', what: 'changed' as const }] : [];
+      const path = subresource === 'scale' ? 'spec.replicas' : fieldsOfTools.get(entry.manager ?? '');
+      const fields = path ? [{ path, what: 'changed' as const }] : [];
       const opening = { action, time: entry.from, fields, writer: entry.manager, isRecorded: true, isVague: true };
       const change = facts.record(
         place,

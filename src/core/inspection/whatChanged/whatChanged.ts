@@ -89,6 +89,8 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     harms.push(...[await dependentOf(facts, objects, harm)].filter(each => each !== undefined).filter(isHarm));
   }
   await markUsers(facts, objects);
+  const audited = facts.changes.filter(({ cause }) => cause.isRecorded && cause.action === 'deleted');
+  await markExisting(facts, objects, audited.slice(-maxExplained));
   const byId = entries && groupBy(entries, idOfEntry);
   const isAskedFor = (change: Change) =>
     isStoppedController(change.cause) ||
@@ -100,11 +102,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const ranked = await rank(facts, harms, spanStart, isWanted, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, harms.some(isWanted));
-  for (const { cause } of lines.filter(({ cause }) => cause.action === 'deleted')) {
-    // A restore is in no audit log, and has the old times.
-    const now = await objects.read({ key: cause.key, revision: facts.until }, without.content);
-    cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
-  }
+  await markExisting(facts, objects, lines);
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
       relations.filter(({ role }) => /^(likely|possible)$/.test(role)).map(({ harm }) => harm),
@@ -129,6 +127,14 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     recordedSince: lacksHistory ? recordedSince : undefined,
     omitsEarlierHarm: !isSearched && read.since > 1n && facts.clock.first !== undefined,
   };
+}
+
+/** Notes whether deleted objects exist again. A restore is in no audit log, and has the old times. */
+async function markExisting({ until }: StoryFacts, objects: ObjectReader, all: readonly Pick<Change, 'cause'>[]) {
+  for (const { cause } of all.filter(({ cause }) => cause.action === 'deleted')) {
+    const now = await objects.read({ key: cause.key, revision: until }, without.content);
+    cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
+  }
 }
 
 function linesOf(
