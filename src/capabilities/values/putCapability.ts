@@ -257,7 +257,7 @@ function invalidValueLines(error: EtcdscopeError): Lines {
       ? brokenSentence(error.facts)
       : reason === 'badJson'
         ? l10n.t('The value was {0} and no longer is: see line {1}, column {2}.', 'JSON', String(line), String(column))
-        : l10n.t('The current value is not text.'),
+        : l10n.t('The new value or the current one is not text.'),
     l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName('exact')),
   ];
 }
