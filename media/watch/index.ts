@@ -137,7 +137,10 @@ function showEmptyText(): void {
   if (stateKind === 'starting') {
     events.setEmptyText(l10n.t('The watch is starting…'), '');
   } else if (stateKind === 'empty') {
-    events.setEmptyText(l10n.t('No key matches'), l10n.t('The watch shows one as soon as it is created.'));
+    events.setEmptyText(
+      l10n.t('No key matches'),
+      l10n.t('The watch shows one once it exists. A name alone matches no object: write deploy/NAME -n NAMESPACE.'),
+    );
   } else if (stateKind === 'closed') {
     events.setEmptyText(l10n.t('Not connected'), l10n.t('The watch continues after you connect.'));
   } else if (stateKind === 'ended') {

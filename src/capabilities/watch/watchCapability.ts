@@ -62,7 +62,9 @@ async function* watch(
   const key = prefixFromInput(input.prefix ?? '');
   const range = context.named?.kind === 'object' ? { key } : prefixRange(key);
   if (key.length > 0 && (await factOf(store.range({ ...range, countOnly: true }, context))).value?.count === 0) {
-    context.warn?.(`${noKeysText(key)} ${l10n.t('The watch shows one as soon as it is created.')}`);
+    context.warn?.(
+      `${noKeysText(key)} ${l10n.t('The watch shows one once it exists. A name alone matches no object: write deploy/NAME -n NAMESPACE.')}`,
+    );
   }
   const since =
     input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
