@@ -7,6 +7,7 @@ import {
   overviewView,
 } from '../../../src/capabilities/health/overview/overviewView';
 import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/overview/savedResults';
+import { encryptionTile } from '../../../src/capabilities/health/overview/savedTiles';
 import { known } from '../../../src/core/health/healthFacts';
 import { commandList } from '../../../src/manifest/commandList';
 import { knowledge } from '../../support/overviewKnowledge';
@@ -67,6 +68,15 @@ describe('the Overview', () => {
     assert.match(sentence, /^2 of 3 voting members reachable/);
     assert.match(viewOf({ health, live, kept }).secondVerdict?.sentence ?? '', /plaintext/);
     assert.match(detail, /^Also: The last backup .* is 9 days old$/);
+  });
+
+  it('prefers a later count of all Secrets to an audit, but not a sample', () => {
+    const figureOf = (count: number) => {
+      const kubernetes = known({ secrets: { count, sampled: 3, plaintext: 3 } });
+      const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
+      return encryptionTile({ encryption: result('bad', 1) }, health, takenAt).figure;
+    };
+    assert.deepEqual([3, 900].map(figureOf), ['3 in plaintext', 'Found.']);
   });
 
   it('counts no passed checks once the members show an outage', () => {

@@ -51,8 +51,10 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   const tile = { title: l10n.t('Encryption'), actions, checks: ['secretsEncryption'] } as const;
   const facts = health?.kind === 'examined' ? health.facts : undefined;
   const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
-  const isAuditBetter =
-    encryption && (plaintext === 0 || encryption.level === 'bad' || encryption.at > (facts?.takenAt ?? 0));
+  const lag = (facts?.takenAt ?? 0) - (encryption?.at ?? 0);
+  // The check that follows each audit knows nothing new.
+  const isRecounted = sampled === count && lag > 60_000;
+  const isAuditBetter = encryption && (plaintext === 0 || (encryption.level === 'bad' && !isRecounted) || lag < 0);
   if (!facts || sampled === 0 || isAuditBetter) {
     const saved = savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
     // The sentence about plaintext only repeats the figure.

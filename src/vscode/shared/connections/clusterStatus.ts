@@ -149,10 +149,12 @@ export class ClusterStatus extends DisposableOwner {
     const [worst] = verdicts;
     const more = others.filter(each => isAboutAvailability(each) || each.urgency === 'findings').length;
     // An audit is not repeated, and a good check only if the user has set an interval.
-    const isOld = !isAboutAvailability(first) && Date.now() - (worst?.checkedAt ?? 0) > 2 * ageInterval;
+    const shown = verdicts.filter(each => each === worst || each.problems.length > 0);
+    const checkedAt = Math.max(...shown.map(each => each.checkedAt));
+    const isOld = !isAboutAvailability(first) && Date.now() - checkedAt > 2 * ageInterval;
     const text = [
       `${shortened(name)}: ${summary}`,
-      ...((urgency === 'closed' || isOld) && worst ? [`(${ageText(worst.checkedAt)})`] : []),
+      ...((urgency === 'closed' || isOld) && worst ? [`(${ageText(checkedAt)})`] : []),
       ...(more > 0
         ? [`· ${more === 1 ? l10n.t('1 more cluster') : l10n.t('{0} more clusters', numberText(more))}`]
         : []),
