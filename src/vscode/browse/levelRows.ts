@@ -16,7 +16,9 @@ export function rowsOfChildren(
   revision: bigint,
 ): LevelNode[] {
   const known = new Map(before.map(row => [identity(row.kind, bytesOfNode(row)), row]));
-  const isAlone = parent.kind === 'connection' && children.length === 1;
+  // Beside Kubernetes' compact_rev_key, the row `/` would cost a click for nothing.
+  const isSlash = children.length === 2 && children.map(({ key }) => keyText(key)).join() === '/,compact_rev_key';
+  const isAlone = parent.kind === 'connection' && (children.length === 1 || isSlash);
   const delimiters = delimitersFrom(delimiter);
   return children.map(child => {
     const row = known.get(identity(child.isLeaf ? 'key' : 'prefix', child.key)) ?? newRow(parent, child, delimiters);

@@ -53,7 +53,7 @@ export interface PrefixNode extends ConnectionTarget {
   /** The revision at which they were counted, if it is known. */
   countedAt?: bigint | undefined;
   mark?: RowMark | undefined;
-  /** True for the only row of a connection, which is expanded automatically. */
+  /** True for the only row of a connection that matters, which is expanded automatically. */
   isAlone: boolean;
   /** True if it is named after its resource, in the tree by namespace. */
   isResource?: boolean;

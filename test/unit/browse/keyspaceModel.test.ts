@@ -84,6 +84,11 @@ describe('keyspace model', () => {
     assert.deepEqual(await rowTexts(model, slash), ['a ▸ 1', 'b ▸ 1']);
   });
 
+  it('opens that directory also beside the compaction key of Kubernetes', async () => {
+    const slash = await directoryAt(setUp([...kubernetes, '/a/x']).model, '/');
+    assert.equal(slash.kind === 'prefix' && slash.isAlone, true);
+  });
+
   it('names keys that end with the delimiter, and keeps them apart from their directory', async () => {
     const { model } = setUp(['a', 'a/', 'a//b', 'a/c', 'x']);
     assert.deepEqual(await rowTexts(model, model.connectionNode('a')), ['a', 'a ▸ 3', 'x']);
