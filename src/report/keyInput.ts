@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { emptyBytes } from '../core/base/bytes';
-import { EtcdscopeError, hasCode } from '../core/base/errors';
+import { EtcdscopeError, throwUnless } from '../core/base/errors';
 import { bytesFromKeyText, keyText } from '../core/keyspace/keyText';
 import { firstNames, shortened } from './messageText';
 
@@ -31,10 +31,8 @@ export function prefixProblem(text: string): string | undefined {
     prefixFromInput(text);
     return undefined;
   } catch (error) {
-    if (hasCode(error, 'key.invalid')) {
-      return l10n.t('Write bytes that are not text as \\x00 to \\xff, and a backslash as \\\\.');
-    }
-    throw error;
+    throwUnless(error, 'key.invalid');
+    return l10n.t('Write bytes that are not text as \\x00 to \\xff, and a backslash as \\\\.');
   }
 }
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSource } from '../capabilities/source';
-import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/errors';
+import { EtcdscopeError, hasCode, isOutage, throwIfAborted, throwUnless } from '../core/base/errors';
 import { readRegularFile } from '../core/base/regularFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
 import { collectMembers } from '../core/health/members/collectMembers';
@@ -195,10 +195,8 @@ async function versionOf(store: EtcdStore, signal: AbortSignal): Promise<string>
   try {
     return (await store.status({ signal })).version;
   } catch (error) {
-    if (hasCode(error, 'auth.permissionDenied')) {
-      return '';
-    }
-    throw error;
+    throwUnless(error, 'auth.permissionDenied');
+    return '';
   }
 }
 

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Status, snapshotStatusCapability, statusActions } from '../../capabilities/backups';
 import { fileOverview } from '../../capabilities/health/overview/fileOverview';
-import { hasCode } from '../../core/base/errors';
+import { throwUnless } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import type { Connection } from '../shared/connections/connection';
@@ -99,10 +99,8 @@ async function databaseOf({ connections }: SnapshotServices, { configuration }: 
   try {
     await connections.connect(configuration.id);
   } catch (error) {
-    if (hasCode(error, 'snapshot.noKeyBucket')) {
-      return path;
-    }
-    throw error;
+    throwUnless(error, 'snapshot.noKeyBucket');
+    return path;
   }
   return connections.find(configuration.id)?.source?.file?.path ?? path;
 }

@@ -3,7 +3,7 @@
  * counts current through a watch, which takes the previous value of each write into account. Memory does not depend on the
  * number of objects.
  */
-import { EtcdscopeError, hasCode } from '../../base/errors';
+import { EtcdscopeError, hasCode, throwUnless } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
 import { pause } from '../../etcd/abort';
 import type { WatchEvent, WatchOptions, WatchUpdate } from '../../etcd/watch/watchUpdate';
@@ -99,10 +99,8 @@ async function countedFrom(source: KeyUseSource, options: FollowOptions): Promis
         return following;
       }
     } catch (error) {
-      if (hasCode(error, 'cancelled')) {
-        return undefined;
-      }
-      throw error;
+      throwUnless(error, 'cancelled');
+      return undefined;
     }
     if (attempt === maxCounts) {
       throw new EtcdscopeError('revision.compacted');

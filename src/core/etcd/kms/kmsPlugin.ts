@@ -3,7 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { Client, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { getOrCreate, RecentMap } from '../../base/collections';
-import { EtcdscopeError } from '../../base/errors';
+import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import { Limiter } from '../../base/limiter';
 import { onAbort, withSignal } from '../abort';
 import type { Method } from '../wire';
@@ -127,9 +127,7 @@ class SocketPlugin implements KmsPlugin {
   }
 
   private unary(path: string, message: Uint8Array, signal: AbortSignal): Promise<Uint8Array> {
-    if (signal.aborted) {
-      throw new EtcdscopeError('cancelled');
-    }
+    throwIfAborted(signal);
     this.client ??= new Client(`unix:${this.options.socket}`, credentials.createInsecure(), {
       'grpc.max_receive_message_length': maxReceivedBytes,
       'grpc.use_local_subchannel_pool': 1,

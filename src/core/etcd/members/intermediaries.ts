@@ -1,5 +1,5 @@
 /** Finds out whether an endpoint is the address of one member, or of a program that forwards to several. Only reads. */
-import { EtcdscopeError, hasCode } from '../../base/errors';
+import { EtcdscopeError, throwUnless } from '../../base/errors';
 import type { MemberCallOptions } from '../abort';
 import type { Members } from '../clusterMessages';
 
@@ -102,10 +102,8 @@ export class Intermediaries {
       await this.calls.countEmptyKey(url, options);
       return true;
     } catch (error) {
-      if (hasCode(error, 'key.invalid', 'auth.permissionDenied', 'auth.required')) {
-        return error.code !== 'key.invalid';
-      }
-      throw error;
+      throwUnless(error, 'key.invalid', 'auth.permissionDenied', 'auth.required');
+      return error.code !== 'key.invalid';
     }
   }
 }

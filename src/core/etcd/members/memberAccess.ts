@@ -1,6 +1,6 @@
 import { emptyBytes } from '../../base/bytes';
 import { getOrCreate } from '../../base/collections';
-import { EtcdscopeError, hasCode } from '../../base/errors';
+import { EtcdscopeError, throwUnless } from '../../base/errors';
 import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../base/keyValue';
 import { type MemberCallOptions, pause, withinDeadline, withSignal } from '../abort';
 import type { CallSettings, Cluster } from '../cluster';
@@ -290,10 +290,8 @@ export class MemberAccess {
         );
         return true;
       } catch (error) {
-        if (hasCode(error, 'tls.clientCertificateRequired')) {
-          return false;
-        }
-        throw error;
+        throwUnless(error, 'tls.clientCertificateRequired');
+        return false;
       }
     });
   }
