@@ -1,7 +1,7 @@
 /** Reads the other objects of a cluster that the editor needs for validation and completion. */
 import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
 import { RecentMap } from '../../core/base/collections';
-import { isEtcdscopeError } from '../../core/base/errors';
+import { throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
@@ -102,9 +102,7 @@ async function unlessUnreadable<Result>(read: () => Promise<Result>): Promise<Re
   try {
     return await read();
   } catch (error) {
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error);
     return undefined;
   }
 }

@@ -169,6 +169,13 @@ export function throwUnless(error: unknown, ...codes: readonly ErrorCode[]): ass
   }
 }
 
+/** Throws the error again if it is no EtcdscopeError, or if it has one of these codes. */
+export function throwIfUnexpected(error: unknown, ...codes: readonly ErrorCode[]): asserts error is EtcdscopeError {
+  if (!isEtcdscopeError(error) || codes.includes(error.code)) {
+    throw error;
+  }
+}
+
 const outageCodes: readonly ErrorCode[] = [
   'connection.refused',
   'connection.hostNotFound',

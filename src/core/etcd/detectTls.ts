@@ -1,4 +1,4 @@
-import { hasCode, isEtcdscopeError } from '../base/errors';
+import { throwIfUnexpected } from '../base/errors';
 import type { ReachOptions } from './apiServer';
 import { parseEndpoints } from './endpoint';
 import { reach } from './reach';
@@ -20,9 +20,7 @@ export async function detectTls(address: string, options: ReachOptions): Promise
     await reach(endpoint, {}, options);
     return true;
   } catch (error) {
-    if (hasCode(error, 'cancelled', 'connection.apiServer') || !isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error, 'cancelled', 'connection.apiServer');
     if (error.code === 'connection.tlsToPlaintext') {
       return false;
     }

@@ -1,4 +1,4 @@
-import { isEtcdscopeError } from '../base/errors';
+import { throwIfUnexpected } from '../base/errors';
 import type { CallOptions, KeyValue, RangeRequest } from '../base/keyValue';
 import type { Cluster } from './cluster';
 import { statusMethod } from './clusterMessages';
@@ -45,9 +45,7 @@ export async function* streamRange(
       yield part;
     }
   } catch (error) {
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error);
   } finally {
     stream.close();
   }

@@ -1,6 +1,6 @@
 /** The facts that the members and the store reported, and the reasons why others are unknown. They contain no judgement. */
 
-import { type ErrorCode, type ErrorFacts, type EtcdscopeError, isEtcdscopeError } from '../base/errors';
+import { type ErrorCode, type ErrorFacts, type EtcdscopeError, throwIfUnexpected } from '../base/errors';
 import type { CertificateDetails, ClusterMember, Intermediary, MemberStatus } from '../etcd';
 import type { PeerCertificate } from '../etcd/members/handshake';
 import type { UnavailableApi } from '../kubernetes/apiServices';
@@ -368,9 +368,7 @@ export async function factOf<Value>(work: Promise<Value>): Promise<Fact<Value>> 
   try {
     return { value: await work };
   } catch (error) {
-    if (!isEtcdscopeError(error) || error.code === 'cancelled') {
-      throw error;
-    }
+    throwIfUnexpected(error, 'cancelled');
     return { problem: problemOf(error) };
   }
 }

@@ -1,7 +1,7 @@
 /** Compares two sources. What Changed, `diff` and `restore` all list what these functions find. */
 
 import { equalBytes } from '../../../core/base/bytes';
-import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
+import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import {
   type CompareProgress,
@@ -182,9 +182,7 @@ async function markRestored(
     { ...right, revision: first.rightRevision },
   ] as const;
   const restored = await sameExceptUids(...states, differences, { signal }).catch((error: unknown) => {
-    if (hasCode(error, 'cancelled') || !isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error, 'cancelled');
     return undefined;
   });
   return differences.map(each => (restored?.has(each) ? { ...each, isRestored: true } : each));

@@ -1,5 +1,5 @@
 import { startsWithBytes } from '../../base/bytes';
-import { hasCode, isEtcdscopeError } from '../../base/errors';
+import { throwIfUnexpected } from '../../base/errors';
 import type { CallOptions } from '../../base/keyValue';
 import { hasPastValues, type PastValues } from '../../keyspace/history/pastValues';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
@@ -48,9 +48,7 @@ export async function countEarlierPlaintext(
     const pages = { includesFreePages: freed !== undefined, ...(fragments !== undefined && { fragments }) };
     return { revision, compactRevision, isConfirmed, keys, ...pages, resources: countsOf(values, ranges, tallies) };
   } catch (error) {
-    if (hasCode(error, 'cancelled') || !isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error, 'cancelled');
     return { problem: error.code, resources: [] };
   }
 }

@@ -1,5 +1,5 @@
 import { equalBytes } from '../../base/bytes';
-import { type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
+import { type ErrorFacts, EtcdscopeError, hasCode, throwIfAborted, throwIfUnexpected } from '../../base/errors';
 import { type CallOptions, type KeyValue, prefixRange, type RangeRequest, type RangeResult } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { PageSize } from '../pageSize';
@@ -45,9 +45,7 @@ async function naming<T>(side: string, revision: bigint | undefined, call: () =>
   try {
     return await call();
   } catch (error) {
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error);
     const facts: ErrorFacts = { ...(revision !== undefined && { revision }), ...error.facts, side };
     throw new EtcdscopeError(error.code, facts, { cause: error });
   }

@@ -2,7 +2,7 @@ import { compareBytes, equalBytes, hexFromBytes } from '../../../core/base/bytes
 import { firstNotBefore } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
-import { type EtcdscopeError, hasCode, isEtcdscopeError } from '../../../core/base/errors';
+import { type EtcdscopeError, hasCode, throwIfUnexpected } from '../../../core/base/errors';
 import type { FoundValue, SearchValuesOptions, ValuesProgress } from '../../../core/inspection/search/searchValues';
 import type { ValueQuery } from '../../../core/kubernetes/search/valueQuery';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
@@ -91,9 +91,7 @@ export class ValueSearch implements Disposable {
       }
       this.end({ kind: 'done' });
     } catch (error) {
-      if (!isEtcdscopeError(error)) {
-        throw error;
-      }
+      throwIfUnexpected(error);
       this.end(hasCode(error, 'cancelled') ? { kind: 'stopped' } : { kind: 'failed', error });
     }
   }

@@ -2,7 +2,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { RecentMap } from '../../../core/base/collections';
-import { EtcdscopeError, isEtcdscopeError } from '../../../core/base/errors';
+import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
 import { fileVersion } from '../../../core/base/regularFile';
 import { describeChange } from '../../../core/kubernetes/diff/describeChange';
@@ -114,9 +114,7 @@ async function typeOfEntry({ file, message }: MessageTypeEntry): Promise<Message
       ? { name: message, schema }
       : new EtcdscopeError('file.unreadable', { file: 'protobuf', path: file, reason: 'noMessage', message });
   } catch (error) {
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error);
     return error;
   }
 }

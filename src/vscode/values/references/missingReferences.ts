@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { isPartlyReadable } from '../../../capabilities/sourceGaps';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { isEtcdscopeError } from '../../../core/base/errors';
+import { throwIfUnexpected } from '../../../core/base/errors';
 import { kubernetesSource } from '../../../manifest/ids';
 import { shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
@@ -62,9 +62,7 @@ async function missingIn(services: Services, document: vscode.TextDocument): Pro
   }
   const { expected = [] } = (await parse(document, target, reader.etcdPrefixes)) ?? {};
   const found = await lookUpReferences(reader, expected).catch(error => {
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error);
     return [];
   });
   // If not all keys can be read, a key that was not found may still exist.
