@@ -1,6 +1,6 @@
 /** Reads the other objects of a cluster that the editor needs for validation and completion. */
 import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
-import { RecentMap } from '../../core/base/collections';
+import { getOrCreate, RecentMap } from '../../core/base/collections';
 import { throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
@@ -57,8 +57,7 @@ export async function readDefinition(
   }
   const path = `${registryOfKey(target.key, reader?.etcdPrefixes)}/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
   const key = bytesFromText(path);
-  const definitions = kept.get(reader) ?? new RecentMap<string, JsonObject>(maxKept);
-  kept.set(reader, definitions);
+  const definitions = getOrCreate(kept, reader, () => new RecentMap<string, JsonObject>(maxKept));
   return unlessUnreadable(async () => {
     const head = await readKey(reader, key, { keysOnly: true });
     const known = head && definitions.get(`${head.modRevision} ${path}`);

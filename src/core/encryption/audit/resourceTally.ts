@@ -1,5 +1,5 @@
 import { emptyBytes, startsWithBytes } from '../../base/bytes';
-import { BoundedMap } from '../../base/collections';
+import { BoundedMap, getOrCreate } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
 import { isReadableAtRest, looksStored } from '../../kubernetes/atRest/atRestLabel';
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
@@ -175,9 +175,7 @@ export class ResourceTally {
     );
     const isForeign = envelope !== undefined && made.candidates.length === 0;
     if (isForeign && this.foreignClasses === maxForeignClasses) {
-      const shared = this.classes.get(others) ?? new ClassTally({ provider: others }, example, this.keys);
-      this.classes.set(others, shared);
-      return shared;
+      return getOrCreate(this.classes, others, () => new ClassTally({ provider: others }, example, this.keys));
     }
     this.foreignClasses += isForeign ? 1 : 0;
     this.classes.set(name, made);
@@ -241,8 +239,7 @@ export class ResourceTally {
 
   private addExample(kind: ExampleKind, seen: Seen): void {
     this.counts.set(kind, (this.counts.get(kind) ?? 0) + 1);
-    const examples = this.examples.get(kind) ?? [];
-    this.examples.set(kind, examples);
+    const examples = getOrCreate(this.examples, kind, () => []);
     if (examples.length < maxExamples) {
       examples.push(this.describe(seen));
     }
