@@ -9,7 +9,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Disposable } from './disposable';
-import { EtcdscopeError, isEtcdscopeError } from './errors';
+import { EtcdscopeError, isEtcdscopeError, throwUnless } from './errors';
 
 export interface OpenFile {
   readonly handle: FileHandle;
@@ -115,6 +115,16 @@ function regular(stats: Stats): Stats {
     throw new EtcdscopeError('file.unreadable', { reason: 'notAFile' });
   }
   return stats;
+}
+
+/** Adds the purpose of the file to an error. */
+export async function withPurpose<T>(file: string, reading: Promise<T>): Promise<T> {
+  try {
+    return await reading;
+  } catch (error) {
+    throwUnless(error, 'file.unreadable');
+    throw new EtcdscopeError(error.code, { ...error.facts, file }, { cause: error.cause });
+  }
 }
 
 /** Runs a task, and adds the path as the user entered it to its errors. */

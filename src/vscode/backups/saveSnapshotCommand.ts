@@ -20,7 +20,7 @@ import {
   showWarningMessage,
   withCancellableProgress,
 } from '../shared/dialogs/dialogs';
-import { askForFile } from '../shared/dialogs/saveText';
+import { askForFile, showNotOnThisMachine } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 
 /** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
@@ -111,12 +111,7 @@ export async function choosePath(title: string, name: string, canCompress = true
     folder: vscode.Uri.file(homedir()),
   });
   if (uri && uri.scheme !== 'file') {
-    void showErrorMessage(
-      l10n.t(
-        '{0} is not on the machine where the extension runs. Choose a folder of that machine.',
-        shortened(uri.toString(true)),
-      ),
-    );
+    showNotOnThisMachine(uri);
     return undefined;
   }
   return uri?.fsPath;

@@ -3,8 +3,9 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { canAccess } from '../../core/base/regularFile';
+import { separator } from '../shared/dialogs/dialogs';
 import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';
-import { askChoice, askText, type Choice, separator } from './quickInputs';
+import { askChoice, askText, type Choice } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, type StepPlace } from './stepSequence';
 
 type FileField = 'caFile' | 'certificateFile' | 'keyFile';

@@ -9,7 +9,7 @@ import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import { askResources } from '../shared/atRest/askResources';
 import type { Connection } from '../shared/connections/connection';
 import { programTools } from '../shared/connections/remotePrompts';
-import { showWarningMessage } from '../shared/dialogs/dialogs';
+import { separator, showWarningMessage } from '../shared/dialogs/dialogs';
 import { pickSeveral } from '../shared/dialogs/pickSeveral';
 import { askEndpoints } from './askEndpoints';
 import { askWhere } from './askWhere';
@@ -19,7 +19,7 @@ import { type ConnectionDraft, fieldsOf } from './connectionDraft';
 import { askColor, askDelimiter, askLabel, askName, askUsername } from './connectionFields';
 import type { ConnectionFeatureServices } from './connectionServices';
 import { askPluginName, askSocket, withPlugin } from './kmsPluginQuestions';
-import { askChoice, type Choice, separator } from './quickInputs';
+import { askChoice, type Choice } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, mapAnswer, type StepPlace } from './stepSequence';
 import { testConnection } from './testConnection';
 

@@ -58,11 +58,6 @@ export interface Choice<T> extends vscode.QuickPickItem {
   readonly buttonValue?: T;
 }
 
-/** Returns a separator between choices. */
-export function separator(label: string): vscode.QuickPickItem {
-  return { label, kind: vscode.QuickPickItemKind.Separator };
-}
-
 export interface ChoiceQuestion<T> extends StepPlace {
   readonly placeholder?: string;
   readonly choices: readonly (Choice<T> | vscode.QuickPickItem)[];

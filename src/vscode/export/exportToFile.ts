@@ -17,13 +17,12 @@ import { notWrittenSentence } from '../../report/notWrittenSentence';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import {
-  showErrorMessage,
   showInformationMessage,
   showQuickPick,
   showWarningMessage,
   withCancellableProgress,
 } from '../shared/dialogs/dialogs';
-import { askForFile } from '../shared/dialogs/saveText';
+import { askForFile, showNotOnThisMachine } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../shared/targets/selectedRows';
 
@@ -66,12 +65,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     return;
   }
   if (uri.scheme !== 'file') {
-    void showErrorMessage(
-      l10n.t(
-        '{0} is not on the machine where the extension runs. Choose a folder of that machine.',
-        shortened(uri.toString(true)),
-      ),
-    );
+    showNotOnThisMachine(uri);
     return;
   }
   try {

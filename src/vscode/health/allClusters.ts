@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { Urgency } from '../../capabilities/health/overview/clusterSummary';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus, RankedCluster } from '../shared/connections/clusterStatus';
-import { createQuickPick } from '../shared/dialogs/dialogs';
+import { createQuickPick, separator } from '../shared/dialogs/dialogs';
 
 interface ClusterItem extends vscode.QuickPickItem {
   readonly connectionId?: string;
@@ -72,9 +72,7 @@ function itemsOf(clusters: readonly RankedCluster[]): readonly ClusterItem[] {
     const before = clusters[index - 1];
     const problem = verdicts[0]?.problems[0];
     return [
-      ...(before && looks[before.urgency][0] === group
-        ? []
-        : [{ label: group, kind: vscode.QuickPickItemKind.Separator }]),
+      ...(before && looks[before.urgency][0] === group ? [] : [separator(group)]),
       {
         label: shortened(name),
         description: summary,

@@ -8,8 +8,7 @@ import {
   etcdUpgradeActions,
   etcdUpgradeCapability,
 } from '../../capabilities/maintenance';
-import { EtcdscopeError, hasCode } from '../../core/base/errors';
-import { readRegularFile } from '../../core/base/regularFile';
+import { readRegularFile, withPurpose } from '../../core/base/regularFile';
 import type { ClusterFacts } from '../../core/health/healthFacts';
 import { collectMembers } from '../../core/health/members/collectMembers';
 import {
@@ -94,19 +93,11 @@ async function chosenFiles(): Promise<readonly MemberConfiguration[]> {
       canSelectMany: true,
     })) ?? [];
   return Promise.all(
-    files.map(async ({ fsPath }) => ({ source: basename(fsPath), text: textOf(await reading(fsPath)) })),
+    files.map(async ({ fsPath }) => ({
+      source: basename(fsPath),
+      text: textOf(await withPurpose('etcdConfiguration', readRegularFile(fsPath, maxFile))),
+    })),
   );
-}
-
-/** Adds the purpose of the file to an error. */
-async function reading(path: string): Promise<Buffer> {
-  try {
-    return await readRegularFile(path, maxFile);
-  } catch (error) {
-    throw hasCode(error, 'file.unreadable')
-      ? new EtcdscopeError(error.code, { ...error.facts, file: 'etcdConfiguration' }, { cause: error.cause })
-      : error;
-  }
 }
 
 /** Editors on Windows write UTF-16 with a mark at the beginning. */

@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import { readRegularFile, statRegularFile } from '../../../core/base/regularFile';
+import { readRegularFile, statRegularFile, withPurpose } from '../../../core/base/regularFile';
 import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 
@@ -24,7 +23,7 @@ export async function readConfiguration(path: string): Promise<EncryptionConfigu
 export async function readHashedConfiguration(
   path: string,
 ): Promise<{ readonly configuration: EncryptionConfiguration; readonly hash: string }> {
-  const bytes = await reading(() => readRegularFile(path, maxBytes));
+  const bytes = await withPurpose('encryptionConfiguration', readRegularFile(path, maxBytes));
   return {
     configuration: parseEncryptionConfiguration(bytes.toString('utf8')),
     hash: createHash('sha256').update(bytes).digest('hex'),
@@ -33,17 +32,6 @@ export async function readHashedConfiguration(
 
 /** Returns a string that changes when the file does. @throws EtcdscopeError `file.unreadable` if the path is not a regular file. */
 export async function configurationVersion(path: string): Promise<string> {
-  const { mtimeMs, size } = await reading(() => statRegularFile(path));
+  const { mtimeMs, size } = await withPurpose('encryptionConfiguration', statRegularFile(path));
   return `${size} ${mtimeMs}`;
-}
-
-/** Adds the purpose of the file to an error. */
-async function reading<T>(task: () => Promise<T>): Promise<T> {
-  try {
-    return await task();
-  } catch (error) {
-    throw hasCode(error, 'file.unreadable')
-      ? new EtcdscopeError(error.code, { ...error.facts, file: 'encryptionConfiguration' }, { cause: error.cause })
-      : error;
-  }
 }

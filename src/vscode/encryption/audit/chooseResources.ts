@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
+import type * as vscode from 'vscode';
 import type { AuditRequest } from '../../../capabilities/encryption';
 import { equalBytes } from '../../../core/base/bytes';
 import { policyRuleFor } from '../../../core/encryption/audit/policy';
@@ -8,6 +8,7 @@ import { type AuditableResource, findResources, secretsPrefixes } from '../../..
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import { numberText, shortened } from '../../../report/messageText';
+import { separator } from '../../shared/dialogs/dialogs';
 import { pickSeveral } from '../../shared/dialogs/pickSeveral';
 import type { Services } from '../../shared/services';
 import { auditedReader } from './chooseConfiguration';
@@ -81,10 +82,6 @@ function itemsOf(
 
 function isSecrets({ name, isCustom }: AuditableResource): boolean {
   return name === 'secrets' && !isCustom;
-}
-
-function separator(label: string): vscode.QuickPickItem {
-  return { label, kind: vscode.QuickPickItemKind.Separator };
 }
 
 function isResource(item: vscode.QuickPickItem): item is ResourceItem {

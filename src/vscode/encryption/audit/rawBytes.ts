@@ -3,14 +3,14 @@ import * as vscode from 'vscode';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
-import { binaryLanguage, keyScheme, rawBytesScheme } from '../../../manifest/ids';
+import { binaryLanguage, rawBytesScheme } from '../../../manifest/ids';
 import { shortenedKey } from '../../../report/keyInput';
 import { atRevision } from '../../../report/messageText';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutLinks } from '../../shared/dialogs/inertText';
 import type { Services } from '../../shared/services';
+import { givenTarget } from '../../shared/targets/commandTarget';
 import { isKeyTarget, type KeyTarget } from '../../shared/targets/keyTarget';
-import { targetFromUri } from '../../shared/targets/keyUri';
 import { decorateRawBytes, provideRawBytes } from './rawBytesDocument';
 
 /** Shows the value of a key as etcd stores it, with a description of each part. */
@@ -50,7 +50,7 @@ export class RawBytes extends DisposableOwner {
 
   /** Shows the stored bytes of a key: that of a row, or that of the active editor. */
   async show(target: unknown): Promise<void> {
-    const key = isKeyTarget(target) ? target : targetOfEditor();
+    const key = isKeyTarget(target) ? target : givenTarget(undefined);
     if (key === undefined) {
       void showInformationMessage(l10n.t('Open a key first to show its raw bytes.'));
       return;
@@ -90,9 +90,4 @@ export function targetOfRawBytes({ scheme, authority, query, fragment }: vscode.
     key: keyFromPath(query),
     ...(revision !== undefined && { revision: BigInt(revision) }),
   };
-}
-
-function targetOfEditor(): KeyTarget | undefined {
-  const uri = vscode.window.activeTextEditor?.document.uri;
-  return uri?.scheme === keyScheme ? targetFromUri(uri) : undefined;
 }

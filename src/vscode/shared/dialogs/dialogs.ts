@@ -117,6 +117,11 @@ export async function showQuickPick<T extends vscode.QuickPickItem>(
   return picked && items[shown.indexOf(picked)];
 }
 
+/** Returns a separator between choices. */
+export function separator(label: string): vscode.QuickPickItem {
+  return { label, kind: vscode.QuickPickItemKind.Separator };
+}
+
 function inertItem<T extends vscode.QuickPickItem>(item: T): T {
   return neutralized(item, ['label', 'description', 'detail'], withoutIcons);
 }

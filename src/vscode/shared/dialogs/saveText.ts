@@ -4,7 +4,7 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { replacePrivateFile } from '../../../core/base/partialFiles';
 import { shortened } from '../../../report/messageText';
 import { notWrittenSentence } from '../../../report/notWrittenSentence';
-import { showInformationMessage } from './dialogs';
+import { showErrorMessage, showInformationMessage } from './dialogs';
 
 export interface SaveQuestion {
   readonly title: string;
@@ -37,6 +37,13 @@ export function askForFile({
     ...(folder && { defaultUri: vscode.Uri.joinPath(folder, fileName) }),
     saveLabel,
   });
+}
+
+export function showNotOnThisMachine(uri: vscode.Uri): void {
+  const place = shortened(uri.toString(true));
+  void showErrorMessage(
+    l10n.t('{0} is not on the machine where the extension runs. Choose a folder of that machine.', place),
+  );
 }
 
 /**
