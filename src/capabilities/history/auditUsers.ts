@@ -20,7 +20,12 @@ export async function usersOf(
   const entries = await context.auditLog?.read(entry => ids.has(idOfEntry(entry)), context);
   context.completeness?.omit(...auditGaps(context));
   const byId = groupBy(entries ?? [], idOfEntry);
-  return entries ? writes.map(write => userOf(byId, write, etcdPrefixes)) : [];
+  const users = entries ? writes.map(write => userOf(byId, write, etcdPrefixes)) : [];
+  // A request makes one change. If that has recorded its writer, a direct write just after it is not from the same request.
+  const taken = new Set(users.flatMap((user, at) => (writes[at]?.writer && user?.time) || []));
+  return users.map((user, at) =>
+    writes[at]?.action === 'changed' && !writes[at].writer && taken.has(user?.time ?? 0) ? undefined : user,
+  );
 }
 
 export function auditGaps({ auditLog }: AuditContext): readonly string[] {

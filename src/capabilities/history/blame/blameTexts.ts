@@ -43,7 +43,8 @@ export function fieldWrites({ periods }: BlameHistory): readonly FieldWrite[] {
     // The oldest period does not prove a change: the state before it can be one that cannot be decrypted.
     const isChange = first.replaced === 'next' && index < periods.length - 1;
     // An object that was restored has the managers of the writes before its deletion.
-    const isExact = isChange || (first.replaced === 'nothing' && (first.writer !== undefined || owners.length === 0));
+    const isDated = first.isRestored || first.writer !== undefined || owners.length === 0;
+    const isExact = isChange || (first.replaced === 'nothing' && isDated);
     // A webhook or a default has set a field that its writer does not own.
     const isSetByOthers =
       isChange &&

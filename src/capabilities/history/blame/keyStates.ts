@@ -11,6 +11,7 @@ import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import { type ObjectState, objectState, recordedWrite } from '../../../core/kubernetes/blame/objectState';
 import { compareObjects } from '../../../core/kubernetes/diff/fieldChanges';
 import { isCompanion } from '../../../core/kubernetes/diff/fieldNames';
+import { maxCreationDelay } from '../../../core/kubernetes/diff/writeOrigin';
 import { isJsonObject } from '../../../core/kubernetes/json';
 import type { Source } from '../../source';
 import { type AuditContext, usersOf } from '../auditUsers';
@@ -34,6 +35,8 @@ export interface WrittenState extends ObjectState, FoundValue {
   readonly user?: FoundUser | undefined;
   /** True if its write has changed only the status of a Kubernetes object. */
   readonly isStatus?: boolean;
+  /** True if it was created long after the time that it records, as by a restore. */
+  readonly isRestored?: boolean;
 }
 
 export interface KeyStates extends UnusedFiles {
@@ -196,6 +199,12 @@ async function statesOf(
       isOwn || replaced === 'unknown'
         ? undefined
         : recordedWrite(replaced === 'next' ? objects[index + 1] : undefined, object);
+    const created = replaced === 'nothing' ? recorded?.time : undefined;
+    const seen = created && (await timeOfRevision(source.reader, keyValue.modRevision, { signal }));
+    if (seen && created < seen.from - maxCreationDelay) {
+      states.push({ ...found, ...object, replaced, isRestored: true, time: seen });
+      continue;
+    }
     const known = earlier.find(each => each.keyValue.modRevision === keyValue.modRevision)?.time;
     const isStatus = replaced === 'next' && isStatusWrite(objects[index + 1], object);
     const isShown = index === 0 || (!isStatus && replaced !== 'unknown' && states.every(each => each.isStatus));
