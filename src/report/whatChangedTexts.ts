@@ -64,6 +64,10 @@ function actionText({ cause, times = 1, duration }: Described): string {
         fields[0]?.after,
       );
     case 'deleted':
+      // At the level Metadata, an audit log does not show that kubectl has asked for a dry run of a deletion.
+      if (cause.existsAgain && cause.isVague) {
+        return l10n.t('{subject} exists after a request to delete it: it is back, or that was a dry run', words);
+      }
       return cause.existsAgain
         ? l10n.t('{subject} was deleted, and exists again', words)
         : l10n.t('{subject} was deleted', words);

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { RunContext } from '../../../src/capabilities/capability';
-import { type Story, type StoryInput, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
+import {
+  blameCapability,
+  historyCapability,
+  type Story,
+  type StoryInput,
+  whatChangedCapability,
+  whyCapability,
+} from '../../../src/capabilities/history';
 import { resolveName } from '../../../src/capabilities/search/resolveName';
 import type { Source } from '../../../src/capabilities/source';
 import { hasCode } from '../../../src/core/base/errors';
@@ -229,9 +236,9 @@ describe('the cause of a recorded incident', function () {
     log.read = async () => [...entries, ...added].sort((a, b) => a.from - b.from);
     const textBy = async (writer: string) =>
       textOf(await storyOf('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
-    assert.match(await textBy('bob'), new RegExp(`at least one of .*bob or ${last.user}`));
+    assert.match(await textBy('bob'), new RegExp(`or earlier · .*at least one of .*bob or ${last.user}`));
     assert.match(await textBy('kubectl-other'), /probably user ana, by kubectl-other/);
-    assert.match(await textBy('dave'), /was deleted, and exists again \(probably user dave/);
+    assert.match(await textBy('dave'), /it is back, or that was a dry run \(probably user dave/);
   });
 
   it('has the time and the user of a compacted release, and no revision that is not its own', async () => {
@@ -248,6 +255,27 @@ describe('the cause of a recorded incident', function () {
     assert.deepEqual(likely, ['ivan', 'mallory']);
     assert.doesNotMatch(textOf(story), /not ?allocated/i);
   });
+
+  it('says what a drain or a rollout waits for, instead of no trouble', () =>
+    withSource(pathOf('direct-writes.db.gz'), async source => {
+      const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
+      assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
+      assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned/);
+      assert.equal((await why('deployments/rbac/web')).focusState, 'rollingOut');
+      assert.equal((await why('deployments/port/web')).focusState, undefined);
+    }));
+
+  it('gives a restore neither the user of the request before it, nor the time of the original', () =>
+    withSource(pathOf('direct-writes.db.gz'), async source => {
+      const context = audited('direct-writes.audit.log.gz');
+      const { writes } = await historyCapability.run(source, { key: '/registry/configmaps/port/cfg' }, context);
+      assert.deepEqual(
+        writes.items.slice(0, 2).map(({ user }) => user?.names),
+        [undefined, ['alice']],
+      );
+      const blame = await blameCapability.run(source, { key: '/registry/configmaps/img/cfg' }, context);
+      assert.match(textOfReport(blameCapability.report(blame)), /unknown writer .* 14:38:22 UTC\n.*data\.db/);
+    }));
 
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });

@@ -32,6 +32,7 @@ export interface Story extends ChangeStory {
   readonly focus?: string | undefined;
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
+  readonly focusState?: 'blocking' | 'cordoned' | 'rollingOut' | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
   /** Set if a prefix has kept the objects from being searched for what is compacted. */
@@ -242,6 +243,13 @@ function isSame(a: StoryHarm, b: StoryHarm | undefined): boolean {
 function sentenceOf(story: Story): string {
   const { lines, omittedLines, folded, filters, focus, gap, isSinceUnknown, routineKinds, writes } = story;
   const count = lines.length + omittedLines + folded.count;
+  if (focus !== undefined && story.focusState) {
+    return {
+      blocking: l10n.t('{0} allows no eviction now, so a drain waits for it', focus),
+      cordoned: l10n.t('{0} is cordoned. If a drain waits, check the PodDisruptionBudgets', focus),
+      rollingOut: l10n.t('{0} has not finished its rollout', focus),
+    }[story.focusState];
+  }
   if (focus !== undefined) {
     return story.recordedSince === undefined
       ? l10n.t('Kubernetes has recorded no trouble with {0}', focus)
@@ -262,7 +270,9 @@ function sentenceOf(story: Story): string {
 function whenText({ isDifference, since }: Story, line: StoryLine, timeText: (time: number) => string): string {
   const { time, isTimeExact, notBefore, notAfter, revision, cause } = line;
   if (time !== undefined) {
-    return `${isTimeExact ? '' : '~'}${timeText(time)}`;
+    const text = `${isTimeExact ? '' : '~'}${timeText(time)}`;
+    // A manager records only its last write, and each of these users has made one.
+    return cause.isVague && (cause.user?.names.length ?? 0) > 1 ? l10n.t('{0} or earlier', text) : text;
   }
   if (cause.isRecorded) {
     return l10n.t('Time unknown');

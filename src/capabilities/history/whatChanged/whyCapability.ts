@@ -3,6 +3,7 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
+import { fieldAt, type JsonObject, numberAt } from '../../../core/kubernetes/json';
 import { kindOfKey } from '../../../core/kubernetes/references/objectKinds';
 import { objectOfKey } from '../../../core/kubernetes/registryObjects';
 import { wholeObject } from '../../../core/kubernetes/secrets/shownValue';
@@ -47,8 +48,10 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     }
     // A namespace is as well as its objects.
     const namespace = object.what === 'namespace' ? object.name : undefined;
+    const state = wholeObject(decodeValue(focus, stored.value));
     return {
-      isFocusUnread: !wholeObject(decodeValue(focus, stored.value)),
+      isFocusUnread: !state,
+      focusState: until === undefined ? waitingState(state) : undefined,
       ...(await readStory(source, { since, until, all, limit, namespace }, context, focus)),
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };
@@ -59,3 +62,16 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     isFocusUnread === true || harms.some(({ isOver }) => !isOver) || lines.some(({ cause }) => cause.neededBy),
   formats: whatChangedCapability.formats,
 };
+
+/** Returns a state that is no harm, but can be what somebody is waiting for. */
+function waitingState(object: JsonObject | undefined): Story['focusState'] {
+  const count = (...path: string[]) => numberAt(object, ...path) ?? 0;
+  switch (object?.kind) {
+    case 'PodDisruptionBudget':
+      return count('status', 'expectedPods') > 0 && !count('status', 'disruptionsAllowed') ? 'blocking' : undefined;
+    case 'Deployment':
+      return count('status', 'updatedReplicas') < count('spec', 'replicas') ? 'rollingOut' : undefined;
+    default:
+      return object?.kind === 'Node' && fieldAt(object, ['spec', 'unschedulable']) ? 'cordoned' : undefined;
+  }
+}
