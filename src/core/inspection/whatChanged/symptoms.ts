@@ -393,10 +393,12 @@ export function observeState(
   const entries = listAt(object, 'metadata', 'managedFields').slice(0, 200);
   const times = entries.flatMap(each => timeAt(each, 'time') ?? []);
   const written = times.length > 0 ? Math.max(...times) : undefined;
+  // A ReplicaSet whose status is much newer than its spec has lost its Pods then, as in a namespace that is being deleted.
+  const hasLostPods = object.kind === 'ReplicaSet' && (elapsed(changedAt ?? {}, { time: written }) ?? 0) > 5000;
   const start =
     sign.time !== undefined && (sign.symptom !== 'notReady' || !sign.isPending)
       ? { time: sign.time }
-      : (changedAt ?? { time: sign.time ?? written });
+      : (!hasLostPods && changedAt) || { time: sign.time ?? written };
   const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
   const isLasting = (age ?? 0) >= (sign.symptom === 'notCreated' ? controllerPatience : patience);
   // A slice that has not been written since its creation never had an endpoint, and such a claim can be waiting for its first Pod.

@@ -258,6 +258,19 @@ describe('the story of an invented incident', () => {
     });
   }
 
+  it('dates the missing Pods of a terminating namespace by their loss, not by the last scaling', async () => {
+    scale(2);
+    cluster.wait(60);
+    cluster.edit('/registry/namespaces/shop', undefined, ({ metadata }) => {
+      metadata.deletionTimestamp = cluster.time();
+    });
+    cluster.wait(5);
+    cluster.edit(first('/registry/replicasets/shop/web-'), controller, ({ status }) =>
+      Object.assign(status, { replicas: 0 }),
+    );
+    assert.match((await story())[0] ?? '', /^Namespace shop was deleted\. Likely cause of: .*2 Pods not created/);
+  });
+
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
     const keys = cluster.keys('/registry/deployments/').slice(0, 2);
     const from = Date.parse(cluster.time());
