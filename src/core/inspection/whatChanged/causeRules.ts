@@ -169,8 +169,13 @@ const hasFailedAtOnce: Condition = ({ moment }, { created, start }) =>
 const hasUnseenEdit: Condition = (_, { state }) =>
   (numberAt(state, 'status', 'observedGeneration') || Number.NaN) < (numberAt(state, 'metadata', 'generation') ?? 0);
 const hasAdmittedLabel: Condition = (change, { admissionSelectors }) => hasLabelOf(change, admissionSelectors);
-const hasLostPort: Condition = ({ cause }) =>
-  cause.fields.some(({ path, what }) => path.startsWith('spec.ports') && what !== 'added');
+/** Only a target port with a name can be missing in a Pod. The ports of a repaired Service say nothing. */
+const hasLostPort: Condition = ({ cause }, { state, end }) =>
+  cause.fields.some(({ path, what }) => path.startsWith('spec.ports') && what !== 'added') &&
+  (end !== undefined || listAt(state, 'spec', 'ports').some(port => textAt(port, 'targetPort')));
+/** Its controller has not even tried to create a Pod, so the template is not the reason. */
+const isIgnored: Condition = (_, { state, symptom, messages }) =>
+  symptom === 'notCreated' && messages.length === 0 && !numberAt(state, 'status', 'observedGeneration');
 const isPreemptor: Condition = ({ root }, { preemptedBy }) => root === preemptedBy;
 /** Many Pods began to work just before Pods failed that were running. */
 const addsLoad: Condition = (change, harm) =>
@@ -212,9 +217,9 @@ export const rules: readonly Rule[] = [
   rule('preemptor', 45, any, /^preempted$/, either(isPreemptor, ({ cause }) => cause.object?.kind === 'PriorityClass')),
 
   // The object itself.
-  rule('own', 76, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, hasTemplate, fitsSymptom, ({ cause }) => !cause.isVague),
+  rule('own', 76, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, hasTemplate, fitsSymptom, not(isIgnored), ({ cause }) => !cause.isVague),
   rule('own', 62, workloadKinds, /^(crash|notReady|memory)$/, isOwn, isEdited, isBeforePods, has(/\.image$/)),
-  rule('own', 46, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, either(hasTemplate, canHave(/$^/))),
+  rule('own', 46, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, not(isIgnored), either(hasTemplate, canHave(/$^/))),
   rule('own', 62, workloadKinds, ofPods, isOwn, was(/^created$/), hasFailedAtOnce, not(hasUnseenEdit)),
   rule('own', 35, /^CronJob$/, /^(image|configuration|crash|memory|notCreated)$/, isOwn, was(/^created$/)),
   rule('own', 60, workloadKinds, /^(notCreated|unschedulable)$/, isOwn, isScaledUp, says(/quota|Insufficient|Too many|affinity rules|ports/)),

@@ -271,6 +271,16 @@ describe('the story of an invented incident', () => {
     assert.match((await story())[0] ?? '', /^Namespace shop was deleted\. Likely cause of: .*2 Pods not created/);
   });
 
+  for (const targetPort of [8081, 'htp']) {
+    it(`blames the target port ${targetPort} for an empty Service only if it is a name`, async () => {
+      cluster.edit('/registry/services/specs/shop/web', 'kubectl', ({ spec }) =>
+        Object.assign(spec.ports[0], { targetPort }),
+      );
+      emptyEndpoints();
+      assert.equal((await story()).join().includes('cause of'), targetPort === 'htp');
+    });
+  }
+
   it('does not merge the same change by two users, nor one that a filter asks for with one that it does not', async () => {
     const keys = cluster.keys('/registry/deployments/').slice(0, 2);
     const from = Date.parse(cluster.time());
