@@ -133,9 +133,12 @@ describe('the cause of a recorded incident', function () {
   it('has not ended only because it began before the span', async () => {
     assert.match(
       textOf(await storyOf('several.db.gz', { since: '1612', namespace: 'sa' })),
-      /▲ Deployment sa\/web: Pods not created \(FailedCreate\)/,
+      /▲ Deployment sa\/web: 1 Pod not created \(FailedCreate\)/,
     );
-    assert.match(textOf(await storyOf('several.db.gz', { since: '1754' })), /began before this span can be missing/);
+    assert.match(
+      textOf(await storyOf('several.db.gz', { since: '1754', namespace: 'sa' })),
+      /▲ Deployment sa\/web: 1 Pod not created/,
+    );
   });
 
   it('counts preempted Pods once, and does not credit an annotation with their replacements', async () => {
@@ -261,7 +264,9 @@ describe('the cause of a recorded incident', function () {
       const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
       assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
       assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned/);
-      assert.equal((await why('deployments/rbac/web')).focusState, 'rollingOut');
+      const ignored = await why('deployments/rbac/web');
+      // Its controller has not tried the new image.
+      assert.deepEqual([ignored.focusState, keysOf(ignored, 'possible')], ['rollingOut', []]);
       assert.equal((await why('deployments/port/web')).focusState, undefined);
     }));
 

@@ -185,6 +185,9 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
+    ...(worst?.time && worst.time < (story.sinceTime ?? 0)
+      ? [l10n.t('It began before this span: choose a longer one.')]
+      : []),
     ...(worst && !worst.isExplained && story.recordedSince !== undefined && story.files.length > 0 && !story.hasAuditLog
       ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]
       : []),

@@ -133,24 +133,6 @@ export async function addRecorded(
   return from;
 }
 
-/** Adds only the parts of the control plane that have stopped. If that was before the span, it has no write of them. */
-export async function addStoppedLeaders(facts: StoryFacts, registries: readonly string[]): Promise<void> {
-  const prefixes = registries.map(each => bytesFromText(`${each}/leases/kube-system/`));
-  const reading = { revision: facts.until, allowsMissingValues: true, signal: facts.options.signal };
-  const pending: (() => void)[] = [];
-  for await (const { keyValues } of walkValues(facts.source, prefixes, reading)) {
-    for (const keyValue of keyValues) {
-      const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
-      if (place) {
-        takeState(facts, place, keyValue, new Map(), pending);
-      }
-    }
-  }
-  for (const observe of pending) {
-    observe();
-  }
-}
-
 /** How soon after a change a controller has acted on it, in milliseconds. An autoscaler checks every 15 or 30 seconds. */
 const maxDelay = 60_000;
 

@@ -18,7 +18,7 @@ import { takeObject } from './objectChanges';
 import { ObjectReader } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
 import { type RankedChange, rank, weightOf } from './ranking';
-import { addAudited, addRecorded, addStoppedLeaders } from './recordedChanges';
+import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
 import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
@@ -53,11 +53,10 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   checkEndedLeases(facts);
   const objects = new ObjectReader(source, options.signal);
   const lacksHistory = options.since === undefined ? read.since > 1n : read.since > options.since;
-  const isSearched = registries.length > 0 && !facts.isDifference && (lacksHistory || options.focus !== undefined);
+  // What was already unwell when the span began has no write in it.
+  const startsLate = lacksHistory || (read.since > 1n && read.since <= read.until);
+  const isSearched = registries.length > 0 && !facts.isDifference && (startsLate || options.focus !== undefined);
   const recordedSince = isSearched ? await addRecorded(facts, objects, registries) : undefined;
-  if (!isSearched && registries.length > 0 && !facts.isDifference && read.since > 1n && read.since <= read.until) {
-    await addStoppedLeaders(facts, registries);
-  }
   await settle(facts);
   const spanStart = recordedSince ?? facts.clock.first;
   const entries = await options.auditLog?.read(
@@ -83,7 +82,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     .filter(harm => isHarm(harm) && !(harm.symptom === 'warning' && unwell.has(harm.root)))
     // Events stay for an hour, also those of an earlier incident.
     .filter(({ end }) => !end || canPrecede({ time: recordedSince }, end))
-    .sort((a, b) => weight(b) - weight(a));
+    .sort((a, b) => weight(b) - weight(a) || (elapsed(b.start, a.start) ?? 0));
   const harms: Dependent[] = [];
   for (const harm of found.slice(0, maxExplained)) {
     harms.push(...[await dependentOf(facts, objects, harm)].filter(each => each !== undefined).filter(isHarm));
