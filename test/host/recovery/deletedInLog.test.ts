@@ -122,6 +122,17 @@ describe('the write-ahead log of a member', function () {
     assert.equal(valueText(await cluster.get('/lost/c')), 'another');
   });
 
+  it('is the only way back to compacted lines, so What Changed asks before it drops them', async function () {
+    for (const name of 'abcdefghijkl') {
+      await cluster.put(`/${name}/mode`, 'on');
+      await cluster.put(`/${name}/mode`, name);
+    }
+    await vscode.commands.executeCommand(commands.whatChanged, { connectionId: 'writable', hasAllHistory: true });
+    await cluster.etcd.etcdctl(['compact', String((await cluster.put('/last', '')).revision)]);
+    const { dialogs } = await answering(this, ['Replace Page'], async () => reportAfter('Show More Lines'));
+    assert.match(dialogs[0]?.message ?? '', /lose its earlier lines/);
+  });
+
   it('says what is uncertain in a log without its beginning, whose last write may not have been committed', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'etcdscope-log-end-'));
     const deletion = (key: string) => message({ 1: 9, 5: message({ 1: bytesFromText(key) }) });

@@ -42,7 +42,7 @@ import { auditLogOf } from '../../shared/connections/auditLogs';
 import { connectedSource, otherFiles, readableParts } from '../../shared/connections/connectedSource';
 import { programTools } from '../../shared/connections/remotePrompts';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { askForFile } from '../../shared/dialogs/saveText';
 import { pickKey } from '../../shared/keyPicker/keyPicker';
 import type { ReportKind } from '../../shared/panels/reportTabs';
@@ -166,8 +166,15 @@ async function act(
 ): Promise<ShownStory | undefined> {
   const { story, opened, input, sourceId } = content;
   const [name, index] = action.split(' ');
-  const again = (changed: StoryInput | undefined) =>
-    changed && read(services, connectionId, { ...content, input: changed });
+  const again = async (changed: StoryInput | undefined) => {
+    const next = changed && (await read(services, connectionId, { ...content, input: changed }));
+    const since = next?.story.since ?? 0n;
+    const isLoss = since > story.since && story.lines.some(line => !line.cause.isRecorded && line.revision <= since);
+    const question = l10n.t(
+      'The history now begins later, as after a compaction. Replace this page, and lose its earlier lines?',
+    );
+    return !isLoss || (await showWarningMessage(question, { modal: true }, l10n.t('Replace Page'))) ? next : undefined;
+  };
   switch (name) {
     case 'line':
     case 'story':
