@@ -139,7 +139,9 @@ function showEmptyText(): void {
   } else if (stateKind === 'empty') {
     events.setEmptyText(
       l10n.t('No key matches'),
-      l10n.t('The watch shows one once it exists. A name alone matches no object: write deploy/NAME -n NAMESPACE.'),
+      l10n.t(
+        'The watch shows one once it exists. If you gave an object by name alone, add its type: deploy/NAME -n NAMESPACE.',
+      ),
     );
   } else if (stateKind === 'closed') {
     events.setEmptyText(l10n.t('Not connected'), l10n.t('The watch continues after you connect.'));
