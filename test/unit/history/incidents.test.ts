@@ -278,9 +278,17 @@ describe('the cause of a recorded incident', function () {
         writes.items.slice(0, 2).map(({ user }) => user?.names),
         [undefined, ['alice']],
       );
+      const story = await whatChangedCapability.run(source, { namespace: 'port' }, context);
+      assert.match(textOf(story), /data\.db alice → pg \(writer not recorded\)/);
       const blame = await blameCapability.run(source, { key: '/registry/configmaps/img/cfg' }, context);
       assert.match(textOfReport(blameCapability.report(blame)), /unknown writer .* 14:38:22 UTC\n.*data\.db/);
     }));
+
+  it('includes an earlier rollout that has not worked either, to which a rollback would return', async () => {
+    const text = textOf(await storyOf('two-images-late.db.gz', { namespace: 'shop' }));
+    assert.match(text, /nginx:broken → nginx:broken2 .*\n *Likely cause/);
+    assert.match(text, /nginx:1\.25 → nginx:broken .*\n *Possible cause/);
+  });
 
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });

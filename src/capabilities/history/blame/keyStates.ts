@@ -199,7 +199,7 @@ async function statesOf(
       isOwn || replaced === 'unknown'
         ? undefined
         : recordedWrite(replaced === 'next' ? objects[index + 1] : undefined, object);
-    const created = replaced === 'nothing' ? recorded?.time : undefined;
+    const created = replaced === 'nothing' && !isOwn ? (recorded ?? object.lastRecorded)?.time : undefined;
     const seen = created && (await timeOfRevision(source.reader, keyValue.modRevision, { signal }));
     if (seen && created < seen.from - maxCreationDelay) {
       states.push({ ...found, ...object, replaced, isRestored: true, time: seen });

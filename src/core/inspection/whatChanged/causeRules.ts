@@ -8,7 +8,7 @@
  */
 import { fieldAt, listAt, numberAt, objectAt, textAt, timeAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
-import { type Change, canPrecede, elapsed } from './change';
+import { type Change, canPrecede, elapsed, type Moment } from './change';
 import type { Link, StoryObject, Symptom } from './changeStory';
 import { isOnlyMetadata, isReload, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
@@ -98,8 +98,8 @@ const isInReach: Condition = (change, harm) =>
   (change.cause.object?.namespace === undefined && change.cause.object?.kind !== 'Namespace');
 const isOnNode: Condition = ({ id }, { node }) => id === node;
 /** The Pods that fail were created after the change, or not at all. */
-const isBeforePods: Condition = ({ moment }, { created, state }) =>
-  state?.kind !== 'Pod' || canPrecede(moment, created ?? { time: timeAt(state, 'metadata', 'creationTimestamp') });
+const isBeforePods: Condition = ({ moment }, harm) =>
+  harm.state?.kind !== 'Pod' || canPrecede(moment, creationOf(harm));
 const hasTemplate = either(has(/[tT]emplate\.(spec|metadata\.labels)/), ({ cause }) => cause.object?.kind === 'Pod');
 /** A new variable rarely stops a program, unless it refers to something that is missing. */
 const fitsSymptom: Condition = ({ cause: { fields } }, { symptom }) =>
@@ -185,6 +185,11 @@ const addsLoad: Condition = (change, harm) =>
   (elapsed(change.moment, harm.start) ?? 0) <= 120_000;
 const isDefaulted: Condition = (_, { state }) =>
   fieldAt(state, ['metadata', 'annotations', 'kubernetes.io/limit-ranger']) !== undefined;
+
+/** Returns when the Pod that fails was created, also if it has been ready since. */
+export function creationOf({ created, state }: Dependent): Moment {
+  return created ?? { time: timeAt(state, 'metadata', 'creationTimestamp') };
+}
 
 /** Returns true for the parts of a cluster that every connection of a Pod depends on. */
 export function runsNetwork({ namespace = '', name }: StoryObject): boolean {

@@ -2,7 +2,7 @@
 import { groupBy } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import { matchesSelector } from '../../kubernetes/references/selectors';
-import { calls, likelyPoints, rules, runsNetwork } from './causeRules';
+import { calls, creationOf, likelyPoints, rules, runsNetwork } from './causeRules';
 import { type Change, canPrecede, elapsed, type Moment } from './change';
 import type { Link, Role } from './changeStory';
 import { concernOf, isAlarming, riskOf, systemWriter, workloadKinds } from './concern';
@@ -205,11 +205,12 @@ function isNoticedLate({ cause, moment, id }: Change, { start, symptom, root }: 
 }
 
 /** Returns true if a Pod of a workload has started since a change, and was ready before a moment. */
-function hasStarted({ starts }: StoryFacts, { moment, root }: Change, of = root, before?: Moment): boolean {
+function hasStarted({ starts }: StoryFacts, { moment, root, traits }: Change, of = root, before?: Moment): boolean {
   // Times have whole seconds, so those of a Pod and of its own rollout can be equal.
   const isSince = (created: Moment) => (of === root ? canPrecede(moment, created) : !canPrecede(created, moment));
-  return (starts.get(of) ?? []).some(
-    ({ created, ready }) => isSince(created) && !(before && canPrecede(before, ready)),
+  return (
+    !traits.isStuck &&
+    (starts.get(of) ?? []).some(({ created, ready }) => isSince(created) && !(before && canPrecede(before, ready)))
   );
 }
 
@@ -220,12 +221,14 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
     return (elapsed(change.moment, harm.start) ?? 0) > maxNearby ? -100 : 10 * riskOf(change) + 5 * closeness;
   }
   const isBetween = (moment: Moment, from: Moment, to: Moment) => !canPrecede(moment, from) && canPrecede(moment, to);
-  // A Pod that has started since, and has become ready, shows that the change works.
+  // A Pod that has started since, and has become ready, shows that the change works. Without a probe, it is ready until it crashes.
+  const isEarlyCrash =
+    harm.symptom === 'crash' && !harm.created && (elapsed(creationOf(harm), harm.start) ?? Number.NaN) <= 30_000;
   const isProven =
     /^(image|configuration|crash|memory|notReady|notCreated)$/.test(harm.symptom) &&
     link !== 'named' &&
     change.cause.action !== 'missing' &&
-    hasStarted(facts, change, harm.root, harm.start);
+    hasStarted(facts, change, harm.root, isEarlyCrash ? { time: (harm.start.time ?? 0) - 30_000 } : harm.start);
   const later = ofRoot.filter(other => other.id === change.id && other.number > change.number && undoes(other, change));
   const isNew = change.cause.action === 'created';
   const edits = ofRoot.filter(
@@ -348,7 +351,8 @@ function relationsOf(
     !isTwin(each) && each.fit >= suspectPoints && riskOf(each.change) >= 0.5 && each.points >= likelyPoints / 2;
   const isLikely =
     first.points >= likelyPoints && first.points - rival >= minLead && !(isGuess && candidates.some(isSuspect));
-  const isNew = harm.created !== undefined || harm.symptom === 'notCreated';
+  const created = first.link === 'firstUsed' ? creationOf(harm) : harm.created;
+  const isNew = created !== undefined || harm.symptom === 'notCreated';
   const trigger = triggers.findLast(
     each =>
       isNew &&
@@ -357,9 +361,9 @@ function relationsOf(
       riskOf(each) > 0.05 &&
       each !== first.change &&
       canPrecede(first.change.moment, each.moment) &&
-      canPrecede(each.moment, harm.created ?? harm.start) &&
+      canPrecede(each.moment, created ?? harm.start) &&
       // The real trigger can be compacted.
-      !(each.cause.isRecorded && (elapsed(each.moment, harm.created ?? harm.start) ?? 0) > 60_000),
+      !(each.cause.isRecorded && (elapsed(each.moment, created ?? harm.start) ?? 0) > 60_000),
   );
   const repair =
     harm.end &&
@@ -369,9 +373,12 @@ function relationsOf(
   const isExplained = first.points >= likelyPoints / 2;
   return [
     ...candidates.flatMap((candidate, place): (readonly [Change, Relation])[] => {
-      const { change, points, link, through } = candidate;
-      const isPossible =
-        place < 3 && points >= likelyPoints / 2 && points >= first.points - (isLikely ? maxDeficit / 2 : maxDeficit);
+      const { change, points, fit, link, through } = candidate;
+      const isClose = points >= likelyPoints / 2 && points >= first.points - (isLikely ? maxDeficit / 2 : maxDeficit);
+      // A rollback of the last change would return to this template, which has not worked either.
+      const isEarlierTry =
+        change.traits.isStuck && link === 'own' && first.change.id === change.id && fit >= suspectPoints;
+      const isPossible = place < 3 && (isClose || isEarlierTry);
       const role = isLikely && isTwin(candidate) ? 'likely' : isPossible ? 'possible' : 'before';
       const share = {
         likely: 1,

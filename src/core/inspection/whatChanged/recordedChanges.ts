@@ -408,13 +408,15 @@ function templateChanges(
     return { apiVersion: 'apps/v1', kind: 'Deployment', metadata: {}, spec };
   });
   const bytes = (object: JsonObject | undefined) => bytesFromText(jsonOf(object));
+  const lastReady = own.findLastIndex(each => numberAt(each, 'status', 'readyReplicas'));
   return own.slice(1).map((each, index) => {
     // A rollback uses an earlier ReplicaSet again. Only the last one can be dated, by the Deployment.
     const isReused = textAt(each, 'metadata', 'annotations', 'deployment.kubernetes.io/revision-history') !== undefined;
     const last = each === own.at(-1) ? ownEntries(deployment).flatMap(entry => timeOf(entry) ?? []) : [];
     const time = isReused ? last.sort((a, b) => a - b).at(-1) : timeAt(each, 'metadata', 'creationTimestamp');
     const [before, after] = [templates[index], templates[index + 1]];
-    return { ...facts.describe(key, bytes(before), bytes(after)), time, traits: traitsOf('Deployment', before, after) };
+    const traits = { ...traitsOf('Deployment', before, after), isStuck: lastReady >= 0 && lastReady <= index };
+    return { ...facts.describe(key, bytes(before), bytes(after)), time, traits };
   });
 }
 

@@ -335,7 +335,11 @@ function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefi
     ...span,
     revision: isRecorded || facts.isDifference ? undefined : revision,
   };
-  const user = entries && times === 1 ? userOf(entries, write, facts.source.etcdPrefixes) : undefined;
+  const found = entries && times === 1 ? userOf(entries, write, facts.source.etcdPrefixes) : undefined;
+  // A request makes one change. If that has recorded its writer, a restore just after it is not from the same request.
+  const isNamedBefore = (other: Change) => other.id === change.id && other.number < change.number && other.cause.writer;
+  const before = found?.time && !writer && !isRecorded ? facts.changes.findLast(isNamedBefore) : undefined;
+  const user = before && finish(facts, before, entries).cause.user?.time === found?.time ? undefined : found;
   // The audit log also has the exact time.
   return {
     ...line,

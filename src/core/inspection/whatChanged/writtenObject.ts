@@ -173,6 +173,8 @@ export interface Traits {
   readonly owner?: Traits['target'];
   /** How the number of replicas has changed. */
   readonly scaled?: 'up' | 'down' | 'toZero' | undefined;
+  /** True for a template that has no ready Pod, while the Pods of an earlier one still run. */
+  readonly isStuck?: boolean;
 }
 
 const maxTraits = 50;

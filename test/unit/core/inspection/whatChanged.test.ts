@@ -706,11 +706,13 @@ describe('the story of an invented incident', () => {
     cluster.edit(web, 'kubectl-rollout', ({ spec }) =>
       Object.assign(spec.template.metadata, { annotations: { 'kubectl.kubernetes.io/restartedAt': cluster.time() } }),
     );
+    pod.metadata.creationTimestamp = cluster.time();
     cluster.create(key, controller, pod);
     cluster.wait(10);
     const containerStatuses = [{ name: 'web', state: { waiting: { reason: 'CrashLoopBackOff' } } }];
-    cluster.edit(key, 'kubelet', ({ status }) => Object.assign(status, { conditions: [], containerStatuses }));
-    assert.match((await story({ isUnfolded: false })).join('\n'), /^Deployment shop\/web was restarted/m);
+    const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: cluster.time() }];
+    cluster.edit(key, 'kubelet', ({ status }) => Object.assign(status, { conditions, containerStatuses }));
+    assert.match((await story({ isUnfolded: false })).join('\n'), /^Deployment shop\/web was restarted.*Trigger of/m);
   });
 
   it('keeps the writes of different clients apart, however many there are', async () => {
