@@ -50,7 +50,8 @@ const maxNamed = 5;
 const maxDeletedDefinitions = 100;
 
 /**
- * Returns the key or the prefix that a text names. A key of the store always wins over an object of the same spelling.
+ * Returns the key or the prefix that a text names. A key of the store wins over an object of the same spelling, except that
+ * a restore is then refused.
  * @throws EtcdscopeError `input.notOneObject`; `key.notFound`, with the fact `meant` if there is a likely key; `key.invalid`; what the
  * sources throw.
  */
@@ -67,11 +68,22 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     }
     return typed;
   }
+  const refusal = (reason: string, found: string) => {
+    const escaped = `\\x${text.charCodeAt(0).toString(16)}${query.typedWords.join(' ').slice(1)}`;
+    return new EtcdscopeError('input.notOneObject', { name: text, reason, found, escaped });
+  };
+  // Whoever can write a key `ns/shop` must not be able to turn the restore of that namespace into a success.
+  const asKey = async (hidesObjects = false): Promise<Named> => {
+    const directories = use === 'restore' && path?.name ? await lookup.directoriesOf(path.type) : [];
+    const scopes = directories.map(each => each.path);
+    const hidden = scopes.length > 0 ? await lookup.named(scopes, path?.name ?? '') : [];
+    if (hidden.length > 0) {
+      throw refusal('keyOrObject', namesText(hidden));
+    }
+    return { ...typed, hidesObjects };
+  };
   if (!options.hasScope && (await lookup.hasPrefix(text))) {
-    return {
-      ...typed,
-      hidesObjects: query.readings[0]?.isBuiltIn && (await usedRegistries(source.reader, { signal })).length > 0,
-    };
+    return asKey(query.readings[0]?.isBuiltIn && (await usedRegistries(source.reader, { signal })).length > 0);
   }
   const directories = path ? await lookup.directoriesOf(path.type, query.hasSyntax || use === 'restore') : [];
   if (!path || directories.length === 0) {
@@ -88,7 +100,7 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   // What a write hits must not depend on which objects exist: a script that deletes its own key `nodes/a` can run twice.
   if (use !== 'read' && use !== 'watch') {
     if (!query.hasSyntax && (await lookup.wasDeleted(text))) {
-      return { ...typed, hidesObjects: true };
+      return asKey(true);
     }
     const reason = writeRefusal(use, {
       canBeKey,
@@ -97,9 +109,7 @@ export async function resolveName(source: Source, text: string, options: NameOpt
       hasOtherScope: namespace !== undefined && directories.some(({ isNamespaced }) => !isNamespaced),
     });
     if (reason) {
-      const escaped = `\\x${text.charCodeAt(0).toString(16)}${query.typedWords.join(' ').slice(1)}`;
-      const found = name === undefined ? namesText(keys) : nameText(`${path.type} ${name}`);
-      throw new EtcdscopeError('input.notOneObject', { name: text, reason, found, escaped });
+      throw refusal(reason, name === undefined ? namesText(keys) : nameText(`${path.type} ${name}`));
     }
     return { kind: name === undefined ? 'directory' : 'object', key: onlyOf(keys, text) };
   }

@@ -84,6 +84,8 @@ describe('the name of a key or an object @anyEtcd', () => {
     assert.equal(await resolved('\\x63m/new', 'create'), 'typed cm/new');
     assert.equal(await resolved('pv -n shop', 'change'), 'input.notOneObject clusterScope');
     assert.equal(await resolved('node worker-1', 'change'), 'object /registry/minions/worker-1');
+    assert.equal(await resolved('nodes/cp-1', 'restore'), 'input.notOneObject keyOrObject');
+    assert.equal(await resolved('\\x6eodes/cp-1', 'restore'), 'typed nodes/cp-1');
     assert.equal(await resolved('ns/gone', 'restore'), 'object /registry/namespaces/gone');
     assert.equal(await resolved('cm/new -n shop', 'create'), 'object /registry/configmaps/shop/new');
   });
