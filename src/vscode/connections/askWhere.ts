@@ -10,7 +10,12 @@ import { type FoundEtcd, findOnHost, type Reach } from '../../sources/tunnels/no
 import { type FoundPods, findInNamespace } from '../../sources/tunnels/podFinder';
 import type { ProgramTools } from '../../sources/tunnels/programs';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
-import { showErrorMessage, showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
+import {
+  createQuickPick,
+  showErrorMessage,
+  showInformationMessage,
+  withCancellableProgress,
+} from '../shared/dialogs/dialogs';
 import { askEndpoints } from './askEndpoints';
 import { describeTls } from './certificatesForm';
 import type { FoundCluster } from './foundClusters';
@@ -311,8 +316,12 @@ async function search<T, const Reason extends string = never>(
   find: (signal: AbortSignal) => Promise<T>,
   expected?: Reason,
 ): Promise<T | NoInfer<Reason> | undefined> {
+  const placeholder = l10n.t('Searching {0}…', target);
+  // Without an open picker, what the user types ahead would go into the active document.
+  const waiting = Object.assign(createQuickPick(), { placeholder, busy: true, ignoreFocusOut: true });
+  waiting.show();
   try {
-    return await withCancellableProgress(l10n.t('Searching {0}…', target), (_, signal) => find(signal));
+    return await withCancellableProgress(placeholder, (_, signal) => find(signal)).finally(() => waiting.dispose());
   } catch (error) {
     const reason = hasCode(error, 'connection.tunnelDown', 'connection.tunnelRefused') && error.facts.reason;
     if (reason === expected) {
