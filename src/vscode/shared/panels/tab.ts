@@ -69,6 +69,15 @@ export class Tab {
       tabs.find(tab => tab.invitations > 0);
     shared?.webviewPanel.reveal();
     const type = panels[name === 'secretData' || name === 'watch' ? name : 'pages'];
+    if (isPageName(name) && ![...openTabs].some(tab => tab.webviewPanel.title === title)) {
+      // After a reload, VS Code hands a tab over only when it is first shown, and an extension cannot show it.
+      const isWaiting = ({ input, label, isActive }: vscode.Tab) =>
+        input instanceof vscode.TabInputWebview && input.viewType.endsWith(type) && label === title && !isActive;
+      void vscode.window.tabGroups.close(
+        vscode.window.tabGroups.all.flatMap(group => group.tabs.filter(isWaiting)),
+        true,
+      );
+    }
     const create = () =>
       vscode.window.createWebviewPanel(
         type,
