@@ -13,7 +13,7 @@ import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
 const maxBytes = 2 ** 20;
 
-export function isSample({ storageUri }: SnapshotServices, path: string): boolean {
+export function isSampleSnapshot({ storageUri }: SnapshotServices, path: string): boolean {
   return path === join(storageUri.fsPath, sampleFiles.cluster);
 }
 

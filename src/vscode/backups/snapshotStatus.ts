@@ -10,7 +10,7 @@ import type { Connection } from '../shared/connections/connection';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { runTask } from '../shared/panels/runTask';
-import { isSample } from './sampleCluster';
+import { isSampleSnapshot } from './sampleCluster';
 import { chooseSnapshot, open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
@@ -31,7 +31,7 @@ export async function statusReportKind(services: SnapshotServices): Promise<Repo
       const kept = configuration ? results.kept(configuration) : {};
       const status = snapshotStatusCapability.report(content);
       const known = { ...content, kept, now: Date.now() };
-      if (isSample(services, content.subject.path)) {
+      if (isSampleSnapshot(services, content.subject.path)) {
         // The time of its file is that of a copy.
         const verdictActions = [{ id: 'incident', label: l10n.t('See a Recorded Incident'), isPrimary: true }];
         return {

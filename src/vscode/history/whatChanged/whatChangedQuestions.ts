@@ -5,6 +5,7 @@ import { parseRevision, parseTime } from '../../../capabilities/history/resolveR
 import { commands } from '../../../manifest/commands';
 import { isCluster, isFile } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
+import { isSample } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
@@ -27,7 +28,7 @@ export async function askSpan({ connections }: Services, connection: Connection)
     { label: l10n.t('All History'), span: {} },
     { label: l10n.t('Since a Time or Revision…') },
     ...connections.all
-      .filter(other => other.configuration.id !== connection.configuration.id && isFile(other))
+      .filter(other => other.configuration.id !== connection.configuration.id && isFile(other) && !isSample(other))
       .map(({ configuration: { id, name } }) => ({
         label: l10n.t("Since '{0}'", shortened(name)),
         description: l10n.t('the difference from this file'),

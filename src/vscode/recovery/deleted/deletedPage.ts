@@ -1,4 +1,3 @@
-import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { timeOfRevision } from '../../../capabilities/history/revisionTimes';
@@ -28,11 +27,10 @@ import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
 import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { commands } from '../../../manifest/commands';
-import { sampleFiles } from '../../../manifest/ids';
 import { isFile } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { auditLogOf } from '../../shared/connections/auditLogs';
-import { connectedSource, otherFiles } from '../../shared/connections/connectedSource';
+import { connectedSource, isSample, otherFiles } from '../../shared/connections/connectedSource';
 import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
@@ -128,10 +126,7 @@ async function search(
     const sources = [
       await locateDeleted(source, cluster ?? source, { ...options, earlier: earlier?.sources[0]?.keys }),
     ];
-    // The samples have nothing of any user's cluster.
-    const isSample = ({ configuration: { file } }: Pick<Source, 'configuration'>) =>
-      Object.values(sampleFiles).includes(basename(file?.path ?? ''));
-    const files = source.store ? otherFiles(connections, connectionId).filter(file => !isSample(file)) : [];
+    const files = source.store ? otherFiles(connections, connectionId) : [];
     for (const file of files) {
       const { id, name } = file.configuration;
       const unreadable = (error: unknown): SearchedSource => {

@@ -1,10 +1,12 @@
 /** The sources of the connections of this window. The asynchronous functions connect if necessary, and throw the errors of connecting. */
 
+import { basename } from 'node:path';
 import { type ClusterSource, type FileSource, type Source, sourceAt } from '../../../capabilities/source';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { EtcdStore } from '../../../core/etcd/etcdStore';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { Span } from '../../../core/keyspace/partition';
+import { sampleFiles } from '../../../manifest/ids';
 import type { Connections } from './connection';
 
 /** Returns the source of a connection, at its current revision. */
@@ -59,9 +61,14 @@ export async function readableParts(
   return (await connectedSource(connections, connectionId)).readable?.parts();
 }
 
-/** Returns the snapshots and write-ahead logs that are open, except that of one connection. Opens none. */
+/** Returns true for the files that come with the extension. They have nothing of any user's cluster. */
+export function isSample({ configuration: { file } }: Pick<Source, 'configuration'>): boolean {
+  return Object.values(sampleFiles).includes(basename(file?.path ?? ''));
+}
+
+/** Returns the snapshots and write-ahead logs that are open, except the samples and that of one connection. Opens none. */
 export function otherFiles({ all }: Pick<Connections, 'all'>, connectionId: string): readonly FileSource[] {
   return all.flatMap(({ configuration, source }) =>
-    source?.file && configuration.id !== connectionId ? [source] : [],
+    source?.file && configuration.id !== connectionId && !isSample(source) ? [source] : [],
   );
 }
