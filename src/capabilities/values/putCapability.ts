@@ -53,7 +53,7 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
   run: async (source, { key, value, file, ...options }, context) => {
     const cluster = await writableCluster(source, context);
     if ((value === undefined) === (file === undefined)) {
-      return refusedChange(l10n.t('Nothing was written: specify either a value or a file.'));
+      return refusedChange(l10n.t('Nothing was written: specify either a value or {0}.', optionName('file')));
     }
     const content = file === undefined ? bytesFromText(value ?? '') : await readRegularFile(file, maxValueFileBytes);
     const stored = keyFromInput(key);

@@ -248,7 +248,7 @@ function sentenceOf(story: Story): string {
   const count = lines.length + omittedLines + folded.count;
   if (focus !== undefined && story.focusState) {
     return {
-      blocking: l10n.t('{0} allows no eviction now, so a drain waits for it', focus),
+      blocking: l10n.t('{0} allows no eviction now, so a drain would wait for it', focus),
       cordoned: l10n.t('{0} is cordoned. If a drain waits, check the PodDisruptionBudgets', focus),
       rollingOut: l10n.t('{0} has not finished its rollout', focus),
     }[story.focusState];
