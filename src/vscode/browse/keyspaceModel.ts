@@ -3,6 +3,7 @@
  * when rows are expanded, and is notified of changes row by row.
  */
 
+import { getOrCreate } from '../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '../../core/base/errors';
@@ -72,9 +73,11 @@ export class KeyspaceModel implements Disposable {
   }
 
   connectionNode(connectionId: string): ConnectionNode {
-    const node = this.connectionNodes.get(connectionId) ?? { kind: 'connection', connectionId, disconnects: 0 };
-    this.connectionNodes.set(connectionId, node);
-    return node;
+    return getOrCreate(this.connectionNodes, connectionId, () => ({
+      kind: 'connection',
+      connectionId,
+      disconnects: 0,
+    }));
   }
 
   parent(node: TreeNode): ParentNode | undefined {

@@ -1,4 +1,5 @@
 import { bytesFromText, latin1FromBytes } from '../../base/bytes';
+import { getOrCreate } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
 import type { WatchEvent } from '../../etcd/watch/watchUpdate';
 import { isReadableAtRest } from '../../kubernetes/atRest/atRestLabel';
@@ -197,9 +198,7 @@ export class KeyUseTally {
   }
 
   private keep(id: string, names: Names): Counted {
-    const use = this.uses.get(id) ?? { ...names, count: 0, newestRevision: 0n };
-    this.uses.set(id, use);
-    return use;
+    return getOrCreate(this.uses, id, () => ({ ...names, count: 0, newestRevision: 0n }));
   }
 
   private namesOf(

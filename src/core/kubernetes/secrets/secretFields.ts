@@ -1,4 +1,5 @@
 /** Judges a field or an element of a list by its name and its neighbors. Answers for agents and descriptions of changes both ask this. */
+import { getOrCreate } from '../../base/collections';
 import { isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { credentialsIn } from './credentials';
 import { isSecretName, refersToSecret } from './secretNames';
@@ -33,9 +34,7 @@ const knownNames = new WeakMap<JsonObject, readonly string[]>();
 
 /** The result is kept, because an object can have thousands of fields that ask for it. */
 function firstNames(object: JsonObject): readonly string[] {
-  const names = knownNames.get(object) ?? Object.keys(object).slice(0, maxPairFields);
-  knownNames.set(object, names);
-  return names;
+  return getOrCreate(knownNames, object, () => Object.keys(object).slice(0, maxPairFields));
 }
 
 /** Returns the words before a field in a command: a container has the program in `command`, and its options in `args`. */
