@@ -1,5 +1,7 @@
 /** Exports and imports connections as a file, for a colleague or a different machine. An imported file is untrusted. */
+
 import { isRecord } from '../../core/base/isRecord';
+import { tryParseJson } from '../../core/kubernetes/json';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { type ConfigurationProblem, parseEntry } from './connectionEntry';
 
@@ -39,13 +41,8 @@ export function connectionsFileText(connections: readonly (SharedConnection | Co
  * too many entries.
  */
 export function planImport(text: string, existing: readonly ConnectionConfiguration[]): ConnectionImport | undefined {
-  let entries: unknown;
-  try {
-    const file: unknown = JSON.parse(text.replace(/^\uFEFF/, ''));
-    entries = isRecord(file) ? file[setting] : undefined;
-  } catch {
-    return undefined;
-  }
+  const file: unknown = tryParseJson(text.replace(/^\uFEFF/, ''));
+  const entries = isRecord(file) ? file[setting] : undefined;
   if (!Array.isArray(entries) || entries.length > maxImported) {
     return undefined;
   }

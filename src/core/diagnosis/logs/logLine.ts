@@ -1,5 +1,7 @@
 /** Takes a line of a log out of its wrappers. Lines are Latin-1 here, because decoding UTF-8 takes longer than all the rest. */
+
 import { isRecord } from '../../base/isRecord';
+import { tryParseJson } from '../../kubernetes/json';
 
 export interface LogLine {
   /** The host or the container that a wrapper names; empty if none does. */
@@ -59,7 +61,7 @@ export function parseLogLine(line: string): LogLine {
 
 /** Docker's json-file, and `journalctl -o json`. */
 function fromJsonWrapper(line: string): readonly [Wrapper, string] {
-  const entry = /^\{"log":"|"MESSAGE" ?:/.test(line) ? parsed(line) : undefined;
+  const entry = /^\{"log":"|"MESSAGE" ?:/.test(line) ? tryParseJson(line) : undefined;
   if (!isRecord(entry)) {
     return [unwrapped, line];
   }
@@ -222,14 +224,6 @@ function isEscapedAt(text: string, quote: number): boolean {
     start--;
   }
   return (quote - start) % 2 === 1;
-}
-
-function parsed(json: string): unknown {
-  try {
-    return JSON.parse(json);
-  } catch {
-    return undefined;
-  }
 }
 
 /** Returns a duration of Go, such as `1m2.5s`, in milliseconds. */

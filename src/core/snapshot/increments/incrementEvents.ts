@@ -4,6 +4,8 @@ import { createUnzip } from 'node:zlib';
 import { equalBytes } from '../../base/bytes';
 import { isRecord } from '../../base/isRecord';
 import { openRegularFile } from '../../base/regularFile';
+import { count } from '../../base/shape';
+import { objectAt, tryParseJson } from '../../kubernetes/json';
 import { notUnpacked, readFormat, tooLarge, unpackError } from '../archive/unpacking';
 
 /** A change of a key, with the time at which the backup tool received it. */
@@ -107,7 +109,7 @@ function* elementsOf(list: Buffer): Generator<string, void> {
 }
 
 function eventFrom(element: string): IncrementEvent | undefined {
-  const { etcdEvent, time } = parsed(element);
+  const { etcdEvent, time } = objectAt(tryParseJson(element));
   const { type = 0, kv } = isRecord(etcdEvent) ? etcdEvent : {};
   const { key, value = '', create_revision: created = 0, mod_revision: modified, version = 0 } = isRecord(kv) ? kv : {};
   // The number of a lease has 63 bits, more than JavaScript reads from JSON. The texts before it are base64, without a quote.
@@ -116,7 +118,7 @@ function eventFrom(element: string): IncrementEvent | undefined {
     typeof key !== 'string' ||
     key === '' ||
     typeof value !== 'string' ||
-    ![created, modified, version].every(isCount)
+    ![created, modified, version].every(count)
   ) {
     return undefined;
   }
@@ -131,17 +133,4 @@ function eventFrom(element: string): IncrementEvent | undefined {
     lease: BigInt(lease),
     time: Number.isNaN(milliseconds) ? undefined : milliseconds,
   };
-}
-
-function parsed(element: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(element);
-    return isRecord(value) ? value : {};
-  } catch {
-    return {};
-  }
-}
-
-function isCount(value: unknown): boolean {
-  return Number.isSafeInteger(value) && (value as number) >= 0;
 }
