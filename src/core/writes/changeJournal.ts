@@ -4,7 +4,7 @@
  */
 import { type BatchLimits, batchesOf } from '../base/collections';
 import { isRecord } from '../base/isRecord';
-import { type CallOptions, type KeyValue, nextKey, prefixRange } from '../base/keyValue';
+import { type KeyValue, nextKey, prefixRange } from '../base/keyValue';
 import { leftNotes, type Note, sharedFolder, writeNote } from '../base/workNotes';
 import type { EtcdStore, HistoryMark } from '../etcd';
 import { withCurrentStates } from './changePlan';
@@ -125,17 +125,16 @@ export interface WrittenKeys {
 export async function writtenKeys(
   store: Pick<EtcdStore, 'range' | 'ranges'>,
   { keys = [], count, createsBelow, history }: InterruptedChange,
-  options: CallOptions = {},
 ): Promise<WrittenKeys> {
   const written: Uint8Array[] = [];
-  for await (const [{ key, modRevision }, state] of withCurrentStates(store, keys, { ...options, keysOnly: true })) {
+  for await (const [{ key, modRevision }, state] of withCurrentStates(store, keys, { keysOnly: true })) {
     if ((state?.modRevision ?? 0n) !== modRevision) {
       written.push(key);
     }
   }
   let range = createsBelow && prefixRange(createsBelow);
   for (let page = 0; range && page < maxPages; page++) {
-    const { keyValues, more } = await store.range({ ...range, keysOnly: true, limit: pageSize }, options);
+    const { keyValues, more } = await store.range({ ...range, keysOnly: true, limit: pageSize });
     written.push(...keyValues.filter(each => each.createRevision > history.revision).map(({ key }) => key));
     const last = keyValues.at(-1);
     range = more && last ? { ...range, key: nextKey(last.key) } : undefined;

@@ -6,7 +6,7 @@
  */
 import { bytesFromText, startsWithBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf, runsOf } from '../base/collections';
-import { type CallOptions, prefixRange } from '../base/keyValue';
+import { prefixRange } from '../base/keyValue';
 import { type KeyspaceReader, maxKeyBytesTogether, maxRangesTogether } from '../keyspace/keyspaceReader';
 import { placeOfStoredKey } from '../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
@@ -48,7 +48,6 @@ export async function holdsWatchedObjects(
   reader: KeyspaceReader,
   prefix: Uint8Array,
   { some, registries }: { readonly some: readonly Uint8Array[]; readonly registries: readonly string[] },
-  options: CallOptions = {},
 ): Promise<boolean> {
   const directories = registries.map(registry => `${registry}/`);
   const isInside = directories.some(directory => startsWithBytes(prefix, bytesFromText(directory)));
@@ -59,7 +58,7 @@ export async function holdsWatchedObjects(
   const inner = directories.filter(directory => startsWithBytes(bytesFromText(directory), prefix));
   for (const part of batchesOf(inner, together)) {
     const requests = part.map(directory => ({ ...prefixRange(bytesFromText(directory)), countOnly: true }));
-    if ((await reader.ranges(requests, options)).some(({ count }) => count > 0)) {
+    if ((await reader.ranges(requests)).some(({ count }) => count > 0)) {
       return true;
     }
   }

@@ -35,17 +35,13 @@ const maxGroups = 200;
  * Lists the resources that have objects below the registries.
  * @throws Any error of the reader.
  */
-export async function findResources(
-  reader: KeyspaceReader,
-  registries: Registries,
-  signal?: AbortSignal,
-): Promise<StoredResources> {
+export async function findResources(reader: KeyspaceReader, registries: Registries): Promise<StoredResources> {
   const resources: AuditableResource[] = [];
   const used: string[] = [];
   let isComplete = true;
   let groups = 0;
   for (const registry of registries.found) {
-    const { children, next } = await listLevel(reader, bytesFromText(`${registry}/`), { limit: maxChildren, signal });
+    const { children, next } = await listLevel(reader, bytesFromText(`${registry}/`), { limit: maxChildren });
     isComplete &&= next === undefined;
     used.push(...(children.length > 0 ? [registry] : []));
     for (const { key, count } of children.filter(({ isLeaf }) => !isLeaf)) {
@@ -56,7 +52,7 @@ export async function findResources(
       } else if (groups++ >= maxGroups) {
         isComplete = false;
       } else {
-        const level = await listLevel(reader, key, { limit: maxChildren, signal });
+        const level = await listLevel(reader, key, { limit: maxChildren });
         isComplete &&= level.next === undefined;
         const directories = level.children.filter(({ isLeaf }) => !isLeaf);
         resources.push(...directories.flatMap(child => resourceOf(child.key, child.count, registry) ?? []));
