@@ -1,3 +1,4 @@
+import { hasAt } from '../../core/kubernetes/atRest/atRestLabel';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { maxChoices } from '../../protocol/watch';
 import { nameOfKey } from './listEntry';
@@ -59,15 +60,7 @@ function hashOf(bytes: Uint8Array, length: number): number {
 }
 
 function isWithin(key: Uint8Array, length: number, directory: Uint8Array): boolean {
-  if (directory.length !== length) {
-    return false;
-  }
-  for (let index = 0; index < length; index++) {
-    if (key[index] !== directory[index]) {
-      return false;
-    }
-  }
-  return true;
+  return directory.length === length && hasAt(key, 0, length, directory);
 }
 
 function addBounded(seen: Set<string>, name: string): void {

@@ -1,6 +1,6 @@
 /** What is left of the databases that a snapshot is rebuilt from. */
 import { textFromBytes } from '../../base/bytes';
-import { hasCode } from '../../base/errors';
+import { throwUnless } from '../../base/errors';
 import { type DigestState, databaseSize } from '../jobs/digest';
 import { withProgress } from '../jobs/withProgress';
 import { type StrayLeaf, strayLeaves } from '../keyIndex/recoverKeyIndex';
@@ -277,9 +277,7 @@ function layoutOf({ file, fileSize }: JobFile): DatabaseLayout {
   try {
     return readDatabaseLayout(file, databaseSize(fileSize));
   } catch (error) {
-    if (!hasCode(error, 'snapshot.notDatabase')) {
-      throw error;
-    }
+    throwUnless(error, 'snapshot.notDatabase');
     return { pageSize: usualPageSize, highWater: 0, pageCount: 0, rootPage: 0, transaction: 0n, validMetaPages: 1 };
   }
 }

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { hasCode } from '../../base/errors';
+import { hasCode, throwUnless } from '../../base/errors';
 import { fullPath, type OpenFile, openRegularFile, statRegularFile } from '../../base/regularFile';
 import { namingPath } from '../indexedStore';
 import { type JobOptions, runInThread, runJob } from '../jobs/runJob';
@@ -94,10 +94,8 @@ async function openIfThere(path: string): Promise<readonly OpenFile[]> {
   try {
     return [await openRegularFile(path)];
   } catch (error) {
-    if (hasCode(error, 'file.unreadable')) {
-      return [];
-    }
-    throw error;
+    throwUnless(error, 'file.unreadable');
+    return [];
   }
 }
 

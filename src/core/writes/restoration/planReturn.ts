@@ -4,12 +4,14 @@
  * pkg/controller/garbagecollector, absentOwnerCache). Other controllers create what they miss within milliseconds: a StatefulSet without
  * its claims gets new, empty volumes.
  */
+
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../base/bytes';
 import { batchesOf, getOrCreate } from '../../base/collections';
 import { type CallOptions, prefixRange } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
+import { groupOf } from '../../kubernetes/manifests/storedObject';
 import { type ObjectName, placesOf } from '../../kubernetes/references/objectKinds';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
 import { readTogether, withCurrentStates } from '../changePlan';
@@ -224,7 +226,7 @@ async function findOwners<T extends ReturningKey>(
 
 /** Returns the keys at which an owner of an object can be. */
 export function keysOfOwner({ apiVersion, kind, name }: OwnerLink, { prefix, described }: StoredPlace) {
-  const group = apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '';
+  const group = groupOf(apiVersion);
   const meant: ObjectName = { kind, group, name, namespace: described.namespace };
   const { paths, isGuess } = placesOf(meant);
   return { keys: paths.map(path => bytesFromText(`${prefix}/${path}`)), isGuess };

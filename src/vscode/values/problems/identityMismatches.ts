@@ -1,6 +1,7 @@
 import type { DecodedValue } from '../../../core/kubernetes';
 import { placeOfKey } from '../../../core/kubernetes/encode/checkIdentity';
 import { isJsonObject } from '../../../core/kubernetes/json';
+import { groupOf } from '../../../core/kubernetes/manifests/storedObject';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
 
 /** A field in which an object disagrees with its key. */
@@ -45,7 +46,7 @@ function typeOf(
   kind: string,
 ): readonly (readonly [IdentityMismatch['what'], string, string])[] {
   if (what === 'customResource') {
-    return [['group', group ?? '', apiVersion.includes('/') ? apiVersion.slice(0, apiVersion.indexOf('/')) : '']];
+    return [['group', group ?? '', groupOf(apiVersion)]];
   }
   return what === 'other' || resource === pluralOf(kind) ? [] : [['kind', resource, kind]];
 }
