@@ -3,7 +3,6 @@
  * when rows are expanded, and is notified of changes row by row.
  */
 
-import { getOrCreate } from '../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode, isOutage } from '../../core/base/errors';
@@ -73,11 +72,9 @@ export class KeyspaceModel implements Disposable {
   }
 
   connectionNode(connectionId: string): ConnectionNode {
-    return getOrCreate(this.connectionNodes, connectionId, () => ({
-      kind: 'connection',
-      connectionId,
-      disconnects: 0,
-    }));
+    const node = this.connectionNodes.get(connectionId) ?? { kind: 'connection', connectionId, disconnects: 0 };
+    this.connectionNodes.set(connectionId, node);
+    return node;
   }
 
   parent(node: TreeNode): ParentNode | undefined {

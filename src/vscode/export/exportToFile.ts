@@ -5,6 +5,7 @@ import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { unexportedSentences } from '../../capabilities/export';
 import { emptyBytes } from '../../core/base/bytes';
+import { prefixRange } from '../../core/base/keyValue';
 import { replacePrivateFile } from '../../core/base/partialFiles';
 import { exportFolder } from '../../core/inspection/exportFolder';
 import { type ExportFormat, type ExportOptions, exportEnd, exportKeys as read } from '../../core/inspection/exportKeys';
@@ -23,14 +24,7 @@ import {
 } from '../shared/dialogs/dialogs';
 import { askForFile, showNotOnThisMachine } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
-import {
-  connectionIdOf,
-  givenRows,
-  type KeysRow,
-  keyRowsOf,
-  rangeOfRow,
-  readerOfRows,
-} from '../shared/targets/selectedRows';
+import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../shared/targets/selectedRows';
 
 interface FormatItem extends vscode.QuickPickItem {
   /** Absent for a folder of files. */
@@ -78,7 +72,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     const shown = await shownSource(connections, connectionId);
     const { reader, prefixes } = readerOfRows(shown.reader, rows);
     let omitted = 0;
-    const ranges = rows.map(rangeOfRow);
+    const ranges = rows.map(each => ('key' in each ? { key: each.key } : prefixRange(each.prefix)));
     const gapsOf = (progress: InspectionProgress) => [
       ...new Completeness(shown, ranges).sentences,
       ...unexportedSentences(progress, omitted),
