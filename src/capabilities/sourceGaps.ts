@@ -44,8 +44,8 @@ export function sourceGaps(source: Source, revision = source.revision): readonly
 }
 
 /** Returns false for undefined, which is the source of a connection that is not open. */
-export function hasGap(source: Source | undefined, gap: SourceGap, revision?: bigint): boolean {
-  return source !== undefined && sourceGaps(source, revision).includes(gap);
+export function hasGap(source: Source | undefined, gap: SourceGap): boolean {
+  return source !== undefined && sourceGaps(source).includes(gap);
 }
 
 /** Returns true for a snapshot that differs from what the server saved. */

@@ -7,10 +7,9 @@ import { collectMembers } from '../../../core/health/members/collectMembers';
 import { shellWord } from '../../../report/etcdctlCommand';
 
 /** What etcd runs in. Each has its own data directory. */
-export type EtcdHome = 'kubeadm' | 'openShift' | 'k3s' | 'rke2' | 'other';
+type EtcdHome = 'kubeadm' | 'openShift' | 'k3s' | 'rke2' | 'other';
 
 export interface LogCopy {
-  readonly home: EtcdHome;
   /** Packs the log on the node, and writes the archive to this machine. */
   readonly command: string;
   /**
@@ -54,11 +53,7 @@ export async function describeLogCopy(store: EtcdStore, options: CallOptions = {
       : [],
   );
   const name = members.find(member => member.name)?.name;
-  return {
-    home,
-    command: copyCommand(home, name, host),
-    ...(rates.length > 0 && { reach: keptBytes / Math.max(...rates) }),
-  };
+  return { command: copyCommand(home, name, host), ...(rates.length > 0 && { reach: keptBytes / Math.max(...rates) }) };
 }
 
 /**
