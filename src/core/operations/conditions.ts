@@ -1,7 +1,7 @@
 import { EtcdscopeError } from '../base/errors';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
-import { hasProvenQuorum, hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
+import { hasProvenQuorum, hasSharedEndpoint, highestOf, wasNotAsked } from '../health/members/quorum';
 import { maxQuotaUse, membersAfter, type Plan, type PlanStep, votesOf } from './plan';
 
 /** Why the cluster is not as the plan expects. `member` is the one concerned. */
@@ -157,7 +157,7 @@ export function isSilent({ endpoint, status, isLearner, linearizableRead }: Memb
 }
 
 function newestIndex(members: readonly MemberFacts[]): bigint {
-  return members.map(appliedIndex).reduce((newest, index) => (index > newest ? index : newest), 0n);
+  return highestOf(members, status => status.raftAppliedIndex);
 }
 
 function appliedIndex({ status }: MemberFacts): bigint {

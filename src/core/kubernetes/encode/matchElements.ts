@@ -1,4 +1,5 @@
 import { groupBy } from '../../base/collections';
+import { isRecord } from '../../base/isRecord';
 import { equalJson, isJsonObject, type JsonValue } from '../json';
 
 /**
@@ -108,9 +109,7 @@ function sortedText(value: JsonValue): string {
     if (typeof item === 'bigint') {
       return `${item}n`;
     }
-    return typeof item === 'object' && item !== null && !Array.isArray(item)
-      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : item;
+    return isRecord(item) ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1))) : item;
   });
 }
 
