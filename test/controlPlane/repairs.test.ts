@@ -87,7 +87,8 @@ describe('findings and restores, with a real API server', function () {
     assert.match(await restored(), /^1 red 4\n/);
     assert.match(await restored(), /^1 red 4\n/);
     await edit();
-    assert.match(await restored('--prefix'), /^1 red 6\n/);
+    assert.match(await restored('--field=color'), /^2 red 6\n/);
+    assert.match(await restored('--prefix'), /^1 red 7\n/);
   });
 
   it('find the item of a list by its name, as the history prints it', async () => {

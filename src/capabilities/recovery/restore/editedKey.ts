@@ -5,7 +5,7 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readKey } from '../../../core/keyspace/readKey';
-import { nameOfElement } from '../../../core/kubernetes/diff/fieldChanges';
+import { compareObjects, nameOfElement } from '../../../core/kubernetes/diff/fieldChanges';
 import { hasSameDesiredState } from '../../../core/kubernetes/editing/omissions';
 import {
   type FieldPath,
@@ -30,7 +30,7 @@ import { keyWrite } from '../../values/putCapability';
 import type { FormerState } from './keyRestoration';
 import { corruptionLines, isFromOtherCluster, sidesOf } from './restoreSource';
 
-const maxOffered = 5;
+const [maxOffered, maxCompared] = [5, 200];
 
 /**
  * Returns the refusal that lists the last edits of a key, each with the option that restores the value before it. Undefined if it has none.
@@ -70,7 +70,7 @@ export async function revisionChoice(
 
 /**
  * Returns the write that gives one field of an object its former value, or removes it if it had none. It is checked like any other edit.
- * @param field As reports print it: `spec.containers[web].image`.
+ * @param field As reports print it: `spec.containers[web].image`. Its end is enough if only one field that differs has it.
  */
 export async function fieldRestoration(
   cluster: ChangedCluster,
@@ -92,7 +92,11 @@ export async function fieldRestoration(
       ),
     );
   }
-  const [formerPath, path] = [pathIn(before, field), pathIn(now, field)];
+  const { fields, omitted } = compareObjects({ before, after: now, isSecret: true, most: maxCompared });
+  const [only, other] = fields.filter(({ path }) => path.endsWith(`.${field}`) && !path.startsWith('status.'));
+  const isPath = [before, now].some(object => Object.hasOwn(object, field.split(/[.[]/)[0] ?? ''));
+  const whole = only && !other && omitted === 0 && !isPath ? only.path : field;
+  const [formerPath, path] = [pathIn(before, whole), pathIn(now, whole)];
   const value = formerPath && fieldAt(before, formerPath);
   // A position in a list can be a different container by now.
   const nameIn = (object: JsonObject, at: FieldPath) =>
@@ -101,7 +105,7 @@ export async function fieldRestoration(
         typeof part === 'string' ? part : nameOfElement(fieldAt(object, at.slice(0, index + 1)) ?? null, part),
       ),
     );
-  if (field === 'metadata.generation') {
+  if (whole === 'metadata.generation') {
     return refusedChange(l10n.t('Nothing was written: the generation of an object is never set back.'));
   }
   if (
