@@ -254,8 +254,14 @@ describe('the cause of a recorded incident', function () {
 
   it('blames neither a restored namespace, nor an Event of its restore, nor a removed taint', async () => {
     const story = await storyOf('repaired-late.db.gz', {}, audited('repaired-late.audit.log.gz'));
-    const likely = story.lines.filter(({ role }) => role === 'likely').map(({ cause }) => cause.user?.names.join());
-    assert.deepEqual(likely, ['ivan', 'mallory']);
+    const causes = story.lines.filter(
+      ({ role, cause }) => role === 'likely' || (role && cause.object?.kind === 'Node'),
+    );
+    // The audit log does not say which label of the node was changed.
+    assert.deepEqual(
+      causes.map(({ role, cause }) => `${role} ${cause.user?.names}`),
+      ['likely ivan', 'possible mallory'],
+    );
     assert.doesNotMatch(textOf(story), /not ?allocated/i);
   });
 
@@ -288,6 +294,33 @@ describe('the cause of a recorded incident', function () {
     const text = textOf(await storyOf('two-images-late.db.gz', { namespace: 'shop' }));
     assert.match(text, /nginx:broken → nginx:broken2 .*\n *Likely cause/);
     assert.match(text, /nginx:1\.25 → nginx:broken .*\n *Possible cause/);
+  });
+
+  it('is not a label of a node with which the Pods have run, nor a new variable', async () => {
+    for (const context of [{}, audited('node-pools.audit.log.gz')]) {
+      const tainted = await storyOf('node-pools-late.db.gz', { namespace: 'taint' }, context);
+      assert.match(textOf(tainted), /First\n.*worker-2: spec\.taints changed.*\n *Likely cause/);
+      const unlabeled = await storyOf('node-pools-late.db.gz', { namespace: 'pvc' }, context);
+      assert.deepEqual(keysOf(unlabeled, 'likely'), []);
+      assert.deepEqual(keysOf(unlabeled, 'possible'), [
+        ...('auditLog' in context ? ['minions/worker-1'] : []),
+        'minions/worker-2',
+      ]);
+      assert.doesNotMatch(textOf(unlabeled), /Trigger: .*env/);
+    }
+  });
+
+  it('can be older than the time that its manager has recorded', async () => {
+    const text = textOf(await storyOf('quota-labeled-late.db.gz', {}));
+    assert.match(text, /First\n.*17:03:59 or earlier · ResourceQuota .*spec\.hard.*\n *Possible cause/);
+  });
+
+  it('is listed once, with its user, if it comes before the first Lease of the span', async () => {
+    for (const [namespace, user] of Object.entries({ zero: 'dave', sa: 'carol' })) {
+      const story = await storyOf('node-pools.db.gz', { since: '839', namespace }, audited('node-pools.audit.log.gz'));
+      const [first] = story.lines;
+      assert.deepEqual([first?.role, first?.cause.user?.names, keysOf(story, 'possible')], ['likely', [user], []]);
+    }
   });
 
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {

@@ -204,7 +204,7 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
     isFolded: true,
     text: [
       l10n.t(
-        '"or earlier" marks what only managedFields know: their time is the last change of any field of that manager.',
+        '"or earlier" marks what only managedFields know: their time is the last change of any field of that manager. A restore leaves no trace there.',
       ),
     ],
   };

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { canBeEarlier } from '../../../core/inspection/whatChanged/change';
 import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
 import { isAlarming, isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -274,8 +275,7 @@ function whenText({ isDifference, since }: Story, line: StoryLine, timeText: (ti
   const { time, isTimeExact, notBefore, notAfter, revision, cause } = line;
   if (time !== undefined) {
     const text = `${isTimeExact ? '' : '~'}${timeText(time)}`;
-    // A manager records only its last write, and each of these users has made one.
-    return cause.isVague && (cause.user?.names.length ?? 0) > 1 ? l10n.t('{0} or earlier', text) : text;
+    return canBeEarlier(cause) && cause.user?.time === undefined ? l10n.t('{0} or earlier', text) : text;
   }
   if (cause.isRecorded) {
     return l10n.t('Time unknown');

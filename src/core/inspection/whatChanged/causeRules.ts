@@ -83,6 +83,8 @@ const either =
 const isGone = was(/^(deleted|missing)$/);
 /** More than its labels and annotations have changed. */
 const isEdited: Condition = change => change.cause.action === 'changed' && !isOnlyMetadata(change) && !isReload(change);
+/** Its former values are compacted, so it may not have changed what matters. */
+const isVagueEdit: Condition = ({ cause }) => cause.action === 'changed' && cause.isVague === true;
 const isAltered = either(isEdited, isGone);
 const isImposed = either(isEdited, was(/^created$/));
 const isOwn: Condition = ({ id }, { root }) => id === root;
@@ -108,6 +110,13 @@ const fitsSymptom: Condition = ({ cause: { fields } }, { symptom }) =>
       fieldsBySymptom[symptom]?.test(path) &&
       !(what === 'added' && failing.test(symptom) && /\.env(\[[^\]]*\])?$/.test(path)),
   );
+/** Only known fields decide about a pull or a node. But any rollout needs room for one more Pod. */
+const isUnrelated: Condition = (change, harm) =>
+  /^(image|unschedulable)$/.test(harm.symptom) &&
+  !change.cause.isVague &&
+  !change.cause.omittedFields &&
+  has(/\.(env|args|command)\b|Probe/)(change, harm) &&
+  !says(/Insufficient|Too many|affinity rules|ports|topology/)(change, harm);
 const isScaledUp: Condition = ({ traits, cause }) =>
   traits.scaled === 'up' || (cause.isVague === true && /^spec\.replicas$/.test(cause.fields[0]?.path ?? ''));
 const needsRoom = either(isScaledUp, has(/\.(resources|priority)/), was(/^created$/));
@@ -224,7 +233,7 @@ export const rules: readonly Rule[] = [
   // The object itself.
   rule('own', 76, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, hasTemplate, fitsSymptom, not(isIgnored), ({ cause }) => !cause.isVague),
   rule('own', 62, workloadKinds, /^(crash|notReady|memory)$/, isOwn, isEdited, isBeforePods, has(/\.image$/)),
-  rule('own', 46, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, not(isIgnored), either(hasTemplate, canHave(/$^/))),
+  rule('own', 46, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, not(isIgnored), not(isUnrelated), either(hasTemplate, canHave(/$^/))),
   rule('own', 62, workloadKinds, ofPods, isOwn, was(/^created$/), hasFailedAtOnce, not(hasUnseenEdit)),
   rule('own', 35, /^CronJob$/, /^(image|configuration|crash|memory|notCreated)$/, isOwn, was(/^created$/)),
   rule('own', 60, workloadKinds, /^(notCreated|unschedulable)$/, isOwn, isScaledUp, says(/quota|Insufficient|Too many|affinity rules|ports/)),
@@ -253,7 +262,8 @@ export const rules: readonly Rule[] = [
   rule('node', 76, /^Node$/, /^unschedulable$/, isEligible, says(/untolerated taint/), either(was(/^failed$/), canHave(/^spec\.taints/))),
   rule('node', 78, /^Node$/, /^unschedulable$/, isEligible, says(/were unschedulable/), canHave(/^spec\.unschedulable/)),
   rule('node', 88, /^Node$/, /^unschedulable$/, (change, harm) => eligibility(change, harm)?.join() === 'true,false'),
-  rule('node', 70, /^Node$/, /^unschedulable$/, says(/affinity|selector|topology|label/), either(isGone, (change, harm) => canHave(/^metadata\.labels/)(change, harm) && selectsByLabel(change, harm))),
+  rule('node', 70, /^Node$/, /^unschedulable$/, says(/affinity|selector|topology|label/), either(isGone, selectsByLabel), not(isVagueEdit)),
+  rule('node', 42, /^Node$/, /^unschedulable$/, says(/affinity|selector|topology|label/), selectsByLabel, either((change, harm) => !eligibility(change, harm)?.[0], says(/topology|volume node/))),
   rule('node', 55, /^Node$/, /^(unschedulable|evicted)$/, isEligible, not(says(/unbound immediate/)), either(was(/^(failed|deleted)$/), has(/^spec\.(taints|unschedulable)/))),
   rule('room', 48, workloadKinds, /^unschedulable$/, says(/Insufficient|Too many pods/), not(isOwn), needsRoom),
   rule('room', 64, /^(Deployment|StatefulSet|Job|HorizontalPodAutoscaler)$/, /^notCreated$/, says(/exceeded quota/), isInNamespace, not(isOwn), either(needsRoom, has(/Replicas$/))),
@@ -318,9 +328,10 @@ function eligibility({ traits }: Change, { state }: Dependent): readonly boolean
 }
 
 /** Returns true if the Pod asks for a label that was changed on the node. */
-function selectsByLabel(change: Change, { state }: Dependent): boolean {
+function selectsByLabel(change: Change, harm: Dependent): boolean {
   const names = ['nodeSelector', 'affinity', 'topologySpreadConstraints'];
-  return hasLabelOf(change, jsonOf(names.map(name => fieldAt(state, ['spec', name]))));
+  const selectors = jsonOf(names.map(name => fieldAt(harm.state, ['spec', name])));
+  return canHave(/^metadata\.labels/)(change, harm) && hasLabelOf(change, selectors);
 }
 
 /** Returns true if a change can have set or removed a label that some selectors, in JSON, have. */

@@ -22,6 +22,11 @@ export function canPrecede(a: Moment, b: Moment): boolean {
   return a.time === undefined || b.time === undefined || a.time <= b.time + timeTolerance;
 }
 
+/** Returns true if some fields can have been set before the time of a change: a manager records only its last write. */
+export function canBeEarlier({ isVague, fields }: StoryCause): boolean {
+  return isVague === true && fields.length > 1;
+}
+
 /** The number of revisions that count as one second if no time is known. */
 const revisionsASecond = 5;
 
@@ -93,6 +98,11 @@ export class Change {
     if (!this.isDropped && this.firstWrites.length < maxWrites && key.length <= maxListedKey) {
       this.firstWrites.push({ key: new Uint8Array(key), revision, action });
     }
+  }
+
+  /** Takes the time that an Event or an audit log has for it, if no Lease before it gives one. */
+  date(time: number | undefined): void {
+    this.start = this.start.time === undefined ? { ...this.start, time, around: undefined } : this.start;
   }
 
   /** Releases its writes and effects. Other state can still refer to the change itself. */

@@ -3,9 +3,9 @@ import { groupBy } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { calls, creationOf, likelyPoints, rules, runsNetwork } from './causeRules';
-import { type Change, canPrecede, elapsed, type Moment } from './change';
+import { type Change, canBeEarlier, canPrecede, elapsed, type Moment } from './change';
 import type { Link, Role } from './changeStory';
-import { concernOf, isAlarming, riskOf, systemWriter, workloadKinds } from './concern';
+import { concernOf, isAlarming, isOnlyMetadata, riskOf, systemWriter, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
 import { type Harm, idOf, maxPause, type StoryFacts } from './storyFacts';
 
@@ -159,12 +159,14 @@ function candidatesOf(
     for (const change of fitting.length > 0 ? changes : []) {
       const { namespace } = change.cause.object ?? {};
       const isFar = isLocal && namespace !== harm.object.namespace && !/system$|^openshift-/.test(namespace ?? '');
+      const isEarlier = canPrecede(change.moment, harm.start) || isNoticedLate(change, harm);
       const rule =
         !isFar &&
         change.id.startsWith(prefix) &&
-        (canPrecede(change.moment, harm.start) || isNoticedLate(change, harm)) &&
+        (isEarlier || canBeEarlier(change.cause)) &&
         fitting.find(each => each.applies(change, harm));
-      if (rule) {
+      // An audit log has the earlier request itself.
+      if (rule && (isEarlier || (rule.link === 'named' && !facts.options.auditLog))) {
         found.push({
           change,
           link: rule.link,
@@ -198,10 +200,9 @@ function candidatesOf(
 
 /** Returns true if a change can be earlier than a harm, although its time is later. */
 function isNoticedLate({ cause, moment, id }: Change, { start, symptom, root }: Harm): boolean {
-  // A manager records only its last write, which need not be that of the selector.
-  const canBeEarlier = symptom === 'noEndpoints' && id === root && cause.isVague && cause.fields.length > 1;
+  const isSelector = symptom === 'noEndpoints' && id === root && canBeEarlier(cause);
   // Kubernetes calls a node not ready 50 seconds after its last sign of life, and schedules Pods to it until then.
-  return canBeEarlier || (cause.action === 'failed' && (elapsed(start, moment) ?? 0) <= 90_000);
+  return isSelector || (cause.action === 'failed' && (elapsed(start, moment) ?? 0) <= 90_000);
 }
 
 /** Returns true if a Pod of a workload has started since a change, and was ready before a moment. */
@@ -225,7 +226,8 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
   const isEarlyCrash =
     harm.symptom === 'crash' && !harm.created && (elapsed(creationOf(harm), harm.start) ?? Number.NaN) <= 30_000;
   const isProven =
-    /^(image|configuration|crash|memory|notReady|notCreated)$/.test(harm.symptom) &&
+    (/^(image|configuration|crash|memory|notReady|notCreated)$/.test(harm.symptom) ||
+      (link === 'node' && change.cause.isVague && isOnlyMetadata(change))) &&
     link !== 'named' &&
     change.cause.action !== 'missing' &&
     hasStarted(facts, change, harm.root, isEarlyCrash ? { time: (harm.start.time ?? 0) - 30_000 } : harm.start);
@@ -254,11 +256,7 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
       ? 30 * (Math.min(0.7, riskOf(change)) - 0.5)
       : 0) +
     (isProven ? -proofPoints(change, harm, link) : 0) +
-    (change.cause.isVague && change.cause.fields.length > 1 && link !== 'named'
-      ? /^(own|selected)$/.test(link)
-        ? -12
-        : -3
-      : 0) +
+    (canBeEarlier(change.cause) && link !== 'named' ? (/^(own|selected)$/.test(link) ? -12 : -3) : 0) +
     (isReloaded ? 12 : 0) +
     (isStale ? -25 : 0) +
     (isReplaced || (change.cause.existsAgain && !harm.end && link !== 'named') ? -30 : 0) +
@@ -363,7 +361,10 @@ function relationsOf(
       canPrecede(first.change.moment, each.moment) &&
       canPrecede(each.moment, created ?? harm.start) &&
       // The real trigger can be compacted.
-      !(each.cause.isRecorded && (elapsed(each.moment, created ?? harm.start) ?? 0) > 60_000),
+      !(
+        each.cause.isRecorded &&
+        (elapsed(each.moment, created ?? harm.start) ?? 0) > (each.traits.isStuck ? 60_000 : 15_000)
+      ),
   );
   const repair =
     harm.end &&

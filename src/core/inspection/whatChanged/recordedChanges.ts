@@ -113,7 +113,7 @@ export async function addRecorded(
   }));
   const recent = candidates.filter(({ time }) => time >= from).length;
   facts.pruned += Math.max(0, recent - maxCandidates);
-  const known = new Set(facts.changes.map(({ id, moment }) => `${id} ${moment.time}`));
+  const known = groupBy(facts.changes, ({ id }) => id);
   const found: (readonly [Candidate, Opening])[] = [];
   for (const candidate of newest().slice(0, recent)) {
     const object = await objects.read(candidate, without.nothing);
@@ -124,13 +124,27 @@ export async function addRecorded(
   for (const [candidate, opening] of found.sort(([, a], [, b]) => (a.time ?? 0) - (b.time ?? 0))) {
     const { place } = candidate;
     const id = idOf(place.registry, { ...place, kind: kindOf(place, opening.kind) });
-    if (isCompacted(opening.time) && !known.has(`${id} ${opening.time}`)) {
+    const same = known.get(id)?.find(each => each.moment.time === opening.time || isUndated(facts, each, opening));
+    same?.date(opening.time);
+    if (isCompacted(opening.time) && !same) {
       const change = facts.record(place, candidate, { ...opening, isRecorded: true });
       change.group = opening.action === 'created' ? `${change.isWanted} created ${opening.writer}` : '';
     }
   }
   followControllers(facts);
   return from;
+}
+
+/** Returns true if a write before the first Lease of the history, which is renewed every ten seconds, is the same as a recorded change. */
+function isUndated(
+  { clock }: StoryFacts,
+  { cause, moment }: Change,
+  { action, fields = [], time = 0 }: Opening,
+): boolean {
+  const hasFields = fields.every(({ path }) => cause.fields.some(each => each.path.startsWith(path)));
+  return (
+    moment.time === undefined && cause.action === action && hasFields && Math.abs((clock.first ?? 0) - time) <= 12_000
+  );
 }
 
 /** How soon after a change a controller has acted on it, in milliseconds. An autoscaler checks every 15 or 30 seconds. */
@@ -453,20 +467,19 @@ export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], fr
       ({ cause }) => place.what === 'customResource' && latin1FromBytes(cause.key) === latin1FromBytes(key),
     );
     const id = sameKind?.id ?? idOf(registry, { ...place, kind: kindOf(place) });
-    if (place.what !== 'pod' && !byId.get(id)?.some(isSame)) {
-      const path = subresource === 'scale' ? 'spec.replicas' : fieldsOfTools.get(entry.manager ?? '');
-      const fields = path ? [{ path, what: 'changed' as const }] : [];
-      const opening = { action, time: entry.from, fields, writer: entry.manager, isRecorded: true, isVague: true };
-      const change = facts.record(
-        place,
-        { key, revision: facts.until },
-        { ...opening, traits: byId.get(id)?.[0]?.traits },
-      );
-      const creation = byId.get(id)?.find(({ cause }) => cause.action === 'created' && cause.isVague);
+    const path = subresource === 'scale' ? 'spec.replicas' : fieldsOfTools.get(entry.manager ?? '');
+    const fields = path ? [{ path, what: 'changed' as const }] : [];
+    const opening = { action, time: entry.from, fields, writer: entry.manager, isRecorded: true, isVague: true };
+    const known = byId.get(id) ?? [];
+    const same = known.find(isSame) ?? known.find(each => isUndated(facts, each, opening));
+    same?.date(entry.from);
+    if (place.what !== 'pod' && !same) {
+      const change = facts.record(place, { key, revision: facts.until }, { ...opening, traits: known[0]?.traits });
+      const creation = known.find(({ cause }) => cause.action === 'created' && cause.isVague);
       if (creation && action === 'deleted' && place.what === 'configMap') {
         creation.isUndone = change.isUndone = (elapsed(creation.moment, change.moment) ?? 0) <= maxTemporary;
       }
-      byId.set(id, [...(byId.get(id) ?? []), change].slice(-20));
+      byId.set(id, [...known, change].slice(-20));
     }
   }
 }
