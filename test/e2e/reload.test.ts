@@ -129,6 +129,16 @@ describe('a reload of the window', function () {
     await screenshot('reload dashboard');
   });
 
+  it('opens no second tab for a page that has been hidden since', async () => {
+    const { page } = workbench();
+    await page.locator('.tab', { hasText: 'edited' }).click();
+    await reload();
+    await page.locator('.statusbar').getByText(/rev/i).first().waitFor();
+    await runCommand(page, 'etcd: Show Members');
+    await panel().locator('.member[data-reach="reachable"]').waitFor();
+    assert.equal(await page.locator('.tab', { hasText: 'Members' }).count(), 1);
+  });
+
   it('opens other pages in the tab of the dashboard, goes back, and brings back the last page', async () => {
     const { page, screenshot } = workbench();
     const link = (name: string) =>

@@ -36,7 +36,9 @@ export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPr
         'Kubernetes does NOT then delete the objects of a namespace or a CustomResourceDefinition, and Pods keep running. For that, use kubectl delete.',
       ),
     containers.length < keys.length &&
-      l10n.t('Kubernetes then deletes what the objects own, such as Pods and volume claims.'),
+      l10n.t(
+        'Kubernetes then deletes what the objects own, such as Pods and volume claims. Undoing this deletion does not restore those.',
+      ),
   ];
   return [bypass, ...after].filter(Boolean).join(' ');
 }

@@ -70,10 +70,10 @@ describe('editing keys by hand', function () {
     const { page, screenshot } = workbench();
     await typeOver(page, 'edited by me');
     await put('/shop/longer', 'changed by somebody else');
-    await page.locator('.codelens-decoration').getByText('Changed by another client').waitFor();
+    await page.locator('.codelens-decoration').getByText('Changed in the meantime').waitFor();
     await screenshot('newer value');
     await save(page);
-    assert.match(await dialogText(page), /Overwrite discards the other client's changes/);
+    assert.match(await dialogText(page), /Overwrite discards the other changes/);
     assert.equal(await value('/shop/longer'), 'changed by somebody else');
     await pressDialogButton(page, 'Overwrite');
     await eventually('the value to be overwritten', async () =>
@@ -101,7 +101,7 @@ describe('editing keys by hand', function () {
     await typeOver(page, 'edited by me');
     await put('/shop/same', 'them same');
     await save(page);
-    assert.match(await dialogText(page), /Another client changed '\/shop\/same' at revision \d+/);
+    assert.match(await dialogText(page), /'\/shop\/same' was changed at revision \d+/);
     await screenshot('conflict of the same length');
     await pressDialogButton(page, 'Compare');
     await page.locator('.monaco-diff-editor').waitFor();
@@ -110,7 +110,7 @@ describe('editing keys by hand', function () {
     // VS Code reports each save that fails, whoever chose that.
     await page.getByRole('button', { name: /Notification/ }).click();
     const report = failedSave(page);
-    await report.filter({ hasText: "another client changed '/shop/same'" }).waitFor();
+    await report.filter({ hasText: "'/shop/same' was changed" }).waitFor();
     await screenshot('after comparing');
     // A narrow diff is not side by side, and also shows deleted lines in this editor.
     await page.locator('.monaco-diff-editor .editor.modified .view-lines:not(.line-delete)').click();

@@ -197,7 +197,7 @@ describe('saving documents', function () {
       await cluster.put('/conflict/longer', 'theirs, longer');
       const refused = await answering(this, [undefined], async () => document.save());
       assert.equal(refused.result, false);
-      assert.match(refused.dialogs[0]?.detail ?? '', /Overwrite discards the other client's changes/);
+      assert.match(refused.dialogs[0]?.detail ?? '', /Overwrite discards the other changes/);
       assert.equal(document.isDirty, true);
       assert.equal(valueText(await cluster.get('/conflict/longer')), 'theirs, longer');
       const { result } = await answering(this, ['Overwrite'], async () => document.save());

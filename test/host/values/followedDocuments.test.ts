@@ -48,7 +48,7 @@ describe('documents whose keys other clients write', function () {
     await typeText(document, 'my text');
     // Of the same length: VS Code's own check does not notice that.
     await cluster.put('/follow/edited', 'ours');
-    const { command, arguments: given = [] } = await untilLens(document.uri, /Changed by another client/);
+    const { command, arguments: given = [] } = await untilLens(document.uri, /Changed in the meantime/);
     assert.equal(document.getText(), 'my text');
     await vscode.commands.executeCommand(command, ...given);
     await eventually('our value in a document', () =>
@@ -56,7 +56,7 @@ describe('documents whose keys other clients write', function () {
     );
     const { result, dialogs } = await answering(this, [undefined], async () => document.save());
     assert.equal(result, false);
-    assert.match(dialogs[0]?.message ?? '', /Another client changed '.+' at revision \d+/);
+    assert.match(dialogs[0]?.message ?? '', /'.+' was changed at revision \d+/);
     assert.equal(valueText(await cluster.get('/follow/edited')), 'ours');
   });
 
@@ -75,7 +75,7 @@ describe('documents whose keys other clients write', function () {
     const document = await openEditor(uriOf('/follow/undone'));
     await typeText(document, 'my text');
     await cluster.put('/follow/undone', 'theirs');
-    await untilLens(document.uri, /Changed by another client/);
+    await untilLens(document.uri, /Changed in the meantime/);
     await vscode.window.showTextDocument(document);
     await vscode.commands.executeCommand('undo');
     await eventually("the other client's value", () => assert.equal(document.getText(), 'theirs'));

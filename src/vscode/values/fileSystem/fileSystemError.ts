@@ -65,7 +65,7 @@ function conflictSentence({ facts }: EtcdscopeError): string {
   return facts.actual === 0n
     ? l10n.t("Your changes are not saved: '{0}' was deleted since you opened it. To create it again, save.", key)
     : l10n.t(
-        "Your changes are not saved: another client changed '{0}' since you opened it. To compare, reload or overwrite, save again.",
+        "Your changes are not saved: '{0}' was changed since you opened it. To compare, reload or overwrite, save again.",
         key,
       );
 }

@@ -74,16 +74,13 @@ function commandForNews(uri: vscode.Uri, news: KeyNews): vscode.Command {
     return {
       title: news.isRestored
         ? l10n.t('$(warning)\u00a0Cluster restored or replaced · Compare')
-        : l10n.t('$(warning)\u00a0Changed by another client · Compare'),
+        : l10n.t('$(warning)\u00a0Changed in the meantime · Compare'),
       tooltip: news.isRestored
         ? l10n.t(
             'The cluster was restored from a backup or replaced, and the key is at revision {0} now. Click to compare your text with the current value.',
             revision,
           )
-        : l10n.t(
-            'Another client changed the key at revision {0}. Click to compare your text with the current value.',
-            revision,
-          ),
+        : l10n.t('The key was changed at revision {0}. Click to compare your text with the current value.', revision),
       command: compareWithSaved,
       arguments: [uri],
     };

@@ -237,7 +237,7 @@ function tooltipOf(
       ...(version === 0n && !isKine(connection) ? [] : [l10n.t('Created at revision {0}', numberText(createRevision))]),
       l10n.t('Changed at revision {0}', numberText(modRevision)),
       ...(news?.kind === 'changed' && !news.isRestored
-        ? [l10n.t('Changed by another client at revision {0} in the meantime', numberText(news.revision))]
+        ? [l10n.t('Changed at revision {0} in the meantime', numberText(news.revision))]
         : []),
       ...(version === 0n ? [] : [l10n.t('Version {0}', numberText(version))]),
       ...(isKine(connection) ? [] : [lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease))]),

@@ -99,10 +99,10 @@ function sentenceOfChanged(
         current,
       );
     case 0n:
-      return l10n.t("Another client created '{0}' at revision {1} in the meantime. Nothing was written.", key, current);
+      return l10n.t("'{0}' was created at revision {1} in the meantime. Nothing was written.", key, current);
     default:
       return l10n.t(
-        "Another client changed '{0}' at revision {1} since you opened it at revision {2}. Nothing was written.",
+        "'{0}' was changed at revision {1}, and your text is based on revision {2}. Nothing was written.",
         key,
         current,
         numberText(expectedRevision),
@@ -116,12 +116,12 @@ function changesOf({ entry, merged, isClusterReplaced, expectedRevision }: SaveC
   const ofValue =
     isClusterReplaced || expectedRevision === undefined
       ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
-      : l10n.t("Overwrite discards the other client's changes. Reload discards yours.");
+      : l10n.t('Overwrite discards the other changes. Reload discards yours.');
   return [
     ...(merged
       ? [
           l10n.t('You changed: {0}', namesOf(merged.mine)),
-          l10n.t('The other client changed: {0}', namesOf(merged.theirs)),
+          l10n.t('Changed in the meantime: {0}', namesOf(merged.theirs)),
         ]
       : []),
     ...(both.length > 0
