@@ -175,7 +175,7 @@ describe('documents of Kubernetes', function () {
       assert.equal(result, true);
       assert.match(
         dialogs[0]?.detail ?? '',
-        /You changed: spec\.replicas\nThe other client changed: metadata\.annotations\.note/,
+        /You changed: spec\.replicas\nChanged in the meantime: metadata\.annotations\.note/,
       );
       assert.equal((await specOf(deployment)).replicas, 8);
       await eventually("the other client's annotation", () => {
