@@ -13,7 +13,12 @@ import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
 import { confirmDanger } from '../shared/dialogs/confirmation';
-import { showErrorMessage, showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
+import {
+  offerCommands,
+  showErrorMessage,
+  showInformationMessage,
+  withCancellableProgress,
+} from '../shared/dialogs/dialogs';
 import { guardedFolder } from './guardedFolder';
 import { chooseSnapshot } from './snapshotCommands';
 import type { SnapshotServices } from './snapshotEntry';
@@ -125,14 +130,9 @@ async function restoreAndStart(snapshot: SnapshotStore, { etcd, restorer, guard,
     // The terminal shows why it ended, or what it is still doing.
     return;
   }
-  const add = l10n.t('Add Connection…');
   const message = l10n.t("A local member with the data of '{0}' listens on {1}.", name, clientUrl);
-  if ((await showInformationMessage(message, add)) === add) {
-    await vscode.commands.executeCommand(commands.addConnection, {
-      endpoints: [clientUrl],
-      name: l10n.t('{0} (local member)', name),
-    });
-  }
+  const member = { endpoints: [clientUrl], name: l10n.t('{0} (local member)', name) };
+  await offerCommands(showInformationMessage, message, [l10n.t('Add Connection…'), commands.addConnection, member]);
 }
 
 /** Bytes by which a snapshot is longer than its pages: its SHA-256 digest (etcd-io/etcd, etcdutl/snapshot/v3_snapshot.go). */

@@ -14,7 +14,7 @@ import { shortened } from '../../report/messageText';
 import { type FileKind, looksLikeLog, otherKind } from '../../sources/files/fileKind';
 import type { Connection } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
-import { showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { offerCommands, showErrorMessage, showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import { isConnectionTarget } from '../shared/targets/keyTarget';
 import { chooseFile, rememberSnapshot } from './chooseFile';
@@ -112,9 +112,7 @@ async function reportDamage({ connections }: SnapshotServices, connectionId: str
         )
       : l10n.t('{0} is corrupted. Only the readable keys are shown.', file);
   const status = l10n.t('Snapshot Status');
-  if ((await showWarningMessage(sentence, status)) === status) {
-    await vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId });
-  }
+  await offerCommands(showWarningMessage, sentence, [status, commands.showSnapshotStatus, { connectionId }]);
 }
 
 /** Shows why a file cannot be opened. Its row stays in the view and shows the problem. */
@@ -204,7 +202,5 @@ async function offerLaterChanges(path: string): Promise<void> {
   }
   const open = l10n.t('Open With Later Changes');
   const sentence = l10n.t('The incremental backups beside {0} have later changes.', shortened(path));
-  if ((await showInformationMessage(sentence, open)) === open) {
-    await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(last));
-  }
+  await offerCommands(showInformationMessage, sentence, [open, commands.openSnapshot, vscode.Uri.file(last)]);
 }

@@ -4,7 +4,7 @@ import { concatBytes, emptyBytes, equalBytes } from '../../core/base/bytes';
 import { commonDirectory, type Delimiters, delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
-import { showInformationMessage } from '../shared/dialogs/dialogs';
+import { offerCommands, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import type { CopyTarget } from '../shared/targets/copyTarget';
@@ -47,9 +47,8 @@ function offerCopy({ connections }: Services, rows: readonly TreeNode[], onto: T
     mapping: { from: commonDirectory(parents, delimiters), to: directoryOf(onto, delimitersFrom(delimiterOf(to))) },
   };
   const copy = l10n.t('Copy to {0}…', shortened(to.name));
-  void showInformationMessage(l10n.t('Keys can only be moved within one connection.'), copy).then(choice =>
-    choice === copy ? vscode.commands.executeCommand(commands.copyToConnection, target) : undefined,
-  );
+  const message = l10n.t('Keys can only be moved within one connection.');
+  void offerCommands(showInformationMessage, message, [copy, commands.copyToConnection, target]);
 }
 
 /** Returns the directory of a row, or that in which a key is. */

@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import { hasCode } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
 import { errorSentence, failureSentence } from '../../report/errors/errorSentences';
-import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { type CommandButton, offerCommands, showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
 
@@ -34,24 +33,20 @@ async function warnOfOutage({ connections }: Pick<Services, 'connections'>, targ
   const { outage, alarm } = connections.find(target.connectionId)?.condition ?? {};
   const problem = outage ?? alarm;
   if (problem) {
-    const isFull = problem.code === 'cluster.noSpace';
-    const remedy = isFull ? l10n.t('Free Space…') : l10n.t('Show Members');
-    if ((await showWarningMessage(errorSentence(problem, connections), remedy)) === remedy) {
-      await vscode.commands.executeCommand(isFull ? commands.freeSpace : commands.showDashboard, target);
-    }
+    const remedy: CommandButton =
+      problem.code === 'cluster.noSpace'
+        ? [l10n.t('Free Space…'), commands.freeSpace, target]
+        : [l10n.t('Show Members'), commands.showDashboard, target];
+    await offerCommands(showWarningMessage, errorSentence(problem, connections), remedy);
   }
 }
 
 async function showFailure(sentence: string, target: ConnectionTarget, isSnapshot: boolean): Promise<void> {
-  const correct = isSnapshot ? l10n.t('Close File') : l10n.t('Edit Connection…');
-  const showLog = l10n.t('Show Log');
-  const diagnose = l10n.t('Diagnose');
-  const answer = await showErrorMessage(sentence, ...(isSnapshot ? [] : [diagnose]), correct, showLog);
-  if (answer === diagnose) {
-    await vscode.commands.executeCommand(commands.diagnose, target);
-  } else if (answer === correct) {
-    await vscode.commands.executeCommand(isSnapshot ? commands.closeSnapshot : commands.editConnection, target);
-  } else if (answer === showLog) {
-    await vscode.commands.executeCommand(commands.showLog);
-  }
+  const remedies: readonly CommandButton[] = isSnapshot
+    ? [[l10n.t('Close File'), commands.closeSnapshot, target]]
+    : [
+        [l10n.t('Diagnose'), commands.diagnose, target],
+        [l10n.t('Edit Connection…'), commands.editConnection, target],
+      ];
+  await offerCommands(showErrorMessage, sentence, ...remedies, [l10n.t('Show Log'), commands.showLog]);
 }

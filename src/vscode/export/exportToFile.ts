@@ -17,6 +17,7 @@ import { notWrittenSentence } from '../../report/notWrittenSentence';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import {
+  offerCommands,
   showInformationMessage,
   showQuickPick,
   showWarningMessage,
@@ -104,9 +105,7 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
       format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
     const gaps = gapsOf(last);
     const show = gaps.length > 0 ? showWarningMessage : showInformationMessage;
-    if ((await show([l10n.t('Exported {0}.', keysText(count)), ...gaps].join(' '), open)) === open) {
-      await vscode.commands.executeCommand(command, uri);
-    }
+    await offerCommands(show, [l10n.t('Exported {0}.', keysText(count)), ...gaps].join(' '), [open, command, uri]);
   } catch (error) {
     // Errors of a cluster are typed, so a failed system call is one of writing the files.
     throw (error as NodeJS.ErrnoException).syscall === undefined

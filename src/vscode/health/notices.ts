@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import {
   checkViews,
   type HealthOutcome,
@@ -16,7 +15,7 @@ import { commands } from '../../manifest/commands';
 import { settings } from '../../manifest/ids';
 import { problemText } from '../../report/errors/problemText';
 import { numberText, shortened } from '../../report/messageText';
-import { showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
+import { offerCommands, showErrorMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 
 const place = `${settings.section}.${settings.healthThresholds}`;
 
@@ -43,9 +42,7 @@ export class ThresholdNotice {
       l10n.t('The default is used instead.'),
       ...(others.length > 0 ? [l10n.t('Further problems: {0}.', numberText(others.length))] : []),
     ].join(' ');
-    if ((await showWarningMessage(sentence, openSettings)) === openSettings) {
-      await vscode.commands.executeCommand('workbench.action.openSettings', place);
-    }
+    await offerCommands(showWarningMessage, sentence, [openSettings, 'workbench.action.openSettings', place]);
   }
 }
 
@@ -84,9 +81,6 @@ async function notify(outcome: HealthOutcome, problems: ReadonlySet<CheckId>, wo
   const verdict = isCritical ? 'critical' : 'warning';
   const word = isCritical || grave.length > 0 ? `${verdictWord(verdict)}. ` : '';
   const message = `${shortened(name)}: ${word}${shortened(reason)}`;
-  const showReport = l10n.t('Open Overview');
   const show = isCritical ? showErrorMessage : showWarningMessage;
-  if ((await show(message, showReport)) === showReport) {
-    await vscode.commands.executeCommand(commands.showOverview, { connectionId });
-  }
+  await offerCommands(show, message, [l10n.t('Open Overview'), commands.showOverview, { connectionId }]);
 }

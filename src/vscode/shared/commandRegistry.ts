@@ -4,7 +4,7 @@ import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { type CommandId, type CommandName, commands } from '../../manifest/commands';
 import type { ContextKey } from '../../manifest/ids';
-import { showErrorMessage } from './dialogs/dialogs';
+import { offerCommands, showErrorMessage } from './dialogs/dialogs';
 import { withoutLinks } from './dialogs/inertText';
 import type { Services } from './services';
 
@@ -83,15 +83,12 @@ export function setContext(key: ContextKey, value: boolean | readonly string[]):
 /** Shows an error as one sentence, with a button that opens the log. Resolves when the user closes the message. */
 export async function showError(services: Pick<Services, 'connections'>, error: unknown): Promise<void> {
   const { errorSentence } = await import('../../report/errors/errorSentences');
-  const showLog = l10n.t('Show Log');
   // Its message is one of ours, or of VS Code.
   const sentence =
     error instanceof vscode.FileSystemError
       ? withoutLinks(error.message.replace(/^\w+ \(FileSystemError\): (Error: )?/, ''))
       : errorSentence(error, services.connections);
-  if ((await showErrorMessage(sentence, showLog)) === showLog) {
-    await vscode.commands.executeCommand(commands.showLog);
-  }
+  await offerCommands(showErrorMessage, sentence, [l10n.t('Show Log'), commands.showLog]);
 }
 
 /** Returns an owner that calls `create` when its object is first needed, and disposes the object. */

@@ -1,11 +1,10 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import { commands } from '../../../manifest/commands';
 import { connectionColors } from '../../../report/connectionConfiguration';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ConfigurationProblem } from '../../../sources/settings/connectionEntry';
 import type { ParsedConnections } from '../../../sources/settings/parseConnections';
-import { showWarningMessage } from '../dialogs/dialogs';
+import { offerCommands, showWarningMessage } from '../dialogs/dialogs';
 
 /** Reports problems in the setting when there are new ones, with a button that opens the settings. */
 export class ConfigurationProblemNotice {
@@ -27,15 +26,12 @@ export class ConfigurationProblemNotice {
     if (problem === undefined) {
       return;
     }
-    const openSettings = l10n.t('Open Settings');
     const others = problems.length - 1;
     const sentence =
       others === 0
         ? problemSentence(problem)
         : `${problemSentence(problem)} ${l10n.t('Further problems: {0}.', numberText(others))}`;
-    if ((await showWarningMessage(sentence, openSettings)) === openSettings) {
-      await vscode.commands.executeCommand(commands.openSettings);
-    }
+    await offerCommands(showWarningMessage, sentence, [l10n.t('Open Settings'), commands.openSettings]);
   }
 }
 

@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { commands } from '../../../manifest/commands';
 import { isFile, placeOf } from '../../../report/connectionConfiguration';
@@ -9,9 +8,7 @@ import { connectionOfActiveTab } from '../panels/openTabs';
 import type { Services } from '../services';
 import { givenTarget, selectedTarget } from '../targets/commandTarget';
 import { isConnectionTarget } from '../targets/keyTarget';
-import { showInformationMessage, showQuickPick } from './dialogs';
-
-type Remedies = readonly (readonly [label: string, command: string])[];
+import { type CommandButton, offerCommands, showInformationMessage, showQuickPick } from './dialogs';
 
 export interface ConnectionQuestion {
   readonly title: string;
@@ -22,7 +19,7 @@ export interface ConnectionQuestion {
   /** The message to show if there is no such connection. */
   readonly none?: string;
   /** The buttons of that message, as label and command. By default, the ways to a first connection. */
-  readonly remedies?: Remedies;
+  readonly remedies?: readonly CommandButton[];
 }
 
 /**
@@ -82,9 +79,10 @@ export async function pickConnection(
 ): Promise<Connection | undefined> {
   const candidates = connections.all.filter(applies);
   if (candidates.length === 0) {
-    void sayNone(
+    void offerCommands(
+      showInformationMessage,
       none ?? l10n.t('There is no connection to a cluster. Add one first.'),
-      remedies ?? (connections.all.some(each => !isFile(each)) ? [] : firstSteps()),
+      ...(remedies ?? (connections.all.some(each => !isFile(each)) ? [] : firstSteps())),
     );
   }
   if (candidates.length <= 1) {
@@ -99,19 +97,11 @@ export async function pickConnection(
   return (await showQuickPick(items, { title, placeHolder, matchOnDescription: true }))?.connection;
 }
 
-function firstSteps(): Remedies {
+function firstSteps(): readonly CommandButton[] {
   return [
     [l10n.t('Add Connection…'), commands.addConnection],
     [l10n.t('Explore a Sample Cluster'), commands.openSample],
   ];
-}
-
-async function sayNone(none: string, remedies: Remedies): Promise<void> {
-  const chosen = await showInformationMessage(none, ...remedies.map(([label]) => label));
-  const [, command] = remedies.find(([label]) => label === chosen) ?? [];
-  if (command) {
-    await vscode.commands.executeCommand(command);
-  }
 }
 
 /**

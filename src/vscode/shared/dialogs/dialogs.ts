@@ -51,6 +51,22 @@ function inertButtons([first, ...labels]: MessageButtons): string[] {
   return (options === undefined ? [] : [options, ...labels]) as string[];
 }
 
+/** A button of a message that runs a command. */
+export type CommandButton = readonly [label: string, command: string, ...args: unknown[]];
+
+/** Shows a message, and runs the command of the button that the user chooses. */
+export async function offerCommands(
+  show: typeof showInformationMessage,
+  message: string,
+  ...buttons: readonly CommandButton[]
+): Promise<void> {
+  const chosen = await show(message, ...buttons.map(([label]) => label));
+  const [, command, ...args] = buttons.find(([label]) => label === chosen) ?? [];
+  if (command) {
+    await vscode.commands.executeCommand(command, ...args);
+  }
+}
+
 /** `increment` is in percent. */
 interface ProgressStep {
   readonly message?: string;

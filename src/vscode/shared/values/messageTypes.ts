@@ -12,7 +12,7 @@ import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes
 import { readSchemaFileInThread } from '../../../core/kubernetes/thread';
 import { settings } from '../../../manifest/ids';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { showWarningMessage } from '../dialogs/dialogs';
+import { offerCommands, showWarningMessage } from '../dialogs/dialogs';
 
 export interface MessageTypeEntry {
   /** See `matchesPrefix`. */
@@ -122,12 +122,8 @@ async function typeOfEntry({ file, message }: MessageTypeEntry): Promise<Message
 async function warn(error: EtcdscopeError): Promise<void> {
   const open = l10n.t('Open Settings');
   const sentence = l10n.t('Protobuf values are read without their type. {0}', errorSentence(error, { all: [] }));
-  if ((await showWarningMessage(sentence, open)) === open) {
-    await vscode.commands.executeCommand(
-      'workbench.action.openSettings',
-      `${settings.section}.${settings.protobufTypes}`,
-    );
-  }
+  const setting = `${settings.section}.${settings.protobufTypes}`;
+  await offerCommands(showWarningMessage, sentence, [open, 'workbench.action.openSettings', setting]);
 }
 
 function writtenEntries(): readonly unknown[] {

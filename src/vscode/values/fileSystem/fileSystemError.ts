@@ -8,7 +8,7 @@ import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
-import { showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';
+import { offerCommands, showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutLinks } from '../../shared/dialogs/inertText';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import { findTarget } from './fileOfKey';
@@ -142,8 +142,6 @@ async function offerHistory(uri: vscode.Uri, name: string): Promise<void> {
       key: shortenedKey(target.key),
       name: shortened(name),
     });
-    if (await showInformationMessage(message, l10n.t('Show History'))) {
-      await vscode.commands.executeCommand(commands.showHistory, target);
-    }
+    await offerCommands(showInformationMessage, message, [l10n.t('Show History'), commands.showHistory, target]);
   }
 }

@@ -18,7 +18,12 @@ import { quoted } from '../../../report/keyInput';
 import { keysText, nameText, numberText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
-import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
+import {
+  offerCommands,
+  showInformationMessage,
+  showWarningMessage,
+  withCancellableProgress,
+} from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { askAndDelete } from '../../shared/writes/askAndDelete';
 import { clusterToChange, requireGeneration } from '../../shared/writes/clusterChanges';
@@ -90,10 +95,7 @@ async function warnAboutDefinition(services: Services, { saved, write }: SavedOb
       : l10n.t('Left in etcd: {0}. Without the definition, they have no API: no request shows them.', keysText(count)),
     l10n.t('Put the finalizer back before you delete the definition again.'),
   ].join(' ');
-  const undo = l10n.t('Undo');
-  if ((await showWarningMessage(message, undo)) === undo) {
-    await vscode.commands.executeCommand(commands.undoLastChange, write);
-  }
+  await offerCommands(showWarningMessage, message, [l10n.t('Undo'), commands.undoLastChange, write]);
   return true;
 }
 

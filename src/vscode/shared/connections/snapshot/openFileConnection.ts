@@ -13,7 +13,7 @@ import { findCorruption } from '../../../../sources/files/snapshotFile';
 import type { UnpackingSizes } from '../../../../sources/files/unpackSnapshot';
 import type { OpenedConnection } from '../../../../sources/openedConnection';
 import { confirmDanger } from '../../dialogs/confirmation';
-import { showWarningMessage, withCancellableProgress } from '../../dialogs/dialogs';
+import { offerCommands, showWarningMessage, withCancellableProgress } from '../../dialogs/dialogs';
 import type { ConnectionLog } from '../connectionManager';
 import { followFile } from './followFile';
 
@@ -145,9 +145,7 @@ async function reportCorruption(connectionId: string, path: string, corruption: 
     ),
   }[corruption];
   const status = l10n.t('Snapshot Status');
-  if ((await showWarningMessage(sentence, status)) === status) {
-    await vscode.commands.executeCommand(commands.showSnapshotStatus, { connectionId });
-  }
+  await offerCommands(showWarningMessage, sentence, [status, commands.showSnapshotStatus, { connectionId }]);
 }
 
 /** Warns once each time the file is opened. After that, the tree item shows it. */
