@@ -2,9 +2,8 @@ import { homedir } from 'node:os';
 import { basename, dirname, sep } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableStore } from '../../core/base/disposable';
 import { type SnapshotEntry, snapshotEntries } from '../shared/connections/snapshot/snapshotList';
-import { createQuickPick } from '../shared/dialogs/dialogs';
+import { acceptedItem, createQuickPick, separator } from '../shared/dialogs/dialogs';
 
 interface FileItem extends vscode.QuickPickItem {
   /** Undefined for the item that opens the file dialog. */
@@ -30,8 +29,7 @@ async function askForFile(): Promise<vscode.Uri | undefined> {
 }
 
 function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
-  const disposables = new DisposableStore();
-  const pick = disposables.add(createQuickPick<FileItem>());
+  const pick = createQuickPick<FileItem>();
   const forget: vscode.QuickInputButton = {
     iconPath: new vscode.ThemeIcon('close'),
     tooltip: l10n.t('Remove from This List'),
@@ -48,7 +46,7 @@ function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
     );
     pick.items = [
       { label: l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), alwaysShow: true },
-      { label: l10n.t('recently opened'), kind: vscode.QuickPickItemKind.Separator },
+      separator(l10n.t('recently opened')),
       ...recent,
     ];
   };
@@ -58,23 +56,11 @@ function pickRecent(memory: vscode.Memento): Promise<FileItem | undefined> {
   );
   pick.matchOnDescription = true;
   show();
-  return new Promise(resolve => {
-    disposables.addAll(
-      pick.onDidTriggerItemButton(async ({ item }) => {
-        await forgetSnapshot(memory, item.entry?.id ?? '');
-        show();
-      }),
-      pick.onDidAccept(() => {
-        resolve(pick.activeItems[0]);
-        pick.hide();
-      }),
-      pick.onDidHide(() => {
-        resolve(undefined);
-        disposables.dispose();
-      }),
-    );
-    pick.show();
+  pick.onDidTriggerItemButton(async ({ item }) => {
+    await forgetSnapshot(memory, item.entry?.id ?? '');
+    show();
   });
+  return acceptedItem(pick);
 }
 
 /** Returns the path with `~` for the home directory. */

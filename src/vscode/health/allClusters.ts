@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import type { Urgency } from '../../capabilities/health/overview/clusterSummary';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus, RankedCluster } from '../shared/connections/clusterStatus';
-import { createQuickPick, separator } from '../shared/dialogs/dialogs';
+import { acceptedItem, createQuickPick, separator } from '../shared/dialogs/dialogs';
 
 interface ClusterItem extends vscode.QuickPickItem {
   readonly connectionId?: string;
@@ -13,7 +13,7 @@ interface ClusterItem extends vscode.QuickPickItem {
  * Lists all clusters, the most urgent first, and returns the id of the one that the user picks.
  * @param glance Runs a brief check of a connected cluster. The list is updated as the results arrive.
  */
-export function pickCluster(
+export async function pickCluster(
   status: ClusterStatus,
   glance: (connectionId: string) => Promise<void>,
 ): Promise<string | undefined> {
@@ -44,18 +44,9 @@ export function pickCluster(
   void Promise.all(status.clusters.map(({ connection }) => glance(connection.configuration.id))).then(() => {
     pick.busy = false;
   });
-  return new Promise(resolve => {
-    pick.onDidAccept(() => {
-      resolve(pick.activeItems[0]?.connectionId);
-      pick.hide();
-    });
-    pick.onDidHide(() => {
-      resolve(undefined);
-      following.dispose();
-      pick.dispose();
-    });
-    pick.show();
-  });
+  const chosen = await acceptedItem(pick);
+  following.dispose();
+  return chosen?.connectionId;
 }
 
 function itemsOf(clusters: readonly RankedCluster[]): readonly ClusterItem[] {

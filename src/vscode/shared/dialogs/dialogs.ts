@@ -177,6 +177,21 @@ export function createQuickPick<T extends vscode.QuickPickItem>(): vscode.QuickP
   });
 }
 
+/** Shows a quick pick, and disposes it afterwards. Returns the item that the user accepts, undefined if it was closed. */
+export function acceptedItem<T extends vscode.QuickPickItem>(pick: vscode.QuickPick<T>): Promise<T | undefined> {
+  return new Promise(resolve => {
+    pick.onDidAccept(() => {
+      resolve(pick.activeItems[0]);
+      pick.hide();
+    });
+    pick.onDidHide(() => {
+      resolve(undefined);
+      pick.dispose();
+    });
+    pick.show();
+  });
+}
+
 /**
  * Reads a property. VS Code's objects have private fields, which a proxy cannot access, so methods are bound to the
  * object itself.
