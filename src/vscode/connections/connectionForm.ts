@@ -127,11 +127,8 @@ function choicesOf(
     value,
   });
   const mark = (value: Action, label: string, isOn: boolean | undefined, meaning: string): Choice<Action> => ({
-    label,
-    iconPath: new vscode.ThemeIcon(isOn ? 'pass-filled' : 'circle-large-outline'),
-    description: isOn ? l10n.t('on') : l10n.t('off'),
+    ...row(value, label, isOn ? 'pass-filled' : 'circle-large-outline', isOn ? l10n.t('on') : l10n.t('off')),
     detail: meaning,
-    value,
   });
   const none = l10n.t('none');
   const changes = draft.readOnly
@@ -223,7 +220,7 @@ async function askField(
         title,
         placeHolder: l10n.t('Choose the EncryptionConfiguration of the API server to decrypt and encrypt values'),
         files: [draft.encryptionConfigurationFile],
-        without: { label: l10n.t('Without a Configuration'), iconPath: new vscode.ThemeIcon('circle-slash') },
+        without: {},
       });
       return answer && { value: { encryptionConfigurationFile: answer.file } };
     }

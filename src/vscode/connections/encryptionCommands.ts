@@ -1,7 +1,6 @@
 /** The commands that give a connection the keys to its encrypted values. */
 
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import { readConfiguration } from '../../capabilities/encryption/atRest/readConfiguration';
 import { isRecord } from '../../core/base/isRecord';
 import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
@@ -24,13 +23,7 @@ export async function setEncryptionConfiguration(services: ConnectionFeatureServ
     title,
     placeHolder: l10n.t('Choose the EncryptionConfiguration of the API server to decrypt and encrypt values'),
     files: [current],
-    ...(current !== undefined && {
-      without: {
-        label: l10n.t('Without a Configuration'),
-        iconPath: new vscode.ThemeIcon('circle-slash'),
-        description: l10n.t('encrypted values are not decrypted'),
-      },
-    }),
+    ...(current !== undefined && { without: { description: l10n.t('encrypted values are not decrypted') } }),
   });
   if (!answer) {
     return;

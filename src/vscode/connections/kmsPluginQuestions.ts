@@ -63,30 +63,20 @@ export async function askSocket(title: string, name: string, path: string): Prom
 /** Asks which plugin is meant: one with a known name, or any other by its name. */
 export async function askPluginName(title: string, names: readonly string[]): Promise<string | undefined> {
   const other = { label: l10n.t('Another Plugin…'), iconPath: new vscode.ThemeIcon('edit'), value: '' };
-  const chosen =
-    names.length === 0
-      ? ''
-      : acceptedValue(
-          await askChoice<string>({
-            title,
-            placeholder: l10n.t('Choose a KMS v2 plugin'),
-            choices: [
-              ...names.map(name => ({ label: shortened(name), iconPath: new vscode.ThemeIcon('plug'), value: name })),
-              other,
-            ],
-          }),
-        );
-  if (chosen !== '') {
-    return chosen;
+  if (names.length > 0) {
+    const known = names.map(name => ({ label: shortened(name), iconPath: new vscode.ThemeIcon('plug'), value: name }));
+    const placeholder = l10n.t('Choose a KMS v2 plugin');
+    const chosen = acceptedValue(await askChoice<string>({ title, placeholder, choices: [...known, other] }));
+    if (chosen !== other.value) {
+      return chosen;
+    }
   }
-  const typed = acceptedValue(
-    await askText({
-      title,
-      prompt: l10n.t('The name of the plugin, as in the EncryptionConfiguration'),
-      validate: text => (text.trim() === '' ? l10n.t('Enter a name.') : undefined),
-    }),
-  );
-  return typed?.trim();
+  const answer = await askText({
+    title,
+    prompt: l10n.t('The name of the plugin, as in the EncryptionConfiguration'),
+    validate: text => (text.trim() === '' ? l10n.t('Enter a name.') : undefined),
+  });
+  return acceptedValue(answer)?.trim();
 }
 
 /** Returns the plugins after changing the socket of one, or removing it if the socket is empty. Undefined if no plugin remains. */

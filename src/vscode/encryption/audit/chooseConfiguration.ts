@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import type { AuditInputs, AuditRequest } from '../../../capabilities/encryption';
 import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { collectMembers } from '../../../core/health/members/collectMembers';
@@ -27,11 +26,7 @@ export async function chooseConfiguration(
     title: l10n.t('Audit Encryption at Rest'),
     placeHolder: l10n.t('Choose the EncryptionConfiguration of the API server to compare with'),
     files: [configurationFile, own],
-    without: {
-      label: l10n.t('Without a Configuration'),
-      iconPath: new vscode.ThemeIcon('circle-slash'),
-      description: l10n.t('shows what is encrypted, but not whether the key is current'),
-    },
+    without: { description: l10n.t('shows what is encrypted, but not whether the key is current') },
   });
   return answer && { ...rest, ...(answer.file !== undefined && { configurationFile: answer.file }) };
 }

@@ -57,7 +57,7 @@ export async function createConfiguration(
   services: Pick<Services, 'connections'>,
   connection?: Connection,
 ): Promise<Rollout | undefined> {
-  const draft = await askForDraft(services, connection);
+  const draft = await (connection ? firstDraft([connection], connection) : askForDraft(services));
   // Not the workspace, which is often a Git repository: the file has the encryption key.
   const question = { title: title(), name: 'encryption-config', folder: vscode.Uri.file(homedir()) };
   const path = draft && (await saveKeyFile(question, async () => draft.text));
@@ -89,13 +89,7 @@ async function offerFile(file: string, text: string): Promise<void> {
   }
 }
 
-async function askForDraft(
-  { connections }: Pick<Services, 'connections'>,
-  connection: Connection | undefined,
-): Promise<Draft | undefined> {
-  if (connection) {
-    return firstDraft([connection], connection);
-  }
+async function askForDraft({ connections }: Pick<Services, 'connections'>): Promise<Draft | undefined> {
   const purposes = [
     {
       label: l10n.t('For a Cluster Without Encryption'),
@@ -133,7 +127,7 @@ async function firstDraft(connections: readonly Connection[], own?: Connection):
     l10n.t('Searching for encrypted objects'),
     (_report, signal) => findExistingEncryption(connections, signal),
   );
-  const [concerned = []] = [encrypted, unknown].filter(({ length }) => length > 0);
+  const concerned = encrypted.length > 0 ? encrypted : unknown;
   if (concerned.length === 0) {
     return newDraft(own);
   }
@@ -193,7 +187,7 @@ async function rotationDraft(own?: Connection): Promise<Draft | undefined> {
   const taken = previous.entries.flatMap(({ providers }) =>
     providers.flatMap(each => (each.kind === 'kms' ? [each.name] : [])),
   );
-  const provider = await askProvider({ current: previous.entries[0]?.providers[0]?.kind, taken });
+  const provider = await askProvider(previous.entries[0]?.providers[0]?.kind, taken);
   if (provider === undefined) {
     return undefined;
   }
@@ -266,13 +260,10 @@ async function draftOf(
  * @param current The provider that encrypts until now.
  * @param taken The names of plugins that the file has already.
  */
-async function askProvider({
-  current,
-  taken = [],
-}: {
-  readonly current?: string | undefined;
-  readonly taken?: readonly string[];
-} = {}): Promise<LocalProviderKind | KmsPlugin | undefined> {
+async function askProvider(
+  current?: string,
+  taken: readonly string[] = [],
+): Promise<LocalProviderKind | KmsPlugin | undefined> {
   const choices = localProviderKinds.map((provider, index) => {
     const { cipher, keyLengths, isAuthenticated, maxWrites } = localProviders[provider];
     const facts = [

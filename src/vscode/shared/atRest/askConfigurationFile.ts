@@ -13,7 +13,7 @@ export interface ConfigurationQuestion {
   /** Files to offer first, before those that are found on this machine. */
   readonly files?: readonly (string | undefined)[];
   /** The option to continue without a file, if there is one. */
-  readonly without?: vscode.QuickPickItem;
+  readonly without?: { readonly description?: string };
 }
 
 type Choice = vscode.QuickPickItem & { readonly answer: ConfigurationAnswer | 'dialog' };
@@ -39,10 +39,11 @@ export async function askConfigurationFile(question: ConfigurationQuestion): Pro
     }),
     answer: { file },
   });
+  const none = { label: l10n.t('Without a Configuration'), iconPath: new vscode.ThemeIcon('circle-slash') };
   const choices: Choice[] = [
     // The previous choice comes first, so that Enter selects it.
     ...named.map(choiceOf),
-    ...(without ? [{ ...without, answer: {} }] : []),
+    ...(without ? [{ ...none, ...without, answer: {} }] : []),
     ...files.map(choiceOf),
     { label: l10n.t('Choose a File…'), iconPath: new vscode.ThemeIcon('folder-opened'), answer: 'dialog' },
   ];
