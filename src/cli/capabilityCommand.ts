@@ -21,6 +21,7 @@ import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
 import { replacePrivateFile } from '../core/base/partialFiles';
+import { tryParseJson } from '../core/kubernetes/json';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import { verdictsOf } from '../report/reportView';
@@ -206,11 +207,7 @@ function parsed({ type }: InputField, value: unknown): unknown {
       // Reports print revisions with separators, and users paste them.
       return /^\d+(,\d{3})*$/.test(text) ? Number(text.replaceAll(',', '')) : undefined;
     case 'json':
-      try {
-        return JSON.parse(text);
-      } catch {
-        return undefined;
-      }
+      return tryParseJson(text);
     case 'file':
       return resolve(text);
     case 'source':

@@ -215,21 +215,14 @@ export async function addToAgents(services: AgentServices): Promise<void> {
   edit.replace(document.uri, new vscode.Range(0, 0, document.lineCount, 0), changed);
   await vscode.workspace.applyEdit(edit);
   const others = all.filter(each => each.username !== undefined).map(({ name }) => shortened(name));
-  void showInformationMessage(
-    [
-      l10n.t(
-        'Save this file as .mcp.json to give agents read-only tools for etcd. They never receive values of Secrets.',
-      ),
-      ...(others.length > 0
-        ? [
-            l10n.t(
-              'These connections have a password, so only the agents of VS Code can use them: {0}.',
-              others.join(', '),
-            ),
-          ]
-        : []),
-    ].join(' '),
+  const advice = l10n.t(
+    'Save this file as .mcp.json to give agents read-only tools for etcd. They never receive values of Secrets.',
   );
+  const omitted = l10n.t(
+    'These connections have a password, so only the agents of VS Code can use them: {0}.',
+    others.join(', '),
+  );
+  void showInformationMessage(others.length > 0 ? `${advice} ${omitted}` : advice);
 }
 
 async function configurationDocument(): Promise<vscode.TextDocument> {

@@ -29,12 +29,12 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
     {
       label: l10n.t('systemd Timer'),
       detail: l10n.t('A script, a service and a timer for a machine of the cluster'),
-      files: (plan: BackupPlan) => systemdFiles(plan),
+      files: systemdFiles,
     },
     {
       label: l10n.t('cron'),
       detail: l10n.t('A script for a machine of the cluster, and a line for cron'),
-      files: (plan: BackupPlan) => cronFiles(plan),
+      files: cronFiles,
     },
     {
       label: l10n.t('Kubernetes CronJob'),

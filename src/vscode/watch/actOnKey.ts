@@ -30,9 +30,7 @@ async function compareWithNow(services: Services, connectionId: string, entry: E
 }
 
 async function showDiff(left: vscode.Uri, right: vscode.Uri, title: string): Promise<void> {
-  await vscode.commands.executeCommand('vscode.diff', left, right, title, {
-    preview: true,
-  } satisfies vscode.TextDocumentShowOptions);
+  await vscode.commands.executeCommand('vscode.diff', left, right, title, { preview: true });
 }
 
 /** Returns the documents of both sides, and provides the values that the watch still has. */

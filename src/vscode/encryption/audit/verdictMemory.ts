@@ -40,9 +40,7 @@ export class VerdictMemory {
 
   private all(): readonly (readonly [unknown, unknown])[] {
     const kept = this.memory.get<unknown>(memoryKeys.encryptionVerdicts);
-    return Array.isArray(kept)
-      ? kept.filter((entry): entry is [unknown, unknown] => Array.isArray(entry) && entry.length === 2)
-      : [];
+    return Array.isArray(kept) ? kept.filter(entry => Array.isArray(entry) && entry.length === 2) : [];
   }
 }
 

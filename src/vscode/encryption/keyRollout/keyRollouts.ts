@@ -164,16 +164,16 @@ export class KeyRollouts extends DisposableOwner {
     const { connectionId } = tab;
     switch (action) {
       case rolloutActions.saveSnapshot:
-        return void (await vscode.commands.executeCommand(commands.saveSnapshot, { connectionId }));
+        return vscode.commands.executeCommand(commands.saveSnapshot, { connectionId });
       case rolloutActions.compact:
-        return void (await vscode.commands.executeCommand(commands.compact, { connectionId }));
+        return vscode.commands.executeCommand(commands.compact, { connectionId });
       case rolloutActions.audit:
-        return void (await vscode.commands.executeCommand(commands.auditEncryption, {
+        return vscode.commands.executeCommand(commands.auditEncryption, {
           connectionId,
           configurationFile: this.runs.get(connectionId)?.rollout.path,
-        }));
+        });
       case rolloutActions.export:
-        return void (await this.export(tab));
+        return this.export(tab);
       case rolloutActions.again:
         this.start(connectionId);
         return this.tabs.update(connectionId);

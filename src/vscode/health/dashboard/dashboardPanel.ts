@@ -76,12 +76,12 @@ export class DashboardPanel implements Disposable {
           events: {
             ready: () => this.showAll(),
             refresh: () => this.refresh(),
-            openStatus: () => this.inBackground(() => this.openStatus()),
-            checkHealth: () => this.inBackground(() => this.runCommand(commands.runHealthCheck)),
-            diagnose: () => this.inBackground(() => this.runCommand(commands.diagnose)),
-            freeSpace: () => this.inBackground(() => this.runCommand(commands.freeSpace)),
-            moveLeader: () => this.inBackground(() => this.runCommand(commands.moveLeader)),
-            copyMember: ({ key }) => this.inBackground(() => this.copyMember(key)),
+            openStatus: () => this.inBackground(this.openStatus()),
+            checkHealth: () => this.runCommand(commands.runHealthCheck),
+            diagnose: () => this.runCommand(commands.diagnose),
+            freeSpace: () => this.runCommand(commands.freeSpace),
+            moveLeader: () => this.runCommand(commands.moveLeader),
+            copyMember: ({ key }) => this.inBackground(this.copyMember(key)),
           },
         },
       }),
@@ -233,8 +233,8 @@ export class DashboardPanel implements Disposable {
     }
   }
 
-  private async runCommand(command: CommandId): Promise<void> {
-    await vscode.commands.executeCommand(command, { connectionId: this.connectionId });
+  private runCommand(command: CommandId): void {
+    this.inBackground(vscode.commands.executeCommand(command, { connectionId: this.connectionId }));
   }
 
   private async copyMember(key: string): Promise<void> {
@@ -244,8 +244,8 @@ export class DashboardPanel implements Disposable {
     }
   }
 
-  private inBackground(work: () => Promise<void>): void {
-    work().catch((error: unknown) => {
+  private inBackground(work: Thenable<void>): void {
+    work.then(undefined, (error: unknown) => {
       this.services.log.error('The member dashboard', error);
       void showErrorMessage(errorSentence(error, this.services.connections));
     });

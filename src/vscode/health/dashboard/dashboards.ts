@@ -79,14 +79,12 @@ export class Dashboards extends DisposableOwner {
   }
 
   private closeRemoved(): void {
-    const isGone = (connectionId: string) => this.services.connections.find(connectionId) === undefined;
-    for (const [connectionId, panel] of [...this.panels]) {
-      if (isGone(connectionId)) {
-        panel.dispose();
+    // Every panel has a memory.
+    for (const connectionId of this.memories.keys()) {
+      if (!this.services.connections.find(connectionId)) {
+        this.panels.get(connectionId)?.dispose();
+        this.memories.delete(connectionId);
       }
-    }
-    for (const connectionId of [...this.memories.keys()].filter(isGone)) {
-      this.memories.delete(connectionId);
     }
   }
 

@@ -22,7 +22,6 @@ export async function askComparison(connections: Connections, target: unknown): 
     ? connections.find(target.connectionId)
     : await pickConnection(connections, {
         title: l10n.t('Compare With'),
-        applies: () => true,
         none: l10n.t('There is nothing to compare. Add a connection or open a snapshot file first.'),
       });
   const sides = own && (await askSides(connections, own));
