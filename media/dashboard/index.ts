@@ -1,7 +1,7 @@
 import type { dashboard } from '../../src/protocol/dashboard';
 import type { DashboardView } from '../../src/report/membersView';
 import { announcement, button, errorLine, iconButton } from '../ui/controls';
-import { element, icon, setText } from '../ui/element';
+import { element, setText } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { onNextFrame } from '../ui/nextFrame';
@@ -30,7 +30,7 @@ class Heading {
           { class: 'toolbar' },
           button({ label: l10n.t('Run Health Check'), onClick: () => host.post('checkHealth') }),
           button({ label: l10n.t('Status as JSON'), onClick: () => host.post('openStatus') }),
-          iconButton({ label: l10n.t('Refresh Now'), icon: icon(icons.refresh), onClick: () => host.post('refresh') }),
+          iconButton({ label: l10n.t('Refresh Now'), icon: icons.refresh, onClick: () => host.post('refresh') }),
         ),
       ),
       this.notes.element,

@@ -105,13 +105,13 @@ class MemberRow {
   constructor(copy: () => void) {
     this.menuButton = iconButton({
       label: l10n.t('Actions for {0}', ''),
-      icon: icon(icons.more),
+      icon: icons.more,
       onClick: () => openMenu(this.menuButton),
     });
-    this.copyButton = iconButton({ label: l10n.t('Copy Details of {0}', ''), icon: icon(icons.copy), onClick: copy });
+    this.copyButton = iconButton({ label: l10n.t('Copy Details of {0}', ''), icon: icons.copy, onClick: copy });
     this.detailsButton = iconButton({
       label: l10n.t('ID and Raft Figures of {0}', ''),
-      icon: icon(icons.details),
+      icon: icons.details,
       onClick: () => setPressed(this.detailsButton, this.element.classList.toggle('expanded')),
     });
     setPressed(this.detailsButton, false);
@@ -175,12 +175,9 @@ class MemberRow {
     this.roleMark.replaceChildren(icon(icons[role === 'unstarted' ? 'unknown' : role]));
     setText(this.name, name);
     setAttributes(this.name, { title: name });
-    const copyLabel = l10n.t('Copy Details of {0}', name);
-    setAttributes(this.copyButton, { title: copyLabel, 'aria-label': copyLabel });
-    const detailsLabel = l10n.t('ID and Raft Figures of {0}', name);
-    setAttributes(this.detailsButton, { title: detailsLabel, 'aria-label': detailsLabel });
-    const menuLabel = l10n.t('Actions for {0}', name);
-    setAttributes(this.menuButton, { title: menuLabel, 'aria-label': menuLabel });
+    setLabel(this.copyButton, l10n.t('Copy Details of {0}', name));
+    setLabel(this.detailsButton, l10n.t('ID and Raft Figures of {0}', name));
+    setLabel(this.menuButton, l10n.t('Actions for {0}', name));
     setAttributes(this.element, { 'data-vscode-context': menuContext(id, role) });
     setText(this.role, roleText);
     setText(this.id, id === '' ? '' : l10n.t('ID {0}', id));
@@ -237,6 +234,10 @@ class MemberRow {
 /** Returns the context of a member's menu, for the conditions of its entries and for their commands. */
 function menuContext(memberId: string, memberRole: MemberView['role']): string {
   return JSON.stringify({ webviewSection: 'member', memberId, memberRole, preventDefaultContextMenuItems: true });
+}
+
+function setLabel(button: HTMLElement, label: string): void {
+  setAttributes(button, { title: label, 'aria-label': label });
 }
 
 /** VS Code opens its menu for the event of a right click. */

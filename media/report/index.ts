@@ -108,7 +108,7 @@ function keptSection(view: ReportSection): HTMLElement {
 
 function actionButton({ id, isRefresh, ...rest }: ReportAction): HTMLElement {
   const options = { ...rest, onClick: () => act(id) };
-  return isRefresh ? iconButton({ ...options, icon: icon(icons.refresh) }) : button(options);
+  return isRefresh ? iconButton({ ...options, icon: icons.refresh }) : button(options);
 }
 
 function drawSection(view: ReportSection): HTMLElement {
@@ -317,7 +317,7 @@ function drawTable(
         const onClick = () => act(id);
         const open = actionText
           ? button({ label: actionText, onClick })
-          : iconButton({ label, icon: icon(icons.more), onClick });
+          : iconButton({ label, icon: icons.more, onClick });
         open.setAttribute('aria-label', label);
         return element('td', {}, open);
       }),

@@ -1,7 +1,7 @@
 import { quantityText, shareText } from '../../src/report/quantityText';
 import type { ReportArea, ReportTreemap } from '../../src/report/reportView';
 import { button, iconButton, setPressed } from '../ui/controls';
-import { element, icon } from '../ui/element';
+import { element } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n, language } from '../ui/l10n';
 import { TreemapPicture } from './treemapPicture';
@@ -159,11 +159,7 @@ export class Treemap {
       ? element('button', { class: 'link', text: part.name, on: { click: () => this.enter([...this.trail, part]) } })
       : part.name;
     const numbers = this.map.measures.map((_, index) => this.text(part, index));
-    const more = {
-      label: l10n.t('Actions for {0}', part.name),
-      icon: icon(icons.more),
-      onClick: () => this.offer(part),
-    };
+    const more = { label: l10n.t('Actions for {0}', part.name), icon: icons.more, onClick: () => this.offer(part) };
     return element(
       'tr',
       {},

@@ -46,7 +46,7 @@ function drawEntry(entry: SecretEntryView): HTMLElement {
   const place = element('div', {}, masked);
   const copy = iconButton({
     label: l10n.t('Copy {0}', name),
-    icon: icon(icons.copy),
+    icon: icons.copy,
     onClick: () => {
       host.post('copy', { id });
       news.textContent = l10n.t('{0} copied', name);
@@ -54,7 +54,7 @@ function drawEntry(entry: SecretEntryView): HTMLElement {
   });
   const edit = iconButton({
     label: l10n.t('Edit {0}', name),
-    icon: icon(icons.edit),
+    icon: icons.edit,
     onClick: () => host.post('edit', { id }),
   });
   return element(
@@ -83,7 +83,7 @@ function revealButton({ id, name }: SecretEntryView, place: HTMLElement, masked:
   };
   const button = iconButton({
     label: l10n.t('Reveal {0}', name),
-    icon: icon(icons.reveal),
+    icon: icons.reveal,
     onClick: () => {
       if (isRevealed) {
         toggle(undefined);

@@ -6,7 +6,7 @@ import {
   vsCodeOption,
   vsCodeTextField,
 } from '@vscode/webview-ui-toolkit';
-import { apply, element, setAttributes } from './element';
+import { apply, element, icon, setAttributes } from './element';
 import { l10n } from './l10n';
 
 provideVSCodeDesignSystem().register(vsCodeButton(), vsCodeDropdown(), vsCodeOption(), vsCodeTextField());
@@ -28,13 +28,14 @@ export function button({ label, isPrimary = false, onClick }: ButtonOptions): HT
 export interface IconButtonOptions {
   /** For screen readers and as the tooltip. */
   readonly label: string;
-  readonly icon: SVGElement;
+  /** One of `icons`. */
+  readonly icon: string;
   readonly onClick: () => void;
 }
 
-export function iconButton({ label, icon, onClick }: IconButtonOptions): HTMLElement {
+export function iconButton({ label, icon: markup, onClick }: IconButtonOptions): HTMLElement {
   const options = { title: label, attributes: { appearance: 'icon', 'aria-label': label }, on: { click: onClick } };
-  return apply(document.createElement('vscode-button'), options, [icon]);
+  return apply(document.createElement('vscode-button'), options, [icon(markup)]);
 }
 
 /** Marks a button as a toggle button that is on or off. */

@@ -80,7 +80,7 @@ export function commandLines(commands: readonly string[], copy: (text: string) =
       'div',
       { class: 'command' },
       element('code', { text: command }),
-      iconButton({ label: l10n.t('Copy'), icon: icon(icons.copy), onClick: () => copy(command) }),
+      iconButton({ label: l10n.t('Copy'), icon: icons.copy, onClick: () => copy(command) }),
     ),
   );
 }

@@ -1,5 +1,5 @@
 import { iconButton } from './controls';
-import { element, icon, setAttributes } from './element';
+import { element, setAttributes } from './element';
 
 export interface Column<Row, Id extends string = string> {
   /** The column id, which is also the `data-column` of its cells, for the style sheet. */
@@ -165,9 +165,9 @@ export class RowPool<Row, Id extends string> {
       row: undefined,
       placed: '',
     };
-    const buttons = actions.map(({ label, icon: path, onClick }) => {
+    const buttons = actions.map(({ label, icon, onClick }) => {
       const press = () => drawn.row !== undefined && onClick(drawn.row);
-      const button = iconButton({ label, icon: icon(path), onClick: press });
+      const button = iconButton({ label, icon, onClick: press });
       setAttributes(button, { tabindex: -1 });
       return button;
     });

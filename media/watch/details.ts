@@ -1,6 +1,6 @@
 import type { DetailsView, FieldView, KeyAction } from '../../src/protocol/watch';
 import { button, iconButton } from '../ui/controls';
-import { element, icon } from '../ui/element';
+import { element } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { actionLabels } from './labels';
@@ -23,7 +23,7 @@ export function drawDetails(
       'div',
       { class: 'details-heading' },
       element('code', { class: 'details-key', text: details.key }),
-      iconButton({ label: l10n.t('Close details'), icon: icon(icons.close), onClick: close }),
+      iconButton({ label: l10n.t('Close details'), icon: icons.close, onClick: close }),
     ),
     element(
       'dl',

@@ -115,15 +115,11 @@ function drawPin({ id, key, count, latest }: PinView): HTMLElement {
     latest
       ? iconButton({
           label: l10n.t('Before and After'),
-          icon: icon(icons.compare),
+          icon: icons.compare,
           onClick: () => host.post('key', { id: latest.id, action: 'compare' }),
         })
       : element('span'),
-    iconButton({
-      label: l10n.t('Unpin'),
-      icon: icon(icons.close),
-      onClick: () => host.post('key', { id, action: 'unpin' }),
-    }),
+    iconButton({ label: l10n.t('Unpin'), icon: icons.close, onClick: () => host.post('key', { id, action: 'unpin' }) }),
   );
 }
 

@@ -1,6 +1,6 @@
 import { changeFilters, type EventFilter, type WatchView } from '../../src/protocol/watch';
 import { dropdown, iconButton, setPressed, textField } from '../ui/controls';
-import { element, icon, setText } from '../ui/element';
+import { element, setText } from '../ui/element';
 import { icons } from '../ui/icons';
 import { l10n } from '../ui/l10n';
 import { changeLabels } from './labels';
@@ -31,15 +31,15 @@ export function createToolbar(actions: ToolbarActions): Toolbar {
     filter = next;
     actions.filter(next);
   };
-  const commandButton = (command: ToolbarCommand, label: string, picture: string) =>
-    iconButton({ label, icon: icon(picture), onClick: () => actions.run(command) });
+  const commandButton = (command: ToolbarCommand, label: string, icon: string) =>
+    iconButton({ label, icon, onClick: () => actions.run(command) });
   const pause = commandButton('pause', l10n.t('Pause'), icons.pause);
   const resume = commandButton('resume', l10n.t('Resume'), icons.resume);
   const clear = commandButton('clear', l10n.t('Clear'), icons.clear);
   const earlier = commandButton('earlier', l10n.t('Show Earlier Events…'), icons.history);
   const put = commandButton('putKey', l10n.t('New Key…'), icons.add);
   const save = commandButton('exportEvents', l10n.t('Export…'), icons.export);
-  const follow = iconButton({ label: l10n.t('Follow new events'), icon: icon(icons.follow), onClick: actions.follow });
+  const follow = iconButton({ label: l10n.t('Follow new events'), icon: icons.follow, onClick: actions.follow });
   const text = textField({
     label: l10n.t('Filter by key'),
     value: '',
