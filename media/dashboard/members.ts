@@ -192,15 +192,13 @@ class MemberRow {
       const facts = line.map(name => this.drawFact(name, name === bare));
       return element('div', { class: 'member-line' }, ...facts);
     });
-    const first = id === 'state' ? [this.reach] : [];
-    const last = id === 'database' ? [this.bar] : [];
     const cell = element(
       'div',
       { class: `member-cell member-${id}`, role: 'cell' },
       element('div', { class: 'cell-label', text: label, attributes: { 'aria-hidden': true } }),
-      ...first,
+      id === 'state' && this.reach,
       ...drawn.filter(line => line.childElementCount > 0),
-      ...last,
+      id === 'database' && this.bar,
     );
     this.cells.push({ element: cell, names: lines.flat() });
     return cell;

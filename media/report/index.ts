@@ -258,7 +258,7 @@ function drawFinding(finding: ReportFinding): HTMLElement {
     'div',
     { class: 'finding-text' },
     element('h3', {}, element('span', { class: 'announcement', text: `${levelNames[level]}: ` }), title),
-    ...(items.length === 0 ? [] : [drawItems(items, finding.itemActions)]),
+    items.length > 0 && drawItems(items, finding.itemActions),
     ...paragraphs.map(({ label, text }) =>
       paragraph(label === undefined ? text : [{ strong: `${label}:` }, ' ', ...text]),
     ),
@@ -323,12 +323,11 @@ function drawTable(
       }),
     ),
   );
-  const headRow =
-    head && element('tr', {}, ...head.map(cell('th', 'col')), ...(rowActions.length > 0 ? [element('td')] : []));
+  const headRow = head && element('tr', {}, ...head.map(cell('th', 'col')), rowActions.length > 0 && element('td'));
   return element(
     'div',
     { class: 'figures', role: 'region', attributes: { tabindex: 0, 'aria-label': title } },
-    element('table', {}, ...(headRow ? [element('thead', {}, headRow)] : []), element('tbody', {}, ...body)),
+    element('table', {}, headRow && element('thead', {}, headRow), element('tbody', {}, ...body)),
   );
 }
 

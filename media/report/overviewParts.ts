@@ -28,7 +28,7 @@ export function drawLines(lines: readonly ReportLine[], act: Act): HTMLElement {
       {},
       element('span', { class: 'line-text', text, title: text }),
       element('span', { class: 'line-detail', text: detail }),
-      ...(action ? [plainButton('link', action, act)] : []),
+      action && plainButton('link', action, act),
     ),
   );
   return element('ul', { class: 'lines' }, ...rows);
@@ -110,6 +110,6 @@ function tileContent({
       element('span', { class: 'glance-dots' }, ...dots.map(dot => element('span', { class: `glance-dot ${dot}` }))),
     ),
     element('p', { class: 'glance-detail', text: headline(detail) }),
-    ...(share === undefined ? [] : [meter(share)]),
+    share !== undefined && meter(share),
   );
 }

@@ -39,7 +39,7 @@ function drawListed(share: ReportShare): HTMLElement {
     element(
       'tr',
       {},
-      element('td', {}, ...(state ? [drawState(state)] : []), element('span', { class: 'muted', text: detail })),
+      element('td', {}, state && drawState(state), element('span', { class: 'muted', text: detail })),
       element('td', { class: state ? 'number' : 'number muted', text: formatNumber(count) }),
     );
   // A state is named once, with its parts below it.

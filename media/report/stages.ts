@@ -10,7 +10,7 @@ export function drawStages(stages: NonNullable<ReportView['stages']>): HTMLEleme
       { class: `stage ${state}`, attributes: { 'aria-current': state === 'current' ? 'step' : undefined } },
       element('span', { text: state === 'done' ? '✓' : `${index + 1}.`, attributes: { 'aria-hidden': true } }),
       element('span', { class: 'stage-title', text: title }),
-      ...(state === 'done' ? [element('span', { class: 'announcement', text: `: ${l10n.t('Done')}` })] : []),
+      state === 'done' && element('span', { class: 'announcement', text: `: ${l10n.t('Done')}` }),
     ),
   );
   return element('ol', { class: 'stages', attributes: { 'aria-label': l10n.t('Progress') } }, ...drawn);

@@ -165,7 +165,7 @@ export class Treemap {
       {},
       element('th', { attributes: { scope: 'row' } }, name),
       ...[...numbers, this.share(part)].map(text => element('td', { class: 'number', text })),
-      element('td', {}, ...(part.action === undefined ? [] : [iconButton(more)])),
+      element('td', {}, part.action !== undefined && iconButton(more)),
     );
   }
 

@@ -64,9 +64,9 @@ function drawEntry(entry: SecretEntryView): HTMLElement {
       'div',
       { class: 'entry-heading' },
       element('h2', { text: name }),
-      ...(note === undefined ? [revealButton(entry, place, masked)] : []),
+      note === undefined && revealButton(entry, place, masked),
       copy,
-      ...(canEdit ? [edit] : []),
+      canEdit && edit,
     ),
     place,
   );

@@ -14,20 +14,19 @@ export interface ElementOptions {
   readonly on?: { readonly [N in keyof HTMLElementEventMap]?: (event: HTMLElementEventMap[N]) => void };
 }
 
+/** Children that are undefined or false are omitted. */
+type Child = Node | string | undefined | false;
+
 export function element<N extends keyof HTMLElementTagNameMap>(
   name: N,
   options: ElementOptions = {},
-  ...children: readonly (Node | string)[]
+  ...children: readonly Child[]
 ): HTMLElementTagNameMap[N] {
   return apply(document.createElement(name), options, children);
 }
 
 /** Applies the same options to an element that the browser has no type for. */
-export function apply<E extends HTMLElement>(
-  made: E,
-  options: ElementOptions,
-  children: readonly (Node | string)[] = [],
-): E {
+export function apply<E extends HTMLElement>(made: E, options: ElementOptions, children: readonly Child[] = []): E {
   const { class: classes, text, id, title, role, attributes = {}, on = {} } = options;
   if (classes !== undefined) {
     made.className = classes;
@@ -39,7 +38,7 @@ export function apply<E extends HTMLElement>(
   for (const [type, listener] of Object.entries(on)) {
     made.addEventListener(type, listener as EventListener);
   }
-  made.append(...children);
+  made.append(...children.filter(child => child !== undefined && child !== false));
   return made;
 }
 

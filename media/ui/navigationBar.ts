@@ -33,7 +33,7 @@ export function navigationBar(
   return element(
     'nav',
     { class: 'pages', attributes: { 'aria-label': l10n.t('Pages') } },
-    ...(back ? [link(back.page, icon(icons.back), { 'aria-label': backLabel, title: backLabel, class: 'back' })] : []),
+    back && link(back.page, icon(icons.back), { 'aria-label': backLabel, title: backLabel, class: 'back' }),
     parent === undefined ? element('span', { text: subject }) : link(parent, subject),
     icon(icons.below),
     ...links.map(({ page, label }) =>

@@ -63,7 +63,7 @@ export function verdictCard({ level, sentence, detail }: Verdict, buttons: reado
       {},
       element('div', { class: 'announcement', text: levelNames[level] }),
       element('p', { class: 'verdict-sentence', text: headline(sentence) }),
-      ...(detail === '' ? [] : [element('p', { class: 'verdict-detail', text: detail })]),
+      detail !== '' && element('p', { class: 'verdict-detail', text: detail }),
       ...actionLine(buttons),
     ),
   );

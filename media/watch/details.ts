@@ -42,7 +42,7 @@ export function drawDetails(
       keyButton('copyKey'),
       keyButton(details.isPinned ? 'unpin' : 'pin'),
       // Away from the others, so that nobody hits it instead of one of them.
-      ...(isWritable ? [element('span', { class: 'details-danger' }, keyButton('delete'))] : []),
+      isWritable && element('span', { class: 'details-danger' }, keyButton('delete')),
     ),
     ...drawChanges(details),
   ];
@@ -57,7 +57,7 @@ function drawChanges({ summary, fields, omitted }: DetailsView): readonly HTMLEl
       'ul',
       { class: 'fields', attributes: { 'aria-label': l10n.t('What Changed') } },
       ...fields.map(drawField),
-      ...(omitted > 0 ? [element('li', { class: 'muted', text: l10n.t('and {0} more fields', omitted) })] : []),
+      omitted > 0 && element('li', { class: 'muted', text: l10n.t('and {0} more fields', omitted) }),
     ),
   ];
 }
@@ -70,23 +70,19 @@ const signs: Readonly<Record<FieldView['what'], { readonly sign: string; readonl
 
 function drawField({ path, what, before, after }: FieldView): HTMLElement {
   const { sign, label } = signs[what];
-  const values =
-    before !== undefined && after !== undefined
-      ? [
-          element('del', { text: before }),
-          element('span', { class: 'muted', text: ' → ' }),
-          element('ins', { text: after }),
-        ]
-      : before !== undefined
-        ? [element('del', { text: before })]
-        : after !== undefined
-          ? [element('ins', { text: after })]
-          : [element('span', { class: 'muted', text: label })];
+  const [hasBefore, hasAfter] = [before !== undefined, after !== undefined];
   return element(
     'li',
     { class: `field field-${what}` },
     element('span', { class: 'field-sign', text: sign, title: label }),
     element('span', { class: 'field-path', text: path, title: path }),
-    element('span', { class: 'field-values' }, ...values),
+    element(
+      'span',
+      { class: 'field-values' },
+      hasBefore && element('del', { text: before }),
+      hasBefore && hasAfter && element('span', { class: 'muted', text: ' → ' }),
+      hasAfter && element('ins', { text: after }),
+      !hasBefore && !hasAfter && element('span', { class: 'muted', text: label }),
+    ),
   );
 }
