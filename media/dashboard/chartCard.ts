@@ -166,10 +166,7 @@ export class ChartCard {
       if (known.length === 0) {
         return `${label}: ${l10n.t('unknown')}`;
       }
-      const [min, max] = known.reduce(
-        ([low, high], value) => [Math.min(low, value), Math.max(high, value)],
-        [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY],
-      );
+      const [min, max] = [Math.min(...known), Math.max(...known)];
       const now = l10n.t('{0} now', this.valueText(values.at(-1)));
       return `${label}: ${now}, ${l10n.t('between {0} and {1}', this.format(min), this.format(max))}`;
     });

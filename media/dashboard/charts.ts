@@ -128,10 +128,7 @@ export class Charts {
       return;
     }
     const from = Math.min(Math.max(first, last - Number(this.layout.minutes) * minute), last - minSpan);
-    const start = Math.max(
-      0,
-      times.findIndex(time => time >= from),
-    );
+    const start = times.findIndex(time => time >= from);
     const shown = times.slice(start);
     const isAnyKnown = members.some(({ series }) => Object.values(series).some(hasValue));
     const emptyText = !isAnyKnown

@@ -69,15 +69,8 @@ export function createHeading(onContinue: () => void): Heading {
       setText(paused, waiting === 0 ? l10n.t('paused') : l10n.t('paused · {0} new', waiting));
       const max = Math.max(0, ...puts.map((count, index) => count + (deletes[index] ?? 0)));
       setText(rate, l10n.t('{0}/s', figures.rate));
-      setText(
-        totals,
-        l10n.t(
-          '{0} created · {1} changed · {2} deleted',
-          figures.totals.created,
-          figures.totals.updated,
-          figures.totals.deleted,
-        ),
-      );
+      const { created, updated, deleted } = figures.totals;
+      setText(totals, l10n.t('{0} created · {1} changed · {2} deleted', created, updated, deleted));
       line.set(
         [
           { counts: puts, look: 'rate-puts' },

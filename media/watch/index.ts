@@ -131,7 +131,7 @@ function take(rows: RowsView): void {
 
 function showEmptyText(): void {
   if (stateKind === 'starting') {
-    events.setEmptyText(l10n.t('The watch is starting…'), '');
+    events.setEmptyText(l10n.t('The watch is starting…'));
   } else if (stateKind === 'empty') {
     events.setEmptyText(
       l10n.t('No key matches'),
@@ -151,7 +151,7 @@ function showEmptyText(): void {
   } else if (hidesRenewals && !isFiltered) {
     events.setEmptyText(l10n.t('Only lease renewals so far'), l10n.t('All other changes appear here immediately.'));
   } else if (isFiltered) {
-    events.setEmptyText(l10n.t('No event matches the filter.'), '');
+    events.setEmptyText(l10n.t('No event matches the filter.'));
   } else {
     events.setEmptyText(l10n.t('No events yet'), l10n.t('Changes to these keys appear here immediately.'));
   }
@@ -165,12 +165,8 @@ function showFigures(figures: FiguresView): void {
     showEmptyText();
   }
   const { kept: held, fellOut, isSampled } = figures;
-  setText(
-    counts,
-    [l10n.t('Events kept: {0}', held), ...(fellOut > 0 ? [l10n.t('older events dropped: {0}', fellOut)] : [])].join(
-      ' · ',
-    ),
-  );
+  const dropped = fellOut > 0 ? ` · ${l10n.t('older events dropped: {0}', fellOut)}` : '';
+  setText(counts, l10n.t('Events kept: {0}', held) + dropped);
   // Sampling only applies to a list that follows new events; otherwise it shows every event.
   setText(
     notice,
