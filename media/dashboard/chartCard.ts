@@ -30,7 +30,7 @@ export class ChartCard {
   isOnScreen = false;
   private readonly chart: LineChart;
   private readonly frame: HTMLElement;
-  private readonly summary = element('span', { class: 'chart-unit' });
+  private readonly summary = element('span', { class: 'chart-unit muted number' });
   private readonly readouts = element('ul', { class: 'readouts' });
   private readonly empty = element('div', { class: 'chart-empty muted' });
   private readonly spoken = element('div', { class: 'announcement', attributes: { 'aria-live': 'polite' } });
@@ -67,8 +67,9 @@ export class ChartCard {
       this.chart.element,
       this.empty,
     );
-    const heading = element('div', { class: 'chart-heading' }, element('h3', { text: title }), this.summary);
-    this.element = element('div', { class: 'chart-card' }, heading, this.frame, this.readouts, this.spoken);
+    const name = element('h3', { class: 'ellipsis', text: title });
+    const heading = element('div', { class: 'chart-heading' }, name, this.summary);
+    this.element = element('div', { class: 'chart-card card' }, heading, this.frame, this.readouts, this.spoken);
     new IntersectionObserver(entries => {
       const wasOnScreen = this.isOnScreen;
       this.isOnScreen = entries.at(-1)?.isIntersecting ?? wasOnScreen;

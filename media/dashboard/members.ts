@@ -87,7 +87,7 @@ const quietFacts: readonly FactName[] = ['storage'];
 class MemberRow {
   readonly element: HTMLElement;
   private readonly roleMark = element('span', { class: 'role-mark' });
-  private readonly name = element('span', { class: 'member-name' });
+  private readonly name = element('span', { class: 'member-name ellipsis' });
   private readonly role = element('span', { class: 'member-role' });
   private readonly address = element('div', { class: 'member-address' });
   private readonly reach = element('div', { class: 'reach' });
@@ -181,7 +181,7 @@ class MemberRow {
     setAttributes(this.element, { 'data-vscode-context': menuContext(id, role) });
     setText(this.role, roleText);
     setText(this.id, id === '' ? '' : l10n.t('ID {0}', id));
-    this.address.replaceChildren(...endpoints.map(text => element('span', { text })));
+    this.address.replaceChildren(...endpoints.map(text => element('span', { class: 'ellipsis', text })));
     setAttributes(this.address, { title: endpoints.join('\n') });
     this.reach.className = `reach ${reachLevel}`;
     this.reach.replaceChildren(icon(icons[reachLevel]), element('span', { text: reachText }));

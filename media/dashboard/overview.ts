@@ -102,7 +102,7 @@ function drawSeat({ name, role, isUp, isReachable, stateText }: SeatView): HTMLE
     'div',
     { class: `seat ${isUp ? 'up' : isReachable ? 'blocked' : 'down'} ${role}`, title: `${name}: ${stateText}` },
     element('div', { class: 'seat-disc' }, icon(picture)),
-    element('div', { class: 'seat-name', text: name }),
+    element('div', { class: 'seat-name ellipsis', text: name }),
     element('div', { class: 'seat-state muted', text: stateText }),
   );
 }
@@ -125,9 +125,9 @@ export class Tiles {
 }
 
 class Tile {
-  private readonly label = element('dt', { class: 'tile-label' });
+  private readonly label = element('dt', { class: 'tile-label muted' });
   private readonly mark = element('span', { class: 'tile-mark' });
-  private readonly text = element('span', { class: 'tile-text' });
+  private readonly text = element('span', { class: 'tile-text ellipsis' });
   private readonly value = element('dd', { class: 'tile-value' }, this.mark, this.text);
   private readonly detail = element('dd', { class: 'tile-detail muted' });
   private level: TileView['level'] | 'none' = 'none';
@@ -139,7 +139,7 @@ class Tile {
     setTextAndTitle(this.detail, detail);
     if (level !== this.level) {
       this.level = level;
-      this.element.className = `tile ${level ?? ''}`.trim();
+      this.element.className = `card tile ${level ?? ''}`.trim();
       this.mark.replaceChildren(...concernMark(level));
     }
   }

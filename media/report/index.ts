@@ -209,7 +209,7 @@ function drawSeats({ name, detail, seats }: ReportSeats): readonly HTMLElement[]
       'li',
       { class: `seat ${seat.look}`, title: `${seat.name}: ${seatLooks[seat.look].name}` },
       icon(seatLooks[seat.look].icon),
-      element('span', { class: 'seat-name', text: seat.name }),
+      element('span', { class: 'seat-name ellipsis', text: seat.name }),
       element('span', { class: 'announcement', text: `: ${seatLooks[seat.look].name}` }),
     ),
   );

@@ -14,7 +14,7 @@ export function plainButton(look: string, { id, label }: ReportAction, act: Act)
 /** Returns a button that looks like a field, as VS Code's command center does. */
 export function drawFinder({ id, label }: ReportAction, act: Act): HTMLElement {
   const options = { class: 'finder', on: { click: () => act(id) } };
-  return element('button', options, icon(icons.search), element('span', { text: label }));
+  return element('button', options, icon(icons.search), element('span', { class: 'ellipsis', text: label }));
 }
 
 export function drawTasks(tasks: readonly ReportAction[], act: Act): HTMLElement {
@@ -26,7 +26,7 @@ export function drawLines(lines: readonly ReportLine[], act: Act): HTMLElement {
     element(
       'li',
       {},
-      element('span', { class: 'line-text', text, title: text }),
+      element('span', { class: 'line-text ellipsis', text, title: text }),
       element('span', { class: 'line-detail', text: detail }),
       action && plainButton('link', action, act),
     ),

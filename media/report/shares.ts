@@ -28,7 +28,7 @@ function drawShare(share: ReportShare): HTMLElement {
   return element(
     'div',
     { class: 'group', role: 'listitem' },
-    element('span', { text: name, title: name }),
+    element('span', { class: 'ellipsis', text: name, title: name }),
     drawBar(share),
     drawTotal(share),
   );

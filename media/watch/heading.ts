@@ -18,16 +18,16 @@ const continueLabels: Readonly<Record<NonNullable<StateView['next']>, string>> =
 
 /** The scope of the watch, its state and the rate of events. */
 export function createHeading(onContinue: () => void): Heading {
-  const scope = element('h1', { class: 'scope cut-text' });
+  const scope = element('h1', { class: 'scope cut-text ellipsis' });
   const dot = element('span', { class: 'state-dot', attributes: { 'aria-hidden': true } });
-  const label = element('span');
+  const label = element('span', { class: 'ellipsis' });
   const state = element('span', { class: 'state' }, dot, label);
   const paused = element('span', { class: 'paused number' });
   // Without seconds and counts, because announcing each of their changes would drown out everything else.
   const spoken = announcement();
   const name = element('span', { class: 'connection' });
   const detail = element('span', { class: 'detail' });
-  const totals = element('div', { class: 'totals number' });
+  const totals = element('div', { class: 'totals number muted' });
   const rate = element('div', { class: 'rate number' });
   const line = sparkline();
   const next = element('div', { class: 'heading-actions' });

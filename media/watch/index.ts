@@ -52,8 +52,8 @@ const events = createEvents({
   onFollow: isFollowing => toolbar.setFollowing(isFollowing),
   act: (id, action) => host.post('key', { id, action }),
 });
-const pins = element('ul', { class: 'pins', attributes: { 'aria-label': l10n.t('Pinned keys') } });
-const details = element('section', { class: 'details', attributes: { 'aria-label': l10n.t('Event details') } });
+const pins = element('ul', { class: 'pins card', attributes: { 'aria-label': l10n.t('Pinned keys') } });
+const details = element('section', { class: 'details card', attributes: { 'aria-label': l10n.t('Event details') } });
 const counts = element('span', { class: 'number' });
 const notice = element('span', { class: 'notice', role: 'status', attributes: { 'aria-live': 'polite' } });
 const footer = element('footer', {}, counts, notice);
@@ -102,14 +102,14 @@ function show(view: WatchView): void {
 function drawPin({ id, key, count, latest }: PinView): HTMLElement {
   const event = latest?.event;
   const what = event ? `${changeLabels[event.change]} · ${event.words || event.revision}` : l10n.t('no events yet');
-  const name = element('code', { class: 'pin-key cut-text', title: key });
+  const name = element('code', { class: 'pin-key cut-text ellipsis', title: key });
   setCutText(name, key);
   return element(
     'li',
     { class: `pin ${event ? `change-${event.change}` : ''}`, attributes: { 'data-vscode-context': menuContext(id) } },
     icon(icons.pin),
     name,
-    element('span', { class: 'pin-what', text: what, title: what }),
+    element('span', { class: 'pin-what ellipsis', text: what, title: what }),
     element('span', { class: 'pin-count muted number', text: l10n.t('events: {0}', count) }),
     element('span', { class: 'pin-time muted number', text: latest ? eventTimeText(latest.time) : '' }),
     latest
