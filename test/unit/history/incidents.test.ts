@@ -323,6 +323,32 @@ describe('the cause of a recorded incident', function () {
     }
   });
 
+  it('is no change from before a span that begins at a revision', async () => {
+    const story = await storyOf(
+      'node-pools.db.gz',
+      { since: '900', all: true, limit: 200 },
+      audited('node-pools.audit.log.gz'),
+    );
+    assert.deepEqual(
+      story.lines.filter(({ cause }) => cause.isRecorded && cause.action !== 'missing'),
+      [],
+    );
+  });
+
+  it('is still found after a restore has replaced its record, and is no key that Kubernetes does not read', async () => {
+    const restored = textOf(await storyOf('restored-late.db.gz', { namespace: 'cfg' }));
+    assert.match(restored, /17:20:27 · ConfigMap cfg\/conf: data\.DB_HOST changed.*\n *Likely cause/);
+    assert.doesNotMatch(
+      textOf(await storyOf('restored-late.db.gz', { namespace: 'port' })),
+      /Service port\/web was deleted/,
+    );
+  });
+
+  it('is unknown for a Pod that is gone although the status of its ReplicaSet still counts it', async () => {
+    const text = textOf(await storyOf('pod-lost-late.db.gz', {}));
+    assert.match(text, /Deployment port\/web: 1 Pod not created\n *No change that was found explains it/);
+  });
+
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
     assert.match(

@@ -153,6 +153,7 @@ function candidatesOf(
   for (const [kind, changes] of byKind) {
     const fitting = rules
       .filter(({ kinds, symptoms }) => kind && kinds.test(kind) && symptoms.test(harm.symptom))
+      .filter(({ link }) => !harm.isUnnoticed || link === 'controller' || link === 'stopped')
       .sort((a, b) => b.points - a.points);
     // Only these rules apply to a workload in a different namespace, and a busy cluster has thousands of them.
     const isLocal = workloadKinds.test(kind ?? '') && !/^(preempted|evicted|unschedulable)$/.test(harm.symptom);
@@ -183,7 +184,7 @@ function candidatesOf(
     const [name = '', namespace = harm.object.namespace] = host.split('.');
     return idOf(harm.registry, { kind: 'Service', name, namespace });
   });
-  for (const id of [harm.root, ...harm.selected, ...harm.uses.keys(), ...called]) {
+  for (const id of harm.isUnnoticed ? [] : [harm.root, ...harm.selected, ...harm.uses.keys(), ...called]) {
     for (const change of facts.reached.get(id) ?? []) {
       if (
         !change.isDropped &&

@@ -16,6 +16,7 @@ import { pathText } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary } from './change';
 import { systemWriter } from './concern';
 import type { ObjectReader } from './objectReader';
+import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
 import { renewalTime } from './storyClock';
 import {
@@ -31,7 +32,7 @@ import {
   type StoryFacts,
   type Subject,
 } from './storyFacts';
-import { addStart, observeState, signsOf } from './symptoms';
+import { addStart, observeLostPods, observeState, signsOf } from './symptoms';
 import {
   conditionOf,
   hasFailed,
@@ -78,6 +79,7 @@ export async function addRecorded(
   let candidates: Candidate[] = [];
   const scalings = new Map<string, Scaling[]>();
   const pending: (() => void)[] = [];
+  const pods = new PodCounts();
   /** The latest time in an object that has not been written since the start of the span. */
   let floor = 0;
   let hasObjects = false;
@@ -88,7 +90,7 @@ export async function addRecorded(
     for (const keyValue of keyValues) {
       const place = placeOf(keyValue.key, facts.source.etcdPrefixes);
       hasObjects ||= place !== undefined;
-      const time = place && takeState(facts, place, keyValue, scalings, pending);
+      const time = place && takeState(facts, place, keyValue, { scalings, pending, pods });
       if (place && time !== undefined && keyValue.modRevision <= (since ?? 0n)) {
         floor = Math.max(floor, time);
       } else if (place && time !== undefined) {
@@ -106,14 +108,19 @@ export async function addRecorded(
   if (from === undefined || !hasObjects) {
     return undefined;
   }
-  const scaledAt = ({ place }: Candidate) => scalings.get(idOf(place.registry, { ...place, kind: kindOf(place) }));
+  const known = groupBy(facts.changes, ({ id }) => id);
+  const idAt = ({ place }: Candidate) => idOf(place.registry, { ...place, kind: kindOf(place) });
+  const scaledAt = (candidate: Candidate) => scalings.get(idAt(candidate));
+  // A later write, such as a repair, replaces the records of the earlier ones. A Deployment has those of its ReplicaSets.
+  const isOverwritten = (each: Candidate) =>
+    facts.since > 1n && each.place.resource !== 'deployments' && known.get(idAt(each))?.[0]?.cause.action === 'changed';
   candidates = candidates.map(each => ({
     ...each,
     time: Math.max(each.time, ...(scaledAt(each) ?? []).map(({ time }) => time)),
+    ...(isOverwritten(each) && { revision: facts.since, time: Math.max(each.time, from) }),
   }));
   const recent = candidates.filter(({ time }) => time >= from).length;
   facts.pruned += Math.max(0, recent - maxCandidates);
-  const known = groupBy(facts.changes, ({ id }) => id);
   const found: (readonly [Candidate, Opening])[] = [];
   for (const candidate of newest().slice(0, recent)) {
     const object = await objects.read(candidate, without.nothing);
@@ -126,8 +133,8 @@ export async function addRecorded(
     const id = idOf(place.registry, { ...place, kind: kindOf(place, opening.kind) });
     const same = known.get(id)?.find(each => each.moment.time === opening.time || isUndated(facts, each, opening));
     same?.date(opening.time);
-    if (isCompacted(opening.time) && !same) {
-      const change = facts.record(place, candidate, { ...opening, isRecorded: true });
+    if (isCompacted(opening.time) && !same && !facts.hasAllWrites) {
+      const change = facts.record(place, { ...candidate, revision: facts.until }, { ...opening, isRecorded: true });
       change.group = opening.action === 'created' ? `${change.isWanted} created ${opening.writer}` : '';
     }
   }
@@ -135,16 +142,18 @@ export async function addRecorded(
   return from;
 }
 
-/** Returns true if a write before the first Lease of the history, which is renewed every ten seconds, is the same as a recorded change. */
+/** Returns true if a write that has recorded no time is the same as a recorded change. Leases date it to about ten seconds. */
 function isUndated(
   { clock }: StoryFacts,
   { cause, moment }: Change,
   { action, fields = [], time = 0 }: Opening,
 ): boolean {
-  const hasFields = fields.every(({ path }) => cause.fields.some(each => each.path.startsWith(path)));
-  return (
-    moment.time === undefined && cause.action === action && hasFields && Math.abs((clock.first ?? 0) - time) <= 12_000
-  );
+  const isSet = ({ path, after }: FieldChange) =>
+    cause.fields.some(each => each.path.startsWith(path) && (after ?? each.after) === each.after);
+  const isNear = Math.abs((moment.time ?? clock.first ?? 0) - time) <= 12_000;
+  const isEstimated =
+    !cause.isRecorded && (moment.time === undefined || (!cause.writer && fields.some(({ after }) => after)));
+  return isEstimated && isNear && cause.action === action && fields.every(isSet);
 }
 
 /** How soon after a change a controller has acted on it, in milliseconds. An autoscaler checks every 15 or 30 seconds. */
@@ -198,8 +207,7 @@ function takeState(
   facts: StoryFacts,
   place: Place,
   { key, value }: KeyValue,
-  scalings: Map<string, Scaling[]>,
-  pending: (() => void)[],
+  { scalings, pending, pods }: { scalings: Map<string, Scaling[]>; pending: (() => void)[]; pods: PodCounts },
 ): number | undefined {
   const id = latin1FromBytes(key);
   const write: Write = {
@@ -233,10 +241,14 @@ function takeState(
   const object = objectIn(value, !isWell && signsOf(place) ? without.templates : without.content);
   const created = timeAt(object, 'metadata', 'creationTimestamp');
   const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
+  const lost = facts.options.lacksKeys ? 0 : pods.take(place, object);
   if (!object) {
     return undefined;
   }
   const subject: Subject = facts.subjects.get(id) ?? { place, take: () => undefined, burst: 0, burstStart: undefined };
+  if (lost > 0 && deleted === undefined) {
+    observeLostPods(facts, subject, write, object, lost);
+  }
   if (isWell && deleted === undefined) {
     addStart(facts, idOf(place.registry, rootOf(place, 'Pod', object)), { time: created }, { time: created });
   } else if (
@@ -473,7 +485,7 @@ export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], fr
     const known = byId.get(id) ?? [];
     const same = known.find(isSame) ?? known.find(each => isUndated(facts, each, opening));
     same?.date(entry.from);
-    if (place.what !== 'pod' && !same) {
+    if (place.what !== 'pod' && !same && !facts.hasAllWrites) {
       const change = facts.record(place, { key, revision: facts.until }, { ...opening, traits: known[0]?.traits });
       const creation = known.find(({ cause }) => cause.action === 'created' && cause.isVague);
       if (creation && action === 'deleted' && place.what === 'configMap') {

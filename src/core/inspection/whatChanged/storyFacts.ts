@@ -12,7 +12,7 @@ import {
 import { maxCreationDelay } from '../../kubernetes/diff/writeOrigin';
 import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../kubernetes/json';
 import { distinctKind, kindOfKey } from '../../kubernetes/references/objectKinds';
-import { describeGroupedKey } from '../../kubernetes/registryObjects';
+import { describeGroupedKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../kubernetes/search/objectQuery';
 import { AgingMap, Change, elapsed, type Moment, periodicTimes } from './change';
@@ -26,7 +26,8 @@ export type Place = RegistryKey & { readonly name: string; readonly registry: st
 /** Returns undefined for a key outside of Kubernetes. */
 export function placeOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Place | undefined {
   const described = describeGroupedKey(key, etcdPrefixes);
-  if (!described) {
+  // Kubernetes does not read a key such as /registry/services/shop/web, so that is no Service.
+  if (!described || (described.what === 'other' && described.name && !objectOfKey(key, etcdPrefixes))) {
     return undefined;
   }
   const { resource, group, namespace, name = resource, what } = described;
@@ -97,6 +98,8 @@ export interface Harm {
   readonly messages: string[];
   /** The Pod that has preempted these. */
   preemptor?: Sample | undefined;
+  /** True if its controller has not noticed that Pods are gone. Only a change of that controller can explain it. */
+  readonly isUnnoticed?: boolean | undefined;
 }
 
 /** The Events with one reason about one object. */
@@ -172,6 +175,8 @@ export class StoryFacts {
   changes: Change[] = [];
   /** The last revision of the span, after the pass. */
   until = 0n;
+  /** The revision after which the history begins. */
+  since = 0n;
   /** The last renewal by a part of the control plane. The clock of any worker can be ahead of it. */
   controlPlaneTime = 0;
   /** The number of changes that match the filters, but were dropped for more important ones; and that of such harms. */
@@ -192,6 +197,11 @@ export class StoryFacts {
 
   get isDifference(): boolean {
     return this.source.isDifference === true;
+  }
+
+  /** True if the span begins at a revision that the history has. Then a change that only objects or an audit log record is older. */
+  get hasAllWrites(): boolean {
+    return this.options.sinceTime === undefined && this.since <= (this.options.since ?? -1n);
   }
 
   /** @param time What the object itself has recorded. */

@@ -28,7 +28,7 @@ import {
 import { conditionOf, objectIn, readinessOf, reasonIn, without } from './writtenObject';
 
 /** What the state of one object shows. */
-interface Sign {
+interface Sign extends Pick<Harm, 'isUnnoticed'> {
   readonly symptom: Symptom;
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
@@ -294,7 +294,7 @@ function addHarm(
   subject: Subject,
   { key, revision }: Write,
   object: JsonObject,
-  { symptom, reason, message, missing }: Sign,
+  { symptom, reason, message, missing, isUnnoticed }: Sign,
   start: Moment,
 ): void {
   const { place, harm: earlier } = subject;
@@ -319,7 +319,7 @@ function addHarm(
     const sample = { key: new Uint8Array(key), revision };
     const first = earlier?.symptom === 'notReady' ? earlier.start : start;
     const known = { root, registry: place.registry, object: about, symptom, sample, start: first, created, missing };
-    harm = { ...known, count: 0, open: 0, messages: [] };
+    harm = { ...known, isUnnoticed, count: 0, open: 0, messages: [] };
     facts.harms.push(harm);
     facts.lastHarms.set(`${root} ${symptom}`, harm);
   } else if (start.revision === undefined && !canPrecede(harm.start, start)) {
@@ -412,6 +412,22 @@ export function observeState(
   } else if (place && sign.symptom !== 'terminating' && !isUnused) {
     const root = idOf(place.registry, rootOf(place, kindOf(place, textAt(object, 'kind')), object));
     facts.pending.set(root, Math.max(age ?? 0, facts.pending.get(root) ?? 0));
+  }
+}
+
+/** Adds the harm of a workload whose controller has not noticed that Pods are gone, unless that has only just happened. */
+export function observeLostPods(
+  facts: StoryFacts,
+  subject: Subject,
+  write: Write,
+  workload: JsonObject,
+  missing: number,
+): void {
+  const { place, harm } = subject;
+  const root = place && idOf(place.registry, rootOf(place, kindOf(place), workload));
+  const start = facts.changes.findLast(each => each.root === root && each.cause.action === 'deleted')?.moment ?? {};
+  if (!harm && (elapsed(start, { time: facts.clock.now() }) ?? controllerPatience) >= controllerPatience) {
+    addHarm(facts, subject, write, workload, { symptom: 'notCreated', missing, isUnnoticed: true }, start);
   }
 }
 

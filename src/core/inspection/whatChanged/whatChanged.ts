@@ -48,7 +48,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
       subject.take(facts, subject, write);
     }
   });
-  facts.until = read.until;
+  [facts.since, facts.until] = [read.since, read.until];
   findSilentLeases(facts);
   checkEndedLeases(facts);
   const objects = new ObjectReader(source, options.signal);
