@@ -153,7 +153,9 @@ function countOf(rows: readonly DeletedRow[], isValueMissing = false): number {
 function withLimitOfFiles(verdict: ReportView['verdict'], sources: readonly SearchedSource[]): ReportView['verdict'] {
   const limit =
     sources[0]?.kind === 'cluster'
-      ? l10n.t('Keys that were created after a file was saved, and deleted before the last compaction, are not listed.')
+      ? l10n.t(
+          'Keys that were created after a file was saved, and deleted before the last compaction, are not listed. A key from a file can have had a newer value.',
+        )
       : l10n.t('Only this file was searched. For keys that were created later, search its cluster.');
   return sources.some(({ kind }) => kind !== 'cluster')
     ? { ...verdict, detail: `${verdict.detail} ${limit}`.trim() }
