@@ -34,7 +34,7 @@ export function withoutCompanions(change: ValueChange): ValueChange {
 
 /** Returns the text for an event whose previous value could not be read. */
 export function unreadText(): string {
-  return l10n.t('the previous value could not be read');
+  return l10n.t('the previous value is not available');
 }
 
 function wordsOf(change: ValueChange, kind: string | undefined): string {

@@ -99,7 +99,7 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
   it('write text and bytes, but not over what another client has written since the plan', async () => {
     await change('put', { key: '/app/a', value: '{"a":1}' });
     assert.match(await refusal('put', { key: '/app/a', value: '{"a":' }), /was JSON and no longer is/);
-    assert.match(await refusal('put', { key: '/app/a' }), /either a value or a file/);
+    assert.match(await refusal('put', { key: '/app/a' }), /either a value or --file/);
     await change('put', { key: '/app/a', value: '{"a":', exact: true });
     assert.match(
       (await plan('put', { key: '/app/a', value: '{"a":', exact: true })).question,

@@ -349,6 +349,17 @@ describe('the cause of a recorded incident', function () {
     assert.match(text, /Deployment port\/web: 1 Pod not created\n *No change that was found explains it/);
   });
 
+  it('gives no all-clear for any object while a controller has no rights', () =>
+    withSource(pathOf('restored-late.db.gz'), async source => {
+      const why = async (namespace: string) =>
+        textOf(await whyCapability.run(source, { key: `/registry/deployments/${namespace}/web` }, {}));
+      assert.match(
+        await why('img'),
+        /^▲ ClusterRoleBinding system:controller:\S+ was deleted\n.*status can be outdated/m,
+      );
+      assert.match(await why('cfg'), /Likely cause: ConfigMap.* ClusterRoleBinding \S+ was deleted/);
+    }));
+
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
     assert.match(

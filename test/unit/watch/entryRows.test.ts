@@ -217,13 +217,13 @@ describe('the rows of a watch', () => {
       assert.deepEqual(await completing(async () => bytesFromText('on'))([bare(0)]), ['', 'on → off']);
       assert.deepEqual(await completing(async () => undefined)([bare(0)]), ['', 'the values are no longer known']);
       const lost = completing(() => Promise.reject(new EtcdscopeError('connection.closed')));
-      assert.deepEqual(await lost([bare(0)]), ['', 'the previous value could not be read']);
+      assert.deepEqual(await lost([bare(0)]), ['', 'the previous value is not available']);
     });
 
     it('say so after an unexpected error too, which is logged once', async () => {
       const error = new TypeError('unexpected');
       const failing = completing(() => Promise.reject(error));
-      assert.deepEqual(await failing([bare(0)]), ['', 'the previous value could not be read', error]);
+      assert.deepEqual(await failing([bare(0)]), ['', 'the previous value is not available', error]);
     });
 
     it('are read a few at a time, the newest first', async () => {
@@ -250,7 +250,7 @@ describe('the rows of a watch', () => {
       };
       assert.equal(
         (await eventDetails(bare(0), false, failing, registryPrefixes)).summary,
-        'the previous value could not be read',
+        'the previous value is not available',
       );
       const changed = async (some: RowTools) => {
         const lines: unknown[] = [];

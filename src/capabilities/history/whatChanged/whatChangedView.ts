@@ -167,10 +167,11 @@ function verdictOf(story: Story): ReportView['verdict'] {
   // A deleted namespace is worse than a warning, and leaves nothing behind that could be unwell.
   const isFirstWorse =
     first && !focus && !first.role && levelOf(first) === 'warning' && (harms[0]?.symptom ?? 'warning') === 'warning';
-  const stopped = isUnwell ? undefined : lines.find(line => isStoppedController(line.cause));
+  const stopped = lines.find(line => isStoppedController(line.cause));
   // Running Pods do not miss it, but the next one will.
   const lost = isUnwell ? undefined : lines.find(({ cause }) => cause.neededBy);
-  const alarming = stopped ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
+  const alarming =
+    (isUnwell ? undefined : stopped) ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
   const causeOf = (harm: StoryHarm | undefined) =>
     lines.find(line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(each => isSame(each, harm)));
   // Above the changes of one writer, the harm of a different one would accuse the wrong person.
@@ -186,6 +187,8 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
+    ...(stopped && stopped !== cause && stopped !== alarming ? [`${briefText(stopped)}.`] : []),
+    ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
     ...(worst?.time && worst.time < (story.sinceTime ?? 0)
       ? [l10n.t('It began before this span: choose a longer one.')]
       : []),

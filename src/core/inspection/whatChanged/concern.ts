@@ -84,17 +84,17 @@ export function riskOf(change: Change): number {
   return systemWriter.test(writer) ? 0.15 : risks.length === 0 ? 0.5 : Math.max(...risks);
 }
 
-/** Returns true if the controller manager has missed its renewals, so that the status of every object can be outdated. */
-export function isStoppedController({ action, object }: Change['cause']): boolean {
+/** Returns true if the controller manager has missed its renewals, or a controller has lost its rights. Any status can then be outdated. */
+export function isStoppedController({ action, object, existsAgain }: Change['cause']): boolean {
+  if (action === 'deleted' && /^ClusterRole(Binding)?$/.test(object?.kind ?? '')) {
+    return !existsAgain && /^system:(controller:|kube-controller-manager$)/.test(object?.name ?? '');
+  }
   return action === 'silent' && object?.namespace === 'kube-system' && object.name === 'kube-controller-manager';
 }
 
 /** Returns true for what is alarming whatever has followed from it. */
-export function isAlarming({
-  cause: { action, object, writer = '', isRecorded, neededBy },
-  size,
-  times,
-}: Pick<Change, 'cause' | 'size' | 'times'>): boolean {
+export function isAlarming({ cause, size, times }: Pick<Change, 'cause' | 'size' | 'times'>): boolean {
+  const { action, object, writer = '', isRecorded, neededBy } = cause;
   if (action === 'flood' && systemWriter.test(writer)) {
     // Kubernetes reports each outage with many Events.
     return times >= 1000;
@@ -102,7 +102,12 @@ export function isAlarming({
   const isContainer = /^(Namespace|CustomResourceDefinition|Node)$/.test(object?.kind ?? '');
   // An audit log does not show what a deletion has taken along.
   const isLoss = action === 'deleted' && isContainer && (size > 0 || isRecorded === true);
-  return /^(hot|flood|failed|silent|malformed)$/.test(action) || isLoss || neededBy !== undefined;
+  return (
+    /^(hot|flood|failed|silent|malformed)$/.test(action) ||
+    isLoss ||
+    neededBy !== undefined ||
+    isStoppedController(cause)
+  );
 }
 
 /** Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2. */

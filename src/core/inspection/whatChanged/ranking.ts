@@ -125,7 +125,19 @@ export async function rank(
   // A Pod can fail seconds after it was ready.
   const hasFailedSince = (change: Change, { start, end }: Harm) =>
     !end && canPrecede(change.moment, start) && (elapsed(change.moment, start) ?? 0) <= 60_000;
+  // Folded, the reversal of a cause would leave the reader to believe that the cause is still in place.
+  const causes = groupBy([...relations.keys()], ({ id }) => id);
+  const isReversal = (change: Change) =>
+    causes
+      .get(change.id)
+      ?.some(
+        each =>
+          relations.get(each)?.[0]?.role === 'likely' &&
+          !canPrecede(change.moment, each.moment) &&
+          undoes(change, each),
+      );
   const isWell = (change: Change) =>
+    !isReversal(change) &&
     (harmsByRoot.get(change.root) ?? []).every(harm => hasStarted(facts, change) && !hasFailedSince(change, harm)) &&
     pendingFor(change) === undefined;
   const concerns = new Map(concernOf(changes));

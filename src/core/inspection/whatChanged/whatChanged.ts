@@ -88,8 +88,10 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     harms.push(...[await dependentOf(facts, objects, harm)].filter(each => each !== undefined).filter(isHarm));
   }
   await markUsers(facts, objects);
-  const audited = facts.changes.filter(({ cause }) => cause.isRecorded && cause.action === 'deleted');
-  await markExisting(facts, objects, audited.slice(-maxExplained));
+  const deletions = facts.changes.filter(
+    ({ cause }) => cause.action === 'deleted' && (cause.isRecorded || isStoppedController(cause)),
+  );
+  await markExisting(facts, objects, deletions.slice(-maxExplained));
   const byId = entries && groupBy(entries, idOfEntry);
   const isAskedFor = (change: Change) =>
     isStoppedController(change.cause) ||
