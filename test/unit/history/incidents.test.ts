@@ -360,6 +360,16 @@ describe('the cause of a recorded incident', function () {
       assert.match(await why('cfg'), /Likely cause: ConfigMap.* ClusterRoleBinding \S+ was deleted/);
     }));
 
+  it('includes a later cordon that keeps Pods waiting, and no cordon that was lifted', async () => {
+    const causesIn = async (namespace: string, until?: string) =>
+      (await storyOf('drained-twice.db.gz', { namespace, until })).lines
+        .filter(({ role, cause }) => /^(likely|possible)$/.test(role ?? '') && cause.object?.kind !== 'PriorityClass')
+        .map(({ role, cause }) => [role, cause.object?.name, ...cause.fields.map(({ what }) => what)].join(' '));
+    assert.equal((await causesIn('pre', '1669'))[0], 'possible worker-3 changed');
+    assert.deepEqual(await causesIn('pre', '1849'), ['likely big', 'possible worker-3 added']);
+    assert.deepEqual(await causesIn('drain'), ['likely worker-3 added']);
+  });
+
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
     assert.match(

@@ -190,7 +190,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(stopped && stopped !== cause && stopped !== alarming ? [`${briefText(stopped)}.`] : []),
     ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
     ...(worst?.time && worst.time < (story.sinceTime ?? 0)
-      ? [l10n.t('It began before this span: choose a longer one.')]
+      ? [l10n.t('The trouble began before this span: choose a longer one.')]
       : []),
     ...(worst && !worst.isExplained && story.recordedSince !== undefined && story.files.length > 0 && !story.hasAuditLog
       ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]

@@ -71,6 +71,11 @@ const says =
   (pattern: RegExp): Condition =>
   (_, { text }) =>
     pattern.test(text);
+/** As `says`, for the message in the object itself. Its Events can be about reasons that have ended. */
+const stillSays =
+  (pattern: RegExp): Condition =>
+  (_, { messages }) =>
+    pattern.test(messages[0] ?? '');
 const not =
   (condition: Condition): Condition =>
   (change, harm) =>
@@ -115,8 +120,9 @@ const isUnrelated: Condition = (change, harm) =>
   /^(image|unschedulable)$/.test(harm.symptom) &&
   !change.cause.isVague &&
   !change.cause.omittedFields &&
-  has(/\.(env|args|command)\b|Probe/)(change, harm) &&
-  !says(/Insufficient|Too many|affinity rules|ports|topology/)(change, harm);
+  harm.messages.length > 0 &&
+  change.cause.fields.every(({ path }) => /\.(env|args|command|requests|limits)\b|Probe/.test(path)) &&
+  !stillSays(/Insufficient|Too many|affinity rules|ports|topology/)(change, harm);
 const isScaledUp: Condition = ({ traits, cause }) =>
   traits.scaled === 'up' || (cause.isVague === true && /^spec\.replicas$/.test(cause.fields[0]?.path ?? ''));
 const needsRoom = either(isScaledUp, has(/\.(resources|priority)/), was(/^created$/));
@@ -141,6 +147,7 @@ const isQuoted: Condition = ({ cause: { fields, isVague } }, { text, words }) =>
   });
 const setsQuotedAddress: Condition = ({ cause: { fields }, traits: { values = [] } }, { text }) =>
   [...fields.map(({ after = '' }) => after), ...values].some(value => isAddress(value) && text.includes(value));
+const opensNode: Condition = (change, harm) => has(/^spec\./)(change, harm) && !closesNode(change);
 const isRestricting: Condition = ({ traits }) => !traits.isPermissive;
 const hasTaintNamed: Condition = ({ traits: { aliases = [] } }, { text }) =>
   aliases.some(taint => text.includes(`{${taint}:`));
@@ -195,6 +202,11 @@ const addsLoad: Condition = (change, harm) =>
 const isDefaulted: Condition = (_, { state }) =>
   fieldAt(state, ['metadata', 'annotations', 'kubernetes.io/limit-ranger']) !== undefined;
 
+/** Returns true for a cordon or a taint, and false for its removal. */
+export function closesNode({ cause }: Change): boolean {
+  return cause.fields.some(({ path, what }) => /^spec\.(taints|unschedulable)/.test(path) && what !== 'removed');
+}
+
 /** Returns when the Pod that fails was created, also if it has been ready since. */
 export function creationOf({ created, state }: Dependent): Moment {
   return created ?? { time: timeAt(state, 'metadata', 'creationTimestamp') };
@@ -222,16 +234,16 @@ export const rules: readonly Rule[] = [
   rule('named', 95, settings, ofPods, isUsed, isEdited, isQuoted),
   rule('named', 88, /^(ResourceQuota|APIService)$|Webhook|AdmissionPolicy/, recorded, isInReach, isImposed, isNamed),
   rule('named', 85, any, recorded, isInReach, not(isOwn), was(/^deleted$/), isNamed),
-  rule('named', 80, /^(?!Pod$|ReplicaSet$)/, recorded, isInReach, not(isOwn), isEdited, isNamed),
+  rule('named', 80, /^(?!Pod$|ReplicaSet$|Node$)/, recorded, isInReach, not(isOwn), isEdited, isNamed),
   rule('named', 80, any, any, isUsed, isAltered, isNamed),
-  rule('named', 45, /^(?!Pod$|ReplicaSet$)/, any, isInReach, not(isOwn), isAltered, isNamed),
+  rule('named', 45, /^(?!Pod$|ReplicaSet$|Node$)/, any, isInReach, not(isOwn), isAltered, isNamed),
   rule('named', 54, /^(?!Event$|Pod$|ReplicaSet$|Deployment$)/, ofPods, not(isUsed), isImposed, setsQuotedAddress),
   rule('named', 68, any, any, isUsed, was(/^missing$/)),
   rule('preemptor', 90, workloadKinds, /^preempted$/, isPreemptor, either(needsRoom, canHave(/$^/))),
-  rule('preemptor', 45, any, /^preempted$/, either(isPreemptor, ({ cause }) => cause.object?.kind === 'PriorityClass')),
+  rule('preemptor', 45, any, /^preempted$/, either(isPreemptor, ({ cause }) => cause.object?.kind === 'PriorityClass' && !cause.object.name.startsWith('system-'))),
 
   // The object itself.
-  rule('own', 76, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, hasTemplate, fitsSymptom, not(isIgnored), ({ cause }) => !cause.isVague),
+  rule('own', 76, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, hasTemplate, fitsSymptom, not(isIgnored), not(isUnrelated), ({ cause }) => !cause.isVague),
   rule('own', 62, workloadKinds, /^(crash|notReady|memory)$/, isOwn, isEdited, isBeforePods, has(/\.image$/)),
   rule('own', 46, workloadKinds, ofPods, isOwn, isEdited, isBeforePods, not(isIgnored), not(isUnrelated), either(hasTemplate, canHave(/$^/))),
   rule('own', 62, workloadKinds, ofPods, isOwn, was(/^created$/), hasFailedAtOnce, not(hasUnseenEdit)),
@@ -259,13 +271,13 @@ export const rules: readonly Rule[] = [
   // Its node, and the nodes that it could have.
   rule('node', 90, /^Node$/, /^(evicted|notReady|terminating)$/, isOnNode, either(was(/^(failed|deleted)$/), has(/^spec\.taints/))),
   rule('node', 88, /^Node$/, /^unschedulable$/, isEligible, hasTaintNamed, has(/^spec\.taints/)),
-  rule('node', 76, /^Node$/, /^unschedulable$/, isEligible, says(/untolerated taint/), either(was(/^failed$/), canHave(/^spec\.taints/))),
-  rule('node', 78, /^Node$/, /^unschedulable$/, isEligible, says(/were unschedulable/), canHave(/^spec\.unschedulable/)),
+  rule('node', 76, /^Node$/, /^unschedulable$/, isEligible, says(/untolerated taint/), either(was(/^failed$/), canHave(/^spec\.taints/)), not(opensNode)),
+  rule('node', 78, /^Node$/, /^unschedulable$/, isEligible, says(/were unschedulable/), canHave(/^spec\.unschedulable/), not(opensNode)),
   rule('node', 88, /^Node$/, /^unschedulable$/, (change, harm) => eligibility(change, harm)?.join() === 'true,false'),
   rule('node', 70, /^Node$/, /^unschedulable$/, says(/affinity|selector|topology|label/), either(isGone, selectsByLabel), not(isVagueEdit)),
   rule('node', 42, /^Node$/, /^unschedulable$/, says(/affinity|selector|topology|label/), selectsByLabel, either((change, harm) => !eligibility(change, harm)?.[0], says(/topology|volume node/))),
-  rule('node', 55, /^Node$/, /^(unschedulable|evicted)$/, isEligible, not(says(/unbound immediate/)), either(was(/^(failed|deleted)$/), has(/^spec\.(taints|unschedulable)/))),
-  rule('room', 48, workloadKinds, /^unschedulable$/, says(/Insufficient|Too many pods/), not(isOwn), needsRoom),
+  rule('node', 55, /^Node$/, /^(unschedulable|evicted)$/, isEligible, not(says(/unbound immediate/)), either(was(/^(failed|deleted)$/), closesNode)),
+  rule('room', 48, workloadKinds, /^unschedulable$/, stillSays(/Insufficient|Too many pods/), not(isOwn), needsRoom),
   rule('room', 64, /^(Deployment|StatefulSet|Job|HorizontalPodAutoscaler)$/, /^notCreated$/, says(/exceeded quota/), isInNamespace, not(isOwn), either(needsRoom, has(/Replicas$/))),
   rule('room', 45, /^(DaemonSet|Job)$/, /^evicted$/, says(/low on resource|Pressure/), isImposed),
 

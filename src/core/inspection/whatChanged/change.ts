@@ -27,6 +27,12 @@ export function canBeEarlier({ isVague, fields }: StoryCause): boolean {
   return isVague === true && fields.length > 1;
 }
 
+/** Orders changes by time. Their numbers do not: what only objects or an audit log record is added last, but is older. */
+export function inOrder(a: Change, b: Change): number {
+  const [isA, isB] = [a.cause.isRecorded === true, b.cause.isRecorded === true];
+  return Number(isB) - Number(isA) || (isA && elapsed(b.moment, a.moment)) || a.number - b.number;
+}
+
 /** The number of revisions that count as one second if no time is known. */
 const revisionsASecond = 5;
 

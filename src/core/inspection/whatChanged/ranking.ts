@@ -2,8 +2,8 @@
 import { groupBy } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import { matchesSelector } from '../../kubernetes/references/selectors';
-import { calls, creationOf, likelyPoints, rules, runsNetwork } from './causeRules';
-import { type Change, canBeEarlier, canPrecede, elapsed, type Moment } from './change';
+import { calls, closesNode, creationOf, likelyPoints, rules, runsNetwork } from './causeRules';
+import { type Change, canBeEarlier, canPrecede, elapsed, inOrder, type Moment } from './change';
 import type { Link, Role } from './changeStory';
 import { concernOf, isAlarming, isOnlyMetadata, riskOf, systemWriter, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
@@ -15,6 +15,8 @@ interface Candidate {
   readonly points: number;
   /** The points of its rule alone, without the course of events. */
   readonly fit: number;
+  /** True if it came after the start of the harm, and keeps it from ending. */
+  readonly isObstacle?: boolean;
   /** Set if it explains a different harm, from which this one follows. */
   readonly through?: Dependent | undefined;
 }
@@ -115,7 +117,7 @@ export async function rank(
     const triggers = [...(byRoot.get(harm.root) ?? []), facts.displaced.get(harm.root) ?? []]
       .flat()
       .filter(({ isDropped }) => !isDropped)
-      .sort((a, b) => a.number - b.number);
+      .sort(inOrder);
     const weight = weightOf(harm, spanStart);
     for (const [change, relation] of relationsOf(harm, best(all(harm, [])), { byRoot, triggers }, weight)) {
       relations.set(change, [...(relations.get(change) ?? []), relation]);
@@ -130,12 +132,7 @@ export async function rank(
   const isReversal = (change: Change) =>
     causes
       .get(change.id)
-      ?.some(
-        each =>
-          relations.get(each)?.[0]?.role === 'likely' &&
-          !canPrecede(change.moment, each.moment) &&
-          undoes(change, each),
-      );
+      ?.some(each => relations.get(each)?.[0]?.role === 'likely' && inOrder(change, each) > 0 && undoes(change, each));
   const isWell = (change: Change) =>
     !isReversal(change) &&
     (harmsByRoot.get(change.root) ?? []).every(harm => hasStarted(facts, change) && !hasFailedSince(change, harm)) &&
@@ -173,18 +170,33 @@ function candidatesOf(
       const { namespace } = change.cause.object ?? {};
       const isFar = isLocal && namespace !== harm.object.namespace && !/system$|^openshift-/.test(namespace ?? '');
       const isEarlier = canPrecede(change.moment, harm.start) || isNoticedLate(change, harm);
+      const ofRoot = byRoot.get(change.root) ?? [];
+      // The scheduler keeps trying, so a node that was closed later also keeps the Pod waiting.
+      const isObstacle =
+        !isEarlier &&
+        kind === 'Node' &&
+        harm.symptom === 'unschedulable' &&
+        !harm.end &&
+        closesNode(change) &&
+        !ofRoot.slice(-50).some(other => inOrder(other, change) > 0 && undoes(other, change));
       const rule =
         !isFar &&
         change.id.startsWith(prefix) &&
-        (isEarlier || canBeEarlier(change.cause)) &&
+        (isEarlier || isObstacle || canBeEarlier(change.cause)) &&
         fitting.find(each => each.applies(change, harm));
       // An audit log has the earlier request itself.
-      if (rule && (isEarlier || (rule.link === 'named' && !facts.options.auditLog))) {
+      if (
+        rule &&
+        (isEarlier ||
+          (isObstacle && rule.points >= suspectPoints) ||
+          (rule.link === 'named' && !facts.options.auditLog))
+      ) {
         found.push({
           change,
           link: rule.link,
           fit: rule.points,
-          points: rule.points + evidenceOf(facts, change, harm, rule.link, byRoot.get(change.root)?.slice(-50) ?? []),
+          points: rule.points + evidenceOf(facts, change, harm, rule.link, ofRoot.slice(-50)) - (isObstacle ? 20 : 0),
+          isObstacle,
         });
       }
     }
@@ -244,10 +256,10 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
     link !== 'named' &&
     change.cause.action !== 'missing' &&
     hasStarted(facts, change, harm.root, isEarlyCrash ? { time: (harm.start.time ?? 0) - 30_000 } : harm.start);
-  const later = ofRoot.filter(other => other.id === change.id && other.number > change.number && undoes(other, change));
+  const later = ofRoot.filter(other => other.id === change.id && inOrder(other, change) > 0 && undoes(other, change));
   const isNew = change.cause.action === 'created';
   const edits = ofRoot.filter(
-    other => isNew && other.id === change.id && other.number > change.number && riskOf(other) > 0.1,
+    other => isNew && other.id === change.id && inOrder(other, change) > 0 && riskOf(other) > 0.1,
   );
   const isReplaced = [...later, ...edits].some(other => isBetween(other.moment, change.moment, harm.start));
   // A tool has replaced the Pods because of this change.
@@ -323,7 +335,7 @@ function harmsBehind(harm: Dependent, harms: readonly Dependent[]): readonly (re
     }
     const isDisplaced = /^(preempted|evicted)$/.test(other.symptom) && harm.symptom === 'unschedulable';
     if (other.root === harm.root) {
-      return isDisplaced || harm.symptom === 'warning' ? 1 : 0.7;
+      return isDisplaced || harm.symptom === 'warning' ? 1 : harm.symptom === 'preempted' ? 0 : 0.7;
     }
     return harm.uses.has(other.root) ? 1 : isDisplaced && /Insufficient/.test(harm.text) ? 0.85 : 0;
   };
@@ -355,13 +367,16 @@ function relationsOf(
     (change.group !== '' &&
       change.group === first.change.group &&
       (link === 'nearby' ? /^Node$/ : /^(Node|Pod)$/).test(change.cause.object?.kind ?? ''));
-  const rival = candidates.find(each => !isTwin(each))?.points ?? 0;
+  const rival = candidates.find(each => !isTwin(each) && !each.isObstacle)?.points ?? 0;
   // Anything can make a running program fail. Unless a message points to one change, it must be the only suspect.
   const isGuess = /^(crash|notReady)$/.test((first.through ?? harm).symptom) && first.fit < quotedPoints;
   const isSuspect = (each: Candidate) =>
     !isTwin(each) && each.fit >= suspectPoints && riskOf(each.change) >= 0.5 && each.points >= likelyPoints / 2;
   const isLikely =
-    first.points >= likelyPoints && first.points - rival >= minLead && !(isGuess && candidates.some(isSuspect));
+    !first.isObstacle &&
+    first.points >= likelyPoints &&
+    first.points - rival >= minLead &&
+    !(isGuess && candidates.some(isSuspect));
   const created = first.link === 'firstUsed' ? creationOf(harm) : harm.created;
   const isNew = created !== undefined || harm.symptom === 'notCreated';
   const trigger = triggers.findLast(
@@ -383,7 +398,7 @@ function relationsOf(
     harm.end &&
     byRoot
       .get(first.change.root)
-      ?.find(each => each.id === first.change.id && each.number > first.change.number && undoes(each, first.change));
+      ?.find(each => each.id === first.change.id && inOrder(each, first.change) > 0 && undoes(each, first.change));
   const isExplained = first.points >= likelyPoints / 2;
   return [
     ...candidates.flatMap((candidate, place): (readonly [Change, Relation])[] => {
@@ -392,7 +407,7 @@ function relationsOf(
       // A rollback of the last change would return to this template, which has not worked either.
       const isEarlierTry =
         change.traits.isStuck && link === 'own' && first.change.id === change.id && fit >= suspectPoints;
-      const isPossible = place < 3 && (isClose || isEarlierTry);
+      const isPossible = candidate.isObstacle || (place < 3 && (isClose || isEarlierTry));
       const role = isLikely && isTwin(candidate) ? 'likely' : isPossible ? 'possible' : 'before';
       const share = {
         likely: 1,
