@@ -4,7 +4,7 @@
  * For example, somebody edits a ConfigMap, a pipeline restarts a Deployment five minutes later, and its new Pods crash. The harm is `crash`,
  * and `dependencies.ts` has found that the Pod uses the ConfigMap. Of the changes before the harm, the edit matches the row `firstUsed`,
  * with 62 points. The restart matches only `nearby`. So the edit is the likely cause, and the restart, which created the Pods, is its
- * trigger. Had a Pod started and become ready between the edit and the harm, `ranking.ts` would take most of these points away.
+ * trigger. Had a Pod started and become ready between the edit and the harm, `candidates.ts` would take most of these points away.
  */
 import { fieldAt, listAt, numberAt, objectAt, textAt, timeAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
