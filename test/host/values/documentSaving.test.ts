@@ -248,7 +248,7 @@ describe('saving documents', function () {
       const { result, dialogs } = await answering(this, [undefined], async () => document.save());
       assert.equal(result, false);
       assert.equal(dialogs.length, 1);
-      assert.match(dialogs[0]?.message ?? '', new RegExp(`'/conflict/ask' .*revision ${revision} .*revision ${base}`));
+      assert.match(dialogs[0]?.message ?? '', new RegExp(`'/conflict/ask' .*revision ${revision}, .*revision ${base}`));
       assert.match(dialogs[0]?.detail ?? '', /Writable/);
       assert.equal(valueText(await cluster.get('/conflict/ask')), 'them');
       assert.equal(document.isDirty, true);
