@@ -68,8 +68,10 @@ export function keyQuery(typed: string, etcdPrefixes: EtcdPrefixes, scope: Query
   const isPath = /^[a-z][a-z\d.,-]*\/[\w.:-]+$/.test(words.join(' '));
   const matches = (key: Uint8Array) => {
     const match = matchOf(key);
-    // `pods/shop` is also a part of the keys of a namespace.
-    const isOtherName = isPath && match === 'kind' && (hasSyntax || !hasText(keyText(key)));
+    // `pods/shop` is also a part of the keys of a namespace, but `ns/shop` is not meant as the end of `controllerrevisions/shop`.
+    const isOfObject =
+      isPath && (match === 'kind' || (match === 'text' && hasKind && describeRegistryKey(key, etcdPrefixes)));
+    const isOtherName = isOfObject && (hasSyntax || !keyText(key).toLowerCase().includes(`/${words[0]}`));
     return isPrinted ? match === 'name' : match !== undefined && !isOtherName;
   };
   return { isForKubectl: hasKind || hasSyntax, matchOf, matches, cluesIn: cluesOf(parsed, etcdPrefixes) };

@@ -117,6 +117,7 @@ describe('the command line @anyEtcd', function () {
       [1, /'\/none\/\*' does not exist/, 'diff', '--since', '1', '--prefix', '/none/', '-n', 'shop'],
       [0, /deployments\/shop\/web/, 'search', 'replicas', '--in=values', '--prefix', 'deploy/web', '-n', 'shop'],
       [1, /No key matches '\/none\/'/, 'search', 'web', '--prefix', '/none/'],
+      [0, /configmaps\/to-be-deleted/, 'deleted', 'ns/to-be-deleted', '--snapshot', sample],
       [0, /configmaps\/to-be-deleted/, 'deleted', '--prefix', 'cm', '-n', 'to-be-deleted', '--snapshot', sample],
       [1, /only \S+specs\/shop\/web .+• 1 created/s, 'diff', '--since', '1', '--prefix', 'svc/web', '-n', 'shop'],
       [

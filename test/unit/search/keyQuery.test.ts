@@ -73,6 +73,10 @@ describe('a search in the language of kubectl', () => {
     assert.equal(matchOf('svc', '/services/web'), undefined);
   });
 
+  it('does not find a short name in the end of a different type', () => {
+    assert.equal(keyQuery('ns/db', registryPrefixes).matches(Buffer.from('/registry/controllerrevisions/db/a')), false);
+  });
+
   it('still finds every key of a real cluster that contains the words', () => {
     const keys = storedKeys().map(({ key }) => key);
     for (const text of ['', 'po', 'secrets/*opaque', 'shop web', '/registry/pods/', 'pods/shop', 'node']) {

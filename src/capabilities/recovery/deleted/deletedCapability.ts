@@ -73,9 +73,12 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   run: async (source, input, context) => {
     const { signal } = context;
     const { matches } = keyQuery(input.text ?? '', await prefixesOfSources(source), input);
+    // A namespace includes its objects, as it does for a restore.
+    const namespace = /^(?:ns|namespaces?)[/ ]([a-z\d-]+)$/i.exec(input.text ?? '')?.[1];
+    const isInside = namespace ? keyQuery('', source.etcdPrefixes, { namespace }).matches : () => false;
     const { searched, keys: found } = await findDeleted(source, {
       prefix: prefixFromInput(input.prefix ?? ''),
-      includes: key => isNamed(context, key) && matches(key),
+      includes: key => isNamed(context, key) && (matches(key) || isInside(key)),
       signal,
     });
     const all: Deleted[] = [];
