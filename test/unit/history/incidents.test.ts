@@ -370,6 +370,13 @@ describe('the cause of a recorded incident', function () {
     assert.deepEqual(await causesIn('drain'), ['likely worker-3 added']);
   });
 
+  it('is no write at the very start of the span, for a harm that is minutes older', async () => {
+    const { lines } = await storyOf('restored-late.db.gz', {});
+    const deletion = lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding') ?? assert.fail();
+    const story = await storyOf('restored-late.db.gz', { since: String(deletion.revision - 1n), namespace: 'quota' });
+    assert.deepEqual([story.harms[0]?.symptom, keysOf(story, 'likely')], ['notCreated', []]);
+  });
+
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
     assert.match(

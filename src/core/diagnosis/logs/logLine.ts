@@ -1,5 +1,4 @@
 /** Takes a line of a log out of its wrappers. Lines are Latin-1 here, because decoding UTF-8 takes longer than all the rest. */
-
 import { isRecord } from '../../base/isRecord';
 import { tryParseJson } from '../../kubernetes/json';
 

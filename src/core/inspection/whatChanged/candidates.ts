@@ -51,7 +51,9 @@ export function candidatesOf(
     for (const change of fitting.length > 0 ? changes : []) {
       const { namespace } = change.cause.object ?? {};
       const isFar = isLocal && namespace !== harm.object.namespace && !/system$|^openshift-/.test(namespace ?? '');
-      const isEarlier = canPrecede(change.moment, harm.start) || isNoticedLate(change, harm);
+      // A write before the first Lease of the history has no time, but is not much older than that.
+      const { revision, time = revision && facts.clock.first ? facts.clock.first - 15_000 : undefined } = change.moment;
+      const isEarlier = canPrecede({ revision, time }, harm.start) || isNoticedLate(change, harm);
       const ofRoot = byRoot.get(change.root) ?? [];
       // The scheduler keeps trying, so a node that was closed later also keeps the Pod waiting.
       const isObstacle =
@@ -135,14 +137,14 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
   }
   const isBetween = (moment: Moment, from: Moment, to: Moment) => !canPrecede(moment, from) && canPrecede(moment, to);
   // A Pod that has started since, and has become ready, shows that the change works. Without a probe, it is ready until it crashes.
-  const isEarlyCrash =
-    harm.symptom === 'crash' && !harm.created && (elapsed(creationOf(harm), harm.start) ?? Number.NaN) <= 30_000;
+  const isEarlyCrash = harm.symptom === 'crash' && (elapsed(creationOf(harm), harm.start) ?? Number.NaN) <= 30_000;
+  const provenBy = isEarlyCrash ? (harm.created ?? { time: (harm.start.time ?? 0) - 30_000 }) : harm.start;
   const isProven =
     (/^(image|configuration|crash|memory|notReady|notCreated)$/.test(harm.symptom) ||
       (link === 'node' && change.cause.isVague && isOnlyMetadata(change))) &&
     link !== 'named' &&
     change.cause.action !== 'missing' &&
-    hasStarted(facts, change, harm.root, isEarlyCrash ? { time: (harm.start.time ?? 0) - 30_000 } : harm.start);
+    hasStarted(facts, change, harm.root, provenBy);
   const later = ofRoot.filter(other => other.id === change.id && inOrder(other, change) > 0 && undoes(other, change));
   const isNew = change.cause.action === 'created';
   const edits = ofRoot.filter(

@@ -4,7 +4,6 @@
  * pkg/controller/garbagecollector, absentOwnerCache). Other controllers create what they miss within milliseconds: a StatefulSet without
  * its claims gets new, empty volumes.
  */
-
 import { randomUUID } from 'node:crypto';
 import { bytesFromText } from '../../base/bytes';
 import { batchesOf, getOrCreate } from '../../base/collections';

@@ -760,10 +760,12 @@ describe('the story of an invented incident', () => {
     const [pod = ''] = pods();
     const key = '/registry/configmaps/shop/unrelated';
     cluster.create(key, 'helm', { kind: 'ConfigMap', data: { size: '1' } });
-    cluster.wait(10);
+    // A Pod that crashes in its first seconds would point to the creation of its Deployment.
+    cluster.wait(40);
     cluster.edit(key, 'alice', ({ data }) => Object.assign(data, { size: '2' }));
     const terminated = { reason: 'Error', exitCode: 1, message: 'configmap "unrelated" not found' };
-    const status = { conditions: [], containerStatuses: [{ name: 'web', state: { terminated } }] };
+    const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: cluster.time() }];
+    const status = { conditions, containerStatuses: [{ name: 'web', state: { terminated } }] };
     cluster.edit(pod, 'kubelet', each => Object.assign(each.status, status));
     const { lines } = await whatChanged(cluster);
     assert.equal(lines.find(({ cause }) => cause.writer === 'alice')?.role, 'possible');
