@@ -269,7 +269,11 @@ describe('the cause of a recorded incident', function () {
     withSource(pathOf('direct-writes.db.gz'), async source => {
       const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
       assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
-      assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned/);
+      assert.match(
+        textOf(await why('minions/worker-3')),
+        /worker-3 is cordoned.*\n.*allow no eviction now: pdb\/web\./,
+      );
+      assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
       const ignored = await why('deployments/rbac/web');
       // Its controller has not tried the new image.
       assert.deepEqual([ignored.focusState, keysOf(ignored, 'possible')], ['rollingOut', []]);
@@ -357,6 +361,7 @@ describe('the cause of a recorded incident', function () {
         await why('img'),
         /^▲ ClusterRoleBinding system:controller:\S+ was deleted\n.*status can be outdated/m,
       );
+      assert.ok(whyCapability.fails?.(await whyCapability.run(source, { key: '/registry/deployments/img/web' }, {})));
       assert.match(await why('cfg'), /Likely cause: ConfigMap.* ClusterRoleBinding \S+ was deleted/);
     }));
 
@@ -377,6 +382,10 @@ describe('the cause of a recorded incident', function () {
     assert.deepEqual([story.harms[0]?.symptom, keysOf(story, 'likely')], ['notCreated', []]);
   });
 
+  it('does not fold a compacted rollback, which is all that is left of its incident', async () => {
+    assert.match(textOf(await storyOf('drained-twice.db.gz', { limit: 200 })), /· Deployment img\/web: .*broken\S* → /);
+  });
+
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {
     const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
     assert.match(
@@ -387,7 +396,7 @@ describe('the cause of a recorded incident', function () {
 
   it('does not give a scaling to the writer of an annotation in the same second', async () => {
     const story = await storyOf('runtime-late.db.gz', { since: '2026-12-28T07:41:02Z' });
-    assert.match(textOf(story), /Trigger: .*sandbox\/app: spec.replicas 2 → 4/);
+    assert.match(textOf(story), /Trigger: .*sandbox\/app: spec.replicas 2 → 4 \(managed by kubectl\)/);
     assert.doesNotMatch(textOf(story), /2 → 4.*kubectl-annotate/);
   });
 

@@ -34,6 +34,8 @@ export interface Story extends ChangeStory {
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
   readonly focusState?: 'blocking' | 'cordoned' | 'rollingOut' | undefined;
+  /** For a cordoned node, the PodDisruptionBudgets that allow no eviction, on whichever node their Pods run. */
+  readonly blockingBudgets?: readonly string[] | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
   /** Set if a prefix has kept the objects from being searched for what is compacted. */
@@ -189,6 +191,14 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
     ...(stopped && stopped !== cause && stopped !== alarming ? [`${briefText(stopped)}.`] : []),
     ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
+    ...(story.blockingBudgets?.length
+      ? [
+          l10n.t(
+            'These budgets of the cluster allow no eviction now: {0}.',
+            firstNames(story.blockingBudgets, 5, nameText),
+          ),
+        ]
+      : []),
     ...(worst?.time && worst.time < (story.sinceTime ?? 0)
       ? [l10n.t('The trouble began before this span: choose a longer one.')]
       : []),

@@ -1,11 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
+import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
+import { ObjectReader } from '../../../core/inspection/whatChanged/objectReader';
 import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
-import { fieldAt, type JsonObject, numberAt } from '../../../core/kubernetes/json';
+import { fieldAt, type JsonObject, numberAt, textAt } from '../../../core/kubernetes/json';
 import { kindOfKey } from '../../../core/kubernetes/references/objectKinds';
 import { objectOfKey } from '../../../core/kubernetes/registryObjects';
+import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { wholeObject } from '../../../core/kubernetes/secrets/shownValue';
 import { keyFromInput } from '../../../report/keyInput';
 import { objectText } from '../../../report/whatChangedTexts';
@@ -49,17 +52,28 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     // A namespace is as well as its objects.
     const namespace = object.what === 'namespace' ? object.name : undefined;
     const state = wholeObject(decodeValue(focus, stored.value));
+    const story = await readStory(source, { since, until, all, limit, namespace }, context, focus);
+    const focusState = until === undefined ? waitingState(state) : undefined;
+    const prefix = `${registryOfKey(focus, source.etcdPrefixes)}/poddisruptionbudgets/`;
+    const budgets =
+      focusState === 'cordoned'
+        ? await new ObjectReader(source.reader, context.signal).list(prefix, story.until)
+        : undefined;
+    const nameOf = ({ metadata }: JsonObject) => `${textAt(metadata, 'namespace')}/${textAt(metadata, 'name')}`;
     return {
       isFocusUnread: !state,
-      focusState: until === undefined ? waitingState(state) : undefined,
-      ...(await readStory(source, { since, until, all, limit, namespace }, context, focus)),
+      focusState,
+      blockingBudgets: budgets?.filter(waitingState).map(nameOf),
+      ...story,
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };
   },
   report: wholeStory,
   // What is missing of the history is named, and is no failure of the object.
   fails: ({ harms, lines, isFocusUnread }) =>
-    isFocusUnread === true || harms.some(({ isOver }) => !isOver) || lines.some(({ cause }) => cause.neededBy),
+    isFocusUnread === true ||
+    harms.some(({ isOver }) => !isOver) ||
+    lines.some(({ cause }) => cause.neededBy || isStoppedController(cause)),
   formats: whatChangedCapability.formats,
 };
 

@@ -338,7 +338,10 @@ async function openingsOf(
     if (!isRollout && !exact.some(each => isNear(each.time, time))) {
       const scaled = to === '0' ? 'toZero' : Number(to) > Number(from) ? 'up' : 'down';
       const fields = [{ path: 'spec.replicas', what: 'changed' as const, before: from, after: to }];
-      exact.push({ action: 'changed', time, fields, traits: { ...common.traits, scaled } });
+      // The entry of `scale` has no time, so it only says who manages the field now.
+      const scaler = ownEntries(object).find(each => each.manager.subresource === 'scale' && !timeOf(each));
+      const managed = scaler && index === scalings.length - 1 && { managers: [scaler.manager.name.slice(0, maxName)] };
+      exact.push({ action: 'changed', time, fields, ...managed, traits: { ...common.traits, scaled } });
     }
   }
   const entries = ownEntries(object).map(entry => ({
@@ -441,7 +444,11 @@ function templateChanges(
     const last = each === own.at(-1) ? ownEntries(deployment).flatMap(entry => timeOf(entry) ?? []) : [];
     const time = isReused ? last.sort((a, b) => a - b).at(-1) : timeAt(each, 'metadata', 'creationTimestamp');
     const [before, after] = [templates[index], templates[index + 1]];
-    const traits = { ...traitsOf('Deployment', before, after), isStuck: lastReady >= 0 && lastReady <= index };
+    const traits = {
+      ...traitsOf('Deployment', before, after),
+      isStuck: lastReady >= 0 && lastReady <= index,
+      isRollback: isReused,
+    };
     return { ...facts.describe(key, bytes(before), bytes(after)), time, traits };
   });
 }

@@ -286,7 +286,8 @@ function governs(
     (object.kind === 'Service' || (change.traits.selectors?.some(each => matchesSelector(each, labels)) ?? true));
   return (
     isPolicy ||
-    uses.has(change.id) ||
+    // Kubernetes creates the account `default` in every namespace.
+    (uses.has(change.id) && !(change.cause.action === 'created' && change.cause.object?.name === 'default')) ||
     [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
   );
 }
