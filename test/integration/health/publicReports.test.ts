@@ -111,7 +111,7 @@ const headlineOf = (facts: ClusterFacts) =>
 async function freeSpaceOf(store: EtcdStore) {
   const plan = planFreeSpace(await collectFacts(store));
   const state = { plan, takenAt: 0, phase: 'planned', steps: [] } as const;
-  const view = freeSpaceView(state, { name: 'a' });
+  const view = freeSpaceView(state, 'a');
   return { ...view, text: markdownOfReport(view) };
 }
 

@@ -29,10 +29,8 @@ function healthText(facts: HealthFacts): string {
 }
 
 const freeSpaceVerdict = (facts: HealthFacts) =>
-  freeSpaceView(
-    { plan: planFreeSpace(facts), takenAt: facts.takenAt, phase: 'planned', steps: [] },
-    { name: 'production' },
-  ).verdict;
+  freeSpaceView({ plan: planFreeSpace(facts), takenAt: facts.takenAt, phase: 'planned', steps: [] }, 'production')
+    .verdict;
 
 /** Collects the facts until the cluster is in the state that the test is about. */
 async function factsOnce(store: EtcdStore, isReady: (facts: HealthFacts) => boolean): Promise<HealthFacts> {

@@ -80,7 +80,7 @@ describe('freeing space', function () {
       const sizes = facts.kubernetes?.value?.resources.find(({ resource }) => resource === 'configmaps');
       assert.ok((sizes?.estimatedBytes ?? 0) < quota / 4, `${sizes?.estimatedBytes} bytes of ConfigMaps`);
       const state = { plan: planFreeSpace(facts), takenAt: 0, phase: 'planned', steps: [] } as const;
-      const { sentence, detail } = freeSpaceView(state, { name: 'test' }).verdict;
+      const { sentence, detail } = freeSpaceView(state, 'test').verdict;
       assert.equal(sentence, 'Out of space: etcd refuses to create or update keys');
       assert.match(
         detail ?? '',
@@ -119,7 +119,7 @@ describe('freeing space', function () {
       assert.deepEqual([report.outcome, report.reason], ['done', undefined]);
       await store.put(bytesFromText('/accepted'), value);
       const state = { plan, takenAt: 0, phase: 'ended', steps: report.steps, report } as const;
-      const { verdict } = freeSpaceView(state, { name: 'test' });
+      const { verdict } = freeSpaceView(state, 'test');
       assert.match(`${verdict.level}: ${verdict.detail}`, /^warning: \S+ still does not answer\. Replace it\./);
     } finally {
       store.close();

@@ -29,7 +29,7 @@ const members = [member(1n), member(2n), member(3n)];
 
 function view(facts: Partial<HealthFacts>, state: Partial<FreeSpaceState> = {}) {
   const plan = planFreeSpace(healthFacts({ members, ...facts }));
-  return freeSpaceView({ plan, takenAt, phase: 'planned', steps: [], ...state }, { name: 'production' });
+  return freeSpaceView({ plan, takenAt, phase: 'planned', steps: [], ...state }, 'production');
 }
 
 describe('a plan to free space in words', () => {

@@ -12,7 +12,7 @@ const alone = (id: bigint, peer: bigint) => memberFacts(id, { metrics: metricsFa
 function textOf(change: MemberChange, members = [alone(1n, 2n), alone(2n, 1n), unreachable(3n)]): string {
   const plan = planMemberChange(healthFacts({ members }), change);
   const state = { plan, takenAt: 0, phase: 'planned' as const, steps: [] };
-  const view = memberChangeView(state, { name: 'cluster' });
+  const view = memberChangeView(state, 'cluster');
   return markdownOfReport(view).replaceAll(/\\/g, '');
 }
 

@@ -10,7 +10,7 @@ import type { Capability, RunContext } from '../../capability';
 import { type ChangeOutcome, type ClusterChange, changeReport } from '../../clusterChange';
 import type { ClusterSource } from '../../source';
 import { textToType, typingPrompt } from '../../typedConfirmation';
-import type { OperationState, ViewWords } from './operationView';
+import type { OperationState } from './operationView';
 
 /** The texts of one kind of operation. */
 export interface OperationTexts<P extends Plan> {
@@ -18,7 +18,7 @@ export interface OperationTexts<P extends Plan> {
    * Returns the report of the operation.
    * @param state Undefined for a tab that was restored from an earlier window.
    */
-  readonly view: (state: OperationState<P> | undefined, words: ViewWords) => ReportView;
+  readonly view: (state: OperationState<P> | undefined, name: string) => ReportView;
   /** Returns what a terminal prints when the plan begins to wait for a new member. */
   readonly startCommands?: (plan: P) => readonly string[];
   /** The question before the plan is carried out. Its steps are listed below it, then the warning. */
@@ -48,7 +48,7 @@ export async function changeOfPlan<P extends Plan>(
   const { name } = configuration;
   const interrupted = await interruptedRun(plan.clusterId);
   const state = { ...made, isReadOnly: store.isReadOnly, steps: [], ...(interrupted && { interrupted }) };
-  const view = texts.view({ ...state, phase: 'planned' }, { name });
+  const view = texts.view({ ...state, phase: 'planned' }, name);
   const { message, warning, confirmLabel } = texts.question(plan, shortened(name));
   const { level, sentence, detail } = view.verdict;
   if (plan.steps.length === 0) {
@@ -84,7 +84,7 @@ export async function changeOfPlan<P extends Plan>(
       });
       const reason = report.reason && errorSentence(report.reason, { all: [{ configuration }] });
       const ended = { ...state, report, steps: report.steps, ...(reason && { reason }) };
-      const { verdict } = texts.view({ ...ended, phase: 'ended' }, { name });
+      const { verdict } = texts.view({ ...ended, phase: 'ended' }, name);
       return { level: verdict.level, sentence: `${verdict.sentence.replace(/\.?$/, '.')} ${verdict.detail}`.trim() };
     },
   };

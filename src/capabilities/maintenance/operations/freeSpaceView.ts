@@ -15,7 +15,7 @@ import {
 import { goodIfSeen } from '../../../report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
 import { startAbsentText } from './memberTexts';
-import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
+import { forgottenView, type OperationState, operationActions, operationView } from './operationView';
 import { differentDataWarnings, memberName } from './stepTexts';
 
 export type FreeSpaceState = OperationState<FreeSpacePlan>;
@@ -24,28 +24,24 @@ export type FreeSpaceState = OperationState<FreeSpacePlan>;
 export const freeSpaceActions = { keepHistory: 'keepHistory', enterQuota: 'enterQuota' } as const;
 
 /** Returns the plan, its progress, and its result as a report. Undefined for a tab of an earlier window. */
-export function freeSpaceView(state: FreeSpaceState | undefined, words: ViewWords): ReportView {
+export function freeSpaceView(state: FreeSpaceState | undefined, name: string): ReportView {
   const title = l10n.t('Free Space');
   if (!state) {
     const detail = l10n.t(
       'If it was being carried out, it has stopped, and an alarm can still be active. Check the cluster again.',
     );
-    return forgottenView(title, detail, words);
+    return forgottenView(title, detail, name);
   }
   const { phase, report, plan, steps } = state;
   const verdict = phase === 'ended' && report ? resultVerdict(plan, report) : planVerdict(plan);
-  return operationView(
-    state,
-    {
-      title,
-      verdict: plan.hasDifferentData ? differentDataVerdict(verdict, state) : verdict,
-      leftOver: isStillFull(plan, steps) ? l10n.t('etcd still refuses to create or update keys.') : undefined,
-      before: [membersSection(state)],
-      after: [...compactionSection(plan), ...largestSection(state)],
-      actions: actionsOf(plan),
-    },
-    words,
-  );
+  return operationView(state, name, {
+    title,
+    verdict: plan.hasDifferentData ? differentDataVerdict(verdict, state) : verdict,
+    leftOver: isStillFull(plan, steps) ? l10n.t('etcd still refuses to create or update keys.') : undefined,
+    before: [membersSection(state)],
+    after: [...compactionSection(plan), ...largestSection(state)],
+    actions: actionsOf(plan),
+  });
 }
 
 /** Data that differs is worse than anything about space, except that etcd refuses writes or that there is no plan. */
@@ -67,16 +63,12 @@ function planVerdict(plan: FreeSpacePlan): ReportView['verdict'] {
   }
   const freed = plan.space.reduce((sum, { size, sizeAfter }) => sum + size - sizeAfter, 0);
   const amount = bytesText(freed);
-  const cause = causeText(plan);
   if (isFull) {
-    return fullVerdict(
-      plan,
-      `${cause} ${
-        plan.space.length === 1
-          ? l10n.t('The plan frees about {amount}.', { amount })
-          : l10n.t('The plan frees about {amount} on all members together.', { amount })
-      }`,
-    );
+    const frees =
+      plan.space.length === 1
+        ? l10n.t('The plan frees about {amount}.', { amount })
+        : l10n.t('The plan frees about {amount} on all members together.', { amount });
+    return fullVerdict(plan, `${causeText(plan)} ${frees}`);
   }
   const { use, isComplete } = quotaUse(plan);
   const estimate = estimateVerdict(plan, freed);
@@ -120,24 +112,25 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
       detail: cause,
     };
   }
-  return plan.steps.length === 0
-    ? goodIfSeen(
-        plan.space.length >= plan.members.length,
-        { sentence: l10n.t('Nothing to free'), detail: cause },
-        {
-          level: 'information',
-          sentence: l10n.t('Nothing to free on the members that reported their size'),
-          detail: cause,
-        },
-      )
-    : {
+  if (plan.steps.length === 0) {
+    return goodIfSeen(
+      plan.space.length >= plan.members.length,
+      { sentence: l10n.t('Nothing to free'), detail: cause },
+      {
         level: 'information',
-        sentence:
-          plan.space.length === 1
-            ? l10n.t('About {amount} can be freed', { amount })
-            : l10n.t('About {amount} can be freed on all members together', { amount }),
+        sentence: l10n.t('Nothing to free on the members that reported their size'),
         detail: cause,
-      };
+      },
+    );
+  }
+  return {
+    level: 'information',
+    sentence:
+      plan.space.length === 1
+        ? l10n.t('About {amount} can be freed', { amount })
+        : l10n.t('About {amount} can be freed on all members together', { amount }),
+    detail: cause,
+  };
 }
 
 /** Bytes. */
@@ -331,21 +324,17 @@ function resultVerdict(plan: FreeSpacePlan, report: PlanReport): ReportView['ver
       { level: 'information', sentence, detail: `${unknown} ${time}` },
     );
   }
-  return {
-    level: 'warning',
-    sentence,
-    detail: `${
-      plan.keptHistory === 0 || !plan.hasHistory
-        ? l10n.t(
-            'The largest database still takes {0} of its quota. Delete keys that are not needed, or raise the quota.',
-            shareText(use, textLanguage),
-          )
-        : l10n.t(
-            'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
-            { share: shareText(use, textLanguage) },
-          )
-    } ${time}`,
-  };
+  const advice =
+    plan.keptHistory === 0 || !plan.hasHistory
+      ? l10n.t(
+          'The largest database still takes {0} of its quota. Delete keys that are not needed, or raise the quota.',
+          shareText(use, textLanguage),
+        )
+      : l10n.t(
+          'The largest database still takes {share} of its quota. Keep less history, delete keys that are not needed, or raise the quota.',
+          { share: shareText(use, textLanguage) },
+        );
+  return { level: 'warning', sentence, detail: `${advice} ${time}` };
 }
 
 function isStillFull(plan: FreeSpacePlan, steps: readonly StepReport[]): boolean {

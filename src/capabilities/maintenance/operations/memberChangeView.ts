@@ -15,60 +15,56 @@ import { quorumText } from '../../../report/quorumText';
 import type { ReportSeats, ReportSection, ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { changeLabel, obstacleText } from './memberTexts';
-import { forgottenView, type OperationState, operationActions, operationView, type ViewWords } from './operationView';
+import { forgottenView, type OperationState, operationActions, operationView } from './operationView';
 import { memberName, stepView } from './stepTexts';
 
 /** In addition to those of all guided operations. */
 export const memberActions = { showMembers: 'showMembers', editConnection: 'editConnection' } as const;
 
 /** Returns the plan of a change of the members, its progress, and its result as a report. */
-export function memberChangeView(state: OperationState<MemberPlan> | undefined, words: ViewWords): ReportView {
+export function memberChangeView(state: OperationState<MemberPlan> | undefined, name: string): ReportView {
   if (!state) {
     const detail = l10n.t(
       'If it was being carried out, it has stopped, and a new member can still be a learner. Show the member dashboard to check.',
     );
-    return forgottenView(l10n.t('Change Members'), detail, words);
+    return forgottenView(l10n.t('Change Members'), detail, name);
   }
   const { plan, phase, report, steps } = state;
-  const isDone = (kind: PlanStep['kind']) =>
-    steps.some(({ step, outcome }) => step.kind === kind && outcome === 'done');
-  const isAdded = isDone('addMember') || plan.steps.every(({ kind }) => kind !== 'addMember');
+  const isAdded = isDone(steps, 'addMember') || plan.steps.every(({ kind }) => kind !== 'addMember');
   // A member that has a vote must not start with an empty data directory: not the old one before, nor the new one after that.
-  const isStartable = plan.steps.length > 0 && isAdded && !isDone('awaitMember');
+  const isStartable = plan.steps.length > 0 && isAdded && !isDone(steps, 'awaitMember');
   const start = plan.start && isStartable ? [startSection(plan.start, plan.runsOnNodes)] : [];
   const isAwaited = phase === 'running' && steps.at(-1)?.step.kind === 'awaitMember';
-  return operationView(
-    state,
-    {
-      title: changeLabel(plan.change),
-      verdict: phase === 'ended' && report ? resultVerdict(plan, report) : planVerdict(plan),
-      leftOver: leftOver(plan, steps),
-      before: [...(isAwaited ? start : []), ...quorumSection(state)],
-      after: isAwaited ? [] : start,
-      next: [
-        { id: memberActions.editConnection, label: l10n.t('Edit Connection…') },
-        { id: memberActions.showMembers, label: l10n.t('Show Members') },
-      ],
-      actions:
-        plan.steps.length === 0
-          ? []
-          : [{ id: operationActions.run, label: `${changeLabel(plan.change)}…`, isPrimary: true }],
-    },
-    words,
-  );
+  return operationView(state, name, {
+    title: changeLabel(plan.change),
+    verdict: phase === 'ended' && report ? resultVerdict(plan, report) : planVerdict(plan),
+    leftOver: leftOver(plan, steps),
+    before: [...(isAwaited ? start : []), ...quorumSection(state)],
+    after: isAwaited ? [] : start,
+    next: [
+      { id: memberActions.editConnection, label: l10n.t('Edit Connection…') },
+      { id: memberActions.showMembers, label: l10n.t('Show Members') },
+    ],
+    actions:
+      plan.steps.length === 0
+        ? []
+        : [{ id: operationActions.run, label: `${changeLabel(plan.change)}…`, isPrimary: true }],
+  });
+}
+
+function isDone(steps: readonly StepReport[], kind: PlanStep['kind']): boolean {
+  return steps.some(({ step, outcome }) => step.kind === kind && outcome === 'done');
 }
 
 /** Returns what a run that ended in the middle has left behind. */
 function leftOver(plan: MemberPlan, steps: readonly StepReport[]): string | undefined {
-  const isDone = (kind: PlanStep['kind']) =>
-    steps.some(({ step, outcome }) => step.kind === kind && outcome === 'done');
   const name = memberName(undefined, plan);
-  if (isDone('addMember')) {
-    return isDone('promoteMember')
+  if (isDone(steps, 'addMember')) {
+    return isDone(steps, 'promoteMember')
       ? undefined
       : l10n.t('{name} stays a learner without a vote. Check again to continue, or remove it.', { name });
   }
-  return plan.change.kind === 'replace' && isDone('removeMember')
+  return plan.change.kind === 'replace' && isDone(steps, 'removeMember')
     ? l10n.t('The old member is removed, and the new one is not added yet. Check again to continue.')
     : undefined;
 }

@@ -33,10 +33,6 @@ export const operationActions = {
   saveSnapshot: 'saveSnapshot',
 } as const;
 
-export interface ViewWords {
-  readonly name: string;
-}
-
 export interface OperationParts {
   readonly title: string;
   /** The verdict on the plan, and on its result if all steps were carried out. */
@@ -53,7 +49,7 @@ export interface OperationParts {
 }
 
 /** Returns a plan, its progress, or its result as a report. */
-export function operationView(state: OperationState, parts: OperationParts, { name }: ViewWords): ReportView {
+export function operationView(state: OperationState, name: string, parts: OperationParts): ReportView {
   const { phase, report, takenAt, plan, steps } = state;
   const isUnfinished = phase === 'ended' && report?.outcome !== 'done';
   const stepsSection = {
@@ -77,7 +73,7 @@ export function operationView(state: OperationState, parts: OperationParts, { na
 }
 
 /** Returns the view for a tab of an earlier window. */
-export function forgottenView(title: string, detail: string, { name }: ViewWords): ReportView {
+export function forgottenView(title: string, detail: string, name: string): ReportView {
   return {
     title,
     facts: [name],

@@ -148,7 +148,7 @@ export async function changeOfSteps(
       warning: planWarnings(plan).join(' '),
       confirmLabel: title,
     }),
-    view: (state, words) => {
+    view: (state, name) => {
       const { report } = state ?? {};
       const planned =
         typeof chosen === 'string' ? chosen : l10n.t('The members are checked before and after each step.');
@@ -158,8 +158,8 @@ export async function changeOfSteps(
       };
       const verdict = goodIfSeen(report?.outcome === 'done', wording, { ...wording, level: 'information' });
       return state
-        ? operationView(state, { title, verdict, before: [], after: [], actions: [] }, words)
-        : forgottenView(title, '', words);
+        ? operationView(state, name, { title, verdict, before: [], after: [], actions: [] })
+        : forgottenView(title, '', name);
     },
   };
   return { ...(await changeOfPlan(source, { plan, takenAt: facts.takenAt }, texts)), plan };

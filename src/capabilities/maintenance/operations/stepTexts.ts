@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../../core/operations';
 import { surpriseText } from '../../../report/errors/texts/operationTexts';
 import { namespaceWarning } from '../../../report/intermediaryText';
-import { bytesText, millisecondsText, nameText, numberText, textLanguage } from '../../../report/messageText';
-import type { Prose, ReportStep } from '../../../report/reportView';
+import { bytesText, millisecondsText, nameText, numberText } from '../../../report/messageText';
+import type { ReportStep } from '../../../report/reportView';
 
 /** A plan, with what only some plans know about their steps. */
 export type DescribedPlan = Plan & Partial<Pick<FreeSpacePlan, 'space' | 'keptHistory'>>;
@@ -21,7 +21,7 @@ export function stepView(step: PlanStep, report: StepReport | undefined, plan: D
       : outcome === 'done' || outcome === 'fulfilled'
         ? 'done'
         : 'failed';
-  return { state, title: titleOf(step, plan), detail: [detailOf(step, report, plan)] };
+  return { state, title: [titleOf(step, plan)], detail: [detailOf(step, report, plan)] };
 }
 
 /**
@@ -48,37 +48,36 @@ function plainName(id: bigint | undefined, { members, steps }: Pick<Plan, 'membe
   return isUnique ? known.name : `${known.name}/${hexadecimal}`;
 }
 
-function titleOf(step: PlanStep, plan: DescribedPlan): Prose {
+function titleOf(step: PlanStep, plan: DescribedPlan): string {
   const member = memberName('member' in step ? step.member : undefined, plan);
   switch (step.kind) {
     case 'compact':
-      return [l10n.t('Compact to revision {revision}', { revision: step.revision.toLocaleString(textLanguage) })];
+      return l10n.t('Compact to revision {revision}', { revision: numberText(step.revision) });
     case 'defragment':
-      return [l10n.t('Defragment {member}', { member })];
+      return l10n.t('Defragment {member}', { member });
     case 'moveLeader':
-      return [l10n.t('Move leadership from {member} to {other}', { member, other: memberName(step.to, plan) })];
+      return l10n.t('Move leadership from {member} to {other}', { member, other: memberName(step.to, plan) });
     case 'disarmAlarm':
-      return [l10n.t('Disarm the alarm {alarm} of {member}', { alarm: step.alarm, member })];
+      return l10n.t('Disarm the alarm {alarm} of {member}', { alarm: step.alarm, member });
     case 'proveWrites':
-      return [l10n.t('Check that writes work')];
+      return l10n.t('Check that writes work');
     case 'addMember':
-      return [
-        step.isLearner
-          ? l10n.t('Add {member} as a learner', { member: nameText(step.name) })
-          : l10n.t('Add {member}', { member: nameText(step.name) }),
-      ];
+      return step.isLearner
+        ? l10n.t('Add {member} as a learner', { member: nameText(step.name) })
+        : l10n.t('Add {member}', { member: nameText(step.name) });
     case 'awaitMember':
-      return [l10n.t('Start {member}, and wait until it has the data', { member })];
+      return l10n.t('Start {member}, and wait until it has the data', { member });
     case 'promoteMember':
-      return [l10n.t('Promote {member} to a voting member', { member })];
+      return l10n.t('Promote {member} to a voting member', { member });
     case 'removeMember':
       return plan.steps.some(other => other.kind === 'addMember' && nameText(other.name) === member)
-        ? [l10n.t('Remove the old {member} from the cluster', { member })]
-        : [l10n.t('Remove {member} from the cluster', { member })];
+        ? l10n.t('Remove the old {member} from the cluster', { member })
+        : l10n.t('Remove {member} from the cluster', { member });
     case 'updateMember':
-      return [
-        l10n.t('Change the peer URLs of {member} to {urls}', { member, urls: step.peerUrls.map(nameText).join(', ') }),
-      ];
+      return l10n.t('Change the peer URLs of {member} to {urls}', {
+        member,
+        urls: step.peerUrls.map(nameText).join(', '),
+      });
   }
 }
 
@@ -118,10 +117,7 @@ export function doneText(report: StepReport, plan: DescribedPlan): string {
   const member = memberName('member' in step ? step.member : undefined, plan);
   switch (step.kind) {
     case 'compact':
-      return l10n.t('Compacted to revision {revision} in {time}.', {
-        revision: step.revision.toLocaleString(textLanguage),
-        time,
-      });
+      return l10n.t('Compacted to revision {revision} in {time}.', { revision: numberText(step.revision), time });
     case 'defragment':
       return sizeBefore === undefined || sizeAfter === undefined
         ? l10n.t('Defragmented {member} in {time}.', { member, time })
@@ -138,7 +134,7 @@ export function doneText(report: StepReport, plan: DescribedPlan): string {
     case 'proveWrites':
       return l10n.t('Writes work.');
     default:
-      return `${titleOf(step, plan).join('')}.`;
+      return `${titleOf(step, plan)}.`;
   }
 }
 
@@ -161,14 +157,10 @@ function expectation(step: PlanStep, plan: DescribedPlan): string {
       if (sizeAfter === undefined) {
         return l10n.t('It does not answer requests until its database is rewritten.');
       }
-      const seconds = Math.max(1, Math.round(sizeAfter / defragmentationSpeed));
+      const seconds = numberText(Math.max(1, Math.round(sizeAfter / defragmentationSpeed)));
       return plan.members.length === 1
-        ? l10n.t('The cluster does not answer requests for {seconds} s, or longer on a slow disk.', {
-            seconds: numberText(seconds),
-          })
-        : l10n.t('It does not answer requests for {seconds} s, or longer on a slow disk.', {
-            seconds: numberText(seconds),
-          });
+        ? l10n.t('The cluster does not answer requests for {seconds} s, or longer on a slow disk.', { seconds })
+        : l10n.t('It does not answer requests for {seconds} s, or longer on a slow disk.', { seconds });
     }
     case 'moveLeader':
       return l10n.t('Writes can wait for a moment.');

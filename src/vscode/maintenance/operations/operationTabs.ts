@@ -54,7 +54,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
       icon,
       tabTitle: title,
       exported: { title: l10n.t('Export the Log'), suffix: panel },
-      view: ({ connectionId, name }) => operation.view(this.states.get(connectionId), { name }),
+      view: ({ connectionId, name }) => operation.view(this.states.get(connectionId), name),
       act: (action, tab) => this.act(action, tab),
       restore: () => undefined,
     });
@@ -218,7 +218,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
     if (name === undefined || this.tabs.isOpen(connectionId)) {
       return;
     }
-    const { title, verdict } = this.operation.view(this.states.get(connectionId), { name });
+    const { title, verdict } = this.operation.view(this.states.get(connectionId), name);
     const showMessage = verdict.level === 'good' ? showInformationMessage : showWarningMessage;
     const show = l10n.t('Show Result');
     const text = l10n.t("{0} in '{1}': {2}", title, shortened(name), verdict.sentence);

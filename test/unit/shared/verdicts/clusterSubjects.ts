@@ -175,6 +175,6 @@ export const freeSpace: Subject = {
   verdictOf: async (situation, missing) => {
     const plan = planFreeSpace(factsOf(situation, missing));
     const state = { plan, takenAt, phase: 'planned', steps: [] } as const;
-    return freeSpaceView(state, { name: 'production' }).verdict;
+    return freeSpaceView(state, 'production').verdict;
   },
 };
