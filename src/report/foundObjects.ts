@@ -20,9 +20,9 @@ export function keyItems({ keys, count }: FoundObjects): readonly Prose[] {
   return [...named, ...andMore(count - named.length).map(text => [text])];
 }
 
-/** Returns the text for a number of things. */
-export function counted(count: number, one: string, more: (count: number) => string): string {
-  return count === 1 ? one : more(count);
+/** Returns the text for a number of things. `more` gets the formatted number. */
+export function counted(count: number, one: string, more: (count: string) => string): string {
+  return count === 1 ? one : more(numberText(count));
 }
 
 /** Returns the note of a report about all objects, if the search for API servers ended early. */
@@ -45,8 +45,8 @@ export function notCurrentText(): string {
 }
 
 export function undecodableText(count: number): string {
-  return counted(count, l10n.t('1 object cannot be decoded'), more =>
-    l10n.t('{count} objects cannot be decoded', { count: numberText(more) }),
+  return counted(count, l10n.t('1 object cannot be decoded'), count =>
+    l10n.t('{count} objects cannot be decoded', { count }),
   );
 }
 

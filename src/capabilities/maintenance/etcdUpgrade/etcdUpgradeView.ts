@@ -5,7 +5,7 @@ import type { ConnectionConfiguration } from '../../../report/connectionConfigur
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
 import { levelRanks } from '../../../report/levels';
-import { nameText, numberText } from '../../../report/messageText';
+import { nameText } from '../../../report/messageText';
 import {
   againAction,
   exportAction,
@@ -102,7 +102,7 @@ function verdictOf(check: EtcdUpgradeCheck, findings: readonly ReportFinding[]):
       ? l10n.t('Do not downgrade to etcd {to} yet.', { to })
       : l10n.t('Do not upgrade to etcd {to} yet.', { to });
     const more = counted(others.length, l10n.t('1 more problem is listed below.'), count =>
-      l10n.t('{count} more problems are listed below.', { count: numberText(count) }),
+      l10n.t('{count} more problems are listed below.', { count }),
     );
     return { level: 'bad', sentence: worst.title, detail: others.length === 0 ? advice : `${advice} ${more}` };
   }
@@ -112,11 +112,7 @@ function verdictOf(check: EtcdUpgradeCheck, findings: readonly ReportFinding[]):
       sentence: counted(
         warnings,
         l10n.t('1 finding needs your attention before the change to etcd {to}', { to }),
-        count =>
-          l10n.t('{count} findings need your attention before the change to etcd {to}', {
-            count: numberText(count),
-            to,
-          }),
+        count => l10n.t('{count} findings need your attention before the change to etcd {to}', { count, to }),
       ),
       detail: '',
     };
@@ -164,19 +160,11 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection[] {
         { to },
       ),
       commands: ['etcdutl check v2store --data-dir=/var/lib/etcd'],
-      action: undefined,
     },
   };
   const findings = uncheckedOf(check).map((missing): ReportFinding => {
-    const { title, text, commands, action } = texts[missing];
-    return {
-      level: 'information',
-      title,
-      items: [],
-      paragraphs: [paragraph(text)],
-      commands,
-      ...(action && { action }),
-    };
+    const { text, ...finding } = texts[missing];
+    return { level: 'information', items: [], paragraphs: [paragraph(text)], ...finding };
   });
   return findings.length === 0 ? [] : [{ title: l10n.t('Not Checked Yet'), findings }];
 }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { EtcdUpgradeReport, RefusedFlag, UpgradeObstacle } from '../../../core/operations';
 import { counted } from '../../../report/foundObjects';
-import { nameText, numberText } from '../../../report/messageText';
+import { nameText } from '../../../report/messageText';
 import { type Prose, paragraph, prose, type ReportFinding } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 
@@ -48,7 +48,7 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
       return {
         level: 'bad',
         title: counted(obstacle.members.length, l10n.t('1 member cannot be reached'), count =>
-          l10n.t('{count} members cannot be reached', { count: numberText(count) }),
+          l10n.t('{count} members cannot be reached', { count }),
         ),
         text: l10n.t(
           'Each member is stopped for its replacement. If one is already down, the cluster can lose its quorum. Its release is unknown, too.',
@@ -60,7 +60,7 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
       return {
         level: 'warning',
         title: counted(obstacle.members.length, l10n.t('The state of 1 member is unknown'), count =>
-          l10n.t('The state of {count} members is unknown', { count: numberText(count) }),
+          l10n.t('The state of {count} members is unknown', { count }),
         ),
         text: l10n.t(
           'None of its addresses is an endpoint of this connection, or the user may not read its status. Add the endpoints of all members, and use a user with the role root. Then check again.',
@@ -74,7 +74,7 @@ function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgra
       return {
         level: 'warning',
         title: counted(obstacle.members.length, l10n.t('1 member is a learner'), count =>
-          l10n.t('{count} members are learners', { count: numberText(count) }),
+          l10n.t('{count} members are learners', { count }),
         ),
         text: l10n.t('Complete the change of members first: promote the learner, or remove it.'),
         items: namesOf(obstacle.members),

@@ -2,7 +2,14 @@ import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
 import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
-import { againAction, exportAction, prose, type ReportView } from '../../../report/reportView';
+import {
+  againAction,
+  exportAction,
+  prose,
+  type ReportFinding,
+  type ReportSection,
+  type ReportView,
+} from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
 import { groupsOf, type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
@@ -31,7 +38,6 @@ export function upgradeView(check: UpgradeCheck): ReportView {
     ...groups.outdated.map(each => outdatedFinding(each, check)),
     ...groups.unservedVersions.map(each => unservedFinding(each, check)),
   ].map((finding, index) => ({ ...finding, action: { id: String(index), label: l10n.t('Show Objects…') } }));
-  const omitted = findings.length - maxFindings;
   // Objects that the user cannot read may have any version.
   const unused = stored.customResources.filter(({ unusedVersions }) => unusedVersions.length > 0 && !isPartial);
   return {
@@ -44,23 +50,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
     ...notice(check),
     verdict: verdictOf(check, parts),
     sections: [
-      ...(findings.length > 0
-        ? [
-            {
-              title: l10n.t('Findings'),
-              findings: findings.slice(0, maxFindings),
-              ...(omitted > 0 && {
-                items: [
-                  [
-                    l10n.t('{count} more findings are omitted. Stored API Versions lists all resources.', {
-                      count: numberText(omitted),
-                    }),
-                  ],
-                ],
-              }),
-            },
-          ]
-        : []),
+      ...(findings.length > 0 ? [findingSection(findings)] : []),
       ...(unused.length > 0
         ? [
             {
@@ -80,6 +70,18 @@ export function upgradeView(check: UpgradeCheck): ReportView {
       { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Check Again…'), isRefresh: true },
     ],
+  };
+}
+
+function findingSection(findings: readonly ReportFinding[]): ReportSection {
+  const omitted = findings.length - maxFindings;
+  const more = l10n.t('{count} more findings are omitted. Stored API Versions lists all resources.', {
+    count: numberText(omitted),
+  });
+  return {
+    title: l10n.t('Findings'),
+    findings: findings.slice(0, maxFindings),
+    ...(omitted > 0 && { items: [[more]] }),
   };
 }
 
@@ -123,7 +125,7 @@ function verdictOf(
     return {
       level: 'bad',
       sentence: counted(sum(unreadable), l10n.t('Kubernetes {release} cannot read 1 object', { release }), count =>
-        l10n.t('Kubernetes {release} cannot read {count} objects', { release, count: numberText(count) }),
+        l10n.t('Kubernetes {release} cannot read {count} objects', { release, count }),
       ),
       detail: [
         l10n.t('Rewrite or delete them before the upgrade. Otherwise, every list of their resource will fail.'),
@@ -137,10 +139,7 @@ function verdictOf(
       sentence: counted(
         sum(undefinedVersions),
         l10n.t('1 object has an API version that its definition no longer has'),
-        count =>
-          l10n.t('{count} objects have API versions that their definitions no longer have', {
-            count: numberText(count),
-          }),
+        count => l10n.t('{count} objects have API versions that their definitions no longer have', { count }),
       ),
       detail: l10n.t('The API server cannot read them, in this release or any other.'),
     };
@@ -149,7 +148,7 @@ function verdictOf(
     return {
       level: 'warning',
       sentence: counted(sum(unknown), l10n.t('1 object could not be checked'), count =>
-        l10n.t('{count} objects could not be checked', { count: numberText(count) }),
+        l10n.t('{count} objects could not be checked', { count }),
       ),
       detail: l10n.t('Kubernetes {release} can read all others.', { release }),
     };
@@ -174,17 +173,15 @@ function verdictOf(
     : goodIfSeen(isCurrent, upToDate, { ...upToDate, level: 'information' });
 }
 
-function versionTable({ stored: { resources }, checkedOn }: UpgradeCheck): ReportView['sections'][number] {
+function versionTable({ stored: { resources }, checkedOn }: UpgradeCheck): ReportSection {
   const rows = resources.flatMap(({ resource, versions, unknown }: StoredResource) => [
     ...versions.map(({ apiVersion, count, removedIn }) => [
       [{ code: resource }],
       [{ code: apiVersion }],
-      [l10n.t('{count}', { count: numberText(count) })],
+      [numberText(count)],
       [removedIn ?? ''],
     ]),
-    ...(unknown.count > 0
-      ? [[[{ code: resource }], [l10n.t('unknown')], [l10n.t('{count}', { count: numberText(unknown.count) })], ['']]]
-      : []),
+    ...(unknown.count > 0 ? [[[{ code: resource }], [l10n.t('unknown')], [numberText(unknown.count)], ['']]] : []),
   ]);
   return {
     title: l10n.t('Stored API Versions'),

@@ -13,7 +13,7 @@ import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
 import { namesOf } from '../../../report/keyInput';
-import { nameText, numberText, quotedText } from '../../../report/messageText';
+import { nameText, quotedText } from '../../../report/messageText';
 import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
 import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
 import type { Level } from '../../../report/verdict';
@@ -194,8 +194,8 @@ function textsOf(leftover: Leftover): Texts {
   switch (reason) {
     case 'corrupted':
       return {
-        title: counted(count, l10n.t('{resource}: 1 object cannot be decoded', { resource }), more =>
-          l10n.t('{resource}: {count} objects cannot be decoded', { resource, count: numberText(more) }),
+        title: counted(count, l10n.t('{resource}: 1 object cannot be decoded', { resource }), count =>
+          l10n.t('{resource}: {count} objects cannot be decoded', { resource, count }),
         ),
         text: l10n.t(
           'If the API server cannot read such an object either, every list that contains it fails, also those of controllers. Check with `kubectl get` before you change anything. If that fails, show its history and use **Restore…** on an earlier revision soon: Kubernetes compacts the history every 5 minutes, and after that only a snapshot has it. Only if there is no earlier revision and nobody needs the object, use **Delete Key…**. After that, controllers can take up to 30 seconds to see changes to this resource again.',
@@ -204,11 +204,8 @@ function textsOf(leftover: Leftover): Texts {
       };
     case 'namespaceGone':
       return {
-        title: counted(count, l10n.t('1 object is in the namespace {cause}, which does not exist', { cause }), more =>
-          l10n.t('{count} objects are in the namespace {cause}, which does not exist', {
-            cause,
-            count: numberText(more),
-          }),
+        title: counted(count, l10n.t('1 object is in the namespace {cause}, which does not exist', { cause }), count =>
+          l10n.t('{count} objects are in the namespace {cause}, which does not exist', { cause, count }),
         ),
         text: l10n.t(
           '`kubectl` still lists and deletes them if you name the namespace, but their controllers can no longer create anything in it.',
@@ -217,8 +214,8 @@ function textsOf(leftover: Leftover): Texts {
       };
     case 'definitionGone':
       return {
-        title: counted(count, l10n.t('1 object of {cause} has no CustomResourceDefinition', { cause }), more =>
-          l10n.t('{count} objects of {cause} have no CustomResourceDefinition', { cause, count: numberText(more) }),
+        title: counted(count, l10n.t('1 object of {cause} has no CustomResourceDefinition', { cause }), count =>
+          l10n.t('{count} objects of {cause} have no CustomResourceDefinition', { cause, count }),
         ),
         text: l10n.t(
           'No request to the API server shows them. To manage them with `kubectl`, create the definition again. If an aggregated API server keeps its objects here, they are in use.',
@@ -237,12 +234,8 @@ function textsOf(leftover: Leftover): Texts {
       return { title: stuckTitle(count, resource, leftover.cause && cause) };
     case 'ownerGone':
       return {
-        title: counted(count, l10n.t('{resource}: 1 object has lost its owner ({cause})', { resource, cause }), more =>
-          l10n.t('{resource}: {count} objects have lost their owner ({cause})', {
-            resource,
-            cause,
-            count: numberText(more),
-          }),
+        title: counted(count, l10n.t('{resource}: 1 object has lost its owner ({cause})', { resource, cause }), count =>
+          l10n.t('{resource}: {count} objects have lost their owner ({cause})', { resource, cause, count }),
         ),
         text: l10n.t(
           'The garbage collector deletes such objects within a few minutes. If it does not, check the log of kube-controller-manager before you delete anything.',
@@ -251,8 +244,8 @@ function textsOf(leftover: Leftover): Texts {
       };
     case 'neverExpires':
       return {
-        title: counted(count, l10n.t('1 Event never expires'), more =>
-          l10n.t('{count} Events never expire', { count: numberText(more) }),
+        title: counted(count, l10n.t('1 Event never expires'), count =>
+          l10n.t('{count} Events never expire', { count }),
         ),
         text: l10n.t(
           'A lease usually deletes an Event after an hour. These have no lease, for example because they were copied or restored without it. They only take space.',
@@ -261,8 +254,8 @@ function textsOf(leftover: Leftover): Texts {
       };
     case 'nodeGone':
       return {
-        title: counted(count, l10n.t('1 Lease belongs to a node that does not exist'), more =>
-          l10n.t('{count} Leases belong to nodes that do not exist', { count: numberText(more) }),
+        title: counted(count, l10n.t('1 Lease belongs to a node that does not exist'), count =>
+          l10n.t('{count} Leases belong to nodes that do not exist', { count }),
         ),
         text: l10n.t('They do no harm and take little space.'),
         command: objectCommands(leftover, 'delete'),
@@ -275,16 +268,12 @@ function stuckTitle(count: number, resource: string, finalizer: string): string 
     return counted(
       count,
       l10n.t('{resource}: 1 object cannot be deleted (finalizer {finalizer})', { resource, finalizer }),
-      more =>
-        l10n.t('{resource}: {count} objects cannot be deleted (finalizer {finalizer})', {
-          resource,
-          finalizer,
-          count: numberText(more),
-        }),
+      count =>
+        l10n.t('{resource}: {count} objects cannot be deleted (finalizer {finalizer})', { resource, finalizer, count }),
     );
   }
-  return counted(count, l10n.t('{resource}: 1 object was deleted, but still exists', { resource }), more =>
-    l10n.t('{resource}: {count} objects were deleted, but still exist', { resource, count: numberText(more) }),
+  return counted(count, l10n.t('{resource}: 1 object was deleted, but still exists', { resource }), count =>
+    l10n.t('{resource}: {count} objects were deleted, but still exist', { resource, count }),
   );
 }
 

@@ -139,9 +139,7 @@ function notesOf({ report, isPartial, isCurrent, hasOtherRegistries }: LeftoverC
 
 export function uncheckedText(encrypted: number): string {
   return counted(encrypted, l10n.t('1 encrypted object could not be checked without its encryption key.'), count =>
-    l10n.t('{count} encrypted objects could not be checked without their encryption keys.', {
-      count: numberText(count),
-    }),
+    l10n.t('{count} encrypted objects could not be checked without their encryption keys.', { count }),
   );
 }
 
@@ -158,9 +156,7 @@ function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
     detail: [...details, unchecked].filter(Boolean).join(' '),
   });
   const count = total(() => true);
-  const leftOver = counted(count, l10n.t('1 leftover object'), more =>
-    l10n.t('{count} leftover objects', { count: numberText(more) }),
-  );
+  const leftOver = counted(count, l10n.t('1 leftover object'), count => l10n.t('{count} leftover objects', { count }));
   const readFirst = l10n.t('Read each finding before you delete anything.');
   const corrupted = total(reason => reason === 'corrupted');
   if (corrupted > 0) {
@@ -175,8 +171,8 @@ function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
   if (stuck > 0) {
     return verdict(
       'warning',
-      counted(stuck, l10n.t('1 namespace cannot be deleted'), more =>
-        l10n.t('{count} namespaces cannot be deleted', { count: numberText(more) }),
+      counted(stuck, l10n.t('1 namespace cannot be deleted'), count =>
+        l10n.t('{count} namespaces cannot be deleted', { count }),
       ),
       ...(count > 0 ? [`${leftOver}.`] : []),
     );
@@ -188,8 +184,8 @@ function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
   if (terminating.length > 0) {
     return verdict(
       'information',
-      counted(terminating.length, l10n.t('1 namespace is being deleted'), more =>
-        l10n.t('{count} namespaces are being deleted', { count: numberText(more) }),
+      counted(terminating.length, l10n.t('1 namespace is being deleted'), count =>
+        l10n.t('{count} namespaces are being deleted', { count }),
       ),
       l10n.t('Search again in 10 minutes: until then, this can be under way.'),
     );

@@ -35,6 +35,9 @@ const maxRows = 20;
 export function spaceView(analysis: SpaceAnalysis): ReportView {
   const { name, report, time, isPartial } = analysis;
   const { root, revision, isIncomplete, withoutValue } = report;
+  const omitted = l10n.t('{count} keys are not included, because no file has their values.', {
+    count: numberText(withoutValue),
+  });
   return {
     title: l10n.t('Space'),
     facts: [
@@ -43,17 +46,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
       time,
     ],
     ...((isIncomplete || isPartial) && {
-      notice: [
-        gapText(isPartial ? 'permissions' : 'file'),
-        ...(withoutValue > 0
-          ? [
-              ' ',
-              l10n.t('{count} keys are not included, because no file has their values.', {
-                count: numberText(withoutValue),
-              }),
-            ]
-          : []),
-      ],
+      notice: [gapText(isPartial ? 'permissions' : 'file'), ...(withoutValue > 0 ? [' ', omitted] : [])],
     }),
     verdict: spaceVerdict(analysis),
     sections:
@@ -137,9 +130,7 @@ function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, action, grown 
   const others =
     rest.keys === 0
       ? l10n.t('deleted keys')
-      : counted(rest.keys, l10n.t('1 smaller key'), count =>
-          l10n.t('{count} smaller keys', { count: numberText(count) }),
-        );
+      : counted(rest.keys, l10n.t('1 smaller key'), count => l10n.t('{count} smaller keys', { count }));
   return {
     name,
     values: valuesOf(area),
@@ -217,24 +208,15 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
         [isPart || writes === 0 ? '' : quantityText(writes, 'count', textLanguage)],
       ];
     });
-  return {
-    title: l10n.t('What Often Fills etcd'),
-    ...(rows.length === 0
-      ? {
-          text: [
-            l10n.t(
-              'The current values have none of the usual causes: managed fields, Events, Helm releases, reports of policy engines, Leases.',
-            ),
-          ],
-        }
-      : {
-          table: {
-            head: [[l10n.t('Cause')], [l10n.t('Size')], [l10n.t('Share')], [l10n.t('Keys')], [l10n.t('Writes')]],
-            rows,
-            numbers: [1, 2, 3, 4],
-          },
-        }),
-  };
+  const title = l10n.t('What Often Fills etcd');
+  if (rows.length === 0) {
+    const text = l10n.t(
+      'The current values have none of the usual causes: managed fields, Events, Helm releases, reports of policy engines, Leases.',
+    );
+    return { title, text: [text] };
+  }
+  const head = [[l10n.t('Cause')], [l10n.t('Size')], [l10n.t('Share')], [l10n.t('Keys')], [l10n.t('Writes')]];
+  return { title, table: { head, rows, numbers: [1, 2, 3, 4] } };
 }
 
 function rankingTable(ranked: readonly RankedKey[], action: string): ReportTable {

@@ -194,7 +194,7 @@ function verdictOf({ timeline: { lost, known }, isPartial, unconfirmed }: LogAct
     );
   }
   const total = counted(lost.length, l10n.t('1 key was deleted and not created again'), count =>
-    l10n.t('{0} keys were deleted and not created again', numberText(count)),
+    l10n.t('{0} keys were deleted and not created again', count),
   );
   const namespaces = deletedNamespaces(lost);
   const [first] = namespaces;
@@ -205,7 +205,7 @@ function verdictOf({ timeline: { lost, known }, isPartial, unconfirmed }: LogAct
   const when = time ? utcSpanText(time) : l10n.t('revision {0}', revisionText(first.revision, first.isEstimate));
   const names = firstNames(namespaces, maxNamespaces, ({ namespace = '' }) => `'${nameText(namespace)}'`);
   const sentence = counted(namespaces.length, l10n.t('Namespace {0} was deleted ({1})', names, when), count =>
-    l10n.t('{count} namespaces were deleted: {names}', { count: numberText(count), names }),
+    l10n.t('{count} namespaces were deleted: {names}', { count, names }),
   );
   return { level: 'warning', sentence, detail: `${total}.` };
 }

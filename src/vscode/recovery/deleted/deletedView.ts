@@ -182,7 +182,7 @@ function verdictOf(content: DeletedContent): ReportView['verdict'] {
     return {
       level: 'information',
       sentence: counted(found, l10n.t('1 deleted key was found'), count =>
-        l10n.t('{0} deleted keys were found', numberText(count)),
+        l10n.t('{0} deleted keys were found', count),
       ),
       detail: details.filter(Boolean).join(' '),
     };
@@ -217,7 +217,7 @@ function nothingFound(
     return {
       level: 'warning',
       sentence: counted(countOf(rows, true), l10n.t('1 deleted key was found, but not its value'), count =>
-        l10n.t('{count} deleted keys were found, but not their values', { count: numberText(count) }),
+        l10n.t('{count} deleted keys were found, but not their values', { count }),
       ),
       detail: [
         l10n.t('Open an older snapshot, or the write-ahead log of a member.'),

@@ -113,8 +113,8 @@ export const kubernetesTexts: TextsOf<
     name: l10n.t('Deletions'),
     found: ({ count, isWhole }) =>
       count > 0
-        ? counted(count, l10n.t('The deletion of 1 object does not end'), more =>
-            l10n.t('The deletion of {0} objects does not end', numberText(more)),
+        ? counted(count, l10n.t('The deletion of 1 object does not end'), count =>
+            l10n.t('The deletion of {0} objects does not end', count),
           )
         : noProblemText(isWhole),
     items: blockedItems,
@@ -139,19 +139,18 @@ export const kubernetesTexts: TextsOf<
   },
   eventsShare: {
     name: l10n.t('Events'),
-    found: ({ share, count, estimatedBytes }) =>
-      count === 0
-        ? l10n.t('There are no Events')
-        : share === undefined
-          ? l10n.t('Events use at least {size} ({count} in total), and their share of the data is unknown', {
-              count: quantityText(count, 'count'),
-              size: bytesText(estimatedBytes),
-            })
-          : l10n.t('Events use about {size}, {share} of the data ({count} in total)', {
-              count: quantityText(count, 'count'),
-              size: bytesText(estimatedBytes),
-              share: shareText(share),
-            }),
+    found: ({ share, count, estimatedBytes }) => {
+      if (count === 0) {
+        return l10n.t('There are no Events');
+      }
+      const amounts = { count: quantityText(count, 'count'), size: bytesText(estimatedBytes) };
+      return share === undefined
+        ? l10n.t('Events use at least {size} ({count} in total), and their share of the data is unknown', amounts)
+        : l10n.t('Events use about {size}, {share} of the data ({count} in total)', {
+            ...amounts,
+            share: shareText(share),
+          });
+    },
     why: l10n.t(
       'Events are written constantly and expire after an hour. A large number indicates that something keeps failing.',
     ),
