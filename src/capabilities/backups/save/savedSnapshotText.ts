@@ -4,7 +4,7 @@ import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { SavedSnapshot } from '../../../core/operations';
 import { namespaceWarning } from '../../../report/intermediaryText';
-import { bytesText, nameText, numberText } from '../../../report/messageText';
+import { bytesText, keysText, nameText, numberText } from '../../../report/messageText';
 
 export interface SavedResult {
   readonly saved: SavedSnapshot;
@@ -24,7 +24,7 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
   const { status, size, disagreement } = saved;
   const facts = l10n.t('Saved {file}: {keys} at revision {revision} ({size}). The digest is correct.', {
     file: nameText(basename(saved.path)),
-    keys: status.keys === 1 ? l10n.t('1 key') : l10n.t('{count} keys', { count: numberText(status.keys) }),
+    keys: keysText(status.keys),
     revision: numberText(status.revision),
     size: bytesText(size),
   });

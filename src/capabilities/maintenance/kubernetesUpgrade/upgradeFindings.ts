@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { batchesOf } from '../../../core/base/collections';
 import type { CustomResourceVersions } from '../../../core/inspection/versions/storedVersions';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
@@ -66,9 +67,7 @@ export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
   const { count } = together(concerns);
   const items = concerns
     .slice(0, maxNamed)
-    .map(
-      (concern): Prose => [{ code: concern.resource }, `: ${l10n.t('{count}', { count: numberText(concern.count) })}`],
-    );
+    .map((concern): Prose => [{ code: concern.resource }, `: ${numberText(concern.count)}`]);
   const rest = concerns.length - items.length;
   return {
     level: 'warning',
@@ -166,16 +165,9 @@ const maxBlock = 3000;
 
 /** Joins commands, so that they can be copied at once. */
 function blocksOf(commands: readonly string[]): readonly string[] {
-  const blocks: string[] = [];
-  for (const command of new Set(commands)) {
-    const last = blocks.at(-1);
-    if (last !== undefined && last.length + command.length < maxBlock) {
-      blocks[blocks.length - 1] = `${last}\n${command}`;
-    } else {
-      blocks.push(command);
-    }
-  }
-  return blocks;
+  // Each command is followed by a line break, except the last one.
+  const limits = { maxItems: commands.length, maxSize: maxBlock + 1, sizeOf: (command: string) => command.length + 1 };
+  return batchesOf([...new Set(commands)], limits).map(batch => batch.join('\n'));
 }
 
 function storedAs({ resource, count, apiVersion }: Removed): string {

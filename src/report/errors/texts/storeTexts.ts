@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { kineSentence } from '../../kineSentence';
 import { numberText, withSuggestion } from '../../messageText';
-import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
+import { type ErrorTexts, ending, reportedReason, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
 export function storeTexts(): ErrorTexts<
@@ -260,9 +260,7 @@ export function storeTexts(): ErrorTexts<
               )
             : sentences(
                 l10n.t('{cluster} does not support this call.', { cluster }),
-                ending(fact('server'), words =>
-                  l10n.t('The reported reason is {words}.', { words: withoutFullStop(words) }),
-                ),
+                reportedReason(fact('server')),
                 l10n.t('It requires a newer version of etcd, or is blocked by a proxy.'),
               ),
     },
