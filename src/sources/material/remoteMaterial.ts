@@ -125,17 +125,10 @@ export async function endpointMaterial(
   signal: AbortSignal,
 ): Promise<readonly MaterialFile[]> {
   const urls = endpoints.filter(url => /^https?:\/\/.*:\d+$/.test(url) && URL.canParse(url)).slice(0, maxPods);
-  const probes = urls.flatMap(url => [
-    { name: url, url, side: 'client' } as const,
-    {
-      name: `${url} (peer port)`,
-      url: url.replace(/\d+$/, port => String((Number(port) % 65_535) + 1)),
-      side: 'peer',
-    } as const,
-  ]);
+  const probe = async (name: string, url: string, side: 'client' | 'peer') =>
+    ({ name, kind: 'port', answer: await probePort(url, side, signal) }) as const;
+  const peerUrlOf = (url: string) => url.replace(/\d+$/, port => String((Number(port) % 65_535) + 1));
   return Promise.all(
-    probes.map(
-      async ({ name, url, side }) => ({ name, kind: 'port', answer: await probePort(url, side, signal) }) as const,
-    ),
+    urls.flatMap(url => [probe(url, url, 'client'), probe(`${url} (peer port)`, peerUrlOf(url), 'peer')]),
   );
 }

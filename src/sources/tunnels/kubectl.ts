@@ -120,18 +120,16 @@ export async function readReferences(
   tools: ProgramTools,
   signal: AbortSignal,
 ): Promise<readonly string[]> {
-  const objects = new Map<string, readonly JsonValue[]>();
+  const objects = new Map<string, Promise<readonly JsonValue[]>>();
   const contents: string[] = [];
   for (const reference of references) {
     const [, kind = '', name = '', key = ''] =
       referenceGrammar.exec(checkedName('kubectl', reference, referenceGrammar)) ?? [];
     const notFound = programError({ program: 'kubectl', target: pods.context }, 'notFound', reference);
-    const found =
-      objects.get(`${kind}/${name}`) ??
-      (await getObjects(pods, kind, [name], tools, signal).catch(error => {
-        throw error.facts?.reason === 'noPod' ? notFound : error;
-      }));
-    objects.set(`${kind}/${name}`, found);
+    const read = () => getObjects(pods, kind, [name], tools, signal);
+    const found = await getOrCreate(objects, `${kind}/${name}`, read).catch(error => {
+      throw error.facts?.reason === 'noPod' ? notFound : error;
+    });
     const content = textOrEmpty(found[0], 'data', key);
     if (content === '') {
       throw notFound;

@@ -2,6 +2,8 @@
  * The tunnels of a connection, one for each member. A tunnel counts as working only if etcd answers through it, not because its process
  * runs.
  */
+
+import { getOrCreate } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import type { Endpoint, LocalAddress, Route, Transport } from '../../core/etcd';
 import { type Destination, maxStartMilliseconds, programError } from './programs';
@@ -51,8 +53,7 @@ export class Tunnels implements Transport {
   }
 
   async routeTo(endpoint: Endpoint): Promise<Route> {
-    const tunnel = this.tunnels.get(endpoint.url) ?? { failures: 0 };
-    this.tunnels.set(endpoint.url, tunnel);
+    const tunnel = getOrCreate(this.tunnels, endpoint.url, () => ({ failures: 0 }));
     const run = tunnel.run ?? this.start(tunnel, endpoint);
     const address = await (run.address as Promise<LocalAddress>);
     const earlierRefusal = run.lastRefusal;
