@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { Event } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
@@ -148,14 +149,11 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
 
   private vaultOf(connectionId: string): ConnectionVault | undefined {
     const configuration = this.services.connections.find(connectionId)?.configuration;
-    const known = this.vaults.get(connectionId);
-    if (!configuration || known) {
-      return known;
+    if (!configuration) {
+      return this.vaults.get(connectionId);
     }
     const watch = (path: string) => this.services.watchFile(path, () => this.fileChanged(configuration));
-    const vault = new ConnectionVault(configuration, watch);
-    this.vaults.set(connectionId, vault);
-    return vault;
+    return getOrCreate(this.vaults, connectionId, () => new ConnectionVault(configuration, watch));
   }
 
   private fileChanged({ id }: ConnectionConfiguration): void {

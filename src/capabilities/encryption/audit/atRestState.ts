@@ -58,8 +58,8 @@ export function atRestText({
   if (provider === plaintext) {
     return '';
   }
-  const scheme = [provider, version].filter(part => part !== undefined && part !== '').join(' ');
-  return [scheme, keyName && nameText(keyName)].filter(part => part !== undefined && part !== '').join(' · ');
+  const scheme = [provider, version].filter(Boolean).join(' ');
+  return [scheme, keyName && nameText(keyName)].filter(Boolean).join(' · ');
 }
 
 /** Returns a text such as `1 Secret`, `12 ConfigMaps` or `3 objects of widgets.example.com`; without a resource, `3 objects`. */

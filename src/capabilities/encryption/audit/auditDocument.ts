@@ -150,18 +150,11 @@ function resultSection({ view }: AuditedCluster): ReportSection {
   const rows = view.resources.flatMap(({ name, segments }) =>
     segments.map(({ label, state, count }): readonly Prose[] => [[name], [label], [stateText(state)], [String(count)]]),
   );
-  return {
-    title: l10n.t('Result by Resource'),
-    ...(rows.length === 0
-      ? { text: [l10n.t('The audited resources have no objects.')] }
-      : {
-          table: {
-            head: [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('State')], [l10n.t('Objects')]],
-            rows,
-            numbers: [3],
-          },
-        }),
-  };
+  const title = l10n.t('Result by Resource');
+  const head = [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('State')], [l10n.t('Objects')]];
+  return rows.length === 0
+    ? { title, text: [l10n.t('The audited resources have no objects.')] }
+    : { title, table: { head, rows, numbers: [3] } };
 }
 
 function policySections({ report: { policy } }: AuditedCluster): readonly ReportSection[] {

@@ -125,9 +125,7 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
   }
   const earlier = sumOf(report.earlier?.resources ?? [], ({ revisions, freed }) => revisions + freed);
   const current =
-    total === 0
-      ? l10n.t('No objects were found.')
-      : currentText(report, proof, { only, earlier }, { hasConfiguration });
+    total === 0 ? l10n.t('No objects were found.') : currentText(report, proof, { only, earlier }, hasConfiguration);
   if (findings.some(({ code }) => code === 'otherRegistries')) {
     const others = l10n.t('There can be objects of other API servers.');
     return { sentence: `${current} ${others}`.trim(), summary: l10n.t('incomplete') };
@@ -173,7 +171,7 @@ function currentText(
   { earlier: read }: AuditReport,
   { encrypted, unreachable }: Proof,
   { only, earlier }: { readonly only: string | undefined; readonly earlier: number },
-  { hasConfiguration }: Pick<VerdictContext, 'hasConfiguration'>,
+  hasConfiguration: boolean,
 ): string {
   const labelled = hasConfiguration ? unreachable : encrypted;
   const objects = countText(encrypted - labelled, only);

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { getOrCreate } from '../../../core/base/collections';
 import {
   type AuditReport,
   others,
@@ -103,13 +104,12 @@ function namespacesOf(
     const encrypted = encryptedState(hasConfiguration && byProvider.every(canDecrypt));
     for (const each of namespaces) {
       const { namespace, total, merelyStale = 0, unreadable = 0, unreadablePlaintext = 0 } = each;
-      const counts = groups.get(namespace) ?? noCounts();
+      const counts = getOrCreate(groups, namespace, noCounts);
       const plain = each.plaintext - unreadablePlaintext;
       counts[isExpected(resource) ? 'plaintext' : 'plain'] += plain;
       counts.stale += merelyStale;
       counts.unreadable += unreadable;
       counts[encrypted] += total - plain - merelyStale - unreadable;
-      groups.set(namespace, counts);
     }
   }
   return [...groups]
