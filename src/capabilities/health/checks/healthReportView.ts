@@ -166,11 +166,7 @@ function membersOf({ members }: Pick<CheckView, 'members'>): readonly MemberView
 }
 
 function memberLine({ name, endpoint, said }: MemberView): Prose {
-  return joined([
-    ...(name === '' ? [] : [{ code: name }]),
-    ...(endpoint === '' ? [] : [{ code: endpoint }]),
-    ...(said === '' ? [] : [said]),
-  ]);
+  return joined([name && { code: name }, endpoint && { code: endpoint }, said].filter(part => part !== ''));
 }
 
 function itemLine({ name, text }: CheckItem): Prose {

@@ -4,7 +4,7 @@ import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
 import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';
-import { bytesText, shortened, textLanguage } from '../../../report/messageText';
+import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
 import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
@@ -126,18 +126,16 @@ function statusFigures(
   return {
     version: { text: shortened(version) },
     storage: storageFact(status.value),
-    term: { text: raftTerm.toLocaleString(textLanguage) },
-    index: { text: raftIndex.toLocaleString(textLanguage) },
+    term: { text: numberText(raftTerm) },
+    index: { text: numberText(raftIndex) },
     lag: {
-      text: lag.toLocaleString(textLanguage),
+      text: numberText(lag),
       detail: l10n.t('Entries behind the most advanced member'),
       ...concernOf(Number(lag), thresholds.raftIndexLag),
     },
     applied: {
-      text: raftAppliedIndex.toLocaleString(textLanguage),
-      detail: l10n.t('{entries} committed entries are not applied yet', {
-        entries: waiting.toLocaleString(textLanguage),
-      }),
+      text: numberText(raftAppliedIndex),
+      detail: l10n.t('{entries} committed entries are not applied yet', { entries: numberText(waiting) }),
       ...concernOf(Number(waiting), thresholds.appliedLag),
     },
   };

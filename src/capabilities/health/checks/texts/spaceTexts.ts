@@ -231,12 +231,10 @@ function largestText({ count, sampled, largest, objects }: CheckMeasures['largeO
       : objects.length === 1
         ? l10n.t('1 large value: {size}', { size })
         : l10n.t('{count} large values, up to {size}', { count: numberText(objects.length), size });
+  const counts = { sampled: quantityText(sampled, 'count'), count: quantityText(count, 'count') };
   const read =
     sampled >= count
-      ? l10n.t('all {count} values checked', { count: quantityText(count, 'count') })
-      : l10n.t('{sampled} of {count} values checked', {
-          sampled: quantityText(sampled, 'count'),
-          count: quantityText(count, 'count'),
-        });
+      ? l10n.t('all {count} values checked', counts)
+      : l10n.t('{sampled} of {count} values checked', counts);
   return `${found} (${read})`;
 }
