@@ -86,11 +86,7 @@ export async function keyMove(
       // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their original values.
       const move = changed || !isRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
-      const options = {
-        signal,
-        onProgress: (moved: number) => progress?.(moved / free),
-        ...(changed && { rewrite: changed.rewrite }),
-      };
+      const options = { signal, onProgress: (moved: number) => progress?.(moved / free), rewrite: changed?.rewrite };
       const report = await journaled(current, { connectionId: configuration.id, task, ...places }, () =>
         moveKeys(current, request, options),
       );

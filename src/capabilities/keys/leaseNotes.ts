@@ -27,10 +27,7 @@ export function leaseNotes(changes: readonly PlannedChange[], times: LeaseTimes)
   const leased = changes.filter(({ lease }) => lease !== 0n);
   const expiring = leased.filter(change => !isLeaseGone(change, times)).length;
   const lasting = changes.filter(({ before, lease }) => lease === 0n && before !== undefined && before.lease !== 0n);
-  const first = [...times.values()].reduce<number>(
-    (one, other = one) => Math.min(one, other),
-    Number.POSITIVE_INFINITY,
-  );
+  const first = Math.min(...[...times.values()].filter(time => time !== undefined));
   const deletion = Number.isFinite(first)
     ? l10n.t(
         'DELETED when their leases expire: {0}. The first lease expires in {1}.',

@@ -173,7 +173,7 @@ class Page {
       if (line.length <= this.columns) {
         this.lines.push(this.styled(line, style));
       } else {
-        this.add(row.at(-1) ?? [], { first: line.slice(0, start), ...(style && { style }) });
+        this.add(row.at(-1) ?? [], { first: line.slice(0, start), style });
       }
     }
   }

@@ -76,18 +76,10 @@ function changesOf(before: EarlierAnalysis, { prefixes }: SpaceReport): readonly
   if (before.prefixes.length === 0 || prefixes.length === 0) {
     return [];
   }
-  const sides = new Map(
-    before.prefixes.map(entry => [
-      keyText(entry.prefix),
-      { prefix: entry.prefix, now: nothing, earlier: entry as Totals },
-    ]),
-  );
-  for (const entry of prefixes) {
-    const name = keyText(entry.prefix);
-    sides.set(name, { prefix: entry.prefix, now: entry, earlier: sides.get(name)?.earlier ?? nothing });
-  }
-  return [...sides.values()]
-    .map(({ prefix, now, earlier }) => ({ prefix, ...difference(now, earlier) }))
+  const byPrefix = (entries: readonly PrefixTotals[]) => new Map(entries.map(entry => [keyText(entry.prefix), entry]));
+  const [earlier, now] = [byPrefix(before.prefixes), byPrefix(prefixes)];
+  return [...new Map([...earlier, ...now])]
+    .map(([name, { prefix }]) => ({ prefix, ...difference(now.get(name) ?? nothing, earlier.get(name) ?? nothing) }))
     .filter(({ bytes, keys, writes }) => bytes !== 0 || keys !== 0 || writes !== 0)
     .sort((a, b) => Math.abs(b.bytes) - Math.abs(a.bytes) || b.writes - a.writes || a.prefix.length - b.prefix.length);
 }

@@ -39,12 +39,8 @@ export async function readLogActivity(
   const [from, to] = [file.compactRevision > 0n ? file.compactRevision : 1n, file.revision];
   const times = await readKnownTimes(file, options);
   // Of those from before the file begins, only the last one is of use.
-  const known = times.slice(
-    Math.max(
-      0,
-      times.findLastIndex(({ revision }) => revision < from),
-    ),
-  );
+  const lastBefore = times.findLastIndex(({ revision }) => revision < from);
+  const known = times.slice(Math.max(0, lastBefore));
   const { deletions } = await file.deletions(emptyBytes, options);
   const lost = deletions.flatMap(deletion => lostKey(deletion, delimiters, file.etcdPrefixes) ?? []);
   return { from, to, hasEstimates: file.hasEstimates(from, to), known, lost, expired: deletions.length - lost.length };

@@ -36,8 +36,7 @@ export function unconfirmedText({ report: { unconfirmed } }: WriteAheadLog): str
 
 /** Returns a sentence for each reason why a log shows less than its files should have. */
 export function problemsOf(log: WriteAheadLog): readonly string[] {
-  const unconfirmed = unconfirmedText(log);
-  return [...(unconfirmed === undefined ? [] : [unconfirmed]), ...fileProblemsOf(log)];
+  return [unconfirmedText(log), ...fileProblemsOf(log)].filter(text => text !== undefined);
 }
 
 /** Returns the reasons that are in the files. */
