@@ -362,6 +362,7 @@ describe('the cause of a recorded incident', function () {
         /^▲ ClusterRoleBinding system:controller:\S+ was deleted\n.*status can be outdated/m,
       );
       assert.ok(whyCapability.fails?.(await whyCapability.run(source, { key: '/registry/deployments/img/web' }, {})));
+      assert.match(textOf(await whatChangedCapability.run(source, { limit: 1 }, {})), /status can be outdated/);
       assert.match(await why('cfg'), /Likely cause: ConfigMap.* ClusterRoleBinding \S+ was deleted/);
     }));
 
@@ -384,6 +385,12 @@ describe('the cause of a recorded incident', function () {
 
   it('does not fold a compacted rollback, which is all that is left of its incident', async () => {
     assert.match(textOf(await storyOf('drained-twice.db.gz', { limit: 200 })), /· Deployment img\/web: .*broken\S* → /);
+  });
+
+  it('begins with the restart if it is unknown, and not with nodes on which the Pods do not run', async () => {
+    const text = textOf(await storyOf('restored-later.db.gz', { namespace: 'cm' }));
+    assert.match(text, /First\n.*Deployment cm\/cm was restarted.*\n *Trigger of/);
+    assert.doesNotMatch(text, /spec\.(unschedulable|taints)/);
   });
 
   it('does not date a harm by the warnings of Pods that have long been ready', async () => {

@@ -104,6 +104,8 @@ const isInReach: Condition = (change, harm) =>
   isInNamespace(change, harm) ||
   (change.cause.object?.namespace === undefined && change.cause.object?.kind !== 'Namespace');
 const isOnNode: Condition = ({ id }, { node }) => id === node;
+const isOtherNode: Condition = ({ id, cause }, { node }) =>
+  cause.object?.kind === 'Node' && Boolean(node) && id !== node;
 /** The Pods that fail were created after the change, or not at all. */
 const isBeforePods: Condition = ({ moment }, harm) =>
   harm.state?.kind !== 'Pod' || canPrecede(moment, creationOf(harm));
@@ -319,7 +321,7 @@ export const rules: readonly Rule[] = [
   rule('selected', 45, /^Pod$/, /^noEndpoints$/, isInNamespace, isSelected, isGone),
   rule('selected', 24, workloadKinds, /^noEndpoints$/, isInNamespace, isSelected, either(hasTemplate, was(/^restarted$/))),
 
-  rule('nearby', 5, /^(?!Event$)/, any, isInReach, not(was(/^failed$/))),
+  rule('nearby', 5, /^(?!Event$)/, any, isInReach, not(was(/^failed$/)), not(isOtherNode)),
 ];
 
 function isSilent(name: string): Condition {

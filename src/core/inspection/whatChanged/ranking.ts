@@ -214,6 +214,10 @@ function relationsOf(
       .get(first.change.root)
       ?.find(each => each.id === first.change.id && inOrder(each, first.change) > 0 && undoes(each, first.change));
   const isExplained = first.points >= likelyPoints / 2;
+  // Without a cause, the restart that has created the failing Pods is the best clue.
+  const hasCreatedPods = ({ cause, moment }: Change) =>
+    cause.action === 'restarted' && Math.abs(elapsed(moment, creationOf(harm)) ?? Number.NaN) <= 15_000;
+  const shownTrigger = isExplained ? trigger : triggers.findLast(hasCreatedPods);
   return [
     ...candidates.flatMap((candidate, place): (readonly [Change, Relation])[] => {
       const { change, points, fit, link, through } = candidate;
@@ -238,7 +242,7 @@ function relationsOf(
       } as const;
       return role === 'before' && (isExplained || points < 7) ? [] : [[change, relation]];
     }),
-    ...(trigger && isExplained ? [[trigger, { role: 'trigger', harm, weight: 0.6 }] as const] : []),
+    ...(shownTrigger ? [[shownTrigger, { role: 'trigger', harm, weight: 0.6 }] as const] : []),
     ...(repair && isExplained ? [[repair, { role: 'repair', harm, weight: 0.5 }] as const] : []),
   ];
 }

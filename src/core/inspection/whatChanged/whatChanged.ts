@@ -174,9 +174,12 @@ function linesOf(
   const linked =
     lines[0]?.role === 'likely' && !isComplete ? lines.findLastIndex(({ role }) => role !== undefined) + 1 : maxLines;
   const limit = facts.options.limit ?? Math.min(maxLines, linked + 3);
+  // No limit hides that every status can be outdated.
+  const stopped = lines.find(({ cause }) => isStoppedController(cause));
+  const shown = lines.filter((line, index) => index < limit || line === stopped);
   return {
-    lines: lines.slice(0, limit).map(inOrderOfRevisions),
-    omittedLines: Math.max(0, lines.length - limit),
+    lines: shown.map(inOrderOfRevisions),
+    omittedLines: lines.length - shown.length,
     folded: { count: folded.length, first: folded.slice(0, maxListed).map(({ cause }) => cause) },
   };
 }
