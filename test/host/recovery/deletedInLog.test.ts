@@ -120,6 +120,11 @@ describe('the write-ahead log of a member', function () {
     });
     assert.match(dialogs[0]?.detail ?? '', /after the file was saved/);
     assert.equal(valueText(await cluster.get('/lost/c')), 'another');
+    // The restored key opens last, and would cover the page of the next test.
+    await eventually('its editor', () =>
+      vscode.window.visibleTextEditors.some(({ document }) => document.getText() === 'another'),
+    );
+    await closeEditors();
   });
 
   it('is the only way back to compacted lines, so What Changed asks before it drops them', async function () {
