@@ -34,7 +34,7 @@ export interface Story extends ChangeStory {
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
   readonly focusState?: 'blocking' | 'cordoned' | 'rollingOut' | undefined;
-  /** For a cordoned node, the PodDisruptionBudgets that allow no eviction, on whichever node their Pods run. */
+  /** For a cordoned node, those of the first 500 PodDisruptionBudgets that allow no eviction, on any node. Absent if none was read. */
   readonly blockingBudgets?: readonly string[] | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
@@ -194,7 +194,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(story.blockingBudgets?.length
       ? [
           l10n.t(
-            'These budgets of the cluster allow no eviction now: {0}.',
+            'At least these budgets of the cluster allow no eviction now: {0}.',
             firstNames(story.blockingBudgets, 5, nameText),
           ),
         ]

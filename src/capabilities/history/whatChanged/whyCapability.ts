@@ -63,7 +63,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     return {
       isFocusUnread: !state,
       focusState,
-      blockingBudgets: budgets?.filter(waitingState).map(nameOf),
+      blockingBudgets: budgets?.length ? budgets.filter(waitingState).map(nameOf) : undefined,
       ...story,
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };

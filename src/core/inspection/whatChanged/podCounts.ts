@@ -7,21 +7,24 @@ const maxOwners = 200_000;
 export class PodCounts {
   private readonly byOwner = new Map<string | undefined, number>();
   private isComplete = true;
+  /** That of the last Pod. */
+  private registry: string | undefined;
 
   /**
    * Takes the objects in the order of their keys, in which Pods come before ReplicaSets and StatefulSets.
    * @param object Undefined if it cannot be decoded.
    * @returns how many Pods such a workload wants and reports, but does not have.
    */
-  take({ resource, what }: Place, object: JsonObject | undefined): number {
+  take({ registry, resource, what }: Place, object: JsonObject | undefined): number {
     const uid = textAt(resource === 'pods' ? ownerOf(object) : object?.metadata, 'uid')?.slice(0, 36);
     const count = this.byOwner.get(uid) ?? 0;
     if (resource === 'pods' && this.isComplete) {
       this.isComplete = object !== undefined && this.byOwner.set(uid, count + 1).size < maxOwners;
+      this.registry = registry;
     }
     // Without any Pod, the Pods can be in a different etcd.
     const isCounted =
-      this.isComplete && this.byOwner.size > 0 && what === 'workload' && /^(replica|stateful)sets$/.test(resource);
+      this.isComplete && this.registry === registry && what === 'workload' && /^(replica|stateful)sets$/.test(resource);
     return isCounted ? Math.min(...['spec', 'status'].map(part => numberAt(object, part, 'replicas') ?? 0)) - count : 0;
   }
 }

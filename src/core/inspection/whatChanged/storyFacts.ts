@@ -163,6 +163,8 @@ export class StoryFacts {
   readonly unsettled = new Map<string, { readonly subject: Subject; write: Write }>();
   /** The workloads that wait for Pods at the end of the span, too briefly to call it harm: for how many milliseconds. */
   readonly pending = new AgingMap<number>(mebibyte);
+  /** When a ReplicaSet or a StatefulSet has last lost a Pod. */
+  readonly podRemovals = new AgingMap<Moment>(mebibyte);
   readonly harms: Harm[] = [];
   /** By root and symptom. */
   readonly lastHarms = new Map<string, Harm>();

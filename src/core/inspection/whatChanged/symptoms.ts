@@ -209,6 +209,8 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
     if (place && old && ownerOf(old) && hasEndpoints(old)) {
       const sample = { ...write, revision: write.revision - 1n };
       addHarm(facts, subject, sample, old, { symptom: 'noEndpoints' }, facts.momentOf(write));
+    } else if (place?.resource === 'pods' && !value) {
+      facts.podRemovals.set(podOwnerId(place, place.name.replace(/-\w+$/, '')), facts.momentOf(write));
     }
     endHarm(subject, facts.momentOf(write));
   } else if (place.resource === 'pods') {
@@ -415,6 +417,9 @@ export function observeState(
   }
 }
 
+/** The name of a Pod begins with that of its owner, which is cut if it is long. */
+const podOwnerId = ({ registry, namespace }: Place, owner: string) => `${registry} ${namespace} ${owner.slice(0, 40)}`;
+
 /** Adds the harm of a workload whose controller has not noticed that Pods are gone, unless that has only just happened. */
 export function observeLostPods(
   facts: StoryFacts,
@@ -424,9 +429,9 @@ export function observeLostPods(
   missing: number,
 ): void {
   const { place, harm } = subject;
-  const root = place && idOf(place.registry, rootOf(place, kindOf(place), workload));
-  const start = facts.changes.findLast(each => each.root === root && each.cause.action === 'deleted')?.moment ?? {};
-  if (!harm && (elapsed(start, { time: facts.clock.now() }) ?? controllerPatience) >= controllerPatience) {
+  const start = (place && facts.podRemovals.get(podOwnerId(place, place.name))) ?? {};
+  const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
+  if (!harm && (age ?? controllerPatience) >= controllerPatience) {
     addHarm(facts, subject, write, workload, { symptom: 'notCreated', missing, isUnnoticed: true }, start);
   }
 }

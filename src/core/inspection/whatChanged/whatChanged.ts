@@ -281,7 +281,7 @@ function governs(
   change: Change,
   { root, registry, object, uses, selected, labels }: Dependent,
 ): boolean {
-  const { kind = '', namespace } = change.cause.object ?? {};
+  const { kind = '', namespace, name } = change.cause.object ?? {};
   const isPolicy =
     /^(NetworkPolicy|ResourceQuota|LimitRange)$/.test(kind) &&
     namespace === object.namespace &&
@@ -290,7 +290,7 @@ function governs(
   return (
     isPolicy ||
     // Kubernetes creates the account `default` in every namespace.
-    (uses.has(change.id) && !(change.cause.action === 'created' && change.cause.object?.name === 'default')) ||
+    (uses.has(change.id) && !(change.cause.action === 'created' && kind === 'ServiceAccount' && name === 'default')) ||
     [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
   );
 }

@@ -163,6 +163,17 @@ describe('the story of an invented incident', () => {
     assert.match((await story()).join('\n'), /was deleted, and exists again/);
   });
 
+  it('gives a controller time to replace a Pod that was removed with its node', async () => {
+    const pod = first('/registry/pods/shop/web-');
+    cluster.write(`/registry/minions/${cluster.object(pod).spec.nodeName}`);
+    cluster.write(pod);
+    const options = { since: BigInt(quiet.length + 1), registries: ['/registry'], focus: Buffer.from(web) };
+    const harms = async () => (await whatChanged(cluster, options)).harms.map(harmText);
+    assert.deepEqual(await harms(), []);
+    cluster.wait(30);
+    assert.deepEqual(await harms(), ['Deployment shop/web: 1 Pod not created']);
+  });
+
   it('names what a healthy workload requires and is missing, unless the source can lack it', async () => {
     cluster.edit(web, 'kubectl', ({ spec }) => {
       const references = [{ name: 'gone' }, { name: 'spare', optional: true }];
