@@ -180,6 +180,21 @@ export function linkText(link: Link): string {
   }[link];
 }
 
+/** Returns a sentence if a change can make requests fail without a sign in etcd. */
+export function trafficRiskTexts({ trafficRisk: risk }: StoryCause): readonly string[] {
+  if (risk && 'denies' in risk) {
+    return [l10n.t('It blocks all traffic of its Pods that no other policy allows ({0}).', risk.denies.join(', '))];
+  }
+  return risk
+    ? [
+        l10n.t(
+          'None of its Pods declares the target port {0}. Check that they listen on it.',
+          String(risk.undeclaredPort),
+        ),
+      ]
+    : [];
+}
+
 function effectText({ kind, action, count, names }: StoryEffect): string {
   const name = kind === '*' ? l10n.t('other objects') : kindText(kind, count);
   const objects = kind === '' ? keysText(count) : `${numberText(count)} ${name}`;

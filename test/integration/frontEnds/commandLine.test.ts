@@ -112,7 +112,7 @@ describe('the command line @anyEtcd', function () {
       [0, /: 0 keys/, 'deleted', 'cm/many', '--snapshot', sample],
       [1, /was deleted. Run history .* get with --at 966/, 'why', 'cm/dead', '--snapshot', sample],
       [1, /was deleted. Run history/, 'blame', 'cm/dead', '--snapshot', sample],
-      [0, /To list more, add --limit 200/, 'changes', '--limit', '1', '--snapshot', sample],
+      [0, /To list more, add --limit \d\d?\./, 'changes', '--limit', '1', '--snapshot', sample],
       [1, /created +\S+deployments\/shop\/web/, 'diff', '--since', '1', '--prefix', 'deploy/web', '-n', 'shop'],
       [1, /'\/none\/\*' does not exist/, 'diff', '--since', '1', '--prefix', '/none/', '-n', 'shop'],
       [0, /deployments\/shop\/web/, 'search', 'replicas', '--in=values', '--prefix', 'deploy/web', '-n', 'shop'],

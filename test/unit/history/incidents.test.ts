@@ -327,6 +327,12 @@ describe('the cause of a recorded incident', function () {
     }
   });
 
+  it('lists other changes before it repeats the triggers of many causes', async () => {
+    const { lines } = await storyOf('node-pools.db.gz', { limit: 200 });
+    const roles = lines.map(({ role }) => role);
+    assert.ok(roles.indexOf(undefined) < roles.indexOf('trigger'), roles.join());
+  });
+
   it('is no change from before a span that begins at a revision', async () => {
     const story = await storyOf(
       'node-pools.db.gz',

@@ -17,6 +17,7 @@ import {
   roleText,
   routineTexts,
   subjectText,
+  trafficRiskTexts,
 } from '../../../report/whatChangedTexts';
 import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
@@ -146,7 +147,7 @@ export function wholeStory(story: Story): ReportView {
   const offers = [...beforeThisSections(story.source, story.files, moments), ...(story.logCopy ? [fetching] : [])];
   const more =
     story.omittedLines > 0 && story.lines.length < maxLines
-      ? ` ${l10n.t('To list more, add {0}.', `--limit ${maxLines}`)}`
+      ? ` ${l10n.t('To list more, add {0}.', `--limit ${Math.min(maxLines, story.lines.length + story.omittedLines)}`)}`
       : '';
   const verdict = { ...view.verdict, detail: `${view.verdict.detail}${more}` };
   return { ...view, verdict, sections: view.sections.toSpliced(1, 0, ...offers) };
@@ -184,6 +185,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const cause = causeOf(worst);
   const others = harms.length + omittedHarms - (worst ? 1 : 0);
   const user = alarming?.cause.neededBy;
+  const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
   const detail = [
     ...(user ? [l10n.t('{0} still refers to it, and can fail without it.', objectText(user))] : []),
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
@@ -213,6 +215,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
+    ...(risky ? [`${briefText(risky)}.`, ...trafficRiskTexts(risky.cause)] : []),
     ...(story.omitsEarlierHarm ? [l10n.t('Trouble that began before this span can be missing.')] : []),
     // These numbers are from before the filters.
     ...(focus === undefined && story.filters.length === 0
@@ -266,6 +269,9 @@ function sentenceOf(story: Story): string {
       cordoned: l10n.t('{0} is cordoned. If a drain waits, check the PodDisruptionBudgets', focus),
       rollingOut: l10n.t('{0} has not finished its rollout', focus),
     }[story.focusState];
+  }
+  if (focus !== undefined && lines.some(({ cause }) => cause.trafficRisk)) {
+    return l10n.t('Kubernetes reports no trouble with {0}, but a change can block requests', focus);
   }
   if (focus !== undefined) {
     return story.recordedSince === undefined
@@ -339,6 +345,7 @@ function findingOf(
       ...(isCause && isFirst ? messageOf(harms) : []),
       ...(isCause && trigger ? [labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · '))] : []),
       ...(cause.neededBy ? [labeled(l10n.t('Still used by'), objectText(cause.neededBy))] : []),
+      ...trafficRiskTexts(cause).map(text => labeled(l10n.t('Note'), text)),
       ...effectTexts(line, story).map(({ label, text }) => labeled(label, text)),
       ...(isTooEarly ? [labeled(l10n.t('Before the requested time'), tooEarly)] : []),
       ...(isCause && isUnrecorded(cause) && !cause.isRecorded

@@ -92,6 +92,8 @@ export interface StoryCause {
   existsAgain?: boolean | undefined;
   /** An object that still refers to this one, which does not exist. */
   neededBy?: StoryObject | undefined;
+  /** The types for which a NetworkPolicy has no rule, or a target port of a Service that none of its Pods declares. */
+  trafficRisk?: { readonly denies: readonly string[] } | { readonly undeclaredPort: number } | undefined;
 }
 
 export interface StoryEffect {

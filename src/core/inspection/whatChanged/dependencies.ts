@@ -31,6 +31,7 @@ export interface Dependent extends Harm {
   readonly selector: JsonValue | undefined;
   /** The workloads whose Pods it selects. */
   readonly selected: readonly string[];
+  readonly selectedLabels: readonly (JsonValue | undefined)[];
   /** True if all of them are scaled to zero, which is usually intended. */
   readonly isStopped: boolean;
   /** The namespace selectors of webhooks and admission policies in JSON, if one of these has refused its Pods. */
@@ -283,6 +284,7 @@ export async function dependentOf(
     selected: selected.map(each =>
       idOf(registry, { kind: textAt(each, 'kind') ?? '', namespace, name: textAt(each, 'metadata', 'name') ?? '' }),
     ),
+    selectedLabels: selected.map(podLabelsOf),
     isStopped: selected.length > 0 && selected.every(each => fieldAt(each, ['spec', 'replicas']) === 0),
     admissionSelectors: /webhook|Policy/.test(text) ? await admissionSelectorsOf(objects, harm) : '',
     node: node && idOf(registry, { kind: 'Node', name: node }),

@@ -22,6 +22,7 @@ import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
 import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
+import { trafficRiskOf } from './trafficRisk';
 import { serviceSelectors, without } from './writtenObject';
 
 /** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
@@ -104,6 +105,9 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, harms.some(isWanted));
   await markExisting(facts, objects, lines);
+  for (const { cause } of lines) {
+    cause.trafficRisk = await trafficRiskOf(facts, objects, cause);
+  }
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
       relations.filter(({ role }) => /^(likely|possible)$/.test(role)).map(({ harm }) => harm),
@@ -165,11 +169,16 @@ function linesOf(
       .map(each => lineOf(facts, each, entries))
       .filter(isByWriter);
   const important = linesWith(each => !each.isFolded && !isMinor(each));
+  // The line of a cause names its trigger. Among many causes, saying that again would displace other changes.
+  const isCrowded = important.filter(({ role }) => role === 'likely').length > 2;
+  const isRepeated = ({ role, cause }: StoryLine) =>
+    isCrowded && role === 'trigger' && important.some(({ trigger }) => trigger?.cause.key === cause.key);
   const healthy = linesWith(({ isFolded, change }) => isFolded && (isComplete || !isBySystem(change)));
   const minor = linesWith(each => !each.isFolded && isMinor(each));
   const fits = !hasHarm && important.length + healthy.length <= maxLines;
   const folded = isComplete || healthy.length === 1 || fits ? [] : healthy;
-  const lines = [...important, ...(folded.length > 0 ? [] : healthy), ...minor];
+  const distinct = important.toSorted((a, b) => Number(isRepeated(a)) - Number(isRepeated(b)));
+  const lines = [...distinct, ...(folded.length > 0 ? [] : healthy), ...minor];
   // Beside a likely cause, the changes without a link to any harm are of little interest.
   const linked =
     lines[0]?.role === 'likely' && !isComplete ? lines.findLastIndex(({ role }) => role !== undefined) + 1 : maxLines;
@@ -279,14 +288,15 @@ async function servicesOf(
 function governs(
   { reached }: StoryFacts,
   change: Change,
-  { root, registry, object, uses, selected, labels }: Dependent,
+  { root, registry, object, uses, selected, selectedLabels, labels }: Dependent,
 ): boolean {
   const { kind = '', namespace, name } = change.cause.object ?? {};
+  const pods = object.kind === 'Service' ? selectedLabels : [labels];
   const isPolicy =
     /^(NetworkPolicy|ResourceQuota|LimitRange)$/.test(kind) &&
     namespace === object.namespace &&
     change.id.startsWith(`${registry} `) &&
-    (object.kind === 'Service' || (change.traits.selectors?.some(each => matchesSelector(each, labels)) ?? true));
+    (pods.length === 0 || (change.traits.selectors?.some(by => pods.some(each => matchesSelector(by, each))) ?? true));
   return (
     isPolicy ||
     // Kubernetes creates the account `default` in every namespace.

@@ -235,7 +235,7 @@ function nothingFound(
   if (routine) {
     return {
       level: 'information',
-      sentence: l10n.t('Of what was deleted since {0}, only routine keys are still missing', since),
+      sentence: l10n.t('Only routine keys were found. Deletions before {0} are unknown', since),
       detail: earlier,
     };
   }

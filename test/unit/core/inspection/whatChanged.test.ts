@@ -12,7 +12,7 @@ import { leafPaths } from '../../../../src/core/kubernetes/blame/fieldPaths';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
 import { openSnapshot } from '../../../../src/core/snapshot';
-import { causeText, effectTexts, harmText, roleText } from '../../../../src/report/whatChangedTexts';
+import { causeText, effectTexts, harmText, roleText, trafficRiskTexts } from '../../../../src/report/whatChangedTexts';
 import { jsonText } from '../../../../src/report/writers/dataFormats';
 import {
   type AnyObject,
@@ -172,6 +172,35 @@ describe('the story of an invented incident', () => {
     assert.deepEqual(await harms(), []);
     cluster.wait(30);
     assert.deepEqual(await harms(), ['Deployment shop/web: 1 Pod not created']);
+  });
+
+  it('notes a target port that no Pod declares and a policy without rules, until they are repaired', async () => {
+    const [service, policy] = ['/registry/services/specs/shop/web', '/registry/networkpolicies/shop/deny'];
+    const target = (targetPort: number) =>
+      cluster.edit(service, 'kubectl', ({ spec }) => Object.assign(spec.ports[0], { targetPort }));
+    const notes = async () => {
+      const { lines } = await whatChanged(cluster, { since: BigInt(quiet.length + 1) });
+      return lines.flatMap(({ cause }) => trafficRiskTexts(cause)).sort();
+    };
+    cluster.edit(first('/registry/pods/shop/web-'), 'kubectl', ({ spec }) => {
+      spec.containers[0].ports = [{ containerPort: 8443 }];
+    });
+    target(9999);
+    const spec = { podSelector: {}, policyTypes: ['Ingress', 'Egress'], egress: [{}] };
+    cluster.create(policy, 'kubectl', { kind: 'NetworkPolicy', spec });
+    assert.match((await notes()).join(), /^It blocks .*\(Ingress\)\.,None .* port 9999\./);
+    target(8443);
+    cluster.edit(policy, 'kubectl', ({ spec }) => Object.assign(spec.podSelector, { matchLabels: { app: 'none' } }));
+    assert.deepEqual(await notes(), []);
+  });
+
+  it('lists for a Service only the policies of its own Pods', async () => {
+    for (const app of ['web', 'other']) {
+      const spec = { podSelector: { matchLabels: { app } }, policyTypes: ['Ingress'] };
+      cluster.create(`/registry/networkpolicies/shop/${app}`, 'kubectl', { kind: 'NetworkPolicy', spec });
+    }
+    const focus = Buffer.from('/registry/services/specs/shop/web');
+    assert.deepEqual(await story({ focus }), ['NetworkPolicy shop/web was created (by kubectl)']);
   });
 
   it('names what a healthy workload requires and is missing, unless the source can lack it', async () => {
