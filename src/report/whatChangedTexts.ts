@@ -73,6 +73,8 @@ function actionText({ cause, times = 1, duration }: Described): string {
         : l10n.t('{subject} was deleted', words);
     case 'missing':
       return l10n.t('{subject} does not exist', words);
+    case 'rewritten':
+      return l10n.t('{subject} may have had different values when the Pods started: it has been written since', words);
     case 'restarted':
       return times > 1
         ? l10n.t('{subject} was restarted {times} times', words)

@@ -269,10 +269,7 @@ describe('the cause of a recorded incident', function () {
     withSource(pathOf('direct-writes.db.gz'), async source => {
       const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
       assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
-      assert.match(
-        textOf(await why('minions/worker-3')),
-        /worker-3 is cordoned.*\n.*allow no eviction now: pdb\/web\./,
-      );
+      assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned[^]*allow no eviction now: pdb\/web\./);
       assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
       const ignored = await why('deployments/rbac/web');
       // Its controller has not tried the new image.
@@ -332,6 +329,30 @@ describe('the cause of a recorded incident', function () {
     const roles = lines.map(({ role }) => role);
     assert.ok(roles.indexOf(undefined) < roles.indexOf('trigger'), roles.join());
   });
+
+  it('is a binding whose deletion is compacted, but only for the Pods that nothing else explains', async () => {
+    const story = await storyOf('binding-late.db.gz', {});
+    const line = story.lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding');
+    assert.deepEqual([line?.role, line?.harms.map(({ object }) => object.name)], ['likely', ['late']]);
+    assert.ok(keysOf(story, 'likely').includes('serviceaccounts/shop/mailer'));
+    assert.match(textOf(story), /Possible cause: ConfigMap shop\/cfg .* A separate problem: ClusterRoleBinding/);
+  });
+
+  it('is found between two states if the later one is compacted, without a claim about the order', () =>
+    withSource(pathOf('binding-before.db.gz'), async earlier => {
+      const story = await storyOf('binding-late.db.gz', { from: 'file' }, { openSource: async () => earlier });
+      assert.match(
+        textOf(story),
+        /replicaset-controller was deleted\n *Likely cause of: Deployment shop\/late: [^,]+\n/,
+      );
+      assert.deepEqual(keysOf(story, 'before'), []);
+    }));
+
+  it('is not ruled out by blame after a restore and a compaction', () =>
+    withSource(pathOf('binding-late.db.gz'), async source => {
+      const { notes } = await blameCapability.run(source, { key: '/registry/configmaps/shop/cfg' }, {});
+      assert.match(notes.join(), /written 3 times .* restored appears with its original writer/);
+    }));
 
   it('is no change from before a span that begins at a revision', async () => {
     const story = await storyOf(
@@ -393,9 +414,9 @@ describe('the cause of a recorded incident', function () {
     assert.match(textOf(await storyOf('drained-twice.db.gz', { limit: 200 })), /· Deployment img\/web: .*broken\S* → /);
   });
 
-  it('begins with the restart if it is unknown, and not with nodes on which the Pods do not run', async () => {
+  it('can be a ConfigMap whose edit and restore are both compacted, but not nodes on which the Pods do not run', async () => {
     const text = textOf(await storyOf('restored-later.db.gz', { namespace: 'cm' }));
-    assert.match(text, /First\n.*Deployment cm\/cm was restarted.*\n *Trigger of/);
+    assert.match(text, /First\n.*ConfigMap cm\/cfg may have had different values.*\n *Possible cause/);
     assert.doesNotMatch(text, /spec\.(unschedulable|taints)/);
   });
 

@@ -222,6 +222,12 @@ export function historyNotes({ states, isCut, ...unused }: KeyStates): readonly 
             'Writes before revision {0} are no longer available. A snapshot or a write-ahead log may contain them.',
             since,
           )),
+    oldest?.replaced === 'unknown' &&
+      oldest.keyValue.version > 2n &&
+      l10n.t(
+        'The key had been written {0} times by then. A value that was changed and restored appears with its original writer and time.',
+        String(oldest.keyValue.version),
+      ),
     states.some(state => state !== oldest && state.replaced === 'unknown') &&
       l10n.t('Some writes between the sources are missing, so there may have been more values.'),
     states.some(({ fields }) => fields === undefined) &&

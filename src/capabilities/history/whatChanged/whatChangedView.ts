@@ -191,8 +191,11 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
-    ...(stopped && stopped !== cause && stopped !== alarming ? [`${briefText(stopped)}.`] : []),
+    ...(stopped && stopped !== cause && stopped !== alarming
+      ? [l10n.t('A separate problem: {0}.', briefText(stopped))]
+      : []),
     ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
+    ...(story.focusState && (alarming || worst?.isOver) ? [`${sentenceOf(story)}.`] : []),
     ...(story.blockingBudgets?.length
       ? [
           l10n.t(

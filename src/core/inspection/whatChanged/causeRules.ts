@@ -175,6 +175,10 @@ const isOfController: Condition = ({ cause: { object } }, { symptom, state }) =>
     name?.includes(each.toLowerCase()),
   );
 };
+/** A controller that has reported a different reason, or has emptied a Service at an unknown time, still had its rights then. */
+const hasOtherReason: Condition = ({ moment }, { messages, text, symptom, start }) =>
+  (messages.length > 0 && !/cannot \w+ resource|Unauthorized/.test(text)) ||
+  (symptom === 'noEndpoints' && elapsed(moment, start) === undefined);
 const isOfNetwork: Condition = ({ cause: { object } }) => object !== undefined && runsNetwork(object);
 /** A registry has refused the credentials, whatever the image is. */
 const isRefused = says(/pull.*(authoriz|authenticat|denied|forbidden)/is);
@@ -266,6 +270,7 @@ export const rules: readonly Rule[] = [
   rule('firstUsed', 62, settings, failing, isUsed, not(isUsedAs('pull')), isAltered, isBeforePods),
   rule('uses', 60, settings, /^(crash|notReady|memory)$/, isUsedAs('volume'), isAltered),
   rule('uses', 40, settings, /^crash$/, isUsedAs('variable'), isAltered),
+  rule('uses', 45, settings, /^crash$/, isUsed, was(/^rewritten$/)),
   rule('uses', 70, /^(?!ConfigMap$|Secret$|ServiceAccount$)/, /^(configuration|unschedulable|notCreated|waiting|warning)$/, isUsed, not(isOwn), isAltered),
   rule('uses', 62, settings, /^warning$/, isUsed, isAltered),
   rule('uses', 62, /^StorageClass$/, /^waiting$/, either(isGone, canHave(/is-default-class|^metadata\.annotations$/))),
@@ -298,8 +303,8 @@ export const rules: readonly Rule[] = [
   // Rights.
   rule('rights', 84, /Role(Binding)?$/, any, isAltered, bindsAccount, says(/forbidden|cannot \w+ resource/i)),
   rule('rights', 66, /Role(Binding)?$/, failing, isAltered, bindsAccount),
-  rule('rights', 45, /Role(Binding)?$/, failing, isGone, isInReach, ({ traits }) => !traits.subjects),
-  rule('controller', 78, /^(ClusterRole|ClusterRoleBinding|ServiceAccount)$/, /^(notCreated|unschedulable|noEndpoints|waiting)$/, isAltered, isOfController),
+  rule('rights', 45, /Role(Binding)?$/, failing, isGone, isInReach, ({ traits, cause }) => !traits.subjects && !cause.object?.name.startsWith('system:')),
+  rule('controller', 78, /^(ClusterRole|ClusterRoleBinding|ServiceAccount)$/, /^(notCreated|unschedulable|noEndpoints|waiting)$/, isAltered, isOfController, not(hasOtherReason)),
 
   // A stopped controller leaves no message.
   rule('stopped', 84, /^Lease$/, /^notCreated$/, isSilent('kube-controller-manager')),

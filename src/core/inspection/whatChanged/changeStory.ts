@@ -40,6 +40,8 @@ export type CauseAction =
   | 'restarted'
   /** An object is referred to and does not exist. The history that would show its deletion is gone. */
   | 'missing'
+  /** It was written after a failing Pod that uses it was created. Nothing else is known of that write. */
+  | 'rewritten'
   /** The value was JSON, and is no longer. */
   | 'malformed'
   /** A key has lost or gained its etcd lease. */

@@ -49,7 +49,9 @@ export function riskOf(change: Change): number {
   }
   if (action !== 'changed') {
     return (
-      { restarted: 0.1, takenOver: 0.35, leaseEnded: 0.4, leaseAdded: 0.6, leaseRemoved: 0.6 }[action as string] ?? 1
+      { restarted: 0.1, rewritten: 0.3, takenOver: 0.35, leaseEnded: 0.4, leaseAdded: 0.6, leaseRemoved: 0.6 }[
+        action as string
+      ] ?? 1
     );
   }
   if (
@@ -86,7 +88,7 @@ export function riskOf(change: Change): number {
 
 /** Returns true if the controller manager has missed its renewals, or a controller has lost its rights. Any status can then be outdated. */
 export function isStoppedController({ action, object, existsAgain }: Change['cause']): boolean {
-  if (action === 'deleted' && /^ClusterRole(Binding)?$/.test(object?.kind ?? '')) {
+  if (/^(deleted|missing)$/.test(action) && /^ClusterRole(Binding)?$/.test(object?.kind ?? '')) {
     return !existsAgain && /^system:(controller:|kube-controller-manager$)/.test(object?.name ?? '');
   }
   return action === 'silent' && object?.namespace === 'kube-system' && object.name === 'kube-controller-manager';

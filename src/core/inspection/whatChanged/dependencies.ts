@@ -12,6 +12,7 @@ import type { StoryObject, Symptom } from './changeStory';
 import type { ObjectReader } from './objectReader';
 import { type Harm, idOf, kindOf, placeOf, rootOf, type StoryFacts, type Warning } from './storyFacts';
 import { addMessage, hasEndpoints, signsOf } from './symptoms';
+import { addRewritten } from './untracedChanges';
 import { jsonOf, podLabelsOf, subjectsOf, without } from './writtenObject';
 
 /** How an object is used. A variable is read only when a container starts, and a volume is updated while it runs. */
@@ -230,6 +231,9 @@ export async function dependentOf(
         /^(ConfigMap|Secret|PersistentVolumeClaim|StorageClass)$/.test(kind) || words.has(name) || isNeeded;
       const key = isNew && isRead && path[0] !== 'metadata' ? keys[0] : undefined;
       const used = key && (await objects.read({ key, revision: sample.revision }));
+      if (key && used && settingKinds.test(kind) && use !== 'pull' && symptom === 'crash' && state?.kind === 'Pod') {
+        await addRewritten(facts, objects, sample, key);
+      }
       if (key && used === null && !isGuess && (words.has(name) || isNeeded)) {
         const known = facts.changes.findLast(each => each.id === id);
         const neededBy = isNeeded ? object : undefined;

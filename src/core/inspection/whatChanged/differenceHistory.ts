@@ -28,14 +28,16 @@ const order =
 /** Returns the differences of two keyspaces as writes. `since` is a revision of the earlier one, `until` one of the later one. */
 export function differenceHistory(earlier: KeyspaceReader, later: KeyspaceReader): WriteHistory {
   const etcdPrefixes = prefixesOfBoth(earlier, later);
+  let until = 0n;
   return {
     isDifference: true,
     etcdPrefixes,
-    range: (request, options) => later.range(request, options),
+    // The revision of a write can be compacted, but its value is still that of the later state.
+    range: (request, options) => later.range({ ...request, revision: until }, options),
     ranges: (requests, options) => later.ranges(requests, options),
     readWrites: async ({ prefix, signal, progress, ...asked }, take) => {
       const since = asked.since ?? (await currentRevision(earlier, { signal }));
-      const until = asked.until ?? (await currentRevision(later, { signal }));
+      until = asked.until ?? (await currentRevision(later, { signal }));
       const found: (KeyDifference & { readonly rank: number; readonly revision: bigint })[] = [];
       let bytes = 0;
       const isFull = () => found.length >= maxDifferences || bytes > maxKeyBytes;

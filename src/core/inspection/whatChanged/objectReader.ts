@@ -1,7 +1,7 @@
 import { bytesFromText, latin1FromBytes } from '../../base/bytes';
 import { RecentMap } from '../../base/collections';
 import { hasCode } from '../../base/errors';
-import { prefixRange, type RangeRequest } from '../../base/keyValue';
+import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import type { JsonObject } from '../../kubernetes/json';
@@ -25,7 +25,11 @@ export class ObjectReader {
   /** Returns `null` if the key does not exist, and undefined if it cannot be read as an object. */
   async read({ key, revision }: Sample, omits?: OmitsField): Promise<JsonObject | null | undefined> {
     const values = await this.values({ key, revision });
-    return values?.length === 0 ? null : objectIn(values?.[0], omits);
+    return values?.length === 0 ? null : objectIn(values?.[0]?.value, omits);
+  }
+
+  async keyValue({ key, revision }: Sample): Promise<KeyValue | undefined> {
+    return (await this.values({ key, revision }))?.[0];
   }
 
   /** Returns the first 500 objects with a prefix. */
@@ -35,16 +39,16 @@ export class ObjectReader {
     const objects =
       this.lists.get(id) ??
       ((await this.values({ ...range, revision, limit: maxListed })) ?? [])
-        .map(value => objectIn(value))
+        .map(({ value }) => objectIn(value))
         .filter(each => each !== undefined);
     this.lists.set(id, objects);
     return objects;
   }
 
-  private async values(request: RangeRequest): Promise<readonly Uint8Array[] | undefined> {
+  private async values(request: RangeRequest): Promise<readonly KeyValue[] | undefined> {
     await yieldIfDue();
     try {
-      return (await this.reader.range(request, { signal: this.signal })).keyValues.map(({ value }) => value);
+      return (await this.reader.range(request, { signal: this.signal })).keyValues;
     } catch (error) {
       const { revision = 0n } = request;
       if (hasCode(error, 'revision.compacted') && revision > this.compacted) {

@@ -214,9 +214,11 @@ function relationsOf(
       .get(first.change.root)
       ?.find(each => each.id === first.change.id && inOrder(each, first.change) > 0 && undoes(each, first.change));
   const isExplained = first.points >= likelyPoints / 2;
-  // Without a cause, the restart that has created the failing Pods is the best clue.
-  const hasCreatedPods = ({ cause, moment }: Change) =>
-    cause.action === 'restarted' && Math.abs(elapsed(moment, creationOf(harm)) ?? Number.NaN) <= 15_000;
+  // Without a cause, the restart or the scaling that has asked for the failing Pods is the best clue.
+  const asked = harm.symptom === 'notCreated' ? harm.start : creationOf(harm);
+  const hasCreatedPods = ({ cause, traits, moment }: Change) =>
+    (cause.action === 'restarted' || traits.scaled === 'up') &&
+    Math.abs(elapsed(moment, asked) ?? Number.NaN) <= 15_000;
   const shownTrigger = isExplained ? trigger : triggers.findLast(hasCreatedPods);
   return [
     ...candidates.flatMap((candidate, place): (readonly [Change, Relation])[] => {
@@ -240,7 +242,8 @@ function relationsOf(
         weight: weight * share,
         trigger: change === first.change ? trigger : undefined,
       } as const;
-      return role === 'before' && (isExplained || points < 7) ? [] : [[change, relation]];
+      const isEarlier = elapsed(change.moment, harm.start) !== undefined && canPrecede(change.moment, harm.start);
+      return role === 'before' && (isExplained || points < 7 || !isEarlier) ? [] : [[change, relation]];
     }),
     ...(shownTrigger ? [[shownTrigger, { role: 'trigger', harm, weight: 0.6 }] as const] : []),
     ...(repair && isExplained ? [[repair, { role: 'repair', harm, weight: 0.5 }] as const] : []),

@@ -23,6 +23,7 @@ import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from '.
 import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
 import { trafficRiskOf } from './trafficRisk';
+import { addMissingBindings } from './untracedChanges';
 import { serviceSelectors, without } from './writtenObject';
 
 /** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
@@ -67,6 +68,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   if (entries && recordedSince !== undefined) {
     addAudited(facts, entries, recordedSince, registries[0] ?? '');
   }
+  await Promise.all((isSearched ? registries : []).map(each => addMissingBindings(facts, objects, each)));
   await addWarnings(facts, objects);
   // A question about a namespace is about all of its objects, which the filter selects.
   const focus = options.focus && !options.namespace ? await focusOf(facts, objects, options.focus) : undefined;
