@@ -269,7 +269,7 @@ describe('the cause of a recorded incident', function () {
     withSource(pathOf('direct-writes.db.gz'), async source => {
       const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
       assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
-      assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned[^]*allow no eviction now: pdb\/web\./);
+      assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned.*allow no eviction now: pdb\/web\./);
       assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
       const ignored = await why('deployments/rbac/web');
       // Its controller has not tried the new image.
