@@ -79,6 +79,18 @@ describe('the Overview', () => {
     assert.deepEqual([3, 900].map(figureOf), ['3 in plaintext', 'Found.']);
   });
 
+  it('does not return to an earlier good result during an outage, but keeps a bad one', () => {
+    const members = [sampleMember({ linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } })];
+    const kubernetes = { problem: { code: 'cluster.noLeader', facts: {} } } as const;
+    const health = { ...healthy, facts: { ...healthy.facts, members, kubernetes } };
+    for (const level of ['good', 'bad'] as const) {
+      const kept = { encryption: result(level, 1), leftovers: result(level, 1) };
+      for (const title of ['Encryption', 'Leftovers']) {
+        assert.equal(tileOf(title, { health, kept })?.level, level === 'good' ? 'unknown' : level);
+      }
+    }
+  });
+
   it('counts no passed checks once the members show an outage', () => {
     const members = [sampleMember({ linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } })];
     const live = { ...healthy.facts, takenAt: takenAt + 1, members };

@@ -141,15 +141,20 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
   const aged = (tile: JudgedTile): JudgedTile =>
     isLive || tile.level !== 'good' ? tile : { ...tile, level: 'information', dots: [] };
   const dimmed = (tile: JudgedTile): JudgedTile => ({ ...tile, isDimmed: isBlocked });
+  // An outage replaces the health check, which can have refuted a good result that was saved earlier.
+  const unconfirmed = (tile: JudgedTile): JudgedTile =>
+    isBlocked && /^(good|information)$/.test(tile.level) && !(health && storesKubernetes(health))
+      ? { ...dimmed(tile), level: 'unknown', age: '', figure: l10n.t('Unknown'), detail: '' }
+      : dimmed(tile);
   const has = { kubernetes: !health || storesKubernetes(health) !== false, etcd: state !== 'kine' };
   const first = state === 'connected' && !facts && !health ? known.firstAnswers : undefined;
   return [
     ...(has.etcd ? [aged(membersTile(facts, age, thresholds, first))] : []),
     dimmed(aged(spaceTile(facts, age, thresholds, first))),
     ...(has.etcd ? [backupTile(kept, now)] : []),
-    ...(has.kubernetes ? [dimmed(encryptionTile(kept, health, now))] : []),
+    ...(has.kubernetes ? [unconfirmed(encryptionTile(kept, health, now))] : []),
     dimmed(upgradesTile(kept, has, now)),
-    ...(has.kubernetes ? [dimmed(leftoversTile(kept, health, now))] : []),
+    ...(has.kubernetes ? [unconfirmed(leftoversTile(kept, health, now))] : []),
   ];
 }
 

@@ -235,8 +235,11 @@ function nothingFound(
   if (routine) {
     return {
       level: 'information',
-      sentence: l10n.t('Only routine keys were found. Deletions before {0} are unknown', since),
-      detail: earlier,
+      sentence:
+        sources.length > 1
+          ? l10n.t('Only routine keys were found')
+          : l10n.t('Only routine keys were found. Deletions before {0} are unknown', since),
+      detail: sources.length > 1 ? '' : earlier,
     };
   }
   const sentence = filter
