@@ -1,7 +1,7 @@
 /** Changes of users, roles and authentication. etcd has no transactions for them, so each is planned again right before it is written. */
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes, equalBytes } from '../../core/base/bytes';
-import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../core/base/errors';
+import { EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
 import { text } from '../../core/base/shape';
 import type { Access, AccessStep } from '../../core/etcd';
@@ -95,9 +95,7 @@ async function carryOut(source: ClusterSource, plan: AccessPlan, password: strin
   const { done, passwordOf } = plan;
   const steps = plan.steps(password).filter(step => step !== false);
   const reasonOf = (error: unknown) => {
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error);
     return error.code === 'auth.notEnabled' ? undefined : errorSentence(error, { all: [source] });
   };
   for (const [at, step] of steps.entries()) {

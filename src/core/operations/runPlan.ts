@@ -1,4 +1,4 @@
-import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwIfUnexpected, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd';
 import { type ClusterFacts, factOf } from '../health/healthFacts';
 import type { MemberSpace } from '../health/members/memberSpace';
@@ -118,9 +118,7 @@ class PlanRun {
       }
       return this.report('done');
     } catch (error) {
-      if (!isEtcdscopeError(error)) {
-        throw error;
-      }
+      throwIfUnexpected(error);
       return error.code === 'cancelled' ? this.report('cancelled') : this.report('stopped', error);
     } finally {
       await journal?.end();

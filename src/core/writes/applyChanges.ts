@@ -1,6 +1,6 @@
 import { equalBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf, runsOf } from '../base/collections';
-import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
+import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
 import type { EtcdStore, GuardedWrite } from '../etcd';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
@@ -99,9 +99,7 @@ export async function applyChanges(
         const again = await store.writeTogether([{ key, expectedModRevision: revision, value, lease }]);
         decide([change], { outcome: 'done', revision: again.revision ?? revision, firstRevision: revision });
       } catch (error) {
-        if (!isEtcdscopeError(error)) {
-          throw error;
-        }
+        throwIfUnexpected(error);
         if (error.facts.outcome === 'unknown') {
           decide([change], { outcome: 'unknown' });
         }
@@ -131,9 +129,7 @@ export async function applyChanges(
         return await writeAgain(sharingRevisions(batch, store.etcdPrefixes), revision);
       }
     } catch (error) {
-      if (!isEtcdscopeError(error) || error.code === 'store.readOnly') {
-        throw error;
-      }
+      throwIfUnexpected(error, 'store.readOnly');
       if (error.code === 'cancelled') {
         return { outcome: 'cancelled' };
       }

@@ -1,5 +1,5 @@
 import { fstatSync } from 'node:fs';
-import { isEtcdscopeError } from '../../base/errors';
+import { throwIfUnexpected } from '../../base/errors';
 import type { JobFile } from '../pages/fileReads';
 import { EarlierHistory } from './earlierHistory';
 import type { LoggedEntries } from './logEntries';
@@ -22,9 +22,7 @@ export function* readIfPossible({ file }: JobFile): Generator<number, LoggedData
         return database;
       }
     } catch (error) {
-      if (!isEtcdscopeError(error)) {
-        throw error;
-      }
+      throwIfUnexpected(error);
     }
     if (attempts === maxAttempts) {
       return undefined;

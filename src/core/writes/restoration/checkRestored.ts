@@ -5,7 +5,7 @@
 
 import { emptyBytes } from '../../base/bytes';
 import { batchesOf } from '../../base/collections';
-import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
+import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { EtcdStore } from '../../etcd';
@@ -136,9 +136,7 @@ export async function checkRestored(
     }
     return { kept, findings: await explained(store, lost, restored, options) };
   } catch (error) {
-    if (!isEtcdscopeError(error) || error.code === 'cancelled') {
-      throw error;
-    }
+    throwIfUnexpected(error, 'cancelled');
     return { kept, findings: lost.map(each => findingOf(each)), reason: error };
   }
 }

@@ -1,5 +1,5 @@
 import { batchesOf } from '../../base/collections';
-import { hasCode, isEtcdscopeError } from '../../base/errors';
+import { throwIfUnexpected } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd';
 import { keyText } from '../../keyspace/keyText';
@@ -83,9 +83,7 @@ export async function lossCauses(
     }
   } catch (error) {
     // The user may not be permitted to read the namespace or the owners. That the objects are gone is certain without them.
-    if (!isEtcdscopeError(error) || hasCode(error, 'cancelled', 'cluster.replaced')) {
-      throw error;
-    }
+    throwIfUnexpected(error, 'cancelled', 'cluster.replaced');
   }
   return new Map([...explanations].map(([name, explanation]) => [name, rootOf(explanation, explanations)]));
 }

@@ -1,6 +1,6 @@
 /** Writes many keys with former values, in the order and with the uids that Kubernetes requires. */
 import { type BatchLimits, batchesOf } from '../../base/collections';
-import { type EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
+import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
@@ -138,9 +138,7 @@ export async function carryOutRestoration(
     return { applied, compacted };
   } catch (error) {
     // What was written before must be reported, and can be undone.
-    if (!isEtcdscopeError(error)) {
-      throw error;
-    }
+    throwIfUnexpected(error);
     return { applied, compacted, ...(error.code !== 'cancelled' && { reason: error }) };
   }
 }
