@@ -1,25 +1,19 @@
 /** What to export: the keys of a row in the tree, of a whole namespace, or those that another feature lists. */
 import { emptyBytes } from '../../core/base/bytes';
-import { type BatchLimits, batchesOf } from '../../core/base/collections';
+import { batchesOf } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { currentRevision } from '../../core/keyspace/countKeys';
-import { type KeyspaceReader, maxKeyBytesTogether, readerAtRevision } from '../../core/keyspace/keyspaceReader';
+import { type KeyspaceReader, readerAtRevision } from '../../core/keyspace/keyspaceReader';
 import { type PastKey, readPastKeys } from '../../core/keyspace/readKey';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { ManifestList } from '../../core/kubernetes/manifests/manifestList';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
+import { readTogether } from '../../core/writes/changePlan';
 import type { RunContext } from '../capability';
 import { contentOf } from '../keyContent';
-
-/** The keys that are read together. Together their values can have 24 MiB. */
-const together: BatchLimits<Pick<KeyValue, 'key'>> = {
-  maxItems: 16,
-  maxSize: maxKeyBytesTogether,
-  sizeOf: ({ key }) => key.length,
-};
 
 /** The keys without a value that a file names. */
 const maxNamed = 100;
@@ -84,7 +78,7 @@ async function* readTarget(
   const namespace = 'key' in target ? namespaceOfKey(target.key, reader.etcdPrefixes) : undefined;
   if ('keys' in target) {
     let read = 0;
-    for (const part of batchesOf(target.keys, together)) {
+    for (const part of batchesOf(target.keys, readTogether)) {
       const states = await readPastKeys(reader, part, { signal });
       read += part.length;
       yield {
@@ -116,7 +110,7 @@ async function* readKeys(
 ): AsyncGenerator<ManifestPage, void, undefined> {
   const requests = keys.map(key => ({ key, allowsMissingValues: true }));
   let read = 0;
-  for (const part of batchesOf(requests, together)) {
+  for (const part of batchesOf(requests, readTogether)) {
     const results = await reader.ranges(part, { signal });
     read += part.length;
     yield pageOf(

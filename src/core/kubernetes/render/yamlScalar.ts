@@ -4,6 +4,8 @@
  * stay in a block, and characters outside the Basic Multilingual Plane are not escaped.
  */
 
+import { getOrCreate } from '../../base/collections';
+
 /** Words that YAML 1.1 or 1.2 does not read as strings. Those with one letter are old booleans. */
 const wordsWithMeaning = new Set(
   ['y', 'n', 'yes', 'no', 'on', 'off', 'true', 'false', 'null', '~', '.nan', '.inf', '+.inf', '-.inf', '<<'].flatMap(
@@ -93,13 +95,7 @@ const escapes = new Map([
 ]);
 
 function escapeOf(character: string): string {
-  const known = escapes.get(character);
-  if (known !== undefined) {
-    return known;
-  }
-  const spelled = `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
-  escapes.set(character, spelled);
-  return spelled;
+  return getOrCreate(escapes, character, () => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
 /** Returns a string in double quotes, the only style that can represent every string. */

@@ -15,7 +15,7 @@ import { finalizeCommand, objectCommands } from '../../../core/kubernetes/kubect
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { commands } from '../../../manifest/commands';
 import { quoted } from '../../../report/keyInput';
-import { keysText, nameText, numberText } from '../../../report/messageText';
+import { firstNames, keysText, nameText } from '../../../report/messageText';
 import { showError } from '../../shared/commandRegistry';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import {
@@ -189,7 +189,7 @@ async function warnAboutContent({ saved, write }: SavedObject, content: Namespac
   const message = [
     l10n.t('Kubernetes no longer deletes the objects in {0}, because its finalizer is gone.', quoted(saved.key)),
     content
-      ? l10n.t('Left in it: {0} ({1}).', keysText(content.count), resourcesText(content))
+      ? l10n.t('Left in it: {0} ({1}).', keysText(content.count), firstNames(content.resources, maxNamed, nameText))
       : l10n.t('Whether it still has objects is unknown, because not all keys could be read.'),
     l10n.t('Put the finalizer back before you delete the namespace again: otherwise, its objects stay in etcd.'),
   ].join(' ');
@@ -199,10 +199,4 @@ async function warnAboutContent({ saved, write }: SavedObject, content: Namespac
   } else if (command && chosen === copy) {
     await vscode.env.clipboard.writeText(command);
   }
-}
-
-function resourcesText({ resources }: NamespaceContent): string {
-  const names = resources.slice(0, maxNamed).map(nameText).join(', ');
-  const others = resources.length - maxNamed;
-  return others > 0 ? l10n.t('{0} and {1} more', names, numberText(others)) : names;
 }
