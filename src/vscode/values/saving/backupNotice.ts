@@ -32,26 +32,29 @@ export async function editDecryptedValue(
   if (!facts || !permissions.needsPermission(uri, facts)) {
     return;
   }
+  await confirmOnce(notice, {
+    message: l10n.t('VS Code will back up your unsaved changes in plaintext.'),
+    detail: l10n.t(
+      'While a decrypted value has unsaved changes, VS Code keeps a copy of it in your user profile. The copy is deleted when you save or revert the document. It stays if you close the window with unsaved changes.',
+    ),
+    button: l10n.t('Edit Value'),
+  });
+  permissions.allow(uri);
+  // VS Code requests the permissions of a file only after the file has changed.
+  fileSystem.reload([{ uri }]);
+}
+
+/** Shows a warning until the user has accepted it once. @throws EtcdscopeError `cancelled` if the user declines. */
+export async function confirmOnce(
+  notice: OnceNotice,
+  { message, detail, button }: Record<'message' | 'detail' | 'button', string>,
+): Promise<void> {
   if (notice.isNeeded) {
-    const edit = l10n.t('Edit Value');
-    const answer = await showWarningMessage(
-      l10n.t('VS Code will back up your unsaved changes in plaintext.'),
-      {
-        modal: true,
-        detail: l10n.t(
-          'While a decrypted value has unsaved changes, VS Code keeps a copy of it in your user profile. The copy is deleted when you save or revert the document. It stays if you close the window with unsaved changes.',
-        ),
-      },
-      edit,
-    );
-    if (answer !== edit) {
+    if ((await showWarningMessage(message, { modal: true, detail }, button)) !== button) {
       throw new EtcdscopeError('cancelled');
     }
     await notice.given();
   }
-  permissions.allow(uri);
-  // VS Code requests the permissions of a file only after the file has changed.
-  fileSystem.reload([{ uri }]);
 }
 
 /** Matches the kind of the object itself. A `kind` with more indentation belongs to a reference. */

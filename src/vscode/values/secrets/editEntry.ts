@@ -4,7 +4,7 @@ import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { entriesOf } from '../../../core/kubernetes/dataEntries';
 import { isSecretObject } from '../../../core/kubernetes/secrets/secretContent';
-import { showInformationMessage, showQuickPick, showWarningMessage } from '../../shared/dialogs/dialogs';
+import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dialogs';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { nameOfDocument } from '../../shared/targets/documentTitle';
 import { uriFromKey } from '../../shared/targets/keyUri';
@@ -12,7 +12,7 @@ import type { DocumentServices } from '../documentServices';
 import type { OnceNotice } from '../onceNotice';
 import { readDecoded } from '../opening/readDecoded';
 import { shownEntry } from '../opening/renderDataEntry';
-import type { EditingParts } from '../saving/backupNotice';
+import { confirmOnce, type EditingParts } from '../saving/backupNotice';
 
 /**
  * Opens one entry of a Secret or a ConfigMap in a text editor.
@@ -59,10 +59,6 @@ async function pickEntry(names: readonly string[]): Promise<string> {
  * @throws EtcdscopeError `cancelled` if the user declines.
  */
 async function explainEditors(notice: OnceNotice): Promise<void> {
-  if (!notice.isNeeded) {
-    return;
-  }
-  const open = l10n.t('Open in Editor');
   const detail = [
     l10n.t("VS Code's chat and other extensions can read the text of an editor."),
     l10n.t(
@@ -70,8 +66,5 @@ async function explainEditors(notice: OnceNotice): Promise<void> {
     ),
   ].join('\n');
   const message = l10n.t('Open this value in plaintext in a text editor?');
-  if ((await showWarningMessage(message, { modal: true, detail }, open)) !== open) {
-    throw new EtcdscopeError('cancelled');
-  }
-  await notice.given();
+  await confirmOnce(notice, { message, detail, button: l10n.t('Open in Editor') });
 }
