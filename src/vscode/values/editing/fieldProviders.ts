@@ -48,12 +48,8 @@ export async function provideCompletion(
     return undefined;
   }
   const items = proposalsAt(root, cursor).map(proposal => itemOf(proposal, cursor));
-  const named = namedObjectsAt(
-    cursor,
-    shown.target.key,
-    character,
-    etcdPrefixesOf(shown.services.connections, shown.target.connectionId),
-  );
+  const etcdPrefixes = etcdPrefixesOf(shown.services.connections, shown.target.connectionId);
+  const named = namedObjectsAt(cursor, shown.target.key, character, etcdPrefixes);
   const reader = readerOf(shown);
   if (!named || !reader) {
     return new vscode.CompletionList(items);

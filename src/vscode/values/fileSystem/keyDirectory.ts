@@ -1,6 +1,6 @@
 /** Keys as files in folders, for everything that browses a file system: breadcrumbs and other extensions. */
 import { EtcdscopeError } from '../../../core/base/errors';
-import { prefixRange } from '../../../core/base/keyValue';
+import { countKeys } from '../../../core/keyspace/countKeys';
 import { pathFromKey, prefixFromFolder, relativeFolder } from '../../../core/keyspace/keyPath';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -32,11 +32,7 @@ export async function isDirectory(reader: () => Promise<KeyspaceReader>, path: s
     return true;
   }
   const prefix = prefixFromFolder(path);
-  if (!prefix) {
-    return false;
-  }
-  const { count } = await (await reader()).range({ ...prefixRange(prefix), countOnly: true });
-  return count > 0;
+  return prefix !== undefined && (await countKeys(await reader(), prefix)) > 0;
 }
 
 /**

@@ -113,15 +113,8 @@ function textOf(
   return parts.join(' · ');
 }
 
-function newsText(news: KeyNews): string {
-  switch (news.kind) {
-    case 'changed':
-      return l10n.t('Outdated');
-    case 'deleted':
-      return l10n.t('Deleted');
-    case 'expired':
-      return l10n.t('Deleted With Its Lease');
-  }
+function newsText({ kind }: KeyNews): string {
+  return { changed: l10n.t('Outdated'), deleted: l10n.t('Deleted'), expired: l10n.t('Deleted With Its Lease') }[kind];
 }
 
 function outageText({ code }: EtcdscopeError): string {

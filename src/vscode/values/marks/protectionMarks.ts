@@ -112,27 +112,17 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
   const { error, provider, version, keyName } = protection;
   const needsPlugin = provider === 'kms' && version === 'v2';
   const needsFile = error === undefined || !hasCode(error, ...ofPlugins);
-  return [
-    ...(needsFile
-      ? [
-          lens({
-            title: l10n.t('$(key)\u00a0Choose EncryptionConfiguration…'),
-            command: commands.setEncryptionConfiguration,
-            arguments: [{ connectionId }],
-          }),
-        ]
-      : []),
-    ...(needsPlugin
-      ? [
-          lens({
-            title: l10n.t("$(plug)\u00a0Set KMS Plugin '{0}'…", withoutIcons(shortened(keyName))),
-            command: commands.setKmsPlugin,
-            arguments: [{ connectionId, plugin: keyName }],
-          }),
-        ]
-      : []),
-    lens(bytes),
-  ];
+  const chooseFile = {
+    title: l10n.t('$(key)\u00a0Choose EncryptionConfiguration…'),
+    command: commands.setEncryptionConfiguration,
+    arguments: [{ connectionId }],
+  };
+  const setPlugin = {
+    title: l10n.t("$(plug)\u00a0Set KMS Plugin '{0}'…", withoutIcons(shortened(keyName))),
+    command: commands.setKmsPlugin,
+    arguments: [{ connectionId, plugin: keyName }],
+  };
+  return [...(needsFile ? [chooseFile] : []), ...(needsPlugin ? [setPlugin] : []), bytes].map(lens);
 }
 
 /** Errors that are caused by a plugin, and not by the EncryptionConfiguration file. */

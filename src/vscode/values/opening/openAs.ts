@@ -57,7 +57,7 @@ export async function openAs(services: Services, parts: FormParts, given: unknow
       ...(message ? [{ label: type.name, description: l10n.t('the key itself'), form: {} }] : []),
       ...itemsFor(formatsOf(decoded), own, decoded.layers !== undefined),
       ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key, etcdPrefixes)) ? [messageItem()] : []),
-      ...(isBinary ? [...notationItems(), encodingItem(), messagePackItem()] : []),
+      ...(isBinary ? binaryItems() : []),
       ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
       ...(hasEncodedData(decoded) ? [decodedDataItem()] : []),
     ];
@@ -92,20 +92,18 @@ function decodedDataItem(): FormatItem {
   return { label: l10n.t('Decoded Data'), description: l10n.t('masked values'), isDecodedData: true };
 }
 
-function notationItems(): readonly FormatItem[] {
+function binaryItems(): readonly FormatItem[] {
   const description = l10n.t('to edit the bytes');
   return [
     { label: l10n.t('Hexadecimal'), description, form: { notation: 'hex' } },
     { label: 'Base64', description, form: { notation: 'base64' } },
+    {
+      label: l10n.t('Text in Another Encoding…'),
+      description: l10n.t('saved in the same encoding'),
+      needsEncoding: true,
+    },
+    { label: 'MessagePack', description: l10n.t('as JSON'), form: { notation: 'messagePack' } },
   ];
-}
-
-function encodingItem(): FormatItem {
-  return {
-    label: l10n.t('Text in Another Encoding…'),
-    description: l10n.t('saved in the same encoding'),
-    needsEncoding: true,
-  };
 }
 
 function messageItem(): FormatItem {
@@ -115,10 +113,6 @@ function messageItem(): FormatItem {
     needsType: true,
     form: {},
   };
-}
-
-function messagePackItem(): FormatItem {
-  return { label: 'MessagePack', description: l10n.t('as JSON'), form: { notation: 'messagePack' } };
 }
 
 /** Switches between the content of a packed value and the stored bytes. */

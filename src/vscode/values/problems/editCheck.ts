@@ -117,15 +117,8 @@ export class EditCheck implements Disposable {
       if (stored && isCurrent()) {
         const { isConflict } = stored;
         const { form, layers } = base.facts ?? {};
-        const edited = {
-          target,
-          content: bytesFromText(text),
-          entry: target.entry,
-          form,
-          layers,
-          isFromEditor: true,
-          isConflict,
-        };
+        const content = bytesFromText(text);
+        const edited = { target, content, entry: target.entry, form, layers, isFromEditor: true, isConflict };
         const review = async (value: Uint8Array) => {
           const source = { atRest, reader: readerIfAvailable(connections.find(target.connectionId)) };
           const remarks = isCurrent()

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import { findEntry, type OutlineEntry, outlineOfText } from '../../../core/kubernetes/text/outlineOfText';
+import { findEntry, outlineOfText } from '../../../core/kubernetes/text/outlineOfText';
 import { keyScheme } from '../../../manifest/ids';
 import { shortened } from '../../../report/messageText';
 import type { DocumentStates } from '../documentStates';
@@ -43,22 +43,16 @@ function identityDiagnostics(
   document: vscode.TextDocument,
 ): readonly vscode.Diagnostic[] {
   const outline = outlineOfText(document.getText());
-  return mismatches.map(mismatch => diagnosticOf(mismatch, outline, document));
-}
-
-function diagnosticOf(
-  mismatch: IdentityMismatch,
-  outline: readonly OutlineEntry[],
-  document: vscode.TextDocument,
-): vscode.Diagnostic {
-  const entry = places[mismatch.what].map(path => findEntry(outline, path)).find(found => found !== undefined);
-  const range = entry
-    ? new vscode.Range(entry.line, entry.column, entry.line, document.lineAt(entry.line).range.end.character)
-    : document.lineAt(0).range;
-  const diagnostic = new vscode.Diagnostic(range, sentenceOf(mismatch), vscode.DiagnosticSeverity.Warning);
-  diagnostic.source = keyScheme;
-  diagnostic.code = `${mismatch.what}Mismatch`;
-  return diagnostic;
+  return mismatches.map(mismatch => {
+    const entry = places[mismatch.what].map(path => findEntry(outline, path)).find(found => found !== undefined);
+    const range = entry
+      ? new vscode.Range(entry.line, entry.column, entry.line, document.lineAt(entry.line).range.end.character)
+      : document.lineAt(0).range;
+    const diagnostic = new vscode.Diagnostic(range, sentenceOf(mismatch), vscode.DiagnosticSeverity.Warning);
+    diagnostic.source = keyScheme;
+    diagnostic.code = `${mismatch.what}Mismatch`;
+    return diagnostic;
+  });
 }
 
 function sentenceOf({ what, inKey, inObject }: IdentityMismatch): string {

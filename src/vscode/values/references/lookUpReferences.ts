@@ -1,3 +1,4 @@
+import type { ReadAtOptions } from '../../../core/keyspace/countKeys';
 import { type KeyspaceReader, maxRangesTogether } from '../../../core/keyspace/keyspaceReader';
 import type { Reference } from '../../../core/kubernetes/references/referencesOf';
 
@@ -7,12 +8,6 @@ export interface FoundReference {
   readonly key?: Uint8Array;
 }
 
-export interface LookUpOptions {
-  /** The revision of the document; absent for the current revision. */
-  readonly revision?: bigint | undefined;
-  readonly signal?: AbortSignal;
-}
-
 /**
  * Checks which keys of references exist, in a single call. References beyond the maximum number of ranges in a call are omitted.
  * @throws what the reader throws.
@@ -20,7 +15,7 @@ export interface LookUpOptions {
 export async function lookUpReferences(
   reader: KeyspaceReader,
   references: readonly Reference[],
-  { revision, signal }: LookUpOptions = {},
+  { revision, signal }: ReadAtOptions = {},
 ): Promise<readonly FoundReference[]> {
   const asked: Reference[] = [];
   let count = 0;

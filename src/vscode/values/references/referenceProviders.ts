@@ -6,6 +6,7 @@
 import * as vscode from 'vscode';
 import { openDetails } from '../../../capabilities/keys/objectDetails';
 import { hasCode } from '../../../core/base/errors';
+import type { ReadAtOptions } from '../../../core/keyspace/countKeys';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { readKey } from '../../../core/keyspace/readKey';
 import { keyScheme } from '../../../manifest/ids';
@@ -14,7 +15,7 @@ import { signalOf } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { type PointedReferences, referencesAtPosition } from './documentReferences';
-import { type FoundReference, type LookUpOptions, lookUpReferences } from './lookUpReferences';
+import { type FoundReference, lookUpReferences } from './lookUpReferences';
 import { type ReferenceState, referenceHover } from './referenceHover';
 
 /** Maximum number of references per hover whose objects are read. For further ones, the hover only shows if they exist. */
@@ -94,7 +95,7 @@ function describeAll(
   connectionId: string,
   reader: KeyspaceReader,
   found: readonly FoundReference[],
-  options: LookUpOptions,
+  options: ReadAtOptions,
 ): Promise<readonly ReferenceState[]> {
   const read = found.filter(({ key }) => key).slice(0, maxRead);
   return Promise.all(

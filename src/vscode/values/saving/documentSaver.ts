@@ -119,7 +119,7 @@ export class DocumentSaver {
       const { keyValues, revision: readAt } = await reader.range({ key });
       const [current] = keyValues;
       if (current ? !mayReplace : !mayCreate) {
-        throw current ? conflict(target, 0n, current.modRevision) : new EtcdscopeError('key.notFound', factsOf(target));
+        throw current ? alreadyExists(target, current) : new EtcdscopeError('key.notFound', factsOf(target));
       }
       const opened = current && (await atRest.open(target, current.value));
       if (opened && !entry && equalBytes(opened.plaintext, content)) {
@@ -157,14 +157,10 @@ export class DocumentSaver {
           merged,
         });
         if (answer === undefined) {
-          throw isClusterReplaced
-            ? new EtcdscopeError('key.conflict', { ...factsOf(target), reason: 'clusterReplaced' })
-            : new EtcdscopeError('key.conflict', {
-                ...factsOf(target),
-                expected: expectedRevision,
-                actual: currentRevision,
-                reason: 'notReplaced',
-              });
+          const facts = isClusterReplaced
+            ? { reason: 'clusterReplaced' }
+            : { expected: expectedRevision, actual: currentRevision, reason: 'notReplaced' };
+          throw new EtcdscopeError('key.conflict', { ...factsOf(target), ...facts });
         }
         expected = state;
         plaintext = (answer === 'merge' && merged?.value) || plaintext;
@@ -248,7 +244,7 @@ export class DocumentSaver {
     }
     const [current] = (await destination.range({ key: to.key })).keyValues;
     if (current && !mayReplace) {
-      throw conflict(to, 0n, current.modRevision);
+      throw alreadyExists(to, current);
     }
     const { plaintext, protection } = await decrypted(atRest, from, copied.value);
     const replaced = current && (await atRest.open(to, current.value));
@@ -285,8 +281,8 @@ function factsOf({ connectionId, key }: KeyTarget): { readonly connectionId: str
   return { connectionId, key: keyText(key) };
 }
 
-function conflict(target: KeyTarget, expected: bigint | undefined, actual: bigint): EtcdscopeError {
-  return new EtcdscopeError('key.conflict', { ...factsOf(target), expected, actual });
+function alreadyExists(target: KeyTarget, { modRevision }: KeyValue): EtcdscopeError {
+  return new EtcdscopeError('key.conflict', { ...factsOf(target), expected: 0n, actual: modRevision });
 }
 
 function written(key: Uint8Array, value: Uint8Array, revision: bigint, before: KeyValue | undefined): KeyValue {
