@@ -171,24 +171,16 @@ export class ConnectionTree implements Disposable {
 
   /** Marks a row's level and all levels below it as stale, so that they are listed again on the next request. */
   invalidate(parent: ParentNode): void {
-    for (const level of this.levels.values()) {
-      if (parent.kind === 'connection' || isWithin(level.parent, parent)) {
-        level.isStale = true;
-      }
-    }
+    this.invalidateWhere(
+      ({ parent: own }) =>
+        parent.kind === 'connection' || (own.kind === 'prefix' && startsWithBytes(own.prefix, parent.prefix)),
+    );
   }
 
   /** Marks the levels as stale that were listed before a revision. Returns true if there are any. */
   invalidateOlder(revision: bigint): boolean {
-    let isAny = false;
-    for (const level of this.levels.values()) {
-      // A level that is currently being listed can also turn out to be older.
-      if (level.revision < revision || level.loading !== undefined) {
-        level.isStale = true;
-        isAny = true;
-      }
-    }
-    return isAny;
+    // A level that is currently being listed can also turn out to be older.
+    return this.invalidateWhere(level => level.revision < revision || level.loading !== undefined);
   }
 
   /** Marks only the row's own level as stale. */
@@ -201,11 +193,15 @@ export class ConnectionTree implements Disposable {
 
   /** Marks the levels as stale whose prefixes are in a range of keys. */
   invalidateRange(range: Required<KeyRange>): void {
-    for (const level of this.levels.values()) {
-      if (level.parent.kind === 'prefix' && isInRange(level.parent.prefix, range)) {
-        level.isStale = true;
-      }
+    this.invalidateWhere(({ parent }) => parent.kind === 'prefix' && isInRange(parent.prefix, range));
+  }
+
+  private invalidateWhere(isOutdated: (level: LoadedLevel) => boolean): boolean {
+    const outdated = [...this.levels.values()].filter(isOutdated);
+    for (const level of outdated) {
+      level.isStale = true;
     }
+    return outdated.length > 0;
   }
 
   /** Updates the counts of directories, all at the same revision. Returns the directories whose counts changed. */
@@ -320,10 +316,6 @@ export class ConnectionTree implements Disposable {
       }
     }
   }
-}
-
-function isWithin(node: ParentNode, outer: PrefixNode): boolean {
-  return node.kind === 'prefix' && startsWithBytes(node.prefix, outer.prefix);
 }
 
 /** Returns true if the count changed. */

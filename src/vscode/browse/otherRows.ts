@@ -45,15 +45,9 @@ export function otherRows(level: LevelWithoutRows): readonly TreeNode[] {
   if (tree && canChange && !connection?.configuration.file) {
     void awaitRows(tree, level);
   }
+  const notice = hasGap(connection?.source, 'unreadablePages') ? 'unreadableKeyspace' : 'emptyKeyspace';
   return error === undefined
-    ? [
-        {
-          kind: 'notice',
-          connectionId,
-          parent,
-          notice: hasGap(connection?.source, 'unreadablePages') ? 'unreadableKeyspace' : 'emptyKeyspace',
-        },
-      ]
+    ? [{ kind: 'notice', connectionId, parent, notice }]
     : [{ kind: 'problem', connectionId, parent, error: withConnection(error, connectionId) }];
 }
 
