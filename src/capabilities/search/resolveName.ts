@@ -253,10 +253,8 @@ class Lookup {
       const object = objectOfKey(key, etcdPrefixes);
       if (object && reading?.isKindOf(object)) {
         const isNamespaced = object.namespace !== undefined;
-        const path = `${keyText(key)
-          .split('/')
-          .slice(0, isNamespaced ? -2 : -1)
-          .join('/')}/`;
+        const segments = keyText(key).split('/');
+        const path = `${segments.slice(0, isNamespaced ? -2 : -1).join('/')}/`;
         found.set(path, { path, isNamespaced });
       }
     }
@@ -268,10 +266,8 @@ class Lookup {
     const { reader } = this.sources[0] as Source;
     const found: ResourceDirectory[] = [];
     for (const registry of await usedRegistries(reader, this.options)) {
-      for (const { key, revision } of (await this.deleted(`${registry}/${definitions}`)).slice(
-        0,
-        maxDeletedDefinitions,
-      )) {
+      const deletions = await this.deleted(`${registry}/${definitions}`);
+      for (const { key, revision } of deletions.slice(0, maxDeletedDefinitions)) {
         const last = await readPast(reader, key, { ...this.options, revision: revision - 1n });
         found.push(...(typeof last === 'object' ? definedDirectory(registry, last, type) : []));
       }
@@ -327,12 +323,8 @@ class Lookup {
         ...this.options,
         keysOnly: true,
       })) {
-        found.push(
-          ...keyValues
-            .map(({ key }) => keyText(key))
-            .filter(test)
-            .slice(0, maxNamed + 1),
-        );
+        const keys = keyValues.map(({ key }) => keyText(key));
+        found.push(...keys.filter(test).slice(0, maxNamed + 1));
         if (found.length > maxNamed) {
           break;
         }
