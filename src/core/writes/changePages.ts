@@ -8,6 +8,7 @@ import { type EtcdscopeError, hasCode, isEtcdscopeError } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { yieldIfDue } from '../base/yieldIfDue';
 import type { EtcdStore } from '../etcd';
+import type { ReadAtOptions } from '../keyspace/countKeys';
 import { type KeyspaceReader, maxRangesTogether } from '../keyspace/keyspaceReader';
 import { type WalkValuesOptions, walkValues } from '../keyspace/walkValues';
 import { type AppliedChange, applyChanges, type ChangeReport } from './applyChanges';
@@ -154,15 +155,11 @@ export async function changePages(
   }
 }
 
-interface ReadOptions extends CallOptions {
-  readonly revision?: bigint;
-}
-
 /** Yields the keys with a prefix. */
 export async function* pagesBelow(
   reader: KeyspaceReader,
   prefix: Uint8Array,
-  { signal, revision, sharesMemory = false }: ReadOptions & Pick<WalkValuesOptions, 'sharesMemory'>,
+  { signal, revision, sharesMemory = false }: ReadAtOptions & Pick<WalkValuesOptions, 'sharesMemory'>,
 ): AsyncGenerator<readonly KeyValue[]> {
   const options = { signal, sharesMemory, wholePages: true, revision };
   for await (const { keyValues } of walkValues(reader, [prefix], options)) {
@@ -177,7 +174,7 @@ const pageBytes = 2 * 1024 * 1024;
 export async function* pagesOf(
   reader: KeyspaceReader,
   keys: readonly Pick<KeyValue, 'key'>[],
-  { signal, revision }: ReadOptions,
+  { signal, revision }: ReadAtOptions,
 ): AsyncGenerator<readonly KeyValue[]> {
   let { maxItems } = readTogether;
   for (let from = 0; from < keys.length; ) {
