@@ -177,7 +177,7 @@ export function linkText(link: Link): string {
     room: l10n.t('It takes room on the nodes or in the quota, which the Pods then lacked.'),
     load: l10n.t('It has started many Pods in the same namespace, which can overload what they share.'),
     calls: l10n.t('The settings or the messages of the workload name this Service.'),
-    network: l10n.t('It affects the network that the Pods use.'),
+    network: l10n.t('It can affect the network of the Pods, or of others that they call.'),
     nearby: l10n.t('It is in the same namespace, or applies to the whole cluster.'),
   }[link];
 }
@@ -185,7 +185,12 @@ export function linkText(link: Link): string {
 /** Returns a sentence if a change can make requests fail without a sign in etcd. */
 export function trafficRiskTexts({ trafficRisk: risk }: StoryCause): readonly string[] {
   if (risk && 'denies' in risk) {
-    return [l10n.t('It blocks all traffic of its Pods that no other policy allows ({0}).', risk.denies.join(', '))];
+    return [
+      l10n.t(
+        'For the Pods that it selects, it blocks all traffic that no other policy allows ({0}).',
+        risk.denies.join(', '),
+      ),
+    ];
   }
   return risk
     ? [

@@ -354,6 +354,18 @@ describe('the cause of a recorded incident', function () {
       assert.match(notes.join(), /written 3 times .* restored appears with its original writer/);
     }));
 
+  it('can be a ConfigMap that was edited again with the same tool, but no policy of unrelated Pods', async () => {
+    const causes = keysOf(await storyOf('edited-again-late.db.gz', {}), 'possible');
+    assert.equal(causes[0], 'configmaps/shop/cart');
+    assert.doesNotMatch(causes.join(), /networkpolicies/);
+  });
+
+  it('is not the ReplicaSet of a Deployment whose creation is just before the span', async () => {
+    const story = await storyOf('scaled-preemptor.db.gz', { since: '2026-12-31T20:14:03Z' });
+    assert.ok(keysOf(story, 'likely').includes('deployments/shop/urgent'));
+    assert.doesNotMatch(keysOf(story, 'possible').join(), /replicasets/);
+  });
+
   it('is no change from before a span that begins at a revision', async () => {
     const story = await storyOf(
       'node-pools.db.gz',

@@ -148,7 +148,7 @@ function evidenceOf(facts: StoryFacts, change: Change, harm: Dependent, link: Li
   const later = ofRoot.filter(other => other.id === change.id && inOrder(other, change) > 0 && undoes(other, change));
   const isNew = change.cause.action === 'created';
   const edits = ofRoot.filter(
-    other => isNew && other.id === change.id && inOrder(other, change) > 0 && riskOf(other) > 0.1,
+    other => isNew && [change.id, change.root].includes(other.id) && inOrder(other, change) > 0 && riskOf(other) > 0.1,
   );
   const isReplaced = [...later, ...edits].some(other => isBetween(other.moment, change.moment, harm.start));
   // A tool has replaced the Pods because of this change.

@@ -157,6 +157,14 @@ const hasTaintNamed: Condition = ({ traits: { aliases = [] } }, { text }) =>
 const isEligible: Condition = (change, harm) => eligibility(change, harm)?.includes(true) ?? true;
 const selectsPod: Condition = ({ traits: { selectors } }, { labels }) =>
   selectors?.some(each => matchesSelector(each, labels)) ?? true;
+/** A policy of other Pods matters only if these can be called: a message is about the network, or a label is also a host name. */
+const selectsPeer: Condition = ({ traits: { selectors } }, { hosts, text }) => {
+  const labels = jsonOf(selectors);
+  return (
+    /time(d )?out|connect|unreachable|dial /i.test(text) ||
+    [...hosts].some(host => labels.includes(`"${host.split('.')[0]}"`))
+  );
+};
 const isSelected: Condition = ({ traits: { labels }, cause }, { selector, object }) =>
   labels?.some(each => selector !== undefined && matchesSelector({ matchLabels: selector }, each)) ??
   cause.object?.name === object.name;
@@ -312,7 +320,7 @@ export const rules: readonly Rule[] = [
 
   // The network.
   rule('selects', 64, /^NetworkPolicy$/, failing, isInNamespace, either(isImposed, isGone), isRestricting, selectsPod),
-  rule('network', 44, /NetworkPolicy$/, failing, either(isImposed, isGone), isRestricting, either(isInReach, ({ cause }, { hosts }) => [...hosts].some(host => host.endsWith(`.${cause.object?.namespace}`)))),
+  rule('network', 44, /NetworkPolicy$/, failing, either(isImposed, isGone), isRestricting, either(selectsPod, selectsPeer), either(isInReach, ({ cause }, { hosts }) => [...hosts].some(host => host.endsWith(`.${cause.object?.namespace}`)))),
   rule('calls', 84, /^Service$/, recorded, isAltered, isCalled, says(/failed calling webhook/)),
   rule('calls', 62, /^(Service|Endpoints)$/, failing, isAltered, isCalled),
   rule('network', 74, any, /^(crash|notReady)$/, isOfNetwork, isAltered, says(/lookup|no such host|resolv|DNS/)),

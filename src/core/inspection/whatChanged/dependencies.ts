@@ -232,7 +232,7 @@ export async function dependentOf(
       const key = isNew && isRead && path[0] !== 'metadata' ? keys[0] : undefined;
       const used = key && (await objects.read({ key, revision: sample.revision }));
       if (key && used && settingKinds.test(kind) && use !== 'pull' && symptom === 'crash' && state?.kind === 'Pod') {
-        await addRewritten(facts, objects, sample, key);
+        await addRewritten(facts, objects, harm, key);
       }
       if (key && used === null && !isGuess && (words.has(name) || isNeeded)) {
         const known = facts.changes.findLast(each => each.id === id);

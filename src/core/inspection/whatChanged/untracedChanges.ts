@@ -1,8 +1,11 @@
 /** Infers changes that neither the history nor `managedFields` have: a deletion, a restore, the removal of a field. */
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { textAt } from '../../kubernetes/json';
+import { type Change, canPrecede } from './change';
+import type { CauseAction } from './changeStory';
+import { isOnlyMetadata } from './concern';
 import type { ObjectReader } from './objectReader';
-import { placeOf, type Sample, type StoryFacts } from './storyFacts';
+import { type Harm, placeOf, type Sample, type StoryFacts } from './storyFacts';
 
 /** An API server gives the role of each controller a binding of the same name (rbac/bootstrappolicy/controller_policy.go). */
 export async function addMissingBindings(facts: StoryFacts, objects: ObjectReader, registry: string): Promise<void> {
@@ -13,22 +16,26 @@ export async function addMissingBindings(facts: StoryFacts, objects: ObjectReade
     const sample = { key: bytesFromText(`${registry}/clusterrolebindings/${name}`), revision: facts.until };
     const isUnbound = !bound.has(name) && textAt(role, 'metadata', 'labels', 'kubernetes.io/bootstrapping');
     if (isUnbound && (await objects.read(sample)) === null) {
-      addUnlessKnown(facts, sample, 'missing');
+      addUnlessKnown(facts, sample, 'missing', ({ cause }) => cause.action === 'deleted');
     }
   }
 }
 
 /** Adds the last write of a ConfigMap or a Secret if it came after the creation of a Pod. Revisions keep that order after a compaction. */
-export async function addRewritten(facts: StoryFacts, objects: ObjectReader, pod: Sample, key: Uint8Array) {
-  const [user, used] = await Promise.all([objects.keyValue(pod), objects.keyValue({ ...pod, key })]);
-  if (user && used && used.version > 1n && used.modRevision > user.createRevision) {
-    addUnlessKnown(facts, { ...pod, key }, 'rewritten');
+export async function addRewritten(facts: StoryFacts, objects: ObjectReader, { sample, start }: Harm, key: Uint8Array) {
+  const [pod, used] = await Promise.all([objects.keyValue(sample), objects.keyValue({ ...sample, key })]);
+  // A later edit with the same tool replaces the record of the one that matters.
+  const isKnown = (each: Change) =>
+    each.cause.action === 'changed' &&
+    (!each.cause.isRecorded || (canPrecede(each.moment, start) && !isOnlyMetadata(each)));
+  if (pod && used && used.version > 1n && used.modRevision > pod.createRevision) {
+    addUnlessKnown(facts, { ...sample, key }, 'rewritten', isKnown);
   }
 }
 
-function addUnlessKnown(facts: StoryFacts, sample: Sample, action: 'missing' | 'rewritten'): void {
-  const known = action === 'missing' ? 'deleted' : 'changed';
-  if (!facts.changes.some(({ cause }) => [action, known].includes(cause.action) && equalBytes(cause.key, sample.key))) {
-    facts.record(placeOf(sample.key, facts.source.etcdPrefixes), sample, { action, isRecorded: true });
+function addUnlessKnown(facts: StoryFacts, at: Sample, action: CauseAction, isKnown: (each: Change) => boolean): void {
+  const own = facts.changes.filter(({ cause }) => equalBytes(cause.key, at.key));
+  if (!own.some(each => each.cause.action === action || isKnown(each))) {
+    facts.record(placeOf(at.key, facts.source.etcdPrefixes), at, { action, isRecorded: true });
   }
 }

@@ -188,7 +188,7 @@ describe('the story of an invented incident', () => {
     target(9999);
     const spec = { podSelector: {}, policyTypes: ['Ingress', 'Egress'], egress: [{}] };
     cluster.create(policy, 'kubectl', { kind: 'NetworkPolicy', spec });
-    assert.match((await notes()).join(), /^It blocks .*\(Ingress\)\.,None .* port 9999\./);
+    assert.match((await notes()).join(), /^For the Pods .*\(Ingress\)\.,None .* port 9999\./);
     target(8443);
     cluster.edit(policy, 'kubectl', ({ spec }) => Object.assign(spec.podSelector, { matchLabels: { app: 'none' } }));
     assert.deepEqual(await notes(), []);
