@@ -366,6 +366,15 @@ describe('the cause of a recorded incident', function () {
     assert.doesNotMatch(keysOf(story, 'possible').join(), /replicasets/);
   });
 
+  it('is unknown for every harm from before the span, and the report lists or counts all of them', async () => {
+    const story = await storyOf('node-pools.db.gz', { since: '1245' });
+    const unexplained = story.harms.filter(({ isExplained }) => !isExplained);
+    const [, listed = ''] = textOf({ ...story, omittedHarms: 3 }).split('Without a Known Cause');
+    assert.ok(unexplained.length > 5);
+    assert.equal(listed.match(/[▲•]/g)?.length, unexplained.length);
+    assert.match(listed, /not listed: 3\./);
+  });
+
   it('is no change from before a span that begins at a revision', async () => {
     const story = await storyOf(
       'node-pools.db.gz',

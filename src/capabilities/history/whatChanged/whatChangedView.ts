@@ -66,11 +66,11 @@ interface StoryViewOptions {
 /** The maximum number of lines that can be asked for. */
 export const maxLines = 200;
 
-/** The maximum number of harms in one line, and of other things in a list. */
-const [maxHarms, maxNamed] = [3, 5];
+/** The maximum number of harms in one line. */
+const maxHarms = 3;
 
 export function whatChangedView(story: Story, look: StoryViewOptions = {}): ReportView {
-  const { source, earlier, lines, harms, folded, since, until, filters, focus } = story;
+  const { source, earlier, lines, harms, omittedHarms, folded, since, until, filters, focus } = story;
   const header = sourceHeader({ ...earlier, ...source });
   const advice = l10n.t(
     'With a prefix, only the history is read. Filter by namespace or resource to also search what objects record.',
@@ -86,11 +86,12 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
     ...lines.map((line, index) => findingOf(story, line, timeText, look.actionOf?.(line, index))),
     ...(folded.count > 0 ? [foldedFinding(story)] : []),
   ];
-  const unexplained = harms.filter(({ isExplained }) => !isExplained).slice(0, maxNamed);
+  const unexplained = harms.filter(({ isExplained }) => !isExplained);
   const sections: readonly (ReportSection | false)[] = [
     findings.length > 0 && { title: l10n.t('Most Important First'), findings },
     unexplained.length > 0 && {
       title: l10n.t('Unwell, Without a Known Cause'),
+      ...(omittedHarms > 0 && { text: [l10n.t('Signs of harm that are not listed: {0}.', numberText(omittedHarms))] }),
       findings: unexplained.map(harm => ({
         level: harm.isOver ? 'information' : 'warning',
         title: [...(harm.time === undefined ? [] : [timeText(harm.time)]), harmText(harm)].join(' · '),
@@ -137,7 +138,9 @@ export function hasMomentBefore({ isDifference, source }: Story, { cause }: Stor
 export function wholeStory(story: Story): ReportView {
   const view = whatChangedView(story);
   // Anything else is undone by restoring one object.
-  const losses = story.lines.filter(line => isLoss(line) && line.role !== 'repair' && hasMomentBefore(story, line));
+  const losses = story.lines.filter(
+    line => isLoss(line) && !line.cause.existsAgain && line.role !== 'repair' && hasMomentBefore(story, line),
+  );
   const moments = losses.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
   const fetching = {
     title: l10n.t('For the Whole History'),

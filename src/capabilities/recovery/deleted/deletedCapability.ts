@@ -150,7 +150,7 @@ function deletedReport({ source, keys, since, time, expired, remnants, hint, bef
       level: hint ? 'warning' : 'information',
       sentence: hint
         ? `${l10n.t('Nothing was found')}. ${hint}`
-        : l10n.t('Deleted since revision {revision}: {keys}', names),
+        : l10n.t('Deleted since revision {revision} and still missing: {keys}', names),
       detail: [
         ...(remnants > 0
           ? [
