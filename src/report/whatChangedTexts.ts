@@ -37,7 +37,9 @@ export function causeText(line: Described): string {
     ...(writer === undefined ? [] : [l10n.t('by {0}', nameText(writer))]),
     ...(managers.length > 0 ? [l10n.t('managed by {0}', firstNames(managers, 3, nameText))] : []),
   ];
-  const notes = isUnrecorded(line.cause) ? [l10n.t('writer not recorded')] : who;
+  // A compacted write can have recorded its writer.
+  const unknown = line.cause.isRecorded ? l10n.t('unknown writer') : l10n.t('writer not recorded');
+  const notes = isUnrecorded(line.cause) ? [unknown] : who;
   return notes.length > 0 ? `${actionText(line)} (${notes.join(', ')})` : actionText(line);
 }
 

@@ -271,6 +271,7 @@ describe('the cause of a recorded incident', function () {
       assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
       assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned.*allow no eviction now: pdb\/web\./);
       assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
+      assert.match(textOf(await why('deployments/pdb/web')), /has a Pod on a cordoned node/);
       const ignored = await why('deployments/rbac/web');
       // Its controller has not tried the new image.
       assert.deepEqual([ignored.focusState, keysOf(ignored, 'possible')], ['rollingOut', []]);
@@ -373,6 +374,18 @@ describe('the cause of a recorded incident', function () {
     assert.ok(unexplained.length > 5);
     assert.equal(listed.match(/[▲•]/g)?.length, unexplained.length);
     assert.match(listed, /not listed: 3\./);
+  });
+
+  it('gets no all-clear although it is well itself', () =>
+    withSource(pathOf('node-pools.db.gz'), async source => {
+      for (const key of ['/registry/minions/worker-2', '/registry/configmaps/cfg/app']) {
+        const text = textOf(await whyCapability.run(source, { key }, {}));
+        assert.match(text, /has probably harmed other objects.*Likely cause of: Deployment (taint|cfg)\/web/s);
+      }
+    }));
+
+  it('keeps the manager of a compacted scaling after a later rollout', async () => {
+    assert.match(textOf(await storyOf('scaled-late.db.gz', { all: true })), /replicas 2 → 3 \(managed by kubectl\)/);
   });
 
   it('is no change from before a span that begins at a revision', async () => {

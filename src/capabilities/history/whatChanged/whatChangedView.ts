@@ -34,7 +34,7 @@ export interface Story extends ChangeStory {
   readonly focus?: string | undefined;
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
-  readonly focusState?: 'blocking' | 'cordoned' | 'rollingOut' | undefined;
+  readonly focusState?: 'blocking' | 'blocksDrain' | 'cordoned' | 'rollingOut' | undefined;
   /** For a cordoned node, those of the first 500 PodDisruptionBudgets that allow no eviction, on any node. Absent if none was read. */
   readonly blockingBudgets?: readonly string[] | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
@@ -273,8 +273,15 @@ function sentenceOf(story: Story): string {
     return {
       blocking: l10n.t('{0} allows no eviction now, so a drain would wait for it', focus),
       cordoned: l10n.t('{0} is cordoned. If a drain waits, check the PodDisruptionBudgets', focus),
+      blocksDrain: l10n.t(
+        '{0} has a Pod on a cordoned node, and its PodDisruptionBudget allows no eviction now',
+        focus,
+      ),
       rollingOut: l10n.t('{0} has not finished its rollout', focus),
     }[story.focusState];
+  }
+  if (focus !== undefined && lines.some(({ role }) => role === 'likely')) {
+    return l10n.t('A change of {0} has probably harmed other objects', focus);
   }
   if (focus !== undefined && lines.some(({ cause }) => cause.trafficRisk)) {
     return l10n.t('Kubernetes reports no trouble with {0}, but a change can block requests', focus);

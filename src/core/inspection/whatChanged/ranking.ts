@@ -50,7 +50,7 @@ export async function rank(
   facts: StoryFacts,
   harms: readonly Dependent[],
   spanStart: number | undefined,
-  isWanted: (harm: Harm) => boolean,
+  isWanted: (relation: Relation, change: Change) => boolean,
   canShareLine: SharesLine,
 ): Promise<readonly RankedChange[]> {
   const changes = facts.changes.filter(({ isDropped }) => !isDropped);
@@ -95,14 +95,15 @@ export async function rank(
   };
   const harmsByRoot = groupBy(harms, ({ root }) => root);
   const relations = new Map<Change, Relation[]>();
-  for (const harm of harms.filter(isWanted)) {
+  for (const harm of harms) {
     await yieldIfDue();
     const triggers = [...(byRoot.get(harm.root) ?? []), facts.displaced.get(harm.root) ?? []]
       .flat()
       .filter(({ isDropped }) => !isDropped)
       .sort(inOrder);
     const weight = weightOf(harm, spanStart);
-    for (const [change, relation] of relationsOf(harm, best(all(harm, [])), { byRoot, triggers }, weight)) {
+    const found = relationsOf(harm, best(all(harm, [])), { byRoot, triggers }, weight);
+    for (const [change, relation] of found.filter(([change, relation]) => isWanted(relation, change))) {
       relations.set(change, [...(relations.get(change) ?? []), relation]);
     }
   }

@@ -329,18 +329,21 @@ async function openingsOf(
     sets.every((each, at) =>
       at === sets.length - 1 ? textAt(each, 'metadata', 'name') === name : !numberAt(each, 'spec', 'replicas'),
     );
-  for (const [index, { time, replicaSet, from, to }] of scalings.entries()) {
+  const requested = scalings.filter(({ time, replicaSet, from, to }, index) => {
     // A rollout scales two ReplicaSets. One that is stuck only starts the new one, and its rollback only ends that.
     const isRollout =
       scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000) ||
       (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet) ||
       ([from ?? '0', to].includes('0') && !isAlone(replicaSet));
-    if (!isRollout && !exact.some(each => isNear(each.time, time))) {
+    return !isRollout;
+  });
+  for (const [index, { time, from, to }] of requested.entries()) {
+    if (!exact.some(each => isNear(each.time, time))) {
       const scaled = to === '0' ? 'toZero' : Number(to) > Number(from) ? 'up' : 'down';
       const fields = [{ path: 'spec.replicas', what: 'changed' as const, before: from, after: to }];
       // The entry of `scale` has no time, so it only says who manages the field now.
       const scaler = ownEntries(object).find(each => each.manager.subresource === 'scale' && !timeOf(each));
-      const managed = scaler && index === scalings.length - 1 && { managers: [scaler.manager.name.slice(0, maxName)] };
+      const managed = scaler && index === requested.length - 1 && { managers: [scaler.manager.name.slice(0, maxName)] };
       exact.push({ action: 'changed', time, fields, ...managed, traits: { ...common.traits, scaled } });
     }
   }

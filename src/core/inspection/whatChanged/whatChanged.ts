@@ -17,7 +17,7 @@ import { addWarnings, type Dependent, dependentOf, keyOf, markUsers } from './de
 import { takeObject } from './objectChanges';
 import { ObjectReader } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
-import { type RankedChange, rank, weightOf } from './ranking';
+import { type RankedChange, type Relation, rank, weightOf } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
 import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
@@ -103,9 +103,13 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
   const canShareLine = (first: Change, change: Change) =>
     isAskedFor(first) === isAskedFor(change) && new Set([first, change].flatMap(each => usersOf(each) ?? [])).size < 2;
-  const ranked = await rank(facts, harms, spanStart, isWanted, canShareLine);
+  const hasHarm = harms.some(isWanted);
+  // A node or a ConfigMap can be well itself, and have harmed others.
+  const isShown = ({ harm, role }: Relation, { id }: Change) =>
+    isWanted(harm) || (!hasHarm && id === focus?.root && role === 'likely');
+  const ranked = await rank(facts, harms, spanStart, isShown, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
-  const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, harms.some(isWanted));
+  const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, hasHarm);
   await markExisting(facts, objects, lines);
   for (const { cause } of lines) {
     cause.trafficRisk = await trafficRiskOf(facts, objects, cause);
