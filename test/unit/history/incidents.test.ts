@@ -388,6 +388,17 @@ describe('the cause of a recorded incident', function () {
     assert.match(textOf(await storyOf('scaled-late.db.gz', { all: true })), /replicas 2 → 3 \(managed by kubectl\)/);
   });
 
+  it('can be a Service that was created again with a wrong selector', async () => {
+    const text = textOf(await storyOf('recreated-late.db.gz', {}));
+    assert.match(text, /Service shop\/web: no ready endpoint\n *Possible cause: Service shop\/web was created/);
+  });
+
+  it('does not give a Deployment the numbers of one ReplicaSet of its stuck rollout', async () => {
+    const text = textOf(await storyOf('recreated-late.db.gz', { all: true, limit: 200 }));
+    assert.match(text, /20:30:54 · Deployment shop\/web: spec.replicas changed/);
+    assert.doesNotMatch(text, /spec.replicas \d/);
+  });
+
   it('is no change from before a span that begins at a revision', async () => {
     const story = await storyOf(
       'node-pools.db.gz',

@@ -198,7 +198,9 @@ function verdictOf(story: Story): ReportView['verdict'] {
       ? [l10n.t('A separate problem: {0}.', briefText(stopped))]
       : []),
     ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
-    ...(story.focusState && (alarming || worst?.isOver) ? [`${sentenceOf(story)}.`] : []),
+    ...(story.focusState && (alarming || worst?.isOver || (worst && story.focusState !== 'rollingOut'))
+      ? [`${sentenceOf(story)}.`]
+      : []),
     ...(story.blockingBudgets?.length
       ? [
           l10n.t(
@@ -236,7 +238,8 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
   ].join(' ');
-  const level = isUnwell ? (focus === undefined ? 'warning' : 'bad') : 'information';
+  const isHarming = lines.some(line => line.harms.some(({ isOver }) => !isOver));
+  const level = isUnwell && focus !== undefined ? 'bad' : isUnwell || isHarming ? 'warning' : 'information';
   if (story.unknownNamespace !== undefined) {
     const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
     return { level: 'bad', sentence, detail };

@@ -265,6 +265,7 @@ export const rules: readonly Rule[] = [
   rule('own', 60, workloadKinds, /^(notCreated|unschedulable)$/, isOwn, isScaledUp, says(/quota|Insufficient|Too many|affinity rules|ports/)),
   rule('own', 64, workloadKinds, /^(crash|notReady|memory)$/, isOwn, ({ traits }, { created }) => traits.scaled === 'down' && !created),
   rule('own', 85, /^Service$/, /^noEndpoints$/, isOwn, either(canHave(/^spec\.selector/), hasLostPort)),
+  rule('own', 50, /^Service$/, /^noEndpoints$/, isOwn, was(/^created$/), hasFailedAtOnce, (_, harm) => harm.hasNeverWorked === true && harm.selected.length === 0),
   rule('own', 70, any, /^(waiting|warning)$/, isOwn, isImposed),
   rule('own', 80, any, /^terminating$/, isOwn, isGone),
 

@@ -278,6 +278,10 @@ export async function dependentOf(
   const selector = object.kind === 'Service' ? fieldAt(state ?? undefined, ['spec', 'selector']) : undefined;
   const preemptor = harm.preemptor && (await rootAt(facts, objects, harm.preemptor.key, harm.preemptor.revision));
   const selected = selector === undefined ? [] : await selectedBy(objects, harm, selector);
+  // If its selector is right, the harm of its workload says more, or that is stopped on purpose.
+  if (harm.hasNeverWorked && selected.length > 0 && !facts.options.focus) {
+    return undefined;
+  }
   return {
     ...harm,
     ...{ text, words, uses, accounts },

@@ -27,13 +27,13 @@ export interface RankedChange {
 
 /** Returns how much a harm matters: about 3 for one Pod that is unwell now. */
 export function weightOf(
-  { object, symptom, count, end, start, isStopped }: Harm & Partial<Pick<Dependent, 'isStopped'>>,
+  { object, symptom, count, end, start, isStopped, hasNeverWorked }: Harm & Partial<Pick<Dependent, 'isStopped'>>,
   spanStart?: number,
 ): number {
   const base =
     symptom === 'warning' || symptom === 'terminating' ? 0.4 : symptom === 'noEndpoints' ? 2 : 1 + Math.log2(count) / 4;
   const isOld = (start.time ?? Number.NaN) < (spanStart ?? 0) - 60_000;
-  const weight = object.kind === 'Node' ? 2.5 : isStopped ? 0.5 : base;
+  const weight = object.kind === 'Node' ? 2.5 : isStopped || hasNeverWorked ? 0.5 : base;
   // Whatever has ended weighs less than one Pod that is unwell now.
   return (end ? Math.min(weight, 2.1) * 1.4 : weight * 3) * (isOld ? 0.2 : 1);
 }

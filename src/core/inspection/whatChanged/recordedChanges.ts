@@ -18,6 +18,7 @@ import { systemWriter } from './concern';
 import type { ObjectReader } from './objectReader';
 import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
+import { requestedScalings, type Scaling, takeScaling } from './scalings';
 import { renewalTime } from './storyClock';
 import {
   idOf,
@@ -52,17 +53,8 @@ interface Candidate extends Sample {
   readonly time: number;
 }
 
-/** What the Deployment controller has reported about one of its ReplicaSets. */
-interface Scaling {
-  readonly time: number;
-  readonly replicaSet: string;
-  readonly from: string | undefined;
-  readonly to: string;
-}
-
 /** The number of objects whose changes are read, the newest first. */
 const maxCandidates = 2000;
-const maxScaled = 20_000;
 /** How far back a span without a start reaches, and how far two times of one request can differ, in milliseconds. */
 const [defaultSpan, tolerance] = [3_600_000, 2000];
 
@@ -280,28 +272,6 @@ function ownEntries(object: JsonObject): readonly FieldsEntry[] {
   );
 }
 
-const scalingReason = Buffer.from('ScalingReplicaSet');
-
-/** A write to `scale` records no time, so only this Event of the Deployment controller has one (pkg/controller/deployment/sync.go). */
-function takeScaling({ registry, namespace }: Place, value: Uint8Array, scalings: Map<string, Scaling[]>): void {
-  const event = Buffer.from(value).includes(scalingReason) ? objectIn(value) : undefined;
-  // Before Kubernetes 1.32, the new number came first.
-  const [, replicaSet, from, to, former] =
-    /^Scaled \w+ replica set (\S{1,253})(?: from (\d{1,9}))? to (\d{1,9})(?: from (\d{1,9}))?$/.exec(
-      textAt(event, 'message') ?? '',
-    ) ?? [];
-  const time = timeAt(event, 'lastTimestamp');
-  const id = idOf(registry, {
-    kind: 'Deployment',
-    namespace,
-    name: textAt(event, 'involvedObject', 'name')?.slice(0, maxName) ?? '',
-  });
-  if (replicaSet && to && time !== undefined && scalings.size < maxScaled) {
-    const all = [...(scalings.get(id) ?? []), { time, replicaSet, from: from ?? former, to }];
-    scalings.set(id, all.sort((a, b) => a.time - b.time).slice(-20));
-  }
-}
-
 async function openingsOf(
   facts: StoryFacts,
   objects: ObjectReader,
@@ -325,22 +295,13 @@ async function openingsOf(
     ...templateChanges(facts, candidate, object, sets),
   ];
   const isNear = (a: number | undefined, b: number | undefined) => Math.abs((a ?? Number.NaN) - (b ?? 0)) <= tolerance;
-  const isAlone = (name: string) =>
-    sets.every((each, at) =>
-      at === sets.length - 1 ? textAt(each, 'metadata', 'name') === name : !numberAt(each, 'spec', 'replicas'),
-    );
-  const requested = scalings.filter(({ time, replicaSet, from, to }, index) => {
-    // A rollout scales two ReplicaSets. One that is stuck only starts the new one, and its rollback only ends that.
-    const isRollout =
-      scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000) ||
-      (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet) ||
-      ([from ?? '0', to].includes('0') && !isAlone(replicaSet));
-    return !isRollout;
-  });
-  for (const [index, { time, from, to }] of requested.entries()) {
+  const requested = requestedScalings(scalings, sets);
+  for (const [index, { time, from, to, isPartial }] of requested.entries()) {
     if (!exact.some(each => isNear(each.time, time))) {
       const scaled = to === '0' ? 'toZero' : Number(to) > Number(from) ? 'up' : 'down';
-      const fields = [{ path: 'spec.replicas', what: 'changed' as const, before: from, after: to }];
+      const fields = [
+        { path: 'spec.replicas', what: 'changed' as const, ...(!isPartial && { before: from, after: to }) },
+      ];
       // The entry of `scale` has no time, so it only says who manages the field now.
       const scaler = ownEntries(object).find(each => each.manager.subresource === 'scale' && !timeOf(each));
       const managed = scaler && index === requested.length - 1 && { managers: [scaler.manager.name.slice(0, maxName)] };

@@ -100,6 +100,8 @@ export interface Harm {
   preemptor?: Sample | undefined;
   /** True if its controller has not noticed that Pods are gone. Only a change of that controller can explain it. */
   readonly isUnnoticed?: boolean | undefined;
+  /** True for a Service that has had no endpoint since its creation. */
+  readonly hasNeverWorked?: boolean | undefined;
 }
 
 /** The Events with one reason about one object. */

@@ -28,7 +28,7 @@ import {
 import { conditionOf, objectIn, readinessOf, reasonIn, without } from './writtenObject';
 
 /** What the state of one object shows. */
-interface Sign extends Pick<Harm, 'isUnnoticed'> {
+interface Sign extends Pick<Harm, 'isUnnoticed' | 'hasNeverWorked'> {
   readonly symptom: Symptom;
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
@@ -126,8 +126,10 @@ function signOfWorkload(workload: JsonObject): Sign | undefined {
 }
 
 function signOfSlice(slice: JsonObject): Sign | undefined {
+  // A slice that has not been written since its creation never had an endpoint.
+  const hasNeverWorked = (numberAt(slice, 'metadata', 'generation') ?? 2) < 2;
   // An API server empties the slice of the Service `kubernetes` when it stops, and nothing owns that one.
-  return hasEndpoints(slice) || !ownerOf(slice) ? undefined : { symptom: 'noEndpoints' };
+  return hasEndpoints(slice) || !ownerOf(slice) ? undefined : { symptom: 'noEndpoints', hasNeverWorked };
 }
 
 export function hasEndpoints(slice: JsonObject): boolean {
@@ -192,6 +194,8 @@ const maxMessage = 1024;
 const [patience, controllerPatience] = [20_000, 10_000];
 /** The same symptom within this many milliseconds after its end is the same harm: a Pod that crashes is ready in between. */
 const maxRelief = 60_000;
+/** For how many milliseconds a Service that never had an endpoint is harm. */
+const maxNewService = 3600_000;
 
 /**
  * Notes what a write shows about the health of its object. Returns true if the write has become part of a change.
@@ -224,7 +228,8 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
       endHarm(subject, facts.momentOf(write));
     }
   }
-  const isOpen = place?.resource === 'pods' ? subject.starting : place && place.what !== 'service' && signsOf(place);
+  const isJudged = place?.what === 'service' && write.action !== 'created';
+  const isOpen = place?.resource === 'pods' ? subject.starting : place && !isJudged && signsOf(place);
   if (value && (isOpen || subject.terminating)) {
     makeRoom(facts.unsettled);
     facts.unsettled.set(write.id, { subject, write });
@@ -296,7 +301,7 @@ function addHarm(
   subject: Subject,
   { key, revision }: Write,
   object: JsonObject,
-  { symptom, reason, message, missing, isUnnoticed }: Sign,
+  { symptom, reason, message, missing, isUnnoticed, hasNeverWorked }: Sign,
   start: Moment,
 ): void {
   const { place, harm: earlier } = subject;
@@ -321,7 +326,7 @@ function addHarm(
     const sample = { key: new Uint8Array(key), revision };
     const first = earlier?.symptom === 'notReady' ? earlier.start : start;
     const known = { root, registry: place.registry, object: about, symptom, sample, start: first, created, missing };
-    harm = { ...known, isUnnoticed, count: 0, open: 0, messages: [] };
+    harm = { ...known, isUnnoticed, hasNeverWorked, count: 0, open: 0, messages: [] };
     facts.harms.push(harm);
     facts.lastHarms.set(`${root} ${symptom}`, harm);
   } else if (start.revision === undefined && !canPrecede(harm.start, start)) {
@@ -403,12 +408,12 @@ export function observeState(
       : (!hasLostPods && changedAt) || { time: sign.time ?? written };
   const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
   const isLasting = (age ?? 0) >= (sign.symptom === 'notCreated' ? controllerPatience : patience);
-  // A slice that has not been written since its creation never had an endpoint, and such a claim can be waiting for its first Pod.
+  // A new claim can be waiting for its first Pod, and nobody misses a Service that has long been empty from its start.
   // Whoever asks about one object expects it to work.
   const isUnused =
     sign.symptom === 'waiting'
       ? !sign.reason
-      : sign.symptom === 'noEndpoints' && !facts.options.focus && (numberAt(object, 'metadata', 'generation') ?? 2) < 2;
+      : sign.hasNeverWorked && !facts.options.focus && (!isLasting || (age ?? 0) > maxNewService);
   if ((isLasting || !sign.isPending) && !isUnused) {
     addHarm(facts, subject, write, object, sign, start);
   } else if (place && sign.symptom !== 'terminating' && !isUnused) {

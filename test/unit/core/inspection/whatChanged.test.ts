@@ -630,7 +630,7 @@ describe('the story of an invented incident', () => {
     });
     const involvedObject = { kind: 'Deployment', namespace: 'shop', name: 'web' };
     for (const [name, message] of [
-      ['a', 'web-a from 2 to 4'],
+      ['a', `${cluster.object(first('/registry/replicasets/shop/web-')).metadata.name} from 2 to 4`],
       ['b', 'web-b from 0 to 1'],
       ['c', 'web-b from 1 to 0'],
     ]) {

@@ -1,0 +1,60 @@
+import { type JsonObject, numberAt, textAt, timeAt } from '../../kubernetes/json';
+import { idOf, maxName, type Place } from './storyFacts';
+import { objectIn } from './writtenObject';
+
+/** What the Deployment controller has reported about one of its ReplicaSets. */
+export interface Scaling {
+  readonly time: number;
+  readonly replicaSet: string;
+  readonly from: string | undefined;
+  readonly to: string;
+}
+
+const maxScaled = 20_000;
+const scalingReason = Buffer.from('ScalingReplicaSet');
+
+/** A write to `scale` records no time, so only this Event of the Deployment controller has one (pkg/controller/deployment/sync.go). */
+export function takeScaling({ registry, namespace }: Place, value: Uint8Array, scalings: Map<string, Scaling[]>): void {
+  const event = Buffer.from(value).includes(scalingReason) ? objectIn(value) : undefined;
+  // Before Kubernetes 1.32, the new number came first.
+  const [, replicaSet, from, to, former] =
+    /^Scaled \w+ replica set (\S{1,253})(?: from (\d{1,9}))? to (\d{1,9})(?: from (\d{1,9}))?$/.exec(
+      textAt(event, 'message') ?? '',
+    ) ?? [];
+  const time = timeAt(event, 'lastTimestamp');
+  const id = idOf(registry, {
+    kind: 'Deployment',
+    namespace,
+    name: textAt(event, 'involvedObject', 'name')?.slice(0, maxName) ?? '',
+  });
+  if (replicaSet && to && time !== undefined && scalings.size < maxScaled) {
+    const all = [...(scalings.get(id) ?? []), { time, replicaSet, from: from ?? former, to }];
+    scalings.set(id, all.sort((a, b) => a.time - b.time).slice(-20));
+  }
+}
+
+/**
+ * Returns the scalings that are no steps of a rollout. With `isPartial`, other ReplicaSets had Pods too, so the numbers are not those of
+ * the Deployment.
+ * @param sets Its ReplicaSets, the current one last.
+ */
+export function requestedScalings(scalings: readonly Scaling[], sets: readonly JsonObject[]) {
+  const isAlone = (name: string) =>
+    sets.every((each, at) =>
+      at === sets.length - 1 ? textAt(each, 'metadata', 'name') === name : !numberAt(each, 'spec', 'replicas'),
+    );
+  return scalings.flatMap((scaling, index) => {
+    const { time, replicaSet, from, to } = scaling;
+    // A rollout scales two ReplicaSets. One that is stuck only starts the new one, and its rollback only ends that.
+    const isRollout =
+      scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000) ||
+      (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet) ||
+      ([from ?? '0', to].includes('0') && !isAlone(replicaSet));
+    const isPartial = sets.some(each => {
+      const name = textAt(each, 'metadata', 'name');
+      const next = scalings.slice(index).find(other => other.replicaSet === name);
+      return name !== replicaSet && Number(next ? next.from : numberAt(each, 'spec', 'replicas')) > 0;
+    });
+    return isRollout ? [] : [{ ...scaling, isPartial }];
+  });
+}
