@@ -63,6 +63,8 @@ interface ShownStory {
   /** An open write-ahead log of the cluster, if the history is too short. */
   readonly wal: Source['configuration'] | undefined;
   readonly story: Story;
+  /** Milliseconds since 1970. */
+  readonly readAt: number;
   /** See `Connection.generation`. */
   readonly generation: number | undefined;
   /** The line whose writes are shown instead of all lines. */
@@ -181,6 +183,8 @@ async function act(
       return { ...content, opened: story.lines[Number(index)] };
     case 'more':
       return again({ ...input, limit: moreLines, all: true });
+    case 'refresh':
+      return again(input);
     case 'filter':
       return again(await askFilter(input));
     case 'audit':
@@ -280,7 +284,8 @@ async function read(
   for (const file of source.store && isShort ? otherFiles(services.connections, id) : []) {
     wal = file.kind === 'wal' && (await areSameClusters(file, source)) ? file.configuration : wal;
   }
-  return { input, object, sourceId, wal, story: { ...story, journal }, generation: source.generation };
+  const { generation } = source;
+  return { input, object, sourceId, wal, story: { ...story, journal }, generation, readAt: Date.now() };
 }
 
 function localTime(time: number): string {
@@ -314,7 +319,7 @@ function lineAction({ writes, cause }: StoryLine, index: number): ReportAction |
   };
 }
 
-function viewOf({ story, opened, input, object, wal }: ShownStory): ReportView {
+function viewOf({ story, opened, input, object, wal, readAt }: ShownStory): ReportView {
   const view = whatChangedView(story, { timeText: localTime, actionOf: lineAction });
   if (opened) {
     return {
@@ -330,10 +335,11 @@ function viewOf({ story, opened, input, object, wal }: ShownStory): ReportView {
     object === undefined && { id: 'filter', label: l10n.t('Filter…') },
     { id: exportAction, label: l10n.t('Export…') },
     object === undefined && { id: againAction, label: l10n.t('Choose Span…'), isPrimary: true },
+    story.files.length === 0 && { id: 'refresh', label: l10n.t('Refresh'), isRefresh: true },
   ];
   return {
     ...view,
-    facts: [...view.facts, zoneText()],
+    facts: [...view.facts, l10n.t('checked {0}', localTime(readAt)), zoneText()],
     verdictActions: offeredActions(
       [wal, 'wal', l10n.t("Read Write-Ahead Log '{0}'", shortened(wal?.name ?? ''))],
       [story.logCopy, 'fetch', l10n.t('Fetch Write-Ahead Log…')],
