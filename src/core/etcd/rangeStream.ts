@@ -4,7 +4,6 @@ import type { Cluster } from './cluster';
 import { statusMethod } from './clusterMessages';
 import { decodeRangeStreamResponse, encodeRange } from './keyValueMessages';
 import { ServerStream } from './serverStream';
-import { translateUnreadable } from './translateError';
 
 const rangeStreamPath = '/etcdserverpb.KV/RangeStream';
 
@@ -28,12 +27,8 @@ export async function* streamRange(
     needsLeader: true,
   });
   const decode = (message: Uint8Array) => {
-    try {
-      const { keyValues } = decodeRangeStreamResponse(message, request);
-      return keyValues.length > 0 ? keyValues : undefined;
-    } catch (cause) {
-      throw translateUnreadable(cause, { endpoint });
-    }
+    const { keyValues } = decodeRangeStreamResponse(message, request);
+    return keyValues.length > 0 ? keyValues : undefined;
   };
   try {
     const { version } = await cluster.callMember(endpoint, statusMethod, undefined, options);

@@ -3,6 +3,7 @@ import type { CallOptions } from '../base/keyValue';
 import { onAbort } from './abort';
 import type { Cluster } from './cluster';
 import type { MemberChannel } from './memberChannel';
+import { translateUnreadable } from './translateError';
 
 export interface ServerStreamOptions extends CallOptions {
   /** The gRPC path. */
@@ -68,9 +69,13 @@ export class ServerStream {
         throw this.end.error;
       }
       const message = this.take();
-      const data = message && decode(message);
-      if (data !== undefined) {
-        return data;
+      try {
+        const data = message && decode(message);
+        if (data !== undefined) {
+          return data;
+        }
+      } catch (cause) {
+        throw translateUnreadable(cause, { endpoint: this.endpoint });
       }
       if (!message && this.end) {
         return undefined;

@@ -3,7 +3,6 @@ import type { CallOptions } from '../../base/keyValue';
 import type { Cluster } from '../cluster';
 import type { MemberChannel } from '../memberChannel';
 import { ServerStream } from '../serverStream';
-import { translateUnreadable } from '../translateError';
 import { decoderOf, field, readUint64 } from '../wire';
 
 export interface SnapshotChunk {
@@ -34,11 +33,10 @@ export async function* streamSnapshot(
       // The data of a cluster without a quorum is especially worth saving.
       needsLeader: false,
     });
-    const next = () => stream.next(message => decode(message, stream.endpoint));
     let hasData = false;
     try {
       await stream.open(cluster, channel);
-      for (let chunk = await next(); chunk; chunk = await next()) {
+      for (let chunk = await stream.next(decode); chunk; chunk = await stream.next(decode)) {
         hasData = true;
         yield chunk;
       }
@@ -54,13 +52,9 @@ export async function* streamSnapshot(
 }
 
 /** Returns undefined for a message without data. */
-function decode(message: Uint8Array, endpoint: string): SnapshotChunk | undefined {
-  try {
-    const chunk = decodeChunk(message);
-    return chunk.bytes.length > 0 ? chunk : undefined;
-  } catch (cause) {
-    throw translateUnreadable(cause, { endpoint });
-  }
+function decode(message: Uint8Array): SnapshotChunk | undefined {
+  const chunk = decodeChunk(message);
+  return chunk.bytes.length > 0 ? chunk : undefined;
 }
 
 /** Reads a SnapshotResponse (etcd-io/etcd, api/etcdserverpb/rpc.proto). The bytes are a view of the message. */
