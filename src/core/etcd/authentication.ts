@@ -1,4 +1,4 @@
-import { hasCode } from '../base/errors';
+import { hasCode, throwUnless } from '../base/errors';
 import { withSignal } from './abort';
 
 export interface Credentials {
@@ -66,11 +66,9 @@ export class Authentication {
       this.notEnabled = false;
       return token;
     } catch (error) {
-      if (hasCode(error, 'auth.notEnabled')) {
-        this.notEnabled = true;
-        return undefined;
-      }
-      throw error;
+      throwUnless(error, 'auth.notEnabled');
+      this.notEnabled = true;
+      return undefined;
     }
   }
 }

@@ -24,7 +24,7 @@ export type { UnusableAddress } from './members/advertisedAddress';
 export type { CertificateDetails } from './members/handshake';
 export type { HttpAnswer } from './members/httpGet';
 export type { Intermediary } from './members/intermediaries';
-export type { HttpOptions, MemberAccess, MemberReader } from './members/memberAccess';
+export type { HttpOptions, MemberAccess } from './members/memberAccess';
 export type { AuthenticationStatus, KeyspaceHash, MemberAlarm } from './members/memberMessages';
 export type { SnapshotChunk, SnapshotStreamOptions } from './members/snapshotStream';
 export { type EtcdOptions, openEtcd } from './openEtcd';

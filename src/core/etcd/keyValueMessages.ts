@@ -5,10 +5,11 @@ import type { KeyValue, RangeRequest, RangeResult } from '../base/keyValue';
 import { decodeHeader, emptyHeader, headerField, type ResponseHeader } from './header';
 import {
   type BinaryReader,
-  BinaryWriter,
+  type BinaryWriter,
   checkFieldCount,
   decoderOf,
   defaultMaxResponseBytes,
+  encoded,
   field,
   listField,
   type Method,
@@ -148,7 +149,7 @@ export const sharingRangeMethod: typeof rangeMethod = {
 };
 
 export function encodeRange(request: WireRangeRequest): Uint8Array {
-  return encode(writer => writeRange(writer, request));
+  return encoded(writer => writeRange(writer, request));
 }
 
 const decodeRangeStreamFields = decoderOf({ part: field(1, reader => reader.bytes(), emptyBytes) });
@@ -168,7 +169,7 @@ export const deleteRangeMethod: Method<DeleteRangeRequest, DeleteRangeResponse> 
   path: '/etcdserverpb.KV/DeleteRange',
   isWrite: true,
   agreedKey: ({ key }) => key,
-  encode: request => encode(writer => writeDeleteRange(writer, request)),
+  encode: request => encoded(writer => writeDeleteRange(writer, request)),
   decode: decodeDeleteRangeResponse,
 };
 
@@ -216,12 +217,6 @@ function tooManyKeys({ rangeEnd, limit, countOnly }: WireRangeRequest, maxKeys: 
   return new EtcdscopeError(isWithoutLimit ? 'message.tooLarge' : 'message.notAskedFor', { maxItems: maxKeys });
 }
 
-function encode(write: (writer: BinaryWriter) => void): Uint8Array {
-  const writer = new BinaryWriter();
-  write(writer);
-  return writer.finish();
-}
-
 // Do not request a sort order: up to 3.6, any order, even ascending by key, makes the server fetch the whole range before
 // it applies the limit (etcd-io/etcd, server/etcdserver/txn/range.go). Without one, keys are ordered by key.
 /** RangeRequest.SortTarget, VALUE. */
@@ -256,7 +251,7 @@ function writeDeleteRange(writer: BinaryWriter, request: DeleteRangeRequest): vo
 }
 
 function encodeTransaction({ comparisons = [], success, failure = [] }: TransactionRequest): Uint8Array {
-  return encode(writer => {
+  return encoded(writer => {
     for (const comparison of comparisons) {
       writeMessage(writer, 1, inner => writeComparison(inner, comparison));
     }

@@ -114,15 +114,11 @@ export class Leases {
   async revoke(id: bigint, options: CallOptions = {}): Promise<void> {
     this.checkWritable('revokeLease');
     const client = await this.client({ ...options, isWrite: true, maxResponseBytes: maxLeaseBytes });
-    await sendOnce(
-      {
-        send: async () => {
-          await client.leaseRevoke({ ID: String(id) });
-          return true;
-        },
-        find: async () => ((await this.read(id, options)) ? undefined : true),
-      },
-      { ...options, patience: this.patience },
-    );
+    const send = async () => {
+      await client.leaseRevoke({ ID: String(id) });
+      return true;
+    };
+    const find = async () => ((await this.read(id, options)) ? undefined : true);
+    await sendOnce({ send, find }, { ...options, patience: this.patience });
   }
 }

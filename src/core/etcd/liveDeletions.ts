@@ -1,4 +1,4 @@
-import { compareBytes } from '../base/bytes';
+import { compareBytes, latin1FromBytes } from '../base/bytes';
 import { RecentMap } from '../base/collections';
 import { hasCode } from '../base/errors';
 import { prefixRange } from '../base/keyValue';
@@ -26,7 +26,7 @@ export async function liveDeletions(
     const since = revision - oldest > maxPastRevisions ? revision - maxPastRevisions : oldest;
     const found = new RecentMap<string, Deletion>(maxDeletions);
     const take = ({ key, modRevision }: { readonly key: Uint8Array; readonly modRevision: bigint }): void => {
-      found.set(Buffer.from(key).toString('latin1'), { key, revision: modRevision });
+      found.set(latin1FromBytes(key), { key, revision: modRevision });
     };
     try {
       let isComplete = true;

@@ -57,9 +57,7 @@ export async function reach(endpoint: Target, tls: TlsMaterial, options: ReachOp
 
 function isHttp2(answer: Answer): boolean {
   // Byte 3 is the type of the frame. The first frame of a server must be SETTINGS.
-  return (
-    answer.distrust === undefined && answer.bytes !== undefined && answer.bytes.length > 3 && answer.bytes[3] === 4
-  );
+  return answer.distrust === undefined && answer.bytes?.[3] === 4;
 }
 
 async function diagnose(
@@ -71,8 +69,7 @@ async function diagnose(
   const cause = answer.error;
   const problem = (code: EtcdscopeError['code'], facts: ErrorFacts = {}) =>
     new EtcdscopeError(code, { endpoint: endpoint.url, ...facts }, { cause });
-  const secondHandshake = (secure: TlsMaterial | undefined) =>
-    ask(endpoint, secure, { signal, timeoutMilliseconds: Math.min(timeoutMilliseconds, maxSecondCheckMilliseconds) });
+  const briefly = { signal, timeoutMilliseconds: Math.min(timeoutMilliseconds, maxSecondCheckMilliseconds) };
 
   if (answer.stage === 'tcp') {
     return answer.isTimeout ? problem('connection.timeout', { stage: 'tcp' }) : tcpProblem(endpoint, answer.error);
@@ -80,9 +77,7 @@ async function diagnose(
   if (answer.distrust !== undefined) {
     const found = distrustProblem(endpoint, tls, answer.distrust, answer.certificate);
     // The certificate of etcd would not help here.
-    const timeout = Math.min(timeoutMilliseconds, maxSecondCheckMilliseconds);
-    return found.code === 'tls.unknownAuthority' &&
-      (await isApiServer(endpoint, { signal, timeoutMilliseconds: timeout }))
+    return found.code === 'tls.unknownAuthority' && (await isApiServer(endpoint, briefly))
       ? problem('connection.apiServer')
       : found;
   }
@@ -95,7 +90,7 @@ async function diagnose(
       return alertProblem(endpoint, tls, alert, cause);
     }
     if (answer.stage === 'tls') {
-      const plain = await secondHandshake(undefined);
+      const plain = await ask(endpoint, undefined, briefly);
       throwIfAborted(signal);
       if (plain.stage === 'tcp' && plain.error) {
         return tcpProblem(endpoint, plain.error);
@@ -109,7 +104,7 @@ async function diagnose(
         : problem('tls.other', { reason, answer: 'closed' });
     }
   } else if (!answer.bytes?.length) {
-    const secure = await secondHandshake({ serverName: tls.serverName });
+    const secure = await ask(endpoint, { serverName: tls.serverName }, briefly);
     throwIfAborted(signal);
     // The server was shutting down during the first check and is down now.
     if (secure.stage === 'tcp' && secure.error) {

@@ -55,7 +55,7 @@ export function checkTlsMaterial(options: TlsOptions): TlsMaterial {
 }
 
 function pem(given: Uint8Array | string, field: string): Buffer {
-  const bytes = typeof given === 'string' ? Buffer.from(given) : Buffer.from(given);
+  const bytes = Buffer.from(given);
   if (bytes.length > maxPemBytes) {
     throw new EtcdscopeError('tls.badCertificateFile', { field, reason: 'tooLarge' });
   }

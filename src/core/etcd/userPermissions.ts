@@ -6,7 +6,7 @@
 import { emptyBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
 import type { KeyPermission } from '../keyspace/readableKeyspace';
-import { BinaryWriter, decoderOf, field, listField, type Method, readBytesToKeep, writeText } from './wire';
+import { decoderOf, encoded, field, listField, type Method, readBytesToKeep, writeText } from './wire';
 
 export interface UserPermissions {
   readonly user: string;
@@ -75,9 +75,7 @@ export async function readUserPermissions(
 }
 
 function encodeName(name: string): Uint8Array {
-  const writer = new BinaryWriter();
-  writeText(writer, 1, name);
-  return writer.finish();
+  return encoded(writer => writeText(writer, 1, name));
 }
 
 const decodePermissionFields = decoderOf({

@@ -233,3 +233,10 @@ export function writeMessage(writer: BinaryWriter, fieldNumber: number, write: (
   write(writer);
   writer.join();
 }
+
+/** Returns the message that `write` writes. */
+export function encoded(write: (writer: BinaryWriter) => void): Uint8Array {
+  const writer = new BinaryWriter();
+  write(writer);
+  return writer.finish();
+}

@@ -1,7 +1,8 @@
 import { emptyBytes } from '../../base/bytes';
 import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError, throwUnless } from '../../base/errors';
-import { type CallOptions, prefixRange, type RangeRequest, type RangeResult } from '../../base/keyValue';
+import { prefixRange } from '../../base/keyValue';
+import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { type MemberCallOptions, pause, withinDeadline, withSignal } from '../abort';
 import type { CallSettings, Cluster } from '../cluster';
 import { type MemberStatus, type Members, memberListMethod, statusMethod } from '../clusterMessages';
@@ -37,12 +38,6 @@ export interface HttpOptions extends MemberCallOptions {
   readonly maxBytes?: number;
   /** Opens a separate connection, which a load balancer can lead to a different member. */
   readonly isFresh?: boolean;
-}
-
-/** The calls of a keyspace reader, all sent to one member. */
-export interface MemberReader {
-  range(request: RangeRequest, options?: CallOptions): Promise<RangeResult>;
-  ranges(requests: readonly RangeRequest[], options?: CallOptions): Promise<readonly RangeResult[]>;
 }
 
 /**
@@ -206,7 +201,7 @@ export class MemberAccess {
   }
 
   /** Returns a reader that reads keys from one member. `options` is called for each call and returns its timeout. */
-  reader(endpoint: string, options: () => MemberCallOptions): MemberReader {
+  reader(endpoint: string, options: () => MemberCallOptions): KeyspaceReader {
     return {
       range: async request => {
         const response = await this.call(endpoint, rangeMethod, request, options());

@@ -1,7 +1,7 @@
 /** Messages that one member answers about itself. Field numbers: etcd-io/etcd, api/etcdserverpb/rpc.proto. */
 import { emptyBytes } from '../../base/bytes';
 import { headerField, type ResponseHeader } from '../header';
-import { BinaryWriter, decoderOf, field, listField, type Method, readInt64, readUint64, writeInt64 } from '../wire';
+import { decoderOf, encoded, field, listField, type Method, readInt64, readUint64, writeInt64 } from '../wire';
 
 export interface MemberAlarm {
   readonly memberId: bigint;
@@ -43,11 +43,7 @@ export const alarmListMethod: Method<void, readonly MemberAlarm[]> = {
 export const hashKvMethod: Method<bigint, KeyspaceHash> = {
   path: '/etcdserverpb.Maintenance/HashKV',
   isWrite: false,
-  encode: revision => {
-    const writer = new BinaryWriter();
-    writeInt64(writer, 1, revision);
-    return writer.finish();
-  },
+  encode: revision => encoded(writer => writeInt64(writer, 1, revision)),
   decode: decoderOf({
     header: headerField,
     hash: field(2, reader => reader.uint32(), 0),
