@@ -37,12 +37,6 @@ const maxHashedBytes = 2 * 1024 ** 3;
 /** A compaction can happen between the members' answers. The next attempt probably runs after it. */
 const maxAttempts = 3;
 
-interface Asked {
-  readonly id: bigint;
-  readonly endpoint: string;
-  readonly revision: bigint;
-}
-
 /**
  * Asks all reached members for the hash of their keys, at the newest revision that all of them have.
  * @throws {EtcdscopeError} `cancelled`.
@@ -53,7 +47,7 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
   if (refusal) {
     return { consistency: refusal, hashes: new Map() };
   }
-  let asked = members.flatMap(({ id, endpoint, status }): Asked[] =>
+  let asked = members.flatMap(({ id, endpoint, status }) =>
     endpoint !== undefined && status.value ? [{ id, endpoint, revision: status.value.header.revision }] : [],
   );
   for (let attempt = 1; ; attempt++) {

@@ -11,7 +11,7 @@ import {
   hashMembers,
   type MemberStanding,
 } from './clusterFacts';
-import { type ClusterFacts, factOf, type HealthFacts, known, type MemberFacts, notAsked } from './healthFacts';
+import { factOf, type HealthFacts, known, notAsked } from './healthFacts';
 import { type SampledKeyspace, sampleKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
 import { Deadline, type DeadlineOptions } from './members/deadline';
@@ -108,7 +108,11 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     ...(leases && { leaseCount: leases.length }),
     ...(isLight && { isLight }),
     durationMilliseconds: performance.now() - started,
-    members: members.map(member => withHash(member, cluster, hashes.get(member.id))),
+    members: members.map(member => {
+      const hash = hashes.get(member.id);
+      // A single member has no other member to compare with.
+      return hash && members.length > 1 ? { ...member, hash } : member;
+    }),
     hasCredentials: store.memberAccess.hasCredentials,
     hasClientCertificate: store.memberAccess.hasClientCertificate,
     ...whole,
@@ -155,11 +159,6 @@ export async function collectKineFacts(
     compaction: mapFact(oldest, revision => known({ currentRevision, compactRevision: revision > 1n ? revision : 0n })),
   };
   return withKeyspace(facts, sampled, signal);
-}
-
-function withHash(member: MemberFacts, { members }: ClusterFacts, hash: MemberFacts['hash']): MemberFacts {
-  // A single member has no other member to compare with.
-  return members.length < 2 ? member : { ...member, ...(hash && { hash }) };
 }
 
 /** Requests facts about the whole cluster from one member. */

@@ -1,7 +1,7 @@
 /** The keyspace facts of a health check: the Kubernetes objects, the sizes of values, and the age of the oldest revision. */
 
 import { bytesFromText, emptyBytes, equalBytes } from '../../base/bytes';
-import { prefixRange } from '../../base/keyValue';
+import { prefixRange, type RangeRequest } from '../../base/keyValue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { listLevel } from '../../keyspace/listLevel';
@@ -163,14 +163,10 @@ async function revisionWrittenAt(
       ...renewedLeases.map(name => ({ key: bytesFromText(registry + name) })),
       { ...prefixRange(bytesFromText(registry + nodeLeases)), limit: 3 },
     ]);
-  const leasesAt = async (time: { readonly revision?: bigint }) =>
-    (
-      await reader.ranges(
-        requests.map(request => ({ ...request, ...time })),
-        { signal },
-      )
-    ).flatMap(({ keyValues }) => keyValues);
-  const [before, current] = await Promise.all([leasesAt({ revision }), leasesAt({})]);
+  const leasesAt = async (asked: readonly RangeRequest[]) =>
+    (await reader.ranges(asked, { signal })).flatMap(({ keyValues }) => keyValues);
+  const past = requests.map(request => ({ ...request, revision }));
+  const [before, current] = await Promise.all([leasesAt(past), leasesAt(requests)]);
   const leases = before.filter(({ key, modRevision }) =>
     current.some(lease => equalBytes(lease.key, key) && lease.modRevision > modRevision),
   );
@@ -213,11 +209,7 @@ export async function otherPrefixes(
   );
   const count = all.count - directories.reduce((sum, directory) => sum + directory.count, 0);
   const leaves = children.filter(({ isLeaf }) => isLeaf).slice(0, maxSampledKeys);
-  const values = (
-    await reader.ranges(
-      leaves.map(({ key }) => ({ key })),
-      { signal },
-    )
-  ).flatMap(({ keyValues }) => keyValues);
+  const requests = leaves.map(({ key }) => ({ key }));
+  const values = (await reader.ranges(requests, { signal })).flatMap(({ keyValues }) => keyValues);
   return count > 0 ? [...found, { resource: '', count, ...estimateBytes(values, count) }] : found;
 }

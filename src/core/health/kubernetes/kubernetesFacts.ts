@@ -42,7 +42,9 @@ async function factsBelow(
   registries: readonly string[],
   options: SamplingOptions,
 ): Promise<KubernetesFacts | undefined> {
-  const prefixes = await usedRegistries(reader, registries, options);
+  const used = await usedDirectories(reader, registries, '/', options);
+  // The registry with the most keys comes first.
+  const prefixes = used.sort((a, b) => b.count - a.count).map(({ prefix }) => prefix);
   if (prefixes.length === 0) {
     return undefined;
   }
@@ -75,31 +77,19 @@ function merged(resources: readonly ResourceFacts[]): readonly ResourceFacts[] {
   });
 }
 
-/** Returns the registry prefixes that have keys, with a trailing slash, the one with the most keys first. */
-async function usedRegistries(
+/** Counts the keys below each parent followed by `ending`, and omits those without any. */
+async function usedDirectories(
   reader: KeyspaceReader,
-  registries: readonly string[],
+  parents: readonly string[],
+  ending: string,
   { signal }: SamplingOptions,
-): Promise<readonly string[]> {
-  const counted = await countBelow(
-    reader,
-    registries.map(prefix => `${prefix}/`),
-    signal,
-  );
-  return counted
-    .filter(({ count }) => count > 0)
-    .sort((a, b) => b.count - a.count)
-    .map(({ prefix }) => prefix);
-}
-
-async function countBelow(
-  reader: KeyspaceReader,
-  prefixes: readonly string[],
-  signal: AbortSignal | undefined,
 ): Promise<{ readonly prefix: string; readonly count: number }[]> {
+  const prefixes = parents.map(parent => parent + ending);
   const requests = prefixes.map(prefix => ({ ...prefixRange(bytesFromText(prefix)), countOnly: true }));
   const results = await readTogether(reader, requests, { signal });
-  return prefixes.map((prefix, index) => ({ prefix, count: results[index]?.count ?? 0 }));
+  return prefixes
+    .map((prefix, index) => ({ prefix, count: results[index]?.count ?? 0 }))
+    .filter(({ count }) => count > 0);
 }
 
 interface Listing {
@@ -117,15 +107,10 @@ async function listRegistries(
   options: SamplingOptions,
 ): Promise<Listing> {
   const [secrets, others] = await Promise.all([
-    countBelow(
-      reader,
-      prefixes.map(prefix => `${prefix}secrets/`),
-      options.signal,
-    ),
+    usedDirectories(reader, prefixes, 'secrets/', options),
     listOthers(reader, prefixes, options),
   ]);
   const directories = secrets
-    .filter(({ count }) => count > 0)
     .map(({ prefix, count }): Directory => ({ resource: 'secrets', key: bytesFromText(prefix), count }))
     .concat(others.directories);
   return {

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../base/collections';
 import { throwIfAborted } from '../../base/errors';
-import type { ClusterMember, EtcdStore, UnusableAddress } from '../../etcd';
+import type { ClusterMember, EtcdStore, MemberStatus, UnusableAddress } from '../../etcd';
 import { findRevisionGap, type MemberStanding } from '../clusterFacts';
 import {
   type ClusterFacts,
@@ -185,8 +185,8 @@ class Survey {
     ownAnswers: Promise<readonly EndpointAnswer[]>,
   ): Promise<EndpointAnswer | undefined> {
     const direct = this.findDirectly(member, advertised, ownAnswers);
-    const shared = firstThat(
-      this.configured.map(url => this.answers.ask(url)),
+    const shared = this.firstAnswer(
+      this.configured,
       ({ intermediary, memberId }) => intermediary !== undefined && memberId.value === member.id,
     ).then(async answer => answer && ((await Promise.race([direct, sleep(ownAddressMilliseconds)])) ?? answer));
     return firstThat([direct, shared], answer => answer !== undefined);
@@ -201,20 +201,19 @@ class Survey {
     // An endpoint that refuses to identify its member is assigned to the member that advertises its address.
     const isIt = ({ memberId, isRefusal, url, intermediary }: EndpointAnswer) =>
       !intermediary && (memberId.value === member.id || (isRefusal && advertised.includes(url)));
-    const own = firstThat(
-      this.configured.map(url => this.answers.ask(url)),
-      isIt,
-    );
+    const own = this.firstAnswer(this.configured, isIt);
     await Promise.race([own, ownAnswers, sleep(headStart)]);
     const known = this.configured.map(url => this.answers.at(url)).find(answer => answer && isIt(answer));
     if (known) {
       return known;
     }
     const others = this.options.areEndpointsEnough ? [] : advertised;
-    return firstThat(
-      [...new Set([...this.configured, ...others])].map(url => this.answers.ask(url)),
-      isIt,
-    );
+    return this.firstAnswer([...new Set([...this.configured, ...others])], isIt);
+  }
+
+  private firstAnswer(urls: readonly string[], fits: (answer: EndpointAnswer) => boolean) {
+    const answers = urls.map(url => this.answers.ask(url));
+    return firstThat(answers, fits);
   }
 
   private async describe(
@@ -241,7 +240,7 @@ class Survey {
       endpoints,
       ...place,
       status,
-      ...roleOf(status.value),
+      ...(status.value && { role: roleOf(status.value) }),
       alarms: status.value ? statusAlarms(status.value) : [],
       ...measures,
       ...(earlierMetrics && { earlierMetrics }),
@@ -397,12 +396,9 @@ function hasStarted({ name, clientUrls }: ClusterMember): boolean {
   return name !== '' || clientUrls.length > 0;
 }
 
-function roleOf(status: MemberFacts['status']['value']): { readonly role?: MemberRole } {
-  if (!status) {
-    return {};
+function roleOf({ isLearner, leader, header }: MemberStatus): MemberRole {
+  if (isLearner) {
+    return 'learner';
   }
-  if (status.isLearner) {
-    return { role: 'learner' };
-  }
-  return { role: status.leader === status.header.memberId ? 'leader' : 'follower' };
+  return leader === header.memberId ? 'leader' : 'follower';
 }

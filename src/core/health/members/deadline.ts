@@ -42,32 +42,14 @@ export function firstThat<Answer>(
   fits: (answer: Answer) => boolean,
 ): Promise<Answer | undefined> {
   return new Promise((resolve, reject) => {
-    let waiting = answers.length;
     const failures: unknown[] = [];
-    const countOne = () => {
-      waiting--;
-      if (waiting === 0 && failures.length > 0) {
-        reject(failures[0]);
-      } else if (waiting === 0) {
-        resolve(undefined);
-      }
-    };
-    if (waiting === 0) {
-      resolve(undefined);
-    }
-    for (const coming of answers) {
+    const checked = answers.map(coming =>
       coming.then(
-        answer => {
-          if (fits(answer)) {
-            resolve(answer);
-          }
-          countOne();
-        },
-        (failure: unknown) => {
-          failures.push(failure);
-          countOne();
-        },
-      );
-    }
+        answer => fits(answer) && resolve(answer),
+        (failure: unknown) => failures.push(failure),
+      ),
+    );
+    // Has no effect if an answer has fitted.
+    void Promise.all(checked).then(() => (failures.length > 0 ? reject(failures[0]) : resolve(undefined)));
   });
 }

@@ -123,21 +123,14 @@ function shown(certificate: CertificateDetails | undefined, endpoint: string): F
     : { problem: { code: 'call.unsupported', facts: { endpoint, reason: 'noCertificate' } } };
 }
 
-/** The time that an HTTP response reports; milliseconds since 1970. */
-interface ClockReading {
-  /** By the server's clock, with a resolution of one second. */
-  readonly date?: number;
-  /** By our clock, before the request was sent and after the response arrived. */
-  readonly sentAt: number;
-  readonly answeredAt: number;
-}
-
 /**
  * Returns the bounds within which a clock is ahead of ours, in milliseconds. When a server reports second D, its time is
  * between D and D + 1 s, and ours is between request and response. Each further reading can only narrow the bounds. If
  * readings contradict each other because a clock was set in between, the last one counts.
  */
-export function clockOffset(readings: readonly ClockReading[]): ClockOffset | undefined {
+export function clockOffset(
+  readings: readonly Pick<HttpAnswer, 'date' | 'sentAt' | 'answeredAt'>[],
+): ClockOffset | undefined {
   let offset: ClockOffset | undefined;
   for (const { date, sentAt, answeredAt } of readings) {
     if (date !== undefined) {

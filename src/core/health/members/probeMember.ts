@@ -1,20 +1,12 @@
 import type { HttpAnswer } from '../../etcd';
-import {
-  type ClockOffset,
-  type Fact,
-  factOf,
-  known,
-  type MemberFacts,
-  notAsked,
-  type ProbeFacts,
-} from '../healthFacts';
+import { type Fact, factOf, known, type MemberFacts, notAsked, type ProbeFacts } from '../healthFacts';
 import type { DeadlineOptions } from './deadline';
 import { clockOffset, narrowedOffset } from './measureMember';
 
 /** The maximum size of a probe's response, which has one line of about 50 bytes per part. */
 const maxBytes = 64 * 1024;
 
-/** The facts that {@link withProbes} adds to those of a member. */
+/** The facts that {@link MemberProbing} adds to those of a member. */
 export interface Probes extends Pick<MemberFacts, 'health' | 'livez' | 'readyz' | 'acceptsNoCertificate'> {
   /** Responses that contain the time of the member's clock. */
   readonly clocks: readonly HttpAnswer[];
@@ -51,11 +43,6 @@ async function probeMember(
   };
 }
 
-/** Returns the facts of a member, extended with the results of its probes. */
-function withProbes(member: MemberFacts, { clocks, ...probes }: Probes): MemberFacts {
-  return { ...member, ...probes, clock: narrowed(member.clock, clocks) };
-}
-
 interface ProbeAnswers {
   readonly livez: Fact<HttpAnswer>;
   readonly readyz: Fact<HttpAnswer>;
@@ -86,12 +73,6 @@ async function withoutCertificate(
   return access.hasClientCertificate
     ? factOf(access.acceptsNoCertificate(endpoint, { timeoutMilliseconds: deadline.left, signal }))
     : known(true);
-}
-
-/** Each response contains a time in seconds. Together they narrow the bounds of the offset. */
-function narrowed(first: Fact<ClockOffset>, answers: readonly HttpAnswer[]): Fact<ClockOffset> {
-  const more = clockOffset(answers);
-  return more ? known(narrowedOffset(first.value, more)) : first;
 }
 
 function probeOf(
@@ -161,6 +142,12 @@ export class MemberProbing {
   private async add(member: MemberFacts): Promise<MemberFacts> {
     const { endpoint = '', metricsUrl } = member;
     const probes = await (metricsUrl ? probeMember({ endpoint, metricsUrl }, this.options) : this.probes.get(endpoint));
-    return probes ? withProbes(member, probes) : member;
+    if (!probes) {
+      return member;
+    }
+    const { clocks, ...facts } = probes;
+    // Each response contains a time in seconds. Together they narrow the bounds of the offset.
+    const offset = clockOffset(clocks);
+    return { ...member, ...facts, clock: offset ? known(narrowedOffset(member.clock.value, offset)) : member.clock };
   }
 }

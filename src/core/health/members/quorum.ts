@@ -111,7 +111,7 @@ function outageOf({ members, memberList, quorum }: ClusterFacts, unreachable: st
   if (reached.length === 0) {
     return errorOf(memberList.problem ?? members.find(({ status }) => status.problem)?.status.problem);
   }
-  if (reached.some(({ linearizableRead }) => linearizableRead.value !== undefined)) {
+  if (hasProvenQuorum(reached)) {
     return undefined;
   }
   const outage = reached.map(({ linearizableRead }) => errorOf(linearizableRead.problem)).find(isOutage);

@@ -1,4 +1,5 @@
 /** Fetches the /metrics of one member from wherever it serves them, and makes sure that they are its own. */
+import { getOrCreate } from '../../base/collections';
 import type { HttpAnswer, MemberAccess, MemberCallOptions } from '../../etcd';
 import { type Fact, factOf, notAsked } from '../healthFacts';
 import { type DeadlineOptions, firstThat } from '../members/deadline';
@@ -69,8 +70,7 @@ export async function metricsOwnerAt(
   url: string,
   options: MemberCallOptions,
 ): Promise<bigint | undefined> {
-  const known = owners.get(access) ?? new Map<string, bigint | undefined>();
-  owners.set(access, known);
+  const known = getOrCreate(owners, access, () => new Map());
   if (!known.has(url)) {
     const { value } = await factOf(access.httpGet(url, '/metrics', options));
     known.set(url, value && ownerOf(value));
