@@ -137,7 +137,7 @@ export async function untilSnapshotSent(
 }
 
 /** Waits until a step can be carried out, or is fulfilled. */
-function awaitStep(step: PlanStep, progress: PlanInProgress, options: AwaitOptions): Promise<ClusterFacts> {
+export function awaitStep(step: PlanStep, progress: PlanInProgress, options: AwaitOptions): Promise<ClusterFacts> {
   const check = (facts: ClusterFacts) => {
     const condition = conditionOfStep(step, progress.plan, facts);
     return typeof condition === 'string' ? undefined : condition;

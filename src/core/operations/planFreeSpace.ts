@@ -337,9 +337,7 @@ function silenceOf(member: MemberFacts): PlanObstacle['reason'] {
  * space, it could not even be replaced.
  */
 function isDead(member: MemberFacts): boolean {
-  const { isStarted, endpoint, status } = member;
-  const isSilent = isStarted && (endpoint === undefined || !status.value);
-  return isSilent && !wasNotAsked(member) && !status.problem?.code.startsWith('auth.');
+  return (member.endpoint === undefined || !member.status.value) && silenceOf(member) === 'memberUnreachable';
 }
 
 function isDefragmented({ member }: SpaceForecast, steps: readonly PlanStep[]): boolean {

@@ -103,10 +103,7 @@ function pathOf(clusterId: bigint, folder: string): string {
 }
 
 async function isAlive(path: string): Promise<boolean> {
-  const modified = await stat(path).then(
-    ({ mtimeMs }) => mtimeMs,
-    () => undefined,
-  );
+  const modified = (await stat(path).catch(() => undefined))?.mtimeMs;
   // The clock of this machine can have been set back since.
   return modified !== undefined && Math.abs(Date.now() - modified) < silence;
 }

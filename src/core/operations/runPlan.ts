@@ -2,11 +2,11 @@ import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwIfUnexpected, th
 import type { EtcdStore } from '../etcd';
 import { type ClusterFacts, factOf } from '../health/healthFacts';
 import type { MemberSpace } from '../health/members/memberSpace';
-import { awaitCluster, type PlanInProgress, stopped } from './awaitCluster';
+import { awaitCluster, awaitStep, type PlanInProgress, stopped } from './awaitCluster';
 import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';
 import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan';
 import { RunJournal } from './runJournal';
-import { callMilliseconds, compact, endpointOf, runStep, spaceIn } from './runStep';
+import { compact, endpointOf, runStep, soon, spaceIn } from './runStep';
 
 export interface RunPlanOptions {
   /** Called once, after the first check and before the first change. The plan is cancelled if it resolves with false. */
@@ -198,9 +198,7 @@ class PlanRun {
 
   /** Returns the current size of a member's database; undefined if it does not answer. */
   private async sizeOf(member: bigint, facts: ClusterFacts): Promise<number | undefined> {
-    const status = await factOf(
-      this.store.memberAccess.status(endpointOf(facts, member), { timeoutMilliseconds: callMilliseconds }),
-    );
+    const status = await factOf(this.store.memberAccess.status(endpointOf(facts, member), soon));
     return status.value && Number(status.value.databaseSize);
   }
 
@@ -239,16 +237,9 @@ class PlanRun {
     onWait: (surprise: Surprise) => void,
   ): Promise<{ facts: ClusterFacts; condition: Condition }> {
     const { signal, patienceMilliseconds } = this.options;
-    let condition: Condition = 'ready';
-    const facts = await awaitCluster(
-      this.progress,
-      found => {
-        condition = conditionOfStep(step, this.expected, found);
-        return typeof condition === 'string' ? undefined : condition;
-      },
-      { signal, onWait, patienceMilliseconds: step.kind === 'awaitMember' ? memberPatience : patienceMilliseconds },
-    );
-    return { facts, condition };
+    const patience = step.kind === 'awaitMember' ? memberPatience : patienceMilliseconds;
+    const facts = await awaitStep(step, this.progress, { signal, onWait, patienceMilliseconds: patience });
+    return { facts, condition: conditionOfStep(step, this.expected, facts) };
   }
 
   private untilHealthy(onWait: (surprise: Surprise) => void): Promise<ClusterFacts> {

@@ -18,8 +18,8 @@ export interface StepOptions extends AwaitOptions {
   readonly facts: ClusterFacts;
 }
 
-/** Milliseconds. For calls that a member answers at once. */
-export const callMilliseconds = 15_000;
+/** For calls that a member answers at once. */
+export const soon = { timeoutMilliseconds: 15_000 } as const;
 /** Milliseconds. Compacting ten million revisions takes etcd two minutes, defragmenting 8 GiB one. */
 const longCallMilliseconds = 30 * 60 * 1000;
 /** How often a member must identify itself before a call that must not reach a different one. */
@@ -40,7 +40,6 @@ export async function runStep(step: PlanStep, progress: PlanInProgress, options:
   const { maintenance } = progress.store;
   const { facts } = options;
   const leader = endpointOf(facts, facts.leader);
-  const soon = { timeoutMilliseconds: callMilliseconds };
   const whenConnected = <Result>(change: () => Promise<Result>) => onceConnected(step, progress, change, options);
   switch (step.kind) {
     case 'compact':
@@ -108,7 +107,6 @@ async function untilFollowing(
 ): Promise<void> {
   const { maintenance, memberAccess } = progress.store;
   const leader = endpointOf(facts, facts.leader);
-  const soon = { timeoutMilliseconds: callMilliseconds };
   await maintenance.proveWrites(leader, soon).catch(error => {
     // The refusal is an entry of the log, too: etcd raises the alarm with it, or refuses the write when it applies it.
     throwUnless(error, 'cluster.noSpace');
@@ -142,7 +140,7 @@ async function checkMember(
   { store, plan }: PlanInProgress,
   isNamed: boolean,
 ): Promise<void> {
-  const { members } = await store.memberAccess.members(endpoint, { timeoutMilliseconds: callMilliseconds });
+  const { members } = await store.memberAccess.members(endpoint, soon);
   const expected = plan.members.find(member => member.id === id);
   const found = members.find(member => member.id === id);
   const urlsOf = ({ peerUrls }: Pick<PlanMember, 'peerUrls'>) => peerUrls.toSorted().join();
@@ -218,7 +216,7 @@ async function defragment(
 /** A load balancer can send each call to a different member, and two of them must not be busy at once. */
 async function checkEndpoint(endpoint: string, member: bigint, progress: PlanInProgress): Promise<void> {
   for (let count = 0; count < identifications; count++) {
-    const { header } = await progress.store.memberAccess.status(endpoint, { timeoutMilliseconds: callMilliseconds });
+    const { header } = await progress.store.memberAccess.status(endpoint, soon);
     if (header.memberId !== member) {
       throw stopped(progress, { reason: 'endpointShared', member });
     }

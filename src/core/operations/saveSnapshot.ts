@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { concatBytes, equalBytes, hexFromBytes } from '../base/bytes';
-import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../base/errors';
+import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
 import { free } from '../base/freeMemory';
 import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
@@ -231,9 +231,7 @@ class Saving {
       const keys = await this.access.countKeys(this.endpoint, revision, this.answering());
       return keys === status.keys ? undefined : { keys };
     } catch (error) {
-      if (hasCode(error, 'cancelled') || !isEtcdscopeError(error)) {
-        throw error;
-      }
+      throwIfUnexpected(error, 'cancelled');
       // The file is good. The member may have stopped since, or have compacted this revision.
       return undefined;
     }
