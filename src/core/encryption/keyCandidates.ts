@@ -1,4 +1,5 @@
 import { bytesFromText } from '../base/bytes';
+import { getOrCreate } from '../base/collections';
 import { hasAt } from '../kubernetes/atRest/atRestLabel';
 import {
   type EncryptionConfiguration,
@@ -53,8 +54,7 @@ const noResource: GroupResource = { resource: '', group: '' };
 /** Returns the keys of a resource. A resource that the configuration does not cover is read and written as plaintext. */
 export function keysOfResource(configuration: EncryptionConfiguration, resource = noResource): ResourceKeys {
   const name = groupResourceText(resource);
-  const known = kept.get(configuration) ?? new Map<string, ResourceKeys>();
-  kept.set(configuration, known);
+  const known = getOrCreate(kept, configuration, () => new Map());
   const keys = known.get(name) ?? findKeys(configuration, resource);
   if (known.size < maxKept) {
     known.set(name, keys);

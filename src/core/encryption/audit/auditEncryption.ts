@@ -86,14 +86,13 @@ const maxResources = 2000;
  * @throws EtcdscopeError `cancelled` when the signal fires, and any error of the reader.
  */
 export async function auditEncryption(reader: KeyspaceReader, options: AuditOptions = {}): Promise<AuditReport> {
-  const { configuration, revision, signal, onObjects, onProgress } = options;
+  const { configuration, revision, signal, onObjects, onProgress, kmsDecrypt, kmsKeyId } = options;
   const prefixes = (options.prefixes ?? defaultPrefixes).map(prefix =>
     typeof prefix === 'string' ? bytesFromText(prefix) : prefix,
   );
   const { found, isComplete: isSearchComplete = true } =
     options.registries && 'found' in options.registries ? options.registries : { found: options.registries };
   const describeKey = (key: Uint8Array) => describeAnyKey(key, found ?? reader.etcdPrefixes);
-  const { kmsDecrypt, kmsKeyId } = options;
   const keyIds = configuration && kmsKeyId && (await currentKeyIds(configuration, kmsKeyId, signal));
   const settings: TallySettings = {
     verify: options.verify ?? 'sample',

@@ -1,4 +1,5 @@
 import { startsWithBytes } from '../../base/bytes';
+import { getOrCreate } from '../../base/collections';
 import { throwIfUnexpected } from '../../base/errors';
 import type { CallOptions } from '../../base/keyValue';
 import { hasPastValues, type PastValues } from '../../keyspace/history/pastValues';
@@ -92,10 +93,9 @@ function countsOf(
 ): EarlierPlaintext['resources'] {
   const counts = new Map<string, { resource: string; revisions: number; freed: number }>();
   for (const [index, { resource }] of ranges.entries()) {
-    const count = counts.get(resource) ?? { resource, revisions: 0, freed: 0 };
+    const count = getOrCreate(counts, resource, () => ({ resource, revisions: 0, freed: 0 }));
     count.revisions += stored[index] ?? 0;
     count.freed += freed?.[index] ?? 0;
-    counts.set(resource, count);
   }
   return [...counts.values()]
     .map(count => {

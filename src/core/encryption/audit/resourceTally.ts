@@ -5,6 +5,7 @@ import { isReadableAtRest, looksStored } from '../../kubernetes/atRest/atRestLab
 import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { corruptedAt, looksCutOff } from '../../kubernetes/corruption';
 import { decodeValue } from '../../kubernetes/decodeValue';
+import { textAt } from '../../kubernetes/json';
 import { isResourceName } from '../../kubernetes/registryObjects';
 import type { OpenResult } from '../ciphers';
 import {
@@ -280,7 +281,5 @@ interface Seen {
 
 /** Returns the `type` of a Secret from its plaintext value. The etcd key is not needed, because the value contains its kind. */
 function secretTypeOf(value: Uint8Array): string | undefined {
-  const { object } = decodeValue(emptyBytes, value);
-  const type: unknown = typeof object === 'object' && object !== null && 'type' in object ? object.type : undefined;
-  return typeof type === 'string' ? type.slice(0, maxTypeCharacters) : undefined;
+  return textAt(decodeValue(emptyBytes, value).object, 'type')?.slice(0, maxTypeCharacters);
 }

@@ -26,8 +26,15 @@ export function parseEncryptionConfiguration(text: string): EncryptionConfigurat
   const reader = new ConfigurationReader(problems);
   const fields = reader.object(root, ['apiVersion', 'kind', 'resources']);
   problems.throwIfAny();
-  checkType(reader, root, fields?.get('kind'), { name: 'kind', wanted: kind });
-  checkType(reader, root, fields?.get('apiVersion'), { name: 'apiVersion', wanted: apiVersion });
+  const checkType = (name: string, expected: string, code: ConfigurationProblemCode) => {
+    const node = fields?.get(name);
+    const text = reader.requiredText(root, node, name);
+    if (text !== undefined && text !== expected && node) {
+      problems.add(code, node, { expected });
+    }
+  };
+  checkType('kind', kind, 'wrongKind');
+  checkType('apiVersion', apiVersion, 'wrongApiVersion');
   const kmsNames = new Set<string>();
   const entries = reader
     .items(root, fields?.get('resources'), 'resources')
@@ -38,18 +45,6 @@ export function parseEncryptionConfiguration(text: string): EncryptionConfigurat
   );
   problems.throwIfAny();
   return { entries: entries.map(({ entry }) => entry) };
-}
-
-function checkType(
-  reader: ConfigurationReader,
-  root: ConfigurationNode,
-  node: ConfigurationNode | undefined,
-  { name, wanted }: { readonly name: 'kind' | 'apiVersion'; readonly wanted: string },
-): void {
-  const text = reader.requiredText(root, node, name);
-  if (text !== undefined && text !== wanted && node) {
-    reader.problems.add(name === 'kind' ? 'wrongKind' : 'wrongApiVersion', node, { expected: wanted });
-  }
 }
 
 interface ReadEntry {

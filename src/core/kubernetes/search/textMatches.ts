@@ -1,3 +1,4 @@
+import { getOrCreate } from '../../base/collections';
 import { patternOf } from './textPattern';
 import type { TextQuery } from './valueQuery';
 
@@ -25,8 +26,7 @@ const patterns = new WeakMap<TextQuery, RegExp>();
  * @throws EtcdscopeError `search.badPattern`.
  */
 export function textMatches(query: TextQuery): (text: string) => Iterable<TextMatch> {
-  const pattern = patterns.get(query) ?? patternOf(query);
-  patterns.set(query, pattern);
+  const pattern = getOrCreate(patterns, query, () => patternOf(query));
   return text => {
     const written = matchesOf(text, pattern);
     const unescaped = beginsJson.test(text) ? withoutEscapes(text) : undefined;

@@ -1,6 +1,6 @@
 import { type FileHandle, lstat, realpath, rename, rm, stat, statfs } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
-import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted } from '../../base/errors';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwUnless } from '../../base/errors';
 import { checkReplaceable, partialPath, removeWithProcess } from '../../base/partialFiles';
 import { createPrivateFile, fullPath, type OpenFile, openRegularFile, syncFolder } from '../../base/regularFile';
 import { namingPath } from '../indexedStore';
@@ -87,10 +87,8 @@ async function openSources(
       const { digest } = await namingPath(name, () => runJob('digest', file, signal ? { signal } : {})).catch(
         (error: unknown) => {
           // Without its meta pages, the file is searched for what is left.
-          if (hasCode(error, 'snapshot.notDatabase')) {
-            return { digest: 'absent' as const };
-          }
-          throw error;
+          throwUnless(error, 'snapshot.notDatabase');
+          return { digest: 'absent' as const };
         },
       );
       databases.push({

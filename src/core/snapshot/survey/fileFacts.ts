@@ -5,6 +5,7 @@
  */
 
 import { hexFromBytes, textFromBytes } from '../../base/bytes';
+import { tryParseJson } from '../../kubernetes/json';
 import { revisionIn } from '../keyIndex/buildKeyIndex';
 import type { BucketEntry } from '../pages/buckets';
 import { protobufFields } from '../smallMessages';
@@ -168,13 +169,8 @@ function alarmFrom(key: Uint8Array): SnapshotAlarm | undefined {
 }
 
 function jsonObject(text: string | undefined): Record<string, unknown> | undefined {
-  try {
-    const json: unknown = JSON.parse(text ?? 'null');
-    return typeof json === 'object' && json !== null ? (json as Record<string, unknown>) : undefined;
-  } catch {
-    // Not valid JSON, so this fact is omitted.
-    return undefined;
-  }
+  const json = tryParseJson(text ?? 'null');
+  return typeof json === 'object' && json !== null ? (json as Record<string, unknown>) : undefined;
 }
 
 function texts(value: unknown): string[] {
