@@ -431,7 +431,7 @@ describe('the cause of a recorded incident', function () {
         textOf(await whyCapability.run(source, { key: `/registry/deployments/${namespace}/web` }, {}));
       assert.match(
         await why('img'),
-        /^▲ ClusterRoleBinding system:controller:\S+ was deleted\n.*status can be outdated/m,
+        /^▲ Deployment img\/web .* control plane has a problem\n.*separate problem: ClusterRoleBinding.*status can be outdated/m,
       );
       assert.ok(whyCapability.fails?.(await whyCapability.run(source, { key: '/registry/deployments/img/web' }, {})));
       assert.match(textOf(await whatChangedCapability.run(source, { limit: 1 }, {})), /status can be outdated/);

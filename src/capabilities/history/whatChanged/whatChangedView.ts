@@ -176,12 +176,15 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const stopped = lines.find(line => isStoppedController(line.cause));
   // Running Pods do not miss it, but the next one will.
   const lost = isUnwell ? undefined : lines.find(({ cause }) => cause.neededBy);
+  // As the answer about one object, it would read as the cause of a trouble that the object does not have.
+  const isAside = isUnwell || (focus !== undefined && story.focusState !== 'rollingOut');
   const alarming =
-    (isUnwell ? undefined : stopped) ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
+    (isAside ? undefined : stopped) ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
   const causeOf = (harm: StoryHarm | undefined) =>
     lines.find(line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(each => isSame(each, harm)));
   // Above the changes of one writer, the harm of a different one would accuse the wrong person.
-  const own = alarming ? [] : harms.filter(harm => story.writer === undefined || causeOf(harm));
+  const own =
+    alarming || (stopped && !isUnwell) ? [] : harms.filter(harm => story.writer === undefined || causeOf(harm));
   // Of equal harms, the headline takes that of the first line.
   const equals = own.filter(each => (['symptom', 'isOver', 'pods'] as const).every(by => each[by] === own[0]?.[by]));
   const worst = equals.find(harm => causeOf(harm) === first) ?? own[0];
@@ -239,7 +242,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
   ].join(' ');
   const isHarming = lines.some(line => line.harms.some(({ isOver }) => !isOver));
-  const level = isUnwell && focus !== undefined ? 'bad' : isUnwell || isHarming ? 'warning' : 'information';
+  const level = isUnwell && focus !== undefined ? 'bad' : isUnwell || isHarming || stopped ? 'warning' : 'information';
   if (story.unknownNamespace !== undefined) {
     const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
     return { level: 'bad', sentence, detail };
@@ -283,11 +286,14 @@ function sentenceOf(story: Story): string {
       rollingOut: l10n.t('{0} has not finished its rollout', focus),
     }[story.focusState];
   }
-  if (focus !== undefined && lines.some(({ role }) => role === 'likely')) {
+  if (focus !== undefined && story.harms.length === 0 && lines.some(({ role }) => role === 'likely')) {
     return l10n.t('A change of {0} has probably harmed other objects', focus);
   }
   if (focus !== undefined && lines.some(({ cause }) => cause.trafficRisk)) {
     return l10n.t('Kubernetes reports no trouble with {0}, but a change can block requests', focus);
+  }
+  if (focus !== undefined && lines.some(({ cause }) => isStoppedController(cause))) {
+    return l10n.t('{0} shows no trouble now, but the control plane has a problem', focus);
   }
   if (focus !== undefined) {
     return story.recordedSince === undefined
