@@ -269,7 +269,10 @@ describe('the cause of a recorded incident', function () {
     withSource(pathOf('direct-writes.db.gz'), async source => {
       const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
       assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
-      assert.match(textOf(await why('minions/worker-3')), /worker-3 is cordoned.*allow no eviction now: pdb\/web\./);
+      assert.match(
+        textOf(await why('minions/worker-3')),
+        /worker-3 is cordoned.*\n.*allow no eviction now: pdb\/web\./,
+      );
       assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
       assert.match(textOf(await why('deployments/pdb/web')), /has a Pod on a cordoned node/);
       const ignored = await why('deployments/rbac/web');

@@ -176,8 +176,9 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const stopped = lines.find(line => isStoppedController(line.cause));
   // Running Pods do not miss it, but the next one will.
   const lost = isUnwell ? undefined : lines.find(({ cause }) => cause.neededBy);
-  // As the answer about one object, it would read as the cause of a trouble that the object does not have.
-  const isAside = isUnwell || (focus !== undefined && story.focusState !== 'rollingOut');
+  // As the answer about one object, a lost binding would read as the cause of a trouble that the object does not have.
+  const isAside =
+    isUnwell || (focus !== undefined && story.focusState !== 'rollingOut' && stopped?.cause.action !== 'silent');
   const alarming =
     (isAside ? undefined : stopped) ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
   const causeOf = (harm: StoryHarm | undefined) =>
