@@ -43,6 +43,10 @@ describe('the story of a rollout that failed', () => {
     await panel().getByText(cause).first().waitFor();
     await assertAccessible(page);
     await screenshot('what changed');
+    const store = await openEtcd({ endpoints: etcd.endpoints });
+    await store.put(bytesFromText('/later'), bytesFromText('1')).finally(() => store.close());
+    await panel().getByRole('button', { name: 'Refresh' }).click();
+    await panel().getByText('Writes in this span: 326.').first().waitFor();
     await chooseFromContextMenu(
       await revealRow(page, ['shop', '/registry', 'deployments', 'shop', 'web']),
       'Why Is This Unhealthy?',
