@@ -228,6 +228,7 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
       endHarm(subject, facts.momentOf(write));
     }
   }
+  // A changed slice was judged above. A new one is empty for a moment.
   const isJudged = place?.what === 'service' && write.action !== 'created';
   const isOpen = place?.resource === 'pods' ? subject.starting : place && !isJudged && signsOf(place);
   if (value && (isOpen || subject.terminating)) {

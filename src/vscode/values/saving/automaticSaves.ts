@@ -41,7 +41,7 @@ export class AutomaticSaves extends DisposableOwner {
     const id = document.uri.toString();
     const reason = this.reasons.get(id);
     this.reasons.delete(id);
-    // VS Code gives no reason when it saves while the window closes, and for "Save without Formatting".
+    // VS Code gives no reason when it saves while the window opens or closes, and for "Save without Formatting".
     const isAutomatic =
       reason === undefined
         ? document.isDirty && !this.refused.has(id) && hasAutoSave(document)
@@ -49,7 +49,11 @@ export class AutomaticSaves extends DisposableOwner {
     if (isAutomatic) {
       this.refused.add(id);
       throw vscode.FileSystemError.Unavailable(
-        l10n.t('Auto Save never writes to etcd. To write your changes, save the document.'),
+        reason === undefined
+          ? l10n.t(
+              'Nothing was written: VS Code did not report whether you or Auto Save started this save. Save again.',
+            )
+          : l10n.t('Auto Save never writes to etcd. To write your changes, save the document.'),
       );
     }
   }
