@@ -402,6 +402,11 @@ describe('the cause of a recorded incident', function () {
     assert.doesNotMatch(text, /spec.replicas \d/);
   });
 
+  it('does not date a compacted rollback by a later annotation', async () => {
+    const text = textOf(await storyOf('annotated-late.db.gz', { all: true }));
+    assert.match(text, /21:13:19 · Deployment shop\/r1: \S+ nginx:2 → nginx:1 \(by kubectl\)/);
+  });
+
   it('is no change from before a span that begins at a revision', async () => {
     const story = await storyOf(
       'node-pools.db.gz',

@@ -18,7 +18,7 @@ import { systemWriter } from './concern';
 import type { ObjectReader } from './objectReader';
 import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
-import { requestedScalings, type Scaling, takeScaling } from './scalings';
+import { requestedScalings, rollbackTime, type Scaling, takeScaling } from './scalings';
 import { renewalTime } from './storyClock';
 import {
   idOf,
@@ -292,7 +292,7 @@ async function openingsOf(
   const sets = kind === 'Deployment' ? await replicaSetsOf(facts, objects, place, object) : [];
   const exact: Opening[] = [
     ...(ownerOf(object) ? [] : [{ action: 'created' as const, time: created }]),
-    ...templateChanges(facts, candidate, object, sets),
+    ...templateChanges(facts, candidate, object, { own: sets, scalings }),
   ];
   const isNear = (a: number | undefined, b: number | undefined) => Math.abs((a ?? Number.NaN) - (b ?? 0)) <= tolerance;
   const requested = requestedScalings(scalings, sets);
@@ -392,7 +392,7 @@ function templateChanges(
   facts: StoryFacts,
   { key }: Candidate,
   deployment: JsonObject,
-  own: readonly JsonObject[],
+  { own, scalings }: { readonly own: readonly JsonObject[]; readonly scalings: readonly Scaling[] },
 ): Opening[] {
   const templates = own.map(each => {
     const template = objectAt(each, 'spec', 'template');
@@ -402,11 +402,14 @@ function templateChanges(
   });
   const bytes = (object: JsonObject | undefined) => bytesFromText(jsonOf(object));
   const lastReady = own.findLastIndex(each => numberAt(each, 'status', 'readyReplicas'));
+  const written = ownEntries(deployment).flatMap(
+    entry => (fieldAt(entry.fields, ['f:spec', 'f:template']) && timeOf(entry)) || [],
+  );
   return own.slice(1).map((each, index) => {
-    // A rollback uses an earlier ReplicaSet again. Only the last one can be dated, by the Deployment.
+    // A rollback uses an earlier ReplicaSet again. Only the last one can be dated.
     const isReused = textAt(each, 'metadata', 'annotations', 'deployment.kubernetes.io/revision-history') !== undefined;
-    const last = each === own.at(-1) ? ownEntries(deployment).flatMap(entry => timeOf(entry) ?? []) : [];
-    const time = isReused ? last.sort((a, b) => a - b).at(-1) : timeAt(each, 'metadata', 'creationTimestamp');
+    const last = each === own.at(-1) ? rollbackTime(scalings, own, Math.max(...written)) : undefined;
+    const time = isReused ? last : timeAt(each, 'metadata', 'creationTimestamp');
     const [before, after] = [templates[index], templates[index + 1]];
     const traits = {
       ...traitsOf('Deployment', before, after),

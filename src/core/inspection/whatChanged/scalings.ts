@@ -58,3 +58,17 @@ export function requestedScalings(scalings: readonly Scaling[], sets: readonly J
     return isRollout ? [] : [{ ...scaling, isPartial }];
   });
 }
+
+/**
+ * Returns when a Deployment went back to the last of its ReplicaSets, in milliseconds since 1970; undefined if nothing shows that.
+ * @param written The last write of a manager of its template. That can be a later one, and the removal of a field records none.
+ */
+export function rollbackTime(scalings: readonly Scaling[], sets: readonly JsonObject[], written: number) {
+  const [former, current] = sets.slice(-2);
+  const earliest = timeAt(former, 'metadata', 'creationTimestamp') ?? 0;
+  const of = (set: JsonObject | undefined) =>
+    scalings.filter(({ replicaSet, time }) => replicaSet === textAt(set, 'metadata', 'name') && time > earliest);
+  const stop = numberAt(current, 'spec', 'replicas') ? of(former).findLast(({ to }) => to === '0') : undefined;
+  const { time = 0 } = of(current).findLast(({ from }) => from === '0') ?? stop ?? {};
+  return [written, time].filter(each => each > earliest).sort((a, b) => a - b)[0];
+}
