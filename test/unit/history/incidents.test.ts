@@ -275,6 +275,8 @@ describe('the cause of a recorded incident', function () {
       );
       assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
       assert.match(textOf(await why('deployments/pdb/web')), /has a Pod on a cordoned node/);
+      const ofNamespace = await whatChangedCapability.run(source, { namespace: 'pdb' }, {});
+      assert.match(textOf(ofNamespace), /Node worker-3: spec.unschedulable/);
       const ignored = await why('deployments/rbac/web');
       // Its controller has not tried the new image.
       assert.deepEqual([ignored.focusState, keysOf(ignored, 'possible')], ['rollingOut', []]);

@@ -24,7 +24,7 @@ import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Sub
 import { settle } from './symptoms';
 import { trafficRiskOf } from './trafficRisk';
 import { addMissingBindings } from './untracedChanges';
-import { serviceSelectors, without } from './writtenObject';
+import { podLabelsOf, serviceSelectors, without } from './writtenObject';
 
 /** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
 const [maxExplained, maxListed] = [100, 20];
@@ -96,7 +96,9 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   );
   await markExisting(facts, objects, deletions.slice(-maxExplained));
   const byId = entries && groupBy(entries, idOfEntry);
+  const nodes = await nodesOf(facts, objects, focus);
   const isAskedFor = (change: Change) =>
+    (nodes.has(change.id) && change.cause.fields.some(({ path }) => path === 'spec.unschedulable')) ||
     isStoppedController(change.cause) ||
     (focus ? governs(facts, change, focus) || services.has(change.id) : change.isWanted);
   const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
@@ -258,6 +260,15 @@ async function focusOf(facts: StoryFacts, objects: ObjectReader, key: Uint8Array
   return dependentOf(facts, objects, { ...well, symptom: 'warning', messages: [] });
 }
 
+/** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */
+async function nodesOf({ options, until }: StoryFacts, objects: ObjectReader, focus: Dependent | undefined) {
+  const namespace = focus?.labels ? focus.object.namespace : options.namespace;
+  const registry = focus?.registry ?? options.registries?.[0] ?? '';
+  const all = namespace && !options.resource ? await objects.list(`${registry}/pods/${namespace}/`, until) : [];
+  const pods = all.filter(pod => matchesSelector({ matchLabels: focus?.labels ?? {} }, podLabelsOf(pod)));
+  return new Set(pods.map(pod => idOf(registry, { kind: 'Node', name: textAt(pod, 'spec', 'nodeName') ?? '' })));
+}
+
 /** Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are ready. */
 async function servicesOf(
   { changes, until }: StoryFacts,
@@ -317,6 +328,7 @@ function harmOf({
   sample,
   symptom,
   count,
+  open,
   missing,
   reason,
   message,
@@ -326,11 +338,13 @@ function harmOf({
 }: Dependent): StoryHarm {
   const labels = symptom === 'noEndpoints' && !end ? Object.entries(objectAt(state, 'spec', 'selector')) : [];
   const selector = labels.map(([name, value]) => `${name}=${textAt(value)}`).join(',');
+  // The number of a harm that continues reads as the current one.
+  const pods = end || symptom === 'preempted' || symptom === 'evicted' ? count : open;
   return {
     key: keyOf(registry, object) ?? sample.key,
     object,
     symptom,
-    pods: symptom === 'notCreated' ? (missing ?? 0) : state?.kind === 'Pod' || symptom === 'preempted' ? count : 0,
+    pods: symptom === 'notCreated' ? (missing ?? 0) : state?.kind === 'Pod' || symptom === 'preempted' ? pods : 0,
     reason,
     message,
     selector: selector.slice(0, maxName) || undefined,

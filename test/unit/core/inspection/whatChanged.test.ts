@@ -203,6 +203,21 @@ describe('the story of an invented incident', () => {
     assert.deepEqual(await story({ focus }), ['NetworkPolicy shop/web was created (by kubectl)']);
   });
 
+  it('does not count a Pod that is gone as unwell now', async () => {
+    const broken = pods().slice(0, 2);
+    for (const key of broken) {
+      cluster.edit(key, 'kubelet', pod =>
+        Object.assign(pod.status, { conditions: [{ type: 'Ready', status: 'False' }] }),
+      );
+    }
+    cluster.wait(30);
+    const counts = async () =>
+      (await whatChanged(cluster, { since: BigInt(quiet.length + 1) })).harms.map(({ pods }) => pods);
+    assert.deepEqual(await counts(), [2]);
+    cluster.write(broken[0] ?? '');
+    assert.deepEqual(await counts(), [1]);
+  });
+
   it('names what a healthy workload requires and is missing, unless the source can lack it', async () => {
     cluster.edit(web, 'kubectl', ({ spec }) => {
       const references = [{ name: 'gone' }, { name: 'spare', optional: true }];
