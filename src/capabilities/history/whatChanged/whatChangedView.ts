@@ -96,10 +96,7 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
         level: harm.isOver ? 'information' : 'warning',
         title: [...(harm.time === undefined ? [] : [timeText(harm.time)]), harmText(harm)].join(' · '),
         items: [],
-        paragraphs: [
-          ...messageOf([harm]),
-          ...(harm.selector ? [{ label: l10n.t('It needs ready Pods with these labels'), text: [harm.selector] }] : []),
-        ],
+        paragraphs: [...messageOf([harm]), ...selectorOf(harm)],
         commands: [],
       })),
     },
@@ -340,6 +337,10 @@ function messageOf(harms: readonly StoryHarm[]): ReportFinding['paragraphs'] {
   return message === undefined ? [] : [{ label, text: [message] }];
 }
 
+function selectorOf(harm: StoryHarm | undefined): ReportFinding['paragraphs'] {
+  return harm?.selector ? [{ label: l10n.t('It needs ready Pods with these labels'), text: [harm.selector] }] : [];
+}
+
 function findingOf(
   story: Story,
   line: StoryLine,
@@ -366,6 +367,7 @@ function findingOf(
       ...(isCause && through ? [labeled(l10n.t('Through'), harmText(through))] : []),
       ...(isCause && link ? [labeled(l10n.t('Why'), linkText(link))] : []),
       ...(isCause && isFirst ? messageOf(harms) : []),
+      ...(isCause && cause.object?.kind === 'Service' && link === 'own' && !through ? selectorOf(harms[0]) : []),
       ...(isCause && trigger ? [labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · '))] : []),
       ...(cause.neededBy ? [labeled(l10n.t('Still used by'), objectText(cause.neededBy))] : []),
       ...trafficRiskTexts(cause).map(text => labeled(l10n.t('Note'), text)),
