@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { canBeEarlier } from '../../../core/inspection/whatChanged/change';
 import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
 import { isAlarming, isStoppedController } from '../../../core/inspection/whatChanged/concern';
+import type { Waiting } from '../../../core/inspection/whatChanged/focus';
 import { keyText } from '../../../core/keyspace/keyText';
 import { unrecordedReason } from '../../../report/changeWords';
 import { atRevision, firstNames, nameText, numberText } from '../../../report/messageText';
@@ -24,7 +25,7 @@ import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';
 import { type JournalEntry, journalSection } from './journal';
 
-export interface Story extends ChangeStory {
+export interface Story extends ChangeStory, Waiting {
   readonly source: SourceFacts;
   /** The earlier source, if two states are compared. */
   readonly earlier?: SourceFacts | undefined;
@@ -34,9 +35,6 @@ export interface Story extends ChangeStory {
   readonly focus?: string | undefined;
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
-  readonly focusState?: 'blocking' | 'blocksDrain' | 'cordoned' | 'rollingOut' | undefined;
-  /** For a cordoned node, those of the first 500 PodDisruptionBudgets that allow no eviction, on any node. Absent if none was read. */
-  readonly blockingBudgets?: readonly string[] | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
   /** Set if a prefix has kept the objects from being searched for what is compacted. */

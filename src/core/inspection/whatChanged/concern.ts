@@ -148,6 +148,7 @@ export function concernOf(changes: readonly Change[]): ReadonlyMap<Change, numbe
         change,
         riskOf(change) * rarity * (reverts.get(change) ?? 1) * (change.isUnused ? 0.5 : 1) +
           size +
+          (change.cause.trafficRisk ? 0.2 : 0) +
           (isAlarming(change) && !isCounter ? 0.5 : 0),
       ];
     }),

@@ -4,12 +4,15 @@ import { hasCode } from '../../base/errors';
 import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
-import type { JsonObject } from '../../kubernetes/json';
+import type { JsonObject, JsonValue } from '../../kubernetes/json';
 import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
+import { matchesSelector } from '../../kubernetes/references/selectors';
 import type { Sample } from './storyFacts';
-import { objectIn } from './writtenObject';
+import { objectIn, podLabelsOf } from './writtenObject';
 
 const maxListed = 500;
+/** An API server cuts `generateName` to this length (k8s.io/apiserver, storage/names). */
+const maxGeneratedName = 58;
 
 /** Reads the objects around a harm. What is compacted or not permitted is treated as unknown, because the story is of use without it. */
 export class ObjectReader {
@@ -43,6 +46,18 @@ export class ObjectReader {
         .filter(each => each !== undefined);
     this.lists.set(id, objects);
     return objects;
+  }
+
+  /** Returns the Pods that match a selector. In a namespace with too many, it checks those that begin with the name of their workload. */
+  async pods(
+    { registry, namespace, name = '' }: Record<'registry' | 'namespace' | 'name', string | undefined>,
+    selectors: readonly (JsonValue | undefined)[],
+    revision: bigint,
+  ): Promise<{ readonly pods: readonly JsonObject[]; readonly isComplete: boolean }> {
+    const list = (start: string) => this.list(`${registry}/pods/${namespace}/${start}`, revision);
+    const isComplete = (await list('')).length < maxListed;
+    const all = await list(isComplete ? '' : name.slice(0, maxGeneratedName));
+    return { pods: all.filter(pod => selectors.some(each => matchesSelector(each, podLabelsOf(pod)))), isComplete };
   }
 
   private async values(request: RangeRequest): Promise<readonly KeyValue[] | undefined> {

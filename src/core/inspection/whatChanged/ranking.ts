@@ -311,9 +311,9 @@ function ordered(
 
 /** A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: no harm may point to them. */
 function isMerged(first: Change, change: Change): boolean {
-  const { action, object, neededBy } = change.cause;
+  const { action, object, neededBy, trafficRisk } = change.cause;
   if (action === 'changed') {
-    return object !== undefined && first.cause.object?.name !== object.name;
+    return object !== undefined && first.cause.object?.name !== object.name && !trafficRisk;
   }
   return !(action === 'created' && riskOf(change) > 0.5) && Boolean(neededBy) === Boolean(first.cause.neededBy);
 }

@@ -3,28 +3,27 @@
  * around each harm are read (`dependencies.ts`), and a table of rules finds the changes among them that can explain it (`ranking.ts`).
  */
 
-import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
-import { type JsonValue, objectAt, textAt } from '../../kubernetes/json';
-import { matchesSelector } from '../../kubernetes/references/selectors';
+import { objectAt, textAt } from '../../kubernetes/json';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
 import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
 import { addWarnings, type Dependent, dependentOf, keyOf, markUsers } from './dependencies';
+import { focusOf, governs, nodesOf, servicesOf } from './focus';
 import { takeObject } from './objectChanges';
 import { ObjectReader } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
 import { type RankedChange, type Relation, rank, weightOf } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
-import { type Harm, idOf, kindOf, maxName, placeOf, rootOf, StoryFacts, type Subject } from './storyFacts';
+import { type Harm, maxName, placeOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
-import { trafficRiskOf } from './trafficRisk';
+import { markTrafficRisks } from './trafficRisk';
 import { addMissingBindings } from './untracedChanges';
-import { podLabelsOf, serviceSelectors, without } from './writtenObject';
+import { without } from './writtenObject';
 
 /** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
 const [maxExplained, maxListed] = [100, 20];
@@ -101,6 +100,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     (nodes.has(change.id) && change.cause.fields.some(({ path }) => path === 'spec.unschedulable')) ||
     isStoppedController(change.cause) ||
     (focus ? governs(facts, change, focus) || services.has(change.id) : change.isWanted);
+  await markTrafficRisks(facts, objects, facts.changes.filter(isAskedFor));
   const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
   // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
   const canShareLine = (first: Change, change: Change) =>
@@ -113,9 +113,6 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, hasHarm);
   await markExisting(facts, objects, lines);
-  for (const { cause } of lines) {
-    cause.trafficRisk = await trafficRiskOf(facts, objects, cause);
-  }
   const explained = new Set(
     ranked.flatMap(({ relations }) =>
       relations.filter(({ role }) => /^(likely|possible)$/.test(role)).map(({ harm }) => harm),
@@ -193,7 +190,9 @@ function linesOf(
   const limit = facts.options.limit ?? Math.min(maxLines, linked + 3);
   // No limit hides that every status can be outdated.
   const stopped = lines.find(({ cause }) => isStoppedController(cause));
-  const shown = lines.filter((line, index) => index < limit || line === stopped);
+  // No harm can point to a change that blocks requests, so other incidents would displace it.
+  const risky = facts.options.limit ? [] : lines.filter(({ cause }) => cause.trafficRisk).slice(0, 3);
+  const shown = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
   return {
     lines: shown.map(inOrderOfRevisions),
     omittedLines: lines.length - shown.length,
@@ -236,90 +235,6 @@ function isHarm({ symptom, count, start, end, created }: Harm): boolean {
   const minDuration = symptom === 'notReady' && !created ? minHarm / 5 : minHarm;
   const isBrief = end !== undefined && (elapsed(start, end) ?? 0) < minDuration;
   return count > 0 && !(isBrief && /^(notReady|unschedulable|noEndpoints)$/.test(symptom));
-}
-
-/** Returns the workload of the object that was asked about, and what it uses. */
-async function focusOf(facts: StoryFacts, objects: ObjectReader, key: Uint8Array): Promise<Dependent | undefined> {
-  const place = placeOf(key, facts.source.etcdPrefixes);
-  const sample = { key, revision: facts.until };
-  const state = (await objects.read(sample, without.content)) ?? undefined;
-  const known = facts.changes.find(({ cause }) => equalBytes(cause.key, key))?.cause.object?.kind;
-  const object = place && rootOf(place, kindOf(place, known ?? textAt(state, 'kind')), state);
-  if (!place || !object) {
-    return undefined;
-  }
-  const well = {
-    registry: place.registry,
-    root: idOf(place.registry, object),
-    object,
-    sample,
-    start: {},
-    count: 0,
-    open: 0,
-  };
-  return dependentOf(facts, objects, { ...well, symptom: 'warning', messages: [] });
-}
-
-/** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */
-async function nodesOf({ options, until }: StoryFacts, objects: ObjectReader, focus: Dependent | undefined) {
-  const namespace = focus?.labels ? focus.object.namespace : options.namespace;
-  const registry = focus?.registry ?? options.registries?.[0] ?? '';
-  const all = namespace && !options.resource ? await objects.list(`${registry}/pods/${namespace}/`, until) : [];
-  const pods = all.filter(pod => matchesSelector({ matchLabels: focus?.labels ?? {} }, podLabelsOf(pod)));
-  return new Set(pods.map(pod => idOf(registry, { kind: 'Node', name: textAt(pod, 'spec', 'nodeName') ?? '' })));
-}
-
-/** Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are ready. */
-async function servicesOf(
-  { changes, until }: StoryFacts,
-  objects: ObjectReader,
-  { registry, object: { namespace, name }, labels }: Dependent,
-): Promise<readonly string[]> {
-  if (labels === undefined) {
-    return [];
-  }
-  const selects = (selector: JsonValue) => matchesSelector(selector, labels);
-  const all = await objects.list(`${registry}/services/specs/${namespace}/`, until);
-  const current = all.filter(service => serviceSelectors(service).some(selects));
-  const former = changes.filter(
-    ({ cause: { object }, traits }) =>
-      object?.kind === 'Service' && object.namespace === namespace && traits.selectors?.some(selects),
-  );
-  // After a compaction, only its name still connects a Service with a mistyped selector to the workload. Such a selector finds no Pod.
-  const ofNamesake = serviceSelectors(all.find(service => textAt(service, 'metadata', 'name') === name));
-  const pods = ofNamesake.some(each => !selects(each))
-    ? await objects.list(`${registry}/pods/${namespace}/`, until)
-    : [];
-  const servesOthers = pods.some(pod =>
-    ofNamesake.some(each => matchesSelector(each, objectAt(pod, 'metadata', 'labels'))),
-  );
-  const names = [
-    ...(servesOthers ? [] : [name]),
-    ...current.map(service => textAt(service, 'metadata', 'name')),
-    ...former.map(({ cause }) => cause.object?.name),
-  ];
-  return names.map((each = '') => idOf(registry, { kind: 'Service', namespace, name: each }));
-}
-
-/** Returns true if a change concerns the object that was asked about, even if that shows no harm. */
-function governs(
-  { reached }: StoryFacts,
-  change: Change,
-  { root, registry, object, uses, selected, selectedLabels, labels }: Dependent,
-): boolean {
-  const { kind = '', namespace, name } = change.cause.object ?? {};
-  const pods = object.kind === 'Service' ? selectedLabels : [labels];
-  const isPolicy =
-    /^(NetworkPolicy|ResourceQuota|LimitRange)$/.test(kind) &&
-    namespace === object.namespace &&
-    change.id.startsWith(`${registry} `) &&
-    (pods.length === 0 || (change.traits.selectors?.some(by => pods.some(each => matchesSelector(by, each))) ?? true));
-  return (
-    isPolicy ||
-    // Kubernetes creates the account `default` in every namespace.
-    (uses.has(change.id) && !(change.cause.action === 'created' && kind === 'ServiceAccount' && name === 'default')) ||
-    [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
-  );
 }
 
 function harmOf({

@@ -194,6 +194,30 @@ describe('the story of an invented incident', () => {
     assert.deepEqual(await notes(), []);
   });
 
+  it('claims nothing about the ports of more Pods than it reads, and still finds the cordon of a workload', async () => {
+    const pod = cluster.object(first('/registry/pods/shop/web-'));
+    const spec = { nodeName: 'other', containers: [{ name: 'app', ports: [{ containerPort: 8443 }] }] };
+    for (let index = 0; index < 500; index++) {
+      const key = `/registry/pods/shop/a-${index}`;
+      cluster.create(key, 'kubectl', { kind: 'Pod', spec, status: pod.status });
+      cluster.edit(key, 'kubectl', ({ metadata }) => Object.assign(metadata, { labels: pod.metadata.labels }));
+    }
+    cluster.edit('/registry/services/specs/shop/web', 'kubectl', ({ spec }) =>
+      Object.assign(spec.ports[0], { targetPort: 9999 }),
+    );
+    cluster.edit(`/registry/minions/${pod.spec.nodeName}`, 'kubectl', ({ spec }) =>
+      Object.assign(spec, { unschedulable: true }),
+    );
+    const { lines } = await whatChanged(cluster, { since: BigInt(quiet.length + 1), focus: Buffer.from(web) });
+    assert.deepEqual(
+      lines.map(({ cause }) => [cause.object?.kind, cause.trafficRisk]),
+      [
+        ['Service', undefined],
+        ['Node', undefined],
+      ],
+    );
+  });
+
   it('lists for a Service only the policies of its own Pods', async () => {
     for (const app of ['web', 'other']) {
       const spec = { podSelector: { matchLabels: { app } }, policyTypes: ['Ingress'] };

@@ -1,0 +1,143 @@
+/** Finds what belongs to the answer about one object, also if that object shows no harm. */
+import { equalBytes } from '../../base/bytes';
+import { fieldAt, type JsonObject, type JsonValue, numberAt, textAt } from '../../kubernetes/json';
+import { matchesSelector } from '../../kubernetes/references/selectors';
+import type { Change } from './change';
+import { type Dependent, dependentOf } from './dependencies';
+import type { ObjectReader } from './objectReader';
+import { idOf, kindOf, placeOf, rootOf, type StoryFacts } from './storyFacts';
+import { podLabelsOf, serviceSelectors, without } from './writtenObject';
+
+/** Returns the workload of the object that was asked about, and what it uses. */
+export async function focusOf(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  key: Uint8Array,
+): Promise<Dependent | undefined> {
+  const place = placeOf(key, facts.source.etcdPrefixes);
+  const sample = { key, revision: facts.until };
+  const state = (await objects.read(sample, without.content)) ?? undefined;
+  const known = facts.changes.find(({ cause }) => equalBytes(cause.key, key))?.cause.object?.kind;
+  const object = place && rootOf(place, kindOf(place, known ?? textAt(state, 'kind')), state);
+  if (!place || !object) {
+    return undefined;
+  }
+  const well = {
+    registry: place.registry,
+    root: idOf(place.registry, object),
+    object,
+    sample,
+    start: {},
+    count: 0,
+    open: 0,
+  };
+  return dependentOf(facts, objects, { ...well, symptom: 'warning', messages: [] });
+}
+
+/** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */
+export async function nodesOf({ options, until }: StoryFacts, objects: ObjectReader, focus: Dependent | undefined) {
+  const namespace = focus?.labels ? focus.object.namespace : options.namespace;
+  const ofRegistry = async (registry: string) => {
+    const workload = { registry, namespace, name: focus?.object.name };
+    const { pods } = await objects.pods(workload, [{ matchLabels: focus?.labels ?? {} }], until);
+    return pods.map(pod => idOf(registry, { kind: 'Node', name: textAt(pod, 'spec', 'nodeName') ?? '' }));
+  };
+  const registries = focus ? [focus.registry] : (options.registries ?? []);
+  return new Set(namespace && !options.resource ? (await Promise.all(registries.map(ofRegistry))).flat() : []);
+}
+
+/** Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are ready. */
+export async function servicesOf(
+  { changes, until }: StoryFacts,
+  objects: ObjectReader,
+  { registry, object: { namespace, name }, labels }: Dependent,
+): Promise<readonly string[]> {
+  if (labels === undefined) {
+    return [];
+  }
+  const selects = (selector: JsonValue) => matchesSelector(selector, labels);
+  const all = await objects.list(`${registry}/services/specs/${namespace}/`, until);
+  const current = all.filter(service => serviceSelectors(service).some(selects));
+  const former = changes.filter(
+    ({ cause: { object }, traits }) =>
+      object?.kind === 'Service' && object.namespace === namespace && traits.selectors?.some(selects),
+  );
+  // After a compaction, only its name still connects a Service with a mistyped selector to the workload. Such a selector finds no Pod.
+  const ofNamesake = serviceSelectors(all.find(service => textAt(service, 'metadata', 'name') === name));
+  const servesOthers =
+    ofNamesake.some(each => !selects(each)) &&
+    (await objects.pods({ registry, namespace, name }, ofNamesake, until)).pods.length > 0;
+  const names = [
+    ...(servesOthers ? [] : [name]),
+    ...current.map(service => textAt(service, 'metadata', 'name')),
+    ...former.map(({ cause }) => cause.object?.name),
+  ];
+  return names.map((each = '') => idOf(registry, { kind: 'Service', namespace, name: each }));
+}
+
+/** Returns true if a change concerns the object that was asked about, even if that shows no harm. */
+export function governs(
+  { reached }: StoryFacts,
+  change: Change,
+  { root, registry, object, uses, selected, selectedLabels, labels }: Dependent,
+): boolean {
+  const { kind = '', namespace, name } = change.cause.object ?? {};
+  const pods = object.kind === 'Service' ? selectedLabels : [labels];
+  const isPolicy =
+    /^(NetworkPolicy|ResourceQuota|LimitRange)$/.test(kind) &&
+    namespace === object.namespace &&
+    change.id.startsWith(`${registry} `) &&
+    (pods.length === 0 || (change.traits.selectors?.some(by => pods.some(each => matchesSelector(by, each))) ?? true));
+  return (
+    isPolicy ||
+    // Kubernetes creates the account `default` in every namespace.
+    (uses.has(change.id) && !(change.cause.action === 'created' && kind === 'ServiceAccount' && name === 'default')) ||
+    [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
+  );
+}
+
+export interface Waiting {
+  readonly focusState?: 'blocking' | 'blocksDrain' | 'cordoned' | 'rollingOut' | undefined;
+  /** For a cordoned node, those of the first 500 PodDisruptionBudgets that allow no eviction, on any node. Absent if none was read. */
+  readonly blockingBudgets?: readonly string[] | undefined;
+}
+
+/** Returns what a rollout or a drain waits for. etcd has no trace of a refused eviction, but it has the conditions for one. */
+export async function waitingOf(
+  objects: ObjectReader,
+  registry: string,
+  object: JsonObject,
+  revision: bigint,
+): Promise<Waiting> {
+  const list = (directory: string) => objects.list(`${registry}/${directory}/`, revision);
+  const namesOf = ({ metadata }: JsonObject) => [textAt(metadata, 'namespace'), textAt(metadata, 'name')];
+  const focusState = waitingState(object);
+  // A drain ignores DaemonSets.
+  if (focusState || (object.kind !== 'Deployment' && object.kind !== 'StatefulSet')) {
+    const all = focusState === 'cordoned' ? await list('poddisruptionbudgets') : [];
+    const blocking = all.filter(waitingState).map(each => namesOf(each).join('/'));
+    return { focusState, blockingBudgets: all.length > 0 ? blocking : undefined };
+  }
+  const [namespace, name] = namesOf(object);
+  const selectorOf = (owner: JsonObject) => fieldAt(owner, ['spec', 'selector']);
+  const budgets = await list(`poddisruptionbudgets/${namespace}`);
+  if (!budgets.some(each => waitingState(each) && matchesSelector(selectorOf(each), podLabelsOf(object)))) {
+    return {};
+  }
+  const cordoned = (await list('minions')).filter(waitingState).map(node => textAt(node, 'metadata', 'name'));
+  const { pods } = await objects.pods({ registry, namespace, name }, [selectorOf(object)], revision);
+  return pods.some(pod => cordoned.includes(textAt(pod, 'spec', 'nodeName'))) ? { focusState: 'blocksDrain' } : {};
+}
+
+/** Returns a state that is no harm, but can be what somebody is waiting for. */
+function waitingState(object: JsonObject | undefined): Waiting['focusState'] {
+  const count = (...path: string[]) => numberAt(object, ...path) ?? 0;
+  switch (object?.kind) {
+    case 'PodDisruptionBudget':
+      return count('status', 'expectedPods') > 0 && !count('status', 'disruptionsAllowed') ? 'blocking' : undefined;
+    case 'Deployment':
+      return count('status', 'updatedReplicas') < count('spec', 'replicas') ? 'rollingOut' : undefined;
+    default:
+      return object?.kind === 'Node' && fieldAt(object, ['spec', 'unschedulable']) ? 'cordoned' : undefined;
+  }
+}
