@@ -341,7 +341,7 @@ describe('the cause of a recorded incident', function () {
     const line = story.lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding');
     assert.deepEqual([line?.role, line?.harms.map(({ object }) => object.name)], ['likely', ['late']]);
     assert.ok(keysOf(story, 'likely').includes('serviceaccounts/shop/mailer'));
-    assert.match(textOf(story), /Possible cause: ConfigMap shop\/cfg .* A separate problem: ClusterRoleBinding/);
+    assert.match(textOf(story), /Possible cause: ConfigMap shop\/cfg .* Also found: ClusterRoleBinding/);
   });
 
   it('is found between two states if the later one is compacted, without a claim about the order', () =>
@@ -441,7 +441,7 @@ describe('the cause of a recorded incident', function () {
         textOf(await whyCapability.run(source, { key: `/registry/deployments/${namespace}/web` }, {}));
       assert.match(
         await why('img'),
-        /^▲ Deployment img\/web .* control plane has a problem\n.*separate problem: ClusterRoleBinding.*status can be outdated/m,
+        /^▲ Deployment img\/web .* control plane has a problem\n.*Also found: ClusterRoleBinding.*status can be outdated/m,
       );
       assert.ok(whyCapability.fails?.(await whyCapability.run(source, { key: '/registry/deployments/img/web' }, {})));
       assert.match(textOf(await whatChangedCapability.run(source, { limit: 1 }, {})), /status can be outdated/);

@@ -162,7 +162,7 @@ function isLoss({ cause: { action, object }, effects }: StoryLine): boolean {
 
 /** The headline is the worst harm. */
 function verdictOf(story: Story): ReportView['verdict'] {
-  const { harms, omittedHarms, lines, omittedLines, earlier, writes, focus } = story;
+  const { harms, omittedHarms, lines, focus } = story;
   const [first] = lines;
   const isUnwell = harms.some(({ isOver }) => !isOver);
   // A deleted namespace is worse than a warning, and leaves nothing behind that could be unwell.
@@ -193,10 +193,6 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
-    ...(stopped && stopped !== cause && stopped !== alarming
-      ? [l10n.t('A separate problem: {0}.', briefText(stopped))]
-      : []),
-    ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
     ...(story.focusState && (alarming || worst?.isOver || (worst && story.focusState !== 'rollingOut'))
       ? [`${sentenceOf(story)}.`]
       : []),
@@ -223,19 +219,9 @@ function verdictOf(story: Story): ReportView['verdict'] {
     ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
     ...(risky ? [`${briefText(risky)}.`, ...trafficRiskTexts(risky.cause)] : []),
-    ...(story.omitsEarlierHarm ? [l10n.t('Trouble that began before this span can be missing.')] : []),
-    // These numbers are from before the filters.
-    ...(focus === undefined && story.filters.length === 0
-      ? [
-          earlier
-            ? l10n.t('Keys that differ: {0}.', numberText(writes))
-            : story.recordedSince === undefined
-              ? l10n.t('Writes in this span: {0}.', numberText(writes))
-              : l10n.t('Writes since the history begins: {0}.', numberText(writes)),
-          ...routineTexts(story),
-        ]
-      : []),
-    ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
+    ...(stopped && stopped !== cause && stopped !== alarming ? [l10n.t('Also found: {0}.', briefText(stopped))] : []),
+    ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
+    ...extentTexts(story),
   ].join(' ');
   const isHarming = lines.some(line => line.harms.some(({ isOver }) => !isOver));
   const level = isUnwell && focus !== undefined ? 'bad' : isUnwell || isHarming || stopped ? 'warning' : 'information';
@@ -257,6 +243,26 @@ function verdictOf(story: Story): ReportView['verdict'] {
     return { level: 'warning', sentence: briefText(alarming), detail };
   }
   return { level, sentence: worst ? harmText(worst) : sentenceOf(story), detail };
+}
+
+/** Returns how much was read, and what is omitted. */
+function extentTexts(story: Story): readonly string[] {
+  const { omittedLines, earlier, writes, focus } = story;
+  return [
+    ...(story.omitsEarlierHarm ? [l10n.t('Trouble that began before this span can be missing.')] : []),
+    // These numbers are from before the filters.
+    ...(focus === undefined && story.filters.length === 0
+      ? [
+          earlier
+            ? l10n.t('Keys that differ: {0}.', numberText(writes))
+            : story.recordedSince === undefined
+              ? l10n.t('Writes in this span: {0}.', numberText(writes))
+              : l10n.t('Writes since the history begins: {0}.', numberText(writes)),
+          ...routineTexts(story),
+        ]
+      : []),
+    ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
+  ];
 }
 
 /** Returns what was done to which object and by whom, without the fields. */
