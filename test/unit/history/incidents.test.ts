@@ -1,39 +1,17 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { RunContext } from '../../../src/capabilities/capability';
 import {
   blameCapability,
   historyCapability,
-  type Story,
-  type StoryInput,
   whatChangedCapability,
   whyCapability,
 } from '../../../src/capabilities/history';
 import { resolveName } from '../../../src/capabilities/search/resolveName';
-import type { Source } from '../../../src/capabilities/source';
 import { hasCode } from '../../../src/core/base/errors';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import type { AuditEntry } from '../../../src/core/kubernetes/audit/auditLog';
 import { textOfReport } from '../../../src/report/writers/reportText';
-import { openAuditLog } from '../../../src/sources/material';
-import { openFileSource } from '../../../src/sources/openFileSource';
 import { repositoryRoot } from '../../support/repositoryRoot';
-
-const pathOf = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', name);
-const textOf = (story: Story) => textOfReport(whatChangedCapability.report(story));
-const keysOf = ({ lines }: Story, role: string) =>
-  lines.filter(line => line.role === role).map(({ cause }) => keyText(cause.key).replace('/registry/', ''));
-const audited = (name: string): RunContext => ({
-  auditLog: openAuditLog([pathOf(name)], new AbortController().signal),
-});
-
-async function withSource<T>(path: string, use: (source: Source) => Promise<T>): Promise<T> {
-  const source = await openFileSource(path);
-  return use(source).finally(() => source.close());
-}
-
-const storyOf = (name: string, input: StoryInput, context: RunContext = {}) =>
-  withSource(pathOf(name), source => whatChangedCapability.run(source, input, context));
+import { audited, keysOf, pathOf, storyOf, textOf, withSource } from './incidentStories';
 
 /** The start of the span, the key of the cause, and what the report says about it. */
 const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
@@ -199,72 +177,6 @@ describe('the cause of a recorded incident', function () {
       }
     }));
 
-  it('has the deletions of an audit log where the history is compacted', async () => {
-    const input = { since: '2026-12-27T12:47:50Z', writer: 'dmitri' };
-    const story = await storyOf('quota-late.db.gz', input, audited('quota-late.audit.log.gz'));
-    assert.match(textOf(story), /ConfigMap analytics\/release-notes-2025 was deleted \(probably user dmitri/);
-    // The outage is the work of somebody else.
-    assert.match(textOf(story), /▲ \d+ changes? w\w+ found\n +Other signs of harm/);
-    await assert.rejects(storyOf('quota-late.db.gz', input, audited('README.md')), error =>
-      hasCode(error, 'file.unreadable'),
-    );
-  });
-
-  it('puts a namespace first whose deletion only an audit log has', async () => {
-    const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
-    const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();
-    log.read = async () => [{ ...deletion, resource: 'namespaces', namespace: '', name: 'gone' }];
-    const input = { since: '2026-12-27T12:47:50Z', resource: 'namespaces' };
-    assert.match(textOf(await storyOf('quota-late.db.gz', input, { auditLog: log })), /▲ Namespace gone was deleted/);
-  });
-
-  it('names everybody who has used the tool of a compacted change, and says that a deleted object is back', async () => {
-    const input = { since: '2026-12-27T12:00:00Z', all: true, limit: 200 };
-    const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
-    const entries = await log.read(() => true);
-    const { lines } = await storyOf('quota-late.db.gz', input, { auditLog: log });
-    const { cause } =
-      lines.find(({ cause }) => cause.isVague && cause.fields.length > 1 && cause.user) ?? assert.fail();
-    const last =
-      entries.findLast(each => each.name === cause.object?.name && each.manager === cause.writer) ?? assert.fail();
-    const earlier = (user: string, action: AuditEntry['action'], by: number) => ({
-      ...last,
-      user,
-      action,
-      from: last.from - by,
-      to: last.to - by,
-    });
-    const overwritten = { ...earlier('ana', 'changed', 300), manager: 'kubectl-other' };
-    const added = [earlier('dave', 'deleted', 9000), earlier('bob', 'changed', 1500), overwritten];
-    log.read = async () => [...entries, ...added].sort((a, b) => a.from - b.from);
-    const textBy = async (writer: string) =>
-      textOf(await storyOf('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
-    assert.match(await textBy('bob'), new RegExp(`or earlier · .*at least one of .*bob or ${last.user}`));
-    assert.match(await textBy('kubectl-other'), /probably user ana, by kubectl-other/);
-    assert.match(await textBy('dave'), /it is back, or that was a dry run \(probably user dave/);
-  });
-
-  it('has the time and the user of a compacted release, and no revision that is not its own', async () => {
-    const input = { since: '2026-12-28T03:47:22Z', writer: 'gitlab-deployer', namespace: 'payments' };
-    const story = await storyOf('memory-late.db.gz', input, audited('memory-late.audit.log.gz'));
-    assert.match(textOf(story), /03:47:28 · Deployment payments\/ledger: .*probably user gitlab-deployer/);
-    const [line] = JSON.parse(String(whatChangedCapability.formats?.[0]?.write(story))).lines;
-    assert.deepEqual([line.revision, line.readableAt], [undefined, String(story.until)]);
-  });
-
-  it('blames neither a restored namespace, nor an Event of its restore, nor a removed taint', async () => {
-    const story = await storyOf('repaired-late.db.gz', {}, audited('repaired-late.audit.log.gz'));
-    const causes = story.lines.filter(
-      ({ role, cause }) => role === 'likely' || (role && cause.object?.kind === 'Node'),
-    );
-    // The audit log does not say which label of the node was changed.
-    assert.deepEqual(
-      causes.map(({ role, cause }) => `${role} ${cause.user?.names}`),
-      ['likely ivan', 'possible mallory'],
-    );
-    assert.doesNotMatch(textOf(story), /not ?allocated/i);
-  });
-
   it('says what a drain or a rollout waits for, instead of no trouble', () =>
     withSource(pathOf('direct-writes.db.gz'), async source => {
       const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
@@ -297,31 +209,6 @@ describe('the cause of a recorded incident', function () {
       assert.match(textOfReport(blameCapability.report(blame)), /unknown writer .* 14:38:22 UTC\n.*data\.db/);
     }));
 
-  it('includes an earlier rollout that has not worked either, to which a rollback would return', async () => {
-    const text = textOf(await storyOf('two-images-late.db.gz', { namespace: 'shop' }));
-    assert.match(text, /nginx:broken → nginx:broken2 .*\n *Likely cause/);
-    assert.match(text, /nginx:1\.25 → nginx:broken .*\n *Possible cause/);
-  });
-
-  it('is not a label of a node with which the Pods have run, nor a new variable', async () => {
-    for (const context of [{}, audited('node-pools.audit.log.gz')]) {
-      const tainted = await storyOf('node-pools-late.db.gz', { namespace: 'taint' }, context);
-      assert.match(textOf(tainted), /First\n.*worker-2: spec\.taints changed.*\n *Likely cause/);
-      const unlabeled = await storyOf('node-pools-late.db.gz', { namespace: 'pvc' }, context);
-      assert.deepEqual(keysOf(unlabeled, 'likely'), []);
-      assert.deepEqual(keysOf(unlabeled, 'possible'), [
-        ...('auditLog' in context ? ['minions/worker-1'] : []),
-        'minions/worker-2',
-      ]);
-      assert.doesNotMatch(textOf(unlabeled), /Trigger: .*env/);
-    }
-  });
-
-  it('can be older than the time that its manager has recorded', async () => {
-    const text = textOf(await storyOf('quota-labeled-late.db.gz', {}));
-    assert.match(text, /First\n.*17:03:59 or earlier · ResourceQuota .*spec\.hard.*\n *Possible cause/);
-  });
-
   it('is listed once, with its user, if it comes before the first Lease of the span', async () => {
     for (const [namespace, user] of Object.entries({ zero: 'dave', sa: 'carol' })) {
       const story = await storyOf('node-pools.db.gz', { since: '839', namespace }, audited('node-pools.audit.log.gz'));
@@ -334,36 +221,6 @@ describe('the cause of a recorded incident', function () {
     const { lines } = await storyOf('node-pools.db.gz', { limit: 200 });
     const roles = lines.map(({ role }) => role);
     assert.ok(roles.indexOf(undefined) < roles.indexOf('trigger'), roles.join());
-  });
-
-  it('is a binding whose deletion is compacted, but only for the Pods that nothing else explains', async () => {
-    const story = await storyOf('binding-late.db.gz', {});
-    const line = story.lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding');
-    assert.deepEqual([line?.role, line?.harms.map(({ object }) => object.name)], ['likely', ['late']]);
-    assert.ok(keysOf(story, 'likely').includes('serviceaccounts/shop/mailer'));
-    assert.match(textOf(story), /Possible cause: ConfigMap shop\/cfg .* Also found: ClusterRoleBinding/);
-  });
-
-  it('is found between two states if the later one is compacted, without a claim about the order', () =>
-    withSource(pathOf('binding-before.db.gz'), async earlier => {
-      const story = await storyOf('binding-late.db.gz', { from: 'file' }, { openSource: async () => earlier });
-      assert.match(
-        textOf(story),
-        /replicaset-controller was deleted\n *Likely cause of: Deployment shop\/late: [^,]+\n/,
-      );
-      assert.deepEqual(keysOf(story, 'before'), []);
-    }));
-
-  it('is not ruled out by blame after a restore and a compaction', () =>
-    withSource(pathOf('binding-late.db.gz'), async source => {
-      const { notes } = await blameCapability.run(source, { key: '/registry/configmaps/shop/cfg' }, {});
-      assert.match(notes.join(), /written 3 times .* restored appears with its original writer/);
-    }));
-
-  it('can be a ConfigMap that was edited again with the same tool, but no policy of unrelated Pods', async () => {
-    const causes = keysOf(await storyOf('edited-again-late.db.gz', {}), 'possible');
-    assert.equal(causes[0], 'configmaps/shop/cart');
-    assert.doesNotMatch(causes.join(), /networkpolicies/);
   });
 
   it('is not the ReplicaSet of a Deployment whose creation is just before the span', async () => {
@@ -389,26 +246,6 @@ describe('the cause of a recorded incident', function () {
       }
     }));
 
-  it('keeps the manager of a compacted scaling after a later rollout', async () => {
-    assert.match(textOf(await storyOf('scaled-late.db.gz', { all: true })), /replicas 2 → 3 \(managed by kubectl\)/);
-  });
-
-  it('can be a Service that was created again with a wrong selector', async () => {
-    const text = textOf(await storyOf('recreated-late.db.gz', {}));
-    assert.match(text, /Service shop\/web: no ready endpoint\n *Possible cause: Service shop\/web was created/);
-  });
-
-  it('does not give a Deployment the numbers of one ReplicaSet of its stuck rollout', async () => {
-    const text = textOf(await storyOf('recreated-late.db.gz', { all: true, limit: 200 }));
-    assert.match(text, /20:30:54 · Deployment shop\/web: spec.replicas changed/);
-    assert.doesNotMatch(text, /spec.replicas \d/);
-  });
-
-  it('does not date a compacted rollback by a later annotation', async () => {
-    const text = textOf(await storyOf('annotated-late.db.gz', { all: true }));
-    assert.match(text, /21:13:19 · Deployment shop\/r1: \S+ nginx:2 → nginx:1 \(by kubectl\)/);
-  });
-
   it('is no change from before a span that begins at a revision', async () => {
     const story = await storyOf(
       'node-pools.db.gz',
@@ -421,33 +258,6 @@ describe('the cause of a recorded incident', function () {
     );
   });
 
-  it('is still found after a restore has replaced its record, and is no key that Kubernetes does not read', async () => {
-    const restored = textOf(await storyOf('restored-late.db.gz', { namespace: 'cfg' }));
-    assert.match(restored, /17:20:27 · ConfigMap cfg\/conf: data\.DB_HOST changed.*\n *Likely cause/);
-    assert.doesNotMatch(
-      textOf(await storyOf('restored-late.db.gz', { namespace: 'port' })),
-      /Service port\/web was deleted/,
-    );
-  });
-
-  it('is unknown for a Pod that is gone although the status of its ReplicaSet still counts it', async () => {
-    const text = textOf(await storyOf('pod-lost-late.db.gz', {}));
-    assert.match(text, /Deployment port\/web: 1 Pod not created\n *No change that was found explains it/);
-  });
-
-  it('gives no all-clear for any object while a controller has no rights', () =>
-    withSource(pathOf('restored-late.db.gz'), async source => {
-      const why = async (namespace: string) =>
-        textOf(await whyCapability.run(source, { key: `/registry/deployments/${namespace}/web` }, {}));
-      assert.match(
-        await why('img'),
-        /^▲ Deployment img\/web .* control plane has a problem\n.*Also found: ClusterRoleBinding.*status can be outdated/m,
-      );
-      assert.ok(whyCapability.fails?.(await whyCapability.run(source, { key: '/registry/deployments/img/web' }, {})));
-      assert.match(textOf(await whatChangedCapability.run(source, { limit: 1 }, {})), /status can be outdated/);
-      assert.match(await why('cfg'), /Likely cause: ConfigMap.* ClusterRoleBinding \S+ was deleted/);
-    }));
-
   it('includes a later cordon that keeps Pods waiting, and no cordon that was lifted', async () => {
     const causesIn = async (namespace: string, until?: string) =>
       (await storyOf('drained-twice.db.gz', { namespace, until })).lines
@@ -458,43 +268,17 @@ describe('the cause of a recorded incident', function () {
     assert.deepEqual(await causesIn('drain'), ['likely worker-3 added']);
   });
 
-  it('is no write at the very start of the span, for a harm that is minutes older', async () => {
-    const { lines } = await storyOf('restored-late.db.gz', {});
-    const deletion = lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding') ?? assert.fail();
-    const story = await storyOf('restored-late.db.gz', { since: String(deletion.revision - 1n), namespace: 'quota' });
-    assert.deepEqual([story.harms[0]?.symptom, keysOf(story, 'likely')], ['notCreated', []]);
-  });
-
-  it('does not fold a compacted rollback, which is all that is left of its incident', async () => {
-    assert.match(textOf(await storyOf('drained-twice.db.gz', { limit: 200 })), /· Deployment img\/web: .*broken\S* → /);
-  });
-
-  it('can be a ConfigMap whose edit and restore are both compacted, but not nodes on which the Pods do not run', async () => {
-    const text = textOf(await storyOf('restored-later.db.gz', { namespace: 'cm' }));
-    assert.match(text, /First\n.*ConfigMap cm\/cfg may have had different values.*\n *Possible cause/);
-    assert.doesNotMatch(text, /spec\.(unschedulable|taints)/);
-  });
-
-  it('does not date a harm by the warnings of Pods that have long been ready', async () => {
-    const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
-    assert.match(
-      textOf(story),
-      /wiki\/data was deleted.*\n.*Likely cause of: .*Deployment wiki\/app: 1 Pod not scheduled/,
-    );
-  });
-
-  it('does not give a scaling to the writer of an annotation in the same second', async () => {
-    const story = await storyOf('runtime-late.db.gz', { since: '2026-12-28T07:41:02Z' });
-    assert.match(textOf(story), /Trigger: .*sandbox\/app: spec.replicas 2 → 4 \(managed by kubectl\)/);
-    assert.doesNotMatch(textOf(story), /2 → 4.*kubectl-annotate/);
-  });
-
   it('begins with what is unwell now, and offers no way back to before a repair', async () => {
     const story = await storyOf('one-after-another.db.gz', {});
     assert.match(whatChangedCapability.report(story).verdict.sentence, /^Deployment \S+: its controller has not acted/);
     const preemption = textOf(await storyOf('one-after-another.db.gz', { until: '654' }));
     assert.match(preemption, /hog\/hog was deleted.*\n.*Has probably ended/);
     assert.doesNotMatch(preemption, /snapshot rebuild/);
+  });
+
+  it('is listed beside many other incidents if it blocks requests', async () => {
+    const text = textOf(await storyOf('drained-twice.db.gz', {}));
+    assert.match(text, /Service port\/web: .*\n *Note: None of its Pods[\s\S]*NetworkPolicy np\/deny .*\n *Note: /);
   });
 
   it('is no all-clear for a namespace that does not exist', async () => {

@@ -1,0 +1,25 @@
+import { join } from 'node:path';
+import type { RunContext } from '../../../src/capabilities/capability';
+import { type Story, type StoryInput, whatChangedCapability } from '../../../src/capabilities/history';
+import type { Source } from '../../../src/capabilities/source';
+import { keyText } from '../../../src/core/keyspace/keyText';
+import { textOfReport } from '../../../src/report/writers/reportText';
+import { openAuditLog } from '../../../src/sources/material';
+import { openFileSource } from '../../../src/sources/openFileSource';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+export const pathOf = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', name);
+export const textOf = (story: Story) => textOfReport(whatChangedCapability.report(story));
+export const keysOf = ({ lines }: Story, role: string) =>
+  lines.filter(line => line.role === role).map(({ cause }) => keyText(cause.key).replace('/registry/', ''));
+export const audited = (name: string): RunContext => ({
+  auditLog: openAuditLog([pathOf(name)], new AbortController().signal),
+});
+
+export async function withSource<T>(path: string, use: (source: Source) => Promise<T>): Promise<T> {
+  const source = await openFileSource(path);
+  return use(source).finally(() => source.close());
+}
+
+export const storyOf = (name: string, input: StoryInput, context: RunContext = {}) =>
+  withSource(pathOf(name), source => whatChangedCapability.run(source, input, context));
