@@ -112,7 +112,7 @@ export async function checkAfterRestoring(
   if (!objects) {
     return undefined;
   }
-  const advice = l10n.t('Check in a minute whether Kubernetes has kept them.');
+  const advice = l10n.t('Check in a minute whether Kubernetes has kept what was restored.');
   // This waits even if no API server is seen: one with `--endpoint-reconciler-type=none` renews no key in `masterleases`.
   const hasWaited = delay > 0 && (await sleep(delay, true, { signal }).catch(() => false));
   if (!hasWaited) {

@@ -1,5 +1,5 @@
 /** Finds out whether an endpoint is the address of one member, or of a program that forwards to several. Only reads. */
-import { EtcdscopeError, throwUnless } from '../../base/errors';
+import { isEtcdscopeError, throwUnless } from '../../base/errors';
 import type { MemberCallOptions } from '../abort';
 import type { Members } from '../clusterMessages';
 
@@ -54,7 +54,7 @@ export class Intermediaries {
       return earlier.intermediary;
     }
     const finding = await this.examine(url, options).catch(error => {
-      if (!(error instanceof EtcdscopeError) || error.code === 'cancelled') {
+      if (!isEtcdscopeError(error) || error.code === 'cancelled') {
         throw error;
       }
     });
