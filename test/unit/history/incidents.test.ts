@@ -281,6 +281,14 @@ describe('the cause of a recorded incident', function () {
     assert.match(text, /Service port\/web: .*\n *Note: None of its Pods[\s\S]*NetworkPolicy np\/deny .*\n *Note: /);
   });
 
+  it('is no new port of a Service, which cannot block the requests to the others', async () => {
+    const { lines } = await storyOf('autoscaler.db.gz', {});
+    assert.deepEqual(
+      lines.flatMap(({ cause }) => cause.trafficRisk ?? []),
+      [],
+    );
+  });
+
   it('is no all-clear for a namespace that does not exist', async () => {
     const { verdict } = whatChangedCapability.report(await storyOf('webhook-drain.db.gz', { namespace: 'paymnets' }));
     assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'There is no namespace paymnets']);

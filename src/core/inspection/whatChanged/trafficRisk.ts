@@ -15,7 +15,8 @@ export async function markTrafficRisks(facts: StoryFacts, objects: ObjectReader,
     !isDropped &&
     (object?.kind === 'NetworkPolicy'
       ? action === 'created' || fields.some(({ path }) => path.startsWith('spec'))
-      : object?.kind === 'Service' && fields.some(({ path }) => path.startsWith('spec.ports')));
+      : object?.kind === 'Service' &&
+        fields.some(({ path, what }) => path.startsWith('spec.ports') && what !== 'added'));
   // The state at the end says nothing about an earlier change of the same object.
   const last = new Map(
     changes
