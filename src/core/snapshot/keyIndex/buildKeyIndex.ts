@@ -1,19 +1,16 @@
-import { bytesFromText, equalBytes, textFromBytes } from '../../base/bytes';
+import { textFromBytes } from '../../base/bytes';
 import { EtcdscopeError } from '../../base/errors';
 import { withProgress } from '../jobs/withProgress';
 import {
   type BucketEntry,
   type BucketShare,
+  bucketNamed,
   bucketsIn,
   entriesOf,
-  rootBucket,
   walkBucket,
+  walkOfFile,
   wholeBucket,
 } from '../pages/buckets';
-import { Damage } from '../pages/damage';
-import { readDatabaseLayout } from '../pages/databaseLayout';
-import { PageReader } from '../pages/pageReader';
-import { ReachedPages } from '../pages/reachedPages';
 import { IndexBuilder } from './indexBuilder';
 import { joinParts, sharedPart } from './joinParts';
 import type { KeyIndexData, ReadPart } from './keyIndexData';
@@ -32,16 +29,14 @@ export const maxMetaEntries = 1000;
  * `snapshot.unreadable`.
  */
 export function* buildIndexPart(file: number, size: number, share: BucketShare): Generator<number, ReadPart> {
-  const layout = readDatabaseLayout(file, size);
-  const reader = new PageReader(file, layout);
-  const walk = { reader, reached: new ReachedPages(layout.pageSize, layout.pageCount), damage: new Damage() };
-  const buckets = yield* withProgress(bucketsIn(walk, rootBucket(reader)), () => 0);
-  const keyBucket = buckets.find(({ name }) => equalBytes(name, bytesFromText('key')));
+  const walk = walkOfFile(file, size);
+  const buckets = yield* withProgress(bucketsIn(walk), () => 0);
+  const keyBucket = bucketNamed(buckets, 'key');
   if (!keyBucket) {
     const { unreadablePages } = walk.damage.report();
     throw new EtcdscopeError('snapshot.noKeyBucket', { buckets: buckets.length, unreadablePages });
   }
-  const metaBucket = buckets.find(({ name }) => equalBytes(name, bytesFromText('meta')));
+  const metaBucket = bucketNamed(buckets, 'meta');
   const meta = metaBucket ? yield* withProgress(entriesOf(walk, metaBucket, maxMetaEntries), () => 0) : [];
   const builder = new IndexBuilder(walk, keyBucket, share.to - share.from);
   for (const _ of walkBucket(walk, keyBucket, builder, share)) {

@@ -1,12 +1,9 @@
-import { bytesFromText, equalBytes } from '../../base/bytes';
+import { bytesFromText } from '../../base/bytes';
 import { withProgress } from '../jobs/withProgress';
 import { type Page, visitElements } from '../pages/boltPage';
-import { bucketsIn, entriesOf, type LeafVisitor, rootBucket } from '../pages/buckets';
-import { Damage } from '../pages/damage';
-import { readDatabaseLayout } from '../pages/databaseLayout';
+import { bucketNamed, bucketsIn, entriesOf, type LeafVisitor, walkOfFile } from '../pages/buckets';
 import { readUint64 } from '../pages/fileReads';
-import { PageReader } from '../pages/pageReader';
-import { ReachedPages } from '../pages/reachedPages';
+import type { PageReader } from '../pages/pageReader';
 import { compactedRevision, maxMetaEntries } from './buildKeyIndex';
 import { IndexBuilder } from './indexBuilder';
 import { joinParts, sharedPart } from './joinParts';
@@ -138,18 +135,19 @@ export interface RecoveredIndex {
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
  */
 export function* recoverKeyIndex(file: number, size: number): Generator<number, RecoveredIndex> {
-  const layout = readDatabaseLayout(file, size);
-  const reader = new PageReader(file, layout);
-  const walk = { reader, reached: new ReachedPages(layout.pageSize, layout.pageCount), damage: new Damage() };
-  const buckets = yield* withProgress(bucketsIn(walk, rootBucket(reader)), () => 0);
-  const named = (name: string) => buckets.find(bucket => equalBytes(bucket.name, bytesFromText(name)));
-  const keyBucket = named('key') ?? { name: bytesFromText('key'), rootPage: 0, holder: layout.rootPage };
-  const metaBucket = named('meta');
+  const walk = walkOfFile(file, size);
+  const buckets = yield* withProgress(bucketsIn(walk), () => 0);
+  const keyBucket = bucketNamed(buckets, 'key') ?? {
+    name: bytesFromText('key'),
+    rootPage: 0,
+    holder: walk.reader.layout.rootPage,
+  };
+  const metaBucket = bucketNamed(buckets, 'meta');
   const meta = metaBucket ? yield* withProgress(entriesOf(walk, metaBucket, maxMetaEntries), () => 0) : [];
-  const leaves = yield* strayLeaves(reader);
+  const leaves = yield* strayLeaves(walk.reader);
   const { inline: _, ...bucket } = keyBucket;
   const builder = new IndexBuilder(walk, bucket, 1);
-  yield* visitStrayLeaves(reader, leaves, builder);
+  yield* visitStrayLeaves(walk.reader, leaves, builder);
   const found = builder.finish(compactedRevision(meta));
   // If the compact revision is unknown, only the newest revision is available.
   const compactRevision = metaBucket ? found.compactRevision : (found.entries.main.at(-1) ?? 0n);

@@ -3,6 +3,7 @@
  * bucket has root page 0, and its only page follows inline (etcd-io/bbolt, internal/common/inode.go, bucket.go).
  */
 
+import { textFromBytes } from '../../base/bytes';
 import {
   checkedPage,
   childPages,
@@ -13,10 +14,11 @@ import {
   pageKind,
   visitElements,
 } from './boltPage';
-import type { Damage } from './damage';
+import { Damage } from './damage';
+import { readDatabaseLayout } from './databaseLayout';
 import { readUint64 } from './fileReads';
-import type { PageReader } from './pageReader';
-import type { ReachedPages } from './reachedPages';
+import { PageReader } from './pageReader';
+import { ReachedPages } from './reachedPages';
 
 export interface Bucket {
   readonly name: Uint8Array;
@@ -60,10 +62,24 @@ export interface Walk {
   readonly damage: Damage;
 }
 
-/** Returns the buckets directly inside a bucket, in the order of their names. */
-export function* bucketsIn(walk: Walk, parent: Bucket): Generator<void, readonly Bucket[]> {
+export function newWalk(reader: PageReader): Walk {
+  const { pageSize, pageCount } = reader.layout;
+  return { reader, reached: new ReachedPages(pageSize, pageCount), damage: new Damage() };
+}
+
+/** Starts a walk with a new reader. `size` is the number of bytes of the database, excluding the digest. */
+export function walkOfFile(file: number, size: number): Walk {
+  return newWalk(new PageReader(file, readDatabaseLayout(file, size)));
+}
+
+export function bucketNamed(buckets: readonly Bucket[], name: string): Bucket | undefined {
+  return buckets.find(bucket => textFromBytes(bucket.name) === name);
+}
+
+/** Returns the buckets directly inside the root bucket, in the order of their names. */
+export function* bucketsIn(walk: Walk): Generator<void, readonly Bucket[]> {
   const buckets: Bucket[] = [];
-  yield* walkBucket(walk, parent, {
+  yield* walkBucket(walk, rootBucket(walk.reader), {
     element: (leaf, _, isBucket, keyStart, keyEnd, valueEnd) => {
       if (!isBucket) {
         return;
@@ -108,7 +124,7 @@ export function bucketAt(
 }
 
 /** Returns the bucket that contains all others. */
-export function rootBucket({ layout }: PageReader): Bucket {
+function rootBucket({ layout }: PageReader): Bucket {
   return { name: new Uint8Array(0), rootPage: layout.rootPage, holder: layout.rootPage };
 }
 

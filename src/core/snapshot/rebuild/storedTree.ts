@@ -6,12 +6,12 @@ import { withProgress } from '../jobs/withProgress';
 import { type StrayLeaf, strayLeaves } from '../keyIndex/recoverKeyIndex';
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';
 import { childPages, elementBytes, type Page, pageHeaderBytes, visitElements } from '../pages/boltPage';
-import { type Bucket, type BucketEntry, bucketsIn, entriesOf, inlinePage, rootBucket } from '../pages/buckets';
+import { type Bucket, type BucketEntry, bucketsIn, entriesOf, inlinePage, newWalk } from '../pages/buckets';
 import { Damage } from '../pages/damage';
 import { type DatabaseLayout, readDatabaseLayout } from '../pages/databaseLayout';
 import { type JobFile, readUint32 } from '../pages/fileReads';
 import { PageReader } from '../pages/pageReader';
-import { PageSet, ReachedPages } from '../pages/reachedPages';
+import { PageSet } from '../pages/reachedPages';
 import { factsFrom, type SnapshotFacts } from '../survey/fileFacts';
 import type { DatabaseRow } from '../wal/loggedDatabase';
 import { appendRange, type RevisionRange } from './revisionRanges';
@@ -287,21 +287,17 @@ function* treeAt(
   layout: DatabaseLayout,
   kind: 'current' | 'previous',
 ): Generator<number, StoredTree | undefined> {
-  const reader = new PageReader(database.file, layout);
-  const reached = new ReachedPages(layout.pageSize, layout.pageCount);
+  const walk = newWalk(new PageReader(database.file, layout));
   const buckets = new Map<string, readonly BucketEntry[]>();
   let keys: Bucket | undefined;
   let hasLostBuckets = false;
-  for (const bucket of yield* withProgress(
-    bucketsIn({ reader, reached, damage: new Damage() }, rootBucket(reader)),
-    () => 0,
-  )) {
+  for (const bucket of yield* withProgress(bucketsIn(walk), () => 0)) {
     const name = textFromBytes(bucket.name);
     const damage = new Damage();
     if (name === 'key') {
       keys = bucket;
     } else if (name) {
-      const entries = yield* withProgress(entriesOf({ reader, reached, damage }, bucket, maxEntries), () => 0);
+      const entries = yield* withProgress(entriesOf({ ...walk, damage }, bucket, maxEntries), () => 0);
       if (damage.report().unreadablePages === 0 && entries.length < maxEntries) {
         buckets.set(name, entries);
       } else {

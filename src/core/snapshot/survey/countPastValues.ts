@@ -1,15 +1,9 @@
-import { equalBytes } from '../../base/bytes';
 import { PastKeys } from '../../keyspace/history/pastValues';
 import { hasAt, isReadableAtRest } from '../../kubernetes/atRest/atRestLabel';
-import { withProgress } from '../jobs/withProgress';
 import { emptyRecord, isDeletion, isRevision, readRecord, revisionBytes } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
-import { bucketsIn, rootBucket, type Walk, walkBucket } from '../pages/buckets';
-import { Damage } from '../pages/damage';
-import { readDatabaseLayout } from '../pages/databaseLayout';
-import { PageReader } from '../pages/pageReader';
-import { ReachedPages } from '../pages/reachedPages';
-import { keyBucketName, visitFreePages } from './visitFreePages';
+import { walkOfFile } from '../pages/buckets';
+import { visitFreePages, visitTree } from './visitFreePages';
 
 export interface PastValuesFilter {
   /** The prefixes of the keys to count. None of them begins with another one. */
@@ -44,21 +38,13 @@ export function* countPastValues(
   size: number,
   filter: PastValuesFilter,
 ): Generator<number, StoredValues> {
-  const layout = readDatabaseLayout(file, size);
-  const reader = new PageReader(file, layout);
-  const walk: Walk = { reader, reached: new ReachedPages(layout.pageSize, layout.pageCount), damage: new Damage() };
+  const walk = walkOfFile(file, size);
   const counter = new ValueCounter(filter);
-  const share = () => walk.reached.count / Math.max(1, layout.pageCount);
-  for (const bucket of yield* withProgress(bucketsIn(walk, rootBucket(reader)), share)) {
-    const element = equalBytes(bucket.name, keyBucketName) ? counter.element : ignore;
-    yield* withProgress(walkBucket(walk, bucket, { element }), share);
-  }
+  yield* visitTree(walk, counter.element);
   const stored = counter.take();
   const fragments = yield* visitFreePages(walk, counter.element);
   return { stored, freed: counter.take(), keys: counter.keys.list(), fragments };
 }
-
-const ignore: ElementVisitor = () => undefined;
 
 class ValueCounter {
   private readonly record = emptyRecord();

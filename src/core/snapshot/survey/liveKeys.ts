@@ -1,5 +1,4 @@
 import { randomFillSync } from 'node:crypto';
-import { bytesFromText, equalBytes } from '../../base/bytes';
 import { withProgress } from '../jobs/withProgress';
 import { largestGroup, rowsByDirectory } from '../keyIndex/groupedKeys';
 import type { KeyList } from '../keyIndex/keyIndexData';
@@ -7,11 +6,8 @@ import { keyHash } from '../keyIndex/keyTable';
 import { type RowKeys, RowKeysBuilder } from '../keyIndex/rowKeys';
 import { emptyRecord, isDeletion, isRevision, readRecord } from '../keyIndex/storedRecord';
 import type { ElementVisitor, Page } from '../pages/boltPage';
-import { bucketsIn, type LeafVisitor, rootBucket, type Walk, walkBucket } from '../pages/buckets';
-import { Damage, type DamagedPage } from '../pages/damage';
-import { readDatabaseLayout } from '../pages/databaseLayout';
-import { PageReader } from '../pages/pageReader';
-import { ReachedPages } from '../pages/reachedPages';
+import { bucketNamed, bucketsIn, type LeafVisitor, type Walk, walkBucket, walkOfFile } from '../pages/buckets';
+import type { DamagedPage } from '../pages/damage';
 
 export interface LiveKeys {
   /** The number of keys that were written and not deleted afterwards. */
@@ -32,12 +28,10 @@ const pagesToEstimateFrom = 512;
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
  */
 export function* countLiveKeys(file: number, size: number): Generator<number, LiveKeys> {
-  const layout = readDatabaseLayout(file, size);
-  const reader = new PageReader(file, layout);
-  const walk: Walk = { reader, reached: new ReachedPages(layout.pageSize, layout.pageCount), damage: new Damage() };
+  const walk = walkOfFile(file, size);
   const counter = new LiveKeyCounter(walk);
-  const buckets = yield* withProgress(bucketsIn(walk, rootBucket(reader)), () => 0);
-  const keyBucket = buckets.find(({ name }) => equalBytes(name, bytesFromText('key')));
+  const buckets = yield* withProgress(bucketsIn(walk), () => 0);
+  const keyBucket = bucketNamed(buckets, 'key');
   if (keyBucket) {
     yield* withProgress(walkBucket(walk, keyBucket, counter), () => counter.progress);
   }

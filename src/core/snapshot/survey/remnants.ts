@@ -1,15 +1,11 @@
-import { equalBytes } from '../../base/bytes';
 import { crc32c } from '../../base/crc32c';
-import { withProgress } from '../jobs/withProgress';
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
-import { bucketsIn, rootBucket, type Walk, walkBucket } from '../pages/buckets';
-import { Damage } from '../pages/damage';
+import { newWalk } from '../pages/buckets';
 import { readDatabaseLayout } from '../pages/databaseLayout';
 import { readUint64 } from '../pages/fileReads';
 import { PageReader } from '../pages/pageReader';
-import { ReachedPages } from '../pages/reachedPages';
-import { keyBucketName, visitFreePages } from './visitFreePages';
+import { visitFreePages, visitTree } from './visitFreePages';
 
 /** A value in a free page. */
 export interface RemnantValue {
@@ -51,26 +47,12 @@ const maxKeyBytes = 64 * 1024 * 1024;
  */
 export function* findRemnants(file: number, size: number): Generator<number, Remnants> {
   const layout = readDatabaseLayout(file, size);
-  const newWalk = (): Walk => ({
-    reader: new PageReader(file, layout),
-    reached: new ReachedPages(layout.pageSize, layout.pageCount),
-    damage: new Damage(),
-  });
   const found = new FoundRemnants(layout.pageSize);
-  const walk = newWalk();
+  const walk = newWalk(new PageReader(file, layout));
   yield* visitTree(walk, () => undefined);
   yield* visitFreePages(walk, found.addFree);
-  yield* visitTree(newWalk(), found.removeStored);
+  yield* visitTree(newWalk(new PageReader(file, layout)), found.removeStored);
   return found.list();
-}
-
-function* visitTree(walk: Walk, element: ElementVisitor): Generator<number, void> {
-  const share = () => walk.reached.count / Math.max(1, walk.reader.layout.pageCount);
-  for (const bucket of yield* withProgress(bucketsIn(walk, rootBucket(walk.reader)), share)) {
-    // The pages of the others are in use as well.
-    const visit = equalBytes(bucket.name, keyBucketName) ? element : () => undefined;
-    yield* withProgress(walkBucket(walk, bucket, { element: visit }), share);
-  }
 }
 
 class FoundRemnants {

@@ -1,10 +1,7 @@
 import { textFromBytes } from '../../base/bytes';
 import { withProgress } from '../jobs/withProgress';
-import { type Bucket, type BucketEntry, bucketsIn, entriesOf, rootBucket, type Walk } from '../pages/buckets';
-import { Damage, type DamagedPage } from '../pages/damage';
-import { readDatabaseLayout } from '../pages/databaseLayout';
-import { PageReader } from '../pages/pageReader';
-import { ReachedPages } from '../pages/reachedPages';
+import { type Bucket, type BucketEntry, bucketsIn, entriesOf, newWalk, type Walk, walkOfFile } from '../pages/buckets';
+import type { DamagedPage } from '../pages/damage';
 import { type BucketSize, ContentSurvey } from './contentSurvey';
 import { factBuckets, factsFrom, maxFacts, type SnapshotFacts } from './fileFacts';
 import { LiveKeyCounter, type LiveKeys } from './liveKeys';
@@ -34,24 +31,18 @@ export interface FileSurvey {
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.tooLarge`, `snapshot.unreadable`.
  */
 export function* surveyFile(file: number, size: number, countsKeys = false): Generator<number, FileSurvey> {
-  const layout = readDatabaseLayout(file, size);
-  const reader = new PageReader(file, layout);
-  const newWalk = (damage: Damage): Walk => ({
-    reader,
-    reached: new ReachedPages(layout.pageSize, layout.pageCount),
-    damage,
-  });
-  const walk = newWalk(new Damage());
+  const walk = walkOfFile(file, size);
+  const { layout } = walk.reader;
   const counter = countsKeys ? new LiveKeyCounter(walk) : undefined;
   const survey = new ContentSurvey(walk, counter);
   const share = (): number => survey.pagesRead / Math.max(1, layout.pageCount);
-  const buckets = yield* withProgress(bucketsIn(walk, rootBucket(reader)), share);
+  const buckets = yield* withProgress(bucketsIn(walk), share);
   const sizes: BucketSize[] = [];
   for (const bucket of buckets) {
     sizes.push(yield* withProgress(survey.bucket(bucket), share));
   }
   // Requires a separate walk, because the survey has already reached these pages and recorded their damage.
-  const facts = factsFrom(yield* withProgress(readFacts(newWalk(new Damage()), buckets), share));
+  const facts = factsFrom(yield* withProgress(readFacts(newWalk(walk.reader), buckets), share));
   return {
     hash: survey.hash,
     revision: survey.revision,

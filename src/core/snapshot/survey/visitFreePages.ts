@@ -1,4 +1,5 @@
 import { bytesFromText, equalBytes } from '../../base/bytes';
+import { withProgress } from '../jobs/withProgress';
 import {
   checkedPage,
   type ElementVisitor,
@@ -11,14 +12,24 @@ import {
   pageKind,
   visitElements,
 } from '../pages/boltPage';
-import { type Bucket, bucketAt, type Walk, walkBucket } from '../pages/buckets';
+import { type Bucket, bucketAt, bucketsIn, type Walk, walkBucket } from '../pages/buckets';
 import { readExactly, readInto, readUint16, readUint64 } from '../pages/fileReads';
 import { PageSet } from '../pages/reachedPages';
 
-export const keyBucketName = bytesFromText('key');
+const keyBucketName = bytesFromText('key');
 
 /** The number of pages between two yields, at which the caller can stop. */
 const pagesPerStep = 64;
+
+/** Visits the elements of the `key` bucket, and marks the pages of all buckets as reached. */
+export function* visitTree(walk: Walk, element: ElementVisitor): Generator<number, void> {
+  const share = () => walk.reached.count / Math.max(1, walk.reader.layout.pageCount);
+  for (const bucket of yield* withProgress(bucketsIn(walk), share)) {
+    // The pages of the others are in use as well.
+    const visit = equalBytes(bucket.name, keyBucketName) ? element : () => undefined;
+    yield* withProgress(walkBucket(walk, bucket, { element: visit }), share);
+  }
+}
 
 /**
  * Visits former content of the `key` bucket that remains in free pages, and returns the number of pages with unreadable

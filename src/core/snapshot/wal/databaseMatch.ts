@@ -2,9 +2,7 @@ import { equalBytes } from '../../base/bytes';
 import { withProgress } from '../jobs/withProgress';
 import { KeyTable, keyHash } from '../keyIndex/keyTable';
 import { emptyRecord, isDeletion, isRevision, readRecord } from '../keyIndex/storedRecord';
-import { walkBucket } from '../pages/buckets';
-import { Damage } from '../pages/damage';
-import { ReachedPages } from '../pages/reachedPages';
+import { newWalk, walkBucket } from '../pages/buckets';
 import { CertainWrites } from './certainWrites';
 import { isWithin } from './databaseStart';
 import type { EntryRange, EntryRequests } from './entryRequests';
@@ -178,8 +176,7 @@ interface NewestValues {
 
 /** Returns the last values that were written to a database, and its last revision. */
 function* newestValues({ walk: { reader }, keyBucket }: LoggedDatabase): Generator<number, NewestValues> {
-  const { pageSize, pageCount } = reader.layout;
-  const walk = { reader, reached: new ReachedPages(pageSize, pageCount), damage: new Damage() };
+  const walk = newWalk(reader);
   const record = emptyRecord();
   const values: { readonly key: Uint8Array; readonly value: Uint8Array }[] = [];
   let revision = 0n;

@@ -1,17 +1,20 @@
-import { equalBytes, textFromBytes } from '../../base/bytes';
 import { databaseSize } from '../jobs/digest';
 import { withProgress } from '../jobs/withProgress';
 import { compactedRevision, maxMetaEntries } from '../keyIndex/buildKeyIndex';
 import { emptyRecord, isDeletion, isRevision, keyValueFrom, readRecord, signed64 } from '../keyIndex/storedRecord';
 import { elementHeaderRange, elementRange } from '../pages/boltPage';
-import { type Bucket, bucketsIn, entriesOf, rootBucket, type Walk, walkBucket } from '../pages/buckets';
-import { Damage } from '../pages/damage';
-import { readDatabaseLayout } from '../pages/databaseLayout';
+import {
+  type Bucket,
+  bucketNamed,
+  bucketsIn,
+  entriesOf,
+  newWalk,
+  type Walk,
+  walkBucket,
+  walkOfFile,
+} from '../pages/buckets';
 import { type JobFile, readExactly } from '../pages/fileReads';
-import { PageReader } from '../pages/pageReader';
-import { ReachedPages } from '../pages/reachedPages';
 import { factsFrom, maxFacts, type SnapshotAlarm } from '../survey/fileFacts';
-import { keyBucketName } from '../survey/visitFreePages';
 import type { Span } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
 
@@ -58,20 +61,18 @@ const maxAlarms = 1000;
  * @throws EtcdscopeError `snapshot.notDatabase`, `snapshot.changed`, `snapshot.unreadable`.
  */
 export function* readLoggedDatabase({ file, fileSize }: JobFile): Generator<number, LoggedDatabase | undefined> {
-  const layout = readDatabaseLayout(file, databaseSize(fileSize));
-  const reader = new PageReader(file, layout);
-  const walk = { reader, reached: new ReachedPages(layout.pageSize, layout.pageCount), damage: new Damage() };
-  const buckets = yield* withProgress(bucketsIn(walk, rootBucket(reader)), () => 0);
-  const named = (name: string) => buckets.find(bucket => textFromBytes(bucket.name) === name);
-  const keyBucket = buckets.find(({ name }) => equalBytes(name, keyBucketName));
-  const [meta, alarm, lease, members] = [named('meta'), named('alarm'), named('lease'), named('members')];
+  const walk = walkOfFile(file, databaseSize(fileSize));
+  const buckets = yield* withProgress(bucketsIn(walk), () => 0);
+  const named = (name: string) => bucketNamed(buckets, name);
+  const [keyBucket, meta, alarm, lease, members, auth] = ['key', 'meta', 'alarm', 'lease', 'members', 'auth'].map(
+    named,
+  );
   if (!keyBucket || !meta) {
     return undefined;
   }
   const metaEntries = yield* withProgress(entriesOf(walk, meta, maxMetaEntries), () => 0);
   const alarmEntries = alarm ? yield* withProgress(entriesOf(walk, alarm, maxAlarms), () => 0) : [];
   const memberEntries = members ? yield* withProgress(entriesOf(walk, members, maxFacts), () => 0) : [];
-  const auth = named('auth');
   const authEntries = auth ? yield* withProgress(entriesOf(walk, auth, maxFacts), () => 0) : [];
   const leases = lease ? yield* withProgress(entriesOf(walk, lease, maxLeases), () => 0) : [];
   const facts = factsFrom(
@@ -99,16 +100,11 @@ export function* readLoggedDatabase({ file, fileSize }: JobFile): Generator<numb
 
 /** Calls a function for each revision in the database, in order. */
 export function* visitRows(database: LoggedDatabase, visit: (row: DatabaseRow) => void): Generator<number, void> {
-  const {
-    walk: { reader },
-    keyBucket,
-  } = database;
-  const { pageSize, pageCount } = reader.layout;
-  const walk = { reader, reached: new ReachedPages(pageSize, pageCount), damage: new Damage() };
+  const walk = newWalk(database.walk.reader);
   const record = emptyRecord();
-  const share = () => walk.reached.count / Math.max(1, pageCount);
+  const share = () => walk.reached.count / Math.max(1, walk.reader.layout.pageCount);
   let last = 0n;
-  const leaves = walkBucket(walk, keyBucket, {
+  const leaves = walkBucket(walk, database.keyBucket, {
     element: (leaf, element, isBucket, start, end, valueEnd) => {
       const { bytes, view } = leaf;
       const isKnown = !isBucket && isRevision(bytes, start, end);

@@ -2,15 +2,11 @@
  * Values from before a log, which only their key and revision are known of. A database can still have them: in its tree if it is older,
  * and in its free pages, which bbolt does not overwrite until it needs them.
  */
-import { equalBytes } from '../../base/bytes';
-import { withProgress } from '../jobs/withProgress';
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';
 import type { ElementVisitor } from '../pages/boltPage';
-import { bucketsIn, rootBucket, walkBucket } from '../pages/buckets';
-import { Damage } from '../pages/damage';
+import { newWalk } from '../pages/buckets';
 import { readUint64 } from '../pages/fileReads';
-import { ReachedPages } from '../pages/reachedPages';
-import { keyBucketName, visitFreePages } from '../survey/visitFreePages';
+import { visitFreePages, visitTree } from '../survey/visitFreePages';
 import type { LoggedDatabase } from './loggedDatabase';
 import { noSource, type RecordedRows, type ValuePlace } from './recordedRows';
 import type { Replay } from './replay';
@@ -108,13 +104,8 @@ function* visitAllPages(
   { walk: { reader }, keyBucket }: LoggedDatabase,
   visit: ElementVisitor,
 ): Generator<number, void> {
-  const { pageSize, pageCount } = reader.layout;
-  const walk = { reader, reached: new ReachedPages(pageSize, pageCount), damage: new Damage() };
-  const share = () => walk.reached.count / Math.max(1, pageCount);
-  for (const bucket of yield* withProgress(bucketsIn(walk, rootBucket(reader)), share)) {
-    const element = equalBytes(bucket.name, keyBucketName) ? visit : () => undefined;
-    yield* withProgress(walkBucket(walk, bucket, { element }), share);
-  }
+  const walk = newWalk(reader);
+  yield* visitTree(walk, visit);
   if (!keyBucket.inline) {
     yield* visitFreePages(walk, visit);
   }
