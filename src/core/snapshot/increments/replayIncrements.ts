@@ -5,7 +5,7 @@ import type { JobFile } from '../pages/fileReads';
 import { startFromDatabase } from '../wal/databaseStart';
 import { type LoggedDatabase, readLoggedDatabase } from '../wal/loggedDatabase';
 import { buildRecordedIndex } from '../wal/recordedIndex';
-import { noSource, RecordedRows } from '../wal/recordedRows';
+import { RecordedRows } from '../wal/recordedRows';
 import { Replay } from '../wal/replay';
 import type { ReplayedLog } from '../wal/replayLog';
 import { type IncrementEvent, readIncrement } from './incrementEvents';
@@ -113,8 +113,7 @@ function addEvent(replay: Replay, event: IncrementEvent, position: number, sourc
   const key = keys.numberOf({ bytes, view }, { start: 0, end: bytes.length });
   replay.revision = revision;
   if (isDeletion) {
-    const numbers = { createRevision: 0n, version: 0n, lease: 0n };
-    rows.add({ key, revision, ...numbers, source: noSource, position: 0, isDeletion });
+    rows.addDeletion(key, revision);
     keys.delete(key);
   } else {
     const place = { source, position, length: value.length };

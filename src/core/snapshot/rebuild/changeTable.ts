@@ -79,16 +79,7 @@ export class ChangeTable {
   }
 
   addInferredDeletion(key: number, revision: number, marks: number): void {
-    this.rows.add({
-      key,
-      revision: BigInt(revision),
-      createRevision: 0n,
-      version: 0n,
-      lease: 0n,
-      isDeletion: true,
-      source: 0,
-      position: 0,
-    });
+    this.rows.addDeletion(key, BigInt(revision));
     this.replay.keys.delete(key);
     this.register(mark.inferred | marks);
   }

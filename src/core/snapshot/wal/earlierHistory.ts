@@ -85,8 +85,7 @@ export class EarlierHistory {
       }
     }
     for (const key of [...missing].sort((a, b) => compareBytes(keys.bytesOf(a), keys.bytesOf(b)))) {
-      const numbers = { createRevision: 0n, version: 0n, lease: 0n };
-      rows.add({ key, revision, ...numbers, source: noSource, position: 0, isDeletion: true, isLikely: true });
+      rows.addDeletion(key, revision, true);
       keys.delete(key);
     }
   }

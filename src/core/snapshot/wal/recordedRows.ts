@@ -93,6 +93,11 @@ export class RecordedRows {
     return row;
   }
 
+  addDeletion(key: number, revision: bigint, isLikely = false): void {
+    const numbers = { createRevision: 0n, version: 0n, lease: 0n };
+    this.add({ key, revision, ...numbers, source: noSource, position: 0, isDeletion: true, isLikely });
+  }
+
   /** Returns the content of a row. */
   at(row: number): RecordedChange {
     return {

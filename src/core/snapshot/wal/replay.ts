@@ -58,8 +58,6 @@ export class Replay {
     }
     switch (request.kind) {
       case 'put':
-        this.perform([request], source);
-        break;
       case 'delete':
         this.perform([request], source);
         break;
@@ -172,17 +170,7 @@ export class Replay {
     for (const key of keys) {
       const before = this.keys.rowOf(key);
       if (before !== undefined) {
-        this.rows.add({
-          key,
-          revision: this.revision + 1n,
-          createRevision: 0n,
-          version: 0n,
-          lease: 0n,
-          source: 0,
-          position: 0,
-          isDeletion: true,
-          isLikely: this.rows.isLikely[before] === 1,
-        });
+        this.rows.addDeletion(key, this.revision + 1n, this.rows.isLikely[before] === 1);
         this.changes++;
         this.keys.delete(key);
       }
