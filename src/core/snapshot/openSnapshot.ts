@@ -30,17 +30,7 @@ export async function openSnapshot(
     try {
       const layout = readDatabaseLayout(file.handle.fd, databaseSize(file.size));
       const { data, recoveredLeaves } = await makeIndex(file, options);
-      const release = () => file.handle.close();
-      return new SnapshotStore(
-        path,
-        file.handle,
-        file.size,
-        layout,
-        new KeyIndex(data),
-        release,
-        recoveredLeaves,
-        kine,
-      );
+      return new SnapshotStore(path, file.handle, file.size, layout, new KeyIndex(data), recoveredLeaves, kine);
     } catch (error) {
       await file.handle.close();
       throw error;

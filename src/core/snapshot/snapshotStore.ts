@@ -34,7 +34,6 @@ export class SnapshotStore extends IndexedStore {
     readonly fileSize: number,
     private readonly layout: DatabaseLayout,
     index: KeyIndex,
-    release: () => Promise<void>,
     /**
      * The number of leaves that were found by searching all pages, because no intact reference leads to the keys; 0 if the
      * references are intact.
@@ -43,7 +42,7 @@ export class SnapshotStore extends IndexedStore {
     /** Present if the file was made from the SQLite database of kine. It has the keys and their history, and nothing else of the original. */
     readonly kine?: KineOrigin,
   ) {
-    super(path, index, release);
+    super(path, index, () => file.close());
     this.records = new RecordReader(file, layout.pageSize, index.rows, index.data.inlinePage);
   }
 

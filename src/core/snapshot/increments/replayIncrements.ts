@@ -1,3 +1,4 @@
+import { withView } from '../../base/bytes';
 import { noValue } from '../../base/keyValue';
 import { createPrivateFile } from '../../base/regularFile';
 import { notUnpacked, requireSpace, tooLarge } from '../archive/unpacking';
@@ -109,8 +110,7 @@ export async function* replayIncrements(files: IncrementFiles): AsyncGenerator<n
 function addEvent(replay: Replay, event: IncrementEvent, position: number, source: number): void {
   const { keys, rows } = replay;
   const { key: bytes, value, isDeletion, modRevision: revision, createRevision, version, lease } = event;
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-  const key = keys.numberOf({ bytes, view }, { start: 0, end: bytes.length });
+  const key = keys.numberOf(withView(bytes), { start: 0, end: bytes.length });
   replay.revision = revision;
   if (isDeletion) {
     rows.addDeletion(key, revision);

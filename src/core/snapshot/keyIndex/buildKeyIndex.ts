@@ -15,7 +15,7 @@ import { IndexBuilder } from './indexBuilder';
 import { joinParts, sharedPart } from './joinParts';
 import type { KeyIndexData, ReadPart } from './keyIndexData';
 import { sortShare } from './sortShare';
-import { bigEndian32, isRevision } from './storedRecord';
+import { bigEndian32, isRevision, signed64 } from './storedRecord';
 
 /** The maximum number of entries to read from the bucket `meta`; etcd writes seven. */
 export const maxMetaEntries = 1000;
@@ -67,5 +67,5 @@ export function revisionIn(meta: readonly BucketEntry[], name: string): bigint |
   if (!value || !isRevision(value, 0, value.length)) {
     return undefined;
   }
-  return BigInt.asIntN(64, (BigInt(bigEndian32(value, 0)) << 32n) | BigInt(bigEndian32(value, 4)));
+  return signed64(bigEndian32(value, 4), bigEndian32(value, 0));
 }

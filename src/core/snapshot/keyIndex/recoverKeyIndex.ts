@@ -9,7 +9,7 @@ import { IndexBuilder } from './indexBuilder';
 import { joinParts, sharedPart } from './joinParts';
 import type { KeyIndexData } from './keyIndexData';
 import { sortShare } from './sortShare';
-import { emptyRecord, isDeletion, isRevision, readRecord } from './storedRecord';
+import { emptyRecord, isDeletion, isRevision, readRecord, revisionBytes } from './storedRecord';
 
 /** A leaf of the `key` bucket that was identified by its content. */
 export interface StrayLeaf {
@@ -24,8 +24,6 @@ const maxLeaves = 2 ** 22;
 
 /** The number of pages between two yields, at which the caller can stop the search. */
 const pagesAStep = 256;
-
-const revisionBytes = 17;
 
 /**
  * Searches every page of a file for leaves of the `key` bucket. Even if the branches above it are lost, a leaf is

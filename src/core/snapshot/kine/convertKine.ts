@@ -3,7 +3,7 @@
  * has a row for each change, and the ID of a row is its revision (k3s-io/kine, pkg/drivers/sqlite and pkg/logstructured/sqllog).
  */
 import type { Database } from 'node-sqlite3-wasm';
-import { bytesFromText, equalBytes } from '../../base/bytes';
+import { bytesFromText, equalBytes, withView } from '../../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../base/errors';
 import { noValue } from '../../base/keyValue';
 import { KeyTable } from '../keyIndex/keyTable';
@@ -123,11 +123,7 @@ function* recordsOf(
       if (key.length === 0 || equalBytes(key, compactionKey)) {
         continue;
       }
-      const number = keys.numberOf(
-        { bytes: key, view: new DataView(key.buffer, key.byteOffset, key.length) },
-        0,
-        key.length,
-      );
+      const number = keys.numberOf(withView(key), 0, key.length);
       // The row that created a key can be compacted.
       versions[number] = isDeletion ? 0 : row.created ? 1 : (versions[number] || 1) + 1;
       // The ID of a lease is its TTL in seconds.

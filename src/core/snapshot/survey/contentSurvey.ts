@@ -1,6 +1,6 @@
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { crc32c, crc32cOf } from '../../base/crc32c';
-import { bigEndian32, isRevision } from '../keyIndex/storedRecord';
+import { bigEndian32, isRevision, signed64 } from '../keyIndex/storedRecord';
 import type { ElementVisitor, Page } from '../pages/boltPage';
 import { type Bucket, bucketAt, type LeafVisitor, type Walk, walkBucket } from '../pages/buckets';
 
@@ -43,7 +43,7 @@ export class ContentSurvey {
 
   /** The main part of the last revision in the `key` bucket; 0n if it is empty. */
   get revision(): bigint {
-    return BigInt.asIntN(64, (BigInt(this.revisionHigh) << 32n) | BigInt(this.revisionLow));
+    return signed64(this.revisionLow, this.revisionHigh);
   }
 
   /** Processes the next bucket, in the order of the file. */

@@ -1,4 +1,5 @@
 import { randomFillSync } from 'node:crypto';
+import { copiedInto } from '../../base/collections';
 import { withProgress } from '../jobs/withProgress';
 import { largestGroup, rowsByDirectory } from '../keyIndex/groupedKeys';
 import type { KeyList } from '../keyIndex/keyIndexData';
@@ -71,9 +72,7 @@ export class LiveKeyCounter implements LeafVisitor {
 
   private reserve(rows: number): void {
     if (rows > this.isDeletion.length) {
-      const enlarged = new Uint8Array(rows);
-      enlarged.set(this.isDeletion);
-      this.isDeletion = enlarged;
+      this.isDeletion = copiedInto(this.isDeletion, new Uint8Array(rows));
       this.keys.reserve(rows);
     }
   }

@@ -9,7 +9,7 @@ import type { EntryRange, EntryRequests } from './entryRequests';
 import { guardOf } from './guardedWrite';
 import type { LoggedEntries } from './logEntries';
 import { checkRevisions, type LoggedDatabase } from './loggedDatabase';
-import { type LoggedOperation, type LoggedRequest, putsIn, type Span } from './loggedRequest';
+import { changesIn, type LoggedRequest, putsIn, type Span } from './loggedRequest';
 import type { RequestSource } from './replay';
 import type { KeyBytes } from './replayedKeys';
 
@@ -137,18 +137,14 @@ class WrittenValues {
   /** For each key, the hash of its value, or `unknownValue`. */
   readonly values: number[] = [];
 
-  apply(request: LoggedRequest | LoggedOperation, source: RequestSource): void {
-    if (request.kind === 'transaction') {
-      for (const operation of [...request.success, ...request.failure]) {
-        this.apply(operation, source);
-      }
-    } else if (request.kind === 'put') {
-      const { key, value, lease, keepsValue } = request;
-      // A lease can expire.
-      this.set(key, source, lease !== 0n || keepsValue ? unknownValue : hashOf(value, source));
-    } else if (request.kind === 'delete') {
-      if (request.rangeEnd.start === request.rangeEnd.end) {
-        this.set(request.key, source, unknownValue);
+  apply(request: LoggedRequest, source: RequestSource): void {
+    for (const change of changesIn(request)) {
+      if (change.kind === 'put') {
+        const { key, value, lease, keepsValue } = change;
+        // A lease can expire.
+        this.set(key, source, lease !== 0n || keepsValue ? unknownValue : hashOf(value, source));
+      } else if (change.rangeEnd.start === change.rangeEnd.end) {
+        this.set(change.key, source, unknownValue);
       } else {
         this.values.fill(unknownValue);
       }

@@ -1,8 +1,8 @@
+import { withView } from '../../base/bytes';
 import type { JobFile } from '../pages/fileReads';
 import type { LoggedEntries } from './logEntries';
 import type { LoggedRequest } from './loggedRequest';
 import type { RequestSource } from './replay';
-import type { KeyBytes } from './replayedKeys';
 import { RequestReader } from './requestReader';
 import type { SegmentMemory } from './segmentMemory';
 
@@ -36,14 +36,14 @@ export class EntryRequests {
   *visit({ first, last }: EntryRange, visit: RequestVisitor, isDone?: () => boolean): Generator<number, void> {
     let current = -1;
     let requests = new RequestReader(this.memory.bytes);
-    let source: RequestSource = { ...viewed(this.memory.bytes), source: 0 };
+    let source: RequestSource = { ...withView(this.memory.bytes), source: 0 };
     for (let index = first; index <= last && !isDone?.(); index++) {
       const { segment, start, end } = this.entries.requestAt(index);
       if (segment !== current) {
         current = segment;
         const bytes = this.memory.load(this.segments[segment] as JobFile);
         requests = new RequestReader(bytes);
-        source = { ...viewed(bytes), source: this.firstSource + segment };
+        source = { ...withView(bytes), source: this.firstSource + segment };
       }
       visit(index, requests.read(start, end), source, segment);
       if (index % step === 0) {
@@ -51,8 +51,4 @@ export class EntryRequests {
       }
     }
   }
-}
-
-function viewed(bytes: Uint8Array): KeyBytes {
-  return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
 }

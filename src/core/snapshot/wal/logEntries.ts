@@ -1,3 +1,4 @@
+import { copiedInto } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import { WireReader } from '../../kubernetes/protobuf/wireReader';
 import type { JobFile } from '../pages/fileReads';
@@ -240,11 +241,9 @@ export class LoggedEntries {
     if (length > maxEntries) {
       throw new EtcdscopeError('snapshot.tooLarge', { entries: length, limit: maxEntries });
     }
-    const [segment, start, end] = [new Uint16Array(length), new Uint32Array(length), new Uint32Array(length)];
-    segment.set(this.segment);
-    start.set(this.start);
-    end.set(this.end);
-    [this.segment, this.start, this.end] = [segment, start, end];
+    this.segment = copiedInto(this.segment, new Uint16Array(length));
+    this.start = copiedInto(this.start, new Uint32Array(length));
+    this.end = copiedInto(this.end, new Uint32Array(length));
   }
 }
 

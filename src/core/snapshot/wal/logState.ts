@@ -59,10 +59,8 @@ export function* readLogState(segments: readonly JobFile[]): Generator<number, L
           [state.lastIndex, state.lastTerm] = [index, readRaftNumber(reader, dataStart, dataEnd, 2)];
         }
       } else if (type === recordType.metadata) {
-        [state.memberId, state.clusterId] = [1, 2].map(field => readRaftId(reader, dataStart, dataEnd, field)) as [
-          bigint,
-          bigint,
-        ];
+        state.memberId = readRaftId(reader, dataStart, dataEnd, 1);
+        state.clusterId = readRaftId(reader, dataStart, dataEnd, 2);
       }
       start = records.position;
     }

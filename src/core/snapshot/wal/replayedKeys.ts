@@ -1,5 +1,5 @@
 import { equalBytes } from '../../base/bytes';
-import { firstNotBefore } from '../../base/collections';
+import { copiedInto, firstNotBefore } from '../../base/collections';
 import { endOfKeyspace } from '../../base/keyValue';
 import { KeyTable } from '../keyIndex/keyTable';
 import { SortingRoom, sortKeys } from '../keyIndex/sortKeys';
@@ -25,9 +25,7 @@ export class ReplayedKeys {
   numberOf(source: KeyBytes, { start, end }: Span): number {
     const key = this.table.numberOf(source, start, end);
     if (key >= this.rows.length) {
-      const rows = new Uint32Array(this.rows.length * 2);
-      rows.set(this.rows);
-      this.rows = rows;
+      this.rows = copiedInto(this.rows, new Uint32Array(this.rows.length * 2));
     }
     return key;
   }
