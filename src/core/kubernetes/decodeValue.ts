@@ -2,7 +2,7 @@ import { startsWithBytes, textFromBytes } from '../base/bytes';
 import { isEncryptedAtRest, readAtRestNames } from './atRest/atRestNames';
 import { readCbor, selfDescribedCbor } from './cbor/cborReader';
 import type { DecodedValue } from './decodedValue';
-import { isJsonObject, type JsonObject, type JsonValue, objectAt } from './json';
+import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt } from './json';
 import { parseJson } from './parseJson';
 import { parseStoredYaml, typeMetaOf } from './parseStoredYaml';
 import { problemOf } from './problem';
@@ -61,8 +61,7 @@ export function decodeValueMetadata(value: Uint8Array): JsonObject | undefined {
   } catch {
     return undefined;
   }
-  const { object } = decodeValue(value, value);
-  const metadata = isJsonObject(object) ? object.metadata : undefined;
+  const metadata = childOf(decodeValue(value, value).object, 'metadata');
   return isJsonObject(metadata) ? metadata : undefined;
 }
 

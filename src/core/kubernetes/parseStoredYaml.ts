@@ -1,5 +1,6 @@
 import type { Document, ParseOptions, SchemaOptions } from 'yaml';
 import { readYamlDocuments, YamlNestingError } from '../base/yamlDocuments';
+import { exact } from './encode/plainScalar';
 import { readSimpleYaml } from './encode/simpleYaml';
 import { type ScalarNode, valueOfNode } from './encode/textNode';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
@@ -70,7 +71,7 @@ export function typeMetaOf({ apiVersion, kind }: JsonObject): { readonly apiVers
 /** Converts each bigint that a number can hold exactly to a number. */
 function withPlainNumbers(value: unknown): JsonValue {
   if (typeof value === 'bigint') {
-    return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+    return exact(value);
   }
   if (Array.isArray(value)) {
     return value.map(withPlainNumbers);

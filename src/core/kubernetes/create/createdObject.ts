@@ -4,7 +4,7 @@
  * Source: k8s.io/apiserver, pkg/registry/rest/create.go, and the functions PrepareForCreate in k8s.io/kubernetes, pkg/registry.
  */
 import type { ObjectPlace } from '../encode/checkIdentity';
-import { isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
+import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt, objectsAt } from '../json';
 import type { MessageType } from '../schema/schema';
 import { withDefaults } from './apiDefaults';
 
@@ -55,7 +55,7 @@ function placeFields({ name, namespace }: ObjectPlace): JsonObject {
 function merged(object: JsonObject, added: JsonObject): JsonObject {
   const result: Record<string, JsonValue> = { ...object };
   for (const [name, value] of Object.entries(added)) {
-    const given = Object.hasOwn(object, name) ? object[name] : undefined;
+    const given = childOf(object, name);
     result[name] = given === undefined || given === null ? value : mergedValue(given, value);
   }
   return result;

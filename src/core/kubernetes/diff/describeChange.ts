@@ -70,12 +70,11 @@ export function describeChange(
   etcdPrefixes: EtcdPrefixes,
   options: DescribeOptions = {},
 ): DescribedChange {
-  const value = { key, ...(before && { before }), ...(after && { after }) };
   const decoded = { before: decodeBounded(key, before, etcdPrefixes), after: decodeBounded(key, after, etcdPrefixes) };
   const { kind } = decoded.after ?? decoded.before ?? {};
   const origin = writeOrigin({ ...decoded, isNew: before === undefined });
   return {
-    change: changeOf(value, decoded, options, etcdPrefixes),
+    change: changeOf({ key, before, after }, decoded, options, etcdPrefixes),
     ...(kind !== undefined && { kind }),
     ...(origin && { origin }),
   };

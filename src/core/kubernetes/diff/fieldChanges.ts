@@ -1,5 +1,5 @@
 import { identityOf, matchElements } from '../encode/matchElements';
-import { equalJson, isJsonList, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { childOf, equalJson, isJsonList, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { credentialsIn } from '../secrets/credentials';
 import { isSecretObject } from '../secrets/secretContent';
 import { SecretCopies } from '../secrets/secretCopies';
@@ -146,7 +146,7 @@ function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonO
     walk.secretDepth = path.length;
   }
   for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
-    const [old, current] = [before, after].map(each => (Object.hasOwn(each, name) ? each[name] : undefined));
+    const [old, current] = [before, after].map(each => childOf(each, name));
     const isSecret = () =>
       [before, after].some(
         each => Object.hasOwn(each, name) && typeof each[name] !== 'boolean' && isSecretField(each, name, true),

@@ -1,4 +1,4 @@
-import { identityOf } from '../encode/matchElements';
+import { identityText } from '../encode/matchElements';
 import { childOf, equalJson, isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
 import { type ChangePath, pathText } from '../secrets/shownValue';
 import { compareObjects, nameOfElement } from './fieldChanges';
@@ -96,9 +96,9 @@ function elementsOf(list: Value): ReadonlyMap<string, JsonValue> | undefined {
   }
   const elements = new Map<string, JsonValue>();
   for (const element of list as readonly JsonValue[]) {
-    const identity = identityOf(element);
+    const identity = identityText(element);
     if (identity) {
-      elements.set(`${identity.name} ${identity.value}`, element);
+      elements.set(identity, element);
     }
   }
   return elements.size === list.length ? elements : undefined;

@@ -117,10 +117,7 @@ function schemaShape(schema: JsonObject): FieldShape {
   };
   if (type === 'array' || isJsonObject(additionalProperties)) {
     const element = type === 'array' ? items : additionalProperties;
-    return {
-      ...collection(type === 'array' ? 'list' : 'map', schemaShape(isJsonObject(element) ? element : {})),
-      ...facts,
-    };
+    return { ...collection(type === 'array' ? 'list' : 'map', schemaShape(objectAt(element))), ...facts };
   }
   if (schema['x-kubernetes-int-or-string'] === true) {
     return { type: 'IntOrString', form: 'scalar', ...facts };

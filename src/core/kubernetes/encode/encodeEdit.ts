@@ -2,7 +2,7 @@ import { bytesFromText } from '../../base/bytes';
 import { checkCborNumbers, editCbor } from '../cbor/editCbor';
 import { type Creation, completeObject } from '../create/createdObject';
 import type { DecodedValue, ValueFormat } from '../decodedValue';
-import { equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
+import { equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt, textAt } from '../json';
 import { groupOf, withoutMetadataField } from '../manifests/storedObject';
 import { corruptions } from '../problem';
 import { describeStoredKey } from '../registryObjects';
@@ -166,9 +166,7 @@ function checkPlaces(
   problems: ProblemList,
 ): void {
   const metadata = objectAt(before, 'metadata');
-  const [name, namespace] = [metadata.name, metadata.namespace].map(text =>
-    typeof text === 'string' ? text : undefined,
-  );
+  const [name, namespace] = [textAt(metadata, 'name'), textAt(metadata, 'namespace')];
   const ofKey = key && placeOfKey(describeRegistryKey(key, etcdPrefixes));
   checkPlace(
     node,

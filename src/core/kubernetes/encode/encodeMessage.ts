@@ -2,7 +2,7 @@
  * Writes messages as the generated code of Kubernetes does: fields in the order of their numbers, fields that are not
  * pointers even if they are zero, maps sorted by key, and the numbers of a list one by one.
  */
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { childOf, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { wireType } from '../protobuf/wireReader';
 import type { FieldType, MessageType } from '../schema/schema';
 import { ByteWriter } from './byteWriter';
@@ -22,7 +22,7 @@ export function encodeMessage(type: MessageType, object: JsonObject): Uint8Array
 
 /** Returns the value of a field. The fields of an inline message are directly in the object. */
 export function fieldValue(field: FieldType, object: JsonObject): JsonValue | undefined {
-  return field.isInline ? object : Object.hasOwn(object, field.name) ? object[field.name] : undefined;
+  return field.isInline ? object : childOf(object, field.name);
 }
 
 /** Writes all values of a field with their tags, or nothing if the field is omitted. */

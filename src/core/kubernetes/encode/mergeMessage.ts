@@ -3,7 +3,9 @@
  * common, and everything that is not in the schema table, is copied byte for byte. Only the fields that differ are
  * written again, and the lengths of the messages around them.
  */
+
 import { joinBytes } from '../../base/bytes';
+import { getOrCreate } from '../../base/collections';
 import { equalJson, type JsonObject, type JsonValue, listAt, objectAt } from '../json';
 import { wireType } from '../protobuf/wireReader';
 import type { FieldType, MessageType } from '../schema/schema';
@@ -168,8 +170,7 @@ function replaceList(
     const match = matches[index];
     const span = match === undefined ? undefined : spans[match];
     place = isInOrder && span ? span : place;
-    const writer = inPlace.get(place) ?? new ByteWriter();
-    inPlace.set(place, writer);
+    const writer = getOrCreate(inPlace, place, () => new ByteWriter());
     if (span && equalJson(before[match as number], item)) {
       writer.copy(bytes, span.start, span.end);
     } else if (span && isMessage(field)) {

@@ -15,7 +15,7 @@ import { decodeValue } from '../decodeValue';
 import type { ChangedValue } from '../diff/describeChange';
 import { ProblemList } from '../encode/editError';
 import { readText } from '../encode/readYamlText';
-import { isJsonObject, type JsonValue } from '../json';
+import { childOf, isJsonObject, type JsonValue } from '../json';
 import { decodeContent, isTooLargeToUnpack } from '../layers/decodeContent';
 import { writeYaml } from '../render/writeYaml';
 import { fitOf } from './messageFit';
@@ -153,7 +153,7 @@ function withShortFloats(json: JsonValue, descriptor: DescMessage, registry: Reg
   }
   const result = { ...json };
   for (const field of isWellKnown(descriptor) ? [] : descriptor.fields) {
-    const value = Object.hasOwn(json, field.name) ? json[field.name] : undefined;
+    const value = childOf(json, field.name);
     const { message, scalar, fieldKind } = field;
     if (value !== undefined && (message || scalar === ScalarType.FLOAT)) {
       const convert = (each: JsonValue) => (message ? withShortFloats(each, message, registry) : shortFloat(each));

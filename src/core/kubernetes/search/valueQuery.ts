@@ -1,4 +1,4 @@
-import { type FieldPath, isJsonObject, type JsonValue } from '../json';
+import { childOf, type FieldPath, isJsonObject, type JsonValue } from '../json';
 import { quantityNumber } from '../protobuf/quantity';
 
 /** What to search for in the text of values. */
@@ -101,7 +101,7 @@ function fieldsAt(value: JsonValue, names: readonly string[], path: FieldPath): 
   let name = '';
   for (const [index, part] of names.entries()) {
     name = index === 0 ? part : `${name}.${part}`;
-    const next = Object.hasOwn(value, name) ? value[name] : undefined;
+    const next = childOf(value, name);
     found = next === undefined ? found : found.concat(fieldsAt(next, names.slice(index + 1), [...path, name]));
   }
   return found;

@@ -1,5 +1,5 @@
 import type { DecodedValue } from '../decodedValue';
-import { isJsonObject, type JsonValue } from '../json';
+import { type JsonValue, objectAt, textAt } from '../json';
 
 /** How gzip begins in base64. */
 export const packedReleaseStart = 'H4sI';
@@ -9,8 +9,7 @@ export const packedReleaseStart = 'H4sI';
  * secret as a Secret: a release contains all values of its chart, and the Secrets that were made of them.
  */
 export function isHelmConfigMap(object: JsonValue | undefined): boolean {
-  const { release } =
-    isJsonObject(object) && object.kind === 'ConfigMap' && isJsonObject(object.data) ? object.data : {};
+  const release = textAt(object, 'kind') === 'ConfigMap' && textAt(object, 'data', 'release');
   return typeof release === 'string' && release.startsWith(packedReleaseStart);
 }
 
@@ -36,7 +35,7 @@ export function isSecretObject({ kind, object }: { readonly kind?: JsonValue; re
 /** Returns the data of a Secret, decoded from base64, or that of a ConfigMap with a Helm release. Empty for all other values. */
 export function secretDataOf({ kind, object }: DecodedValue): readonly (readonly [name: string, bytes: Buffer])[] {
   const hasData = kind === 'Secret' || isHelmConfigMap(object);
-  const data = hasData && isJsonObject(object) && isJsonObject(object.data) ? object.data : {};
+  const data = hasData ? objectAt(object, 'data') : {};
   return Object.entries(data).map(([name, value]) => [
     name,
     Buffer.from(typeof value === 'string' ? value : '', kind === 'Secret' ? 'base64' : 'utf8'),
