@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile } from '../base/regularFile';
 import { pathFromKey } from '../keyspace/keyPath';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
 import { decodeContent } from '../kubernetes/layers/decodeContent';
 import { renderInThread } from '../kubernetes/thread';
@@ -28,11 +29,7 @@ const maxAttempts = 100;
  * @returns the number of files.
  * @throws EtcdscopeError as `inspect` does, and the errors of Node.js.
  */
-export async function exportFolder(
-  reader: Parameters<typeof readPages>[0],
-  folder: string,
-  options: ReadOptions = {},
-): Promise<number> {
+export async function exportFolder(reader: KeyspaceReader, folder: string, options: ReadOptions = {}): Promise<number> {
   // Fails if the name is taken, or cannot be used.
   await mkdir(folder);
   await rmdir(folder);
@@ -52,7 +49,7 @@ export async function exportFolder(
 }
 
 async function writeFiles(
-  reader: Parameters<typeof readPages>[0],
+  reader: KeyspaceReader,
   folder: string,
   { decrypt, onProgress, ...options }: ReadOptions,
 ): Promise<number> {

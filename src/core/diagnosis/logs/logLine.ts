@@ -1,6 +1,6 @@
 /** Takes a line of a log out of its wrappers. Lines are Latin-1 here, because decoding UTF-8 takes longer than all the rest. */
 import { isRecord } from '../../base/isRecord';
-import { tryParseJson } from '../../kubernetes/json';
+import { textAt, tryParseJson } from '../../kubernetes/json';
 
 export interface LogLine {
   /** The host or the container that a wrapper names; empty if none does. */
@@ -64,7 +64,7 @@ function fromJsonWrapper(line: string): readonly [Wrapper, string] {
   if (!isRecord(entry)) {
     return [unwrapped, line];
   }
-  const text = (name: string) => (typeof entry[name] === 'string' ? entry[name] : '');
+  const text = (name: string) => textAt(entry, name) ?? '';
   if (typeof entry.log === 'string') {
     return [{ ...unwrapped, program: 'container', time: Date.parse(text('time')) }, entry.log.trimEnd()];
   }

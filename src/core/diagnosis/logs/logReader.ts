@@ -2,7 +2,7 @@
 import { hour } from '../evidence';
 import { type Meaning, meaningOf } from './knownMessages';
 import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
-import { addressIn, faultIn, reasonOf } from './reasons';
+import { addressIn, type Fault, faultIn, reasonOf } from './reasons';
 import { refusalIn } from './refusals';
 import { newRun, type Run } from './run';
 import { type NumberedLine, RunRecorder } from './runRecorder';
@@ -188,7 +188,7 @@ export class LogReader {
     }
   }
 
-  private readFault(at: NumberedLine, reason: NonNullable<ReturnType<typeof faultIn>>, isFatal: boolean): void {
+  private readFault(at: NumberedLine, reason: Fault, isFatal: boolean): void {
     // etcd writes nothing before it refuses a flag.
     const isFirstLine = reason === 'unknown-flag' || reason === 'env-shadows-flag';
     const stream = this.streamOf(at, isFirstLine ? 1 : pastStart);

@@ -3,6 +3,8 @@ import { BoundedMap, getOrCreate } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { timeAt } from '../../kubernetes/json';
+import { isBuiltIn } from '../../kubernetes/manifests/manifestOrder';
+import { groupOf } from '../../kubernetes/manifests/storedObject';
 import { internalRecords, isResourceName, type ObjectKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { resourceNameOf } from '../../kubernetes/registryPath';
 import { isDirectlyIn } from '../isDirectlyIn';
@@ -311,8 +313,8 @@ function leftoversOf(reason: LeftoverReason, groups: readonly ObjectGroup[]): re
 
 /** Returns false for owners that an aggregated API server can keep elsewhere. @param groups those of the custom resources. */
 function isStoredHere({ apiVersion }: Owner, groups: ReadonlySet<string>): boolean {
-  const group = apiVersion.slice(0, Math.max(0, apiVersion.indexOf('/')));
-  return !group.includes('.') || group.endsWith('.k8s.io') || groups.has(group);
+  const group = groupOf(apiVersion);
+  return isBuiltIn(group) || groups.has(group);
 }
 
 /** The keys that a group keeps. A cluster can have ten thousand namespaces, and each is a group until the end. */

@@ -196,11 +196,7 @@ function withoutSmall(area: Area, whole: Totals): Area {
   return { ...area, parts: kept.parts.map(part => withoutSmall(part, whole)), rest: kept.rest };
 }
 
-function split(
-  parts: readonly Area[],
-  rest: Totals,
-  isKept: (part: Area) => boolean,
-): { readonly parts: readonly Area[]; readonly rest: Totals } {
+function split(parts: readonly Area[], rest: Totals, isKept: (part: Area) => boolean): Pick<Area, 'parts' | 'rest'> {
   const sum = { keys: rest.keys, bytes: rest.bytes, writes: rest.writes, past: rest.past };
   const kept: Area[] = [];
   for (const part of parts) {
