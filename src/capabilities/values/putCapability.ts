@@ -111,7 +111,8 @@ async function checkedWrite(
         'Nothing was written: {0} was changed since the resourceVersion in this text. Read it again.',
         quoted(key),
       ),
-      l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
+      // --skip-validation would also skip the checks that have not run yet.
+      l10n.t('To overwrite that change, remove metadata.resourceVersion from the text.'),
     );
   }
   if (stored && equalBytes(stored.plaintext, plaintext)) {

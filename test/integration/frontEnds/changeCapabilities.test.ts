@@ -153,7 +153,11 @@ describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
     await change('put', { key, value: textAt(0n, {}) });
     const read = await revision();
     await change('put', { key, value: textAt(read, { theirs: '1' }) });
-    assert.match(await refusal('put', { key, value: textAt(read, { mine: '1' }) }), /was changed since/);
+    assert.match(
+      await refusal('put', { key, value: textAt(read, { mine: '1' }) }),
+      /was changed since[\s\S]*remove metadata\.resourceVersion/,
+    );
+    await change('put', { key, value: JSON.stringify({ ...type, metadata, data: { mine: '0' } }) });
     const other = textAt(read, {}).replace('"web"', '"api"');
     assert.doesNotMatch(await refusal('put', { key, value: other }), /was changed since/);
     await change('put', { key, value: textAt(read, { mine: '1' }), skipValidation: true });
