@@ -107,7 +107,7 @@ describe('a reload of the window', function () {
       await meanwhile?.();
       await reload();
       await waitForEditorText(page, text);
-      await page.locator('.statusbar').getByText(/rev/i).first().waitFor();
+      // The text appears before the cluster is connected.
       await activeEditor(page).click();
       await save(page);
     };
@@ -115,6 +115,10 @@ describe('a reload of the window', function () {
     await waitForDirty(page, false);
     await editAndReload('second', () => put('/registry/edited'));
     assert.match(await dialogText(page), /unknown which revision/);
+    await pressDialogButton(page, 'Cancel');
+    await waitForNotification(page, /You canceled the save/);
+    await activeEditor(page).click();
+    await save(page);
     await pressDialogButton(page, 'Overwrite');
     await waitForDirty(page, false);
   });

@@ -74,13 +74,13 @@ export function createDocuments(
       permissions,
       problems,
       reads,
+      resumedEdits: disposables.add(resumeEdits(memory, bases)),
       saver: createSaver(services, memory),
     }),
   );
 
   disposables.addAll(
     trackDocumentStates(bases),
-    resumeEdits(memory, bases),
     onDidCloseEditors(uri => {
       pendingKeys.delete(uri.toString());
       forms.forget(uri);

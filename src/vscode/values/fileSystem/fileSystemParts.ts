@@ -5,6 +5,7 @@ import type { ObjectForms } from '../opening/objectForms';
 import type { EditProblems } from '../problems/editProblems';
 import type { DocumentSaver } from '../saving/documentSaver';
 import type { EditPermissions } from '../saving/editPermissions';
+import type { ResumedEdits } from '../saving/resumeEdits';
 import type { PairedReads } from './pairedReads';
 
 export interface KeyFileSystemParts {
@@ -16,6 +17,7 @@ export interface KeyFileSystemParts {
   readonly permissions: EditPermissions;
   readonly reads: PairedReads<LoadedDocument | undefined>;
   readonly problems: EditProblems;
+  readonly resumedEdits: ResumedEdits;
   readonly saver: DocumentSaver;
   readonly forms: ObjectForms;
 }

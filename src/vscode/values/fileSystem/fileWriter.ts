@@ -76,10 +76,12 @@ export class FileWriter extends DisposableOwner {
       );
     }
     // Must run before the first `await`: after that, the document can have been reloaded and show a different text.
-    const origin = this.originOf(id, content);
+    let origin = this.originOf(id, content);
     const document = findOpenDocument(id);
     if (origin && document) {
       this.automaticSaves.refuse(document);
+      // After a reload, a save can come before the first read.
+      origin = { ...origin, base: origin.base ?? (await this.parts.resumedEdits.resume(document)) };
     }
     const request = { target, content, entry, origin, mayCreate: create, mayReplace: overwrite || !create };
     const { result, generation } = await this.save(request).catch(error => {

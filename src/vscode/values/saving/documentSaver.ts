@@ -103,7 +103,7 @@ export class DocumentSaver {
   /**
    * Writes in a transaction that expects the `mod_revision` and the stored bytes that were read, so that no change is overwritten
    * unnoticed. The user edits plaintext; the value is then encrypted in the same way as the API server does it.
-   * @throws EtcdscopeError `key.conflict` if the user chose not to write, or if the key exists and may not be replaced;
+   * @throws EtcdscopeError `key.conflict` or `cancelled` if the user chose not to write; `key.conflict` if the key exists and may not be replaced;
    * `key.notFound` if the key does not exist and may not be created; and whatever encoding, confirming, reading and writing
    * throw.
    */
@@ -160,7 +160,8 @@ export class DocumentSaver {
           const facts = isClusterReplaced
             ? { reason: 'clusterReplaced' }
             : { expected: expectedRevision, actual: currentRevision, reason: 'notReplaced' };
-          throw new EtcdscopeError('key.conflict', { ...factsOf(target), ...facts });
+          // Without a base, nothing shows that the key has changed.
+          throw new EtcdscopeError(expected ? 'key.conflict' : 'cancelled', { ...factsOf(target), ...facts });
         }
         expected = state;
         plaintext = (answer === 'merge' && merged?.value) || plaintext;

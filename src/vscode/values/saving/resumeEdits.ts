@@ -14,7 +14,12 @@ const maxEdits = 100;
 /** Milliseconds without typing. VS Code writes its own copy of the text after a second. */
 const typingPause = 200;
 
-export function resumeEdits(memory: DocumentServices['memory'], bases: DocumentStates): Disposable {
+export interface ResumedEdits extends Disposable {
+  /** Returns the base of a restored text; undefined if the key has changed, or cannot be read. */
+  resume(document: vscode.TextDocument): Promise<Edition | undefined>;
+}
+
+export function resumeEdits(memory: DocumentServices['memory'], bases: DocumentStates): ResumedEdits {
   const stored = () => [memory?.get(storageKey) ?? []].flat();
   const digestOf = (id: string, text: string, { revision, valueDigest, digest }: Edition) =>
     digestOfText([id, revision, valueDigest, digest, text].join(' '));
@@ -34,16 +39,22 @@ export function resumeEdits(memory: DocumentServices['memory'], bases: DocumentS
     }
   };
   const tried = new WeakSet<vscode.TextDocument>();
+  // The user can continue to type before the cluster is connected.
+  const restored = new WeakMap<vscode.TextDocument, string>();
   const resume = async (document: vscode.TextDocument) => {
-    const [id, text] = [document.uri.toString(), document.getText()];
+    const [id, text] = [document.uri.toString(), restored.get(document) ?? document.getText()];
+    restored.set(document, text);
     tried.add(document);
-    await vscode.workspace.fs.readFile(document.uri);
+    // After a failure, the next attempt follows when the cluster is connected.
+    await vscode.workspace.fs.readFile(document.uri).then(undefined, () => tried.delete(document));
     const current = bases.shownBy(id);
-    if (current && !bases.baseOf(id) && stored().includes(digestOf(id, text, current))) {
-      bases.documentIsClean(id, current.digest);
+    const base = current && stored().includes(digestOf(id, text, current)) ? current : undefined;
+    if (base && !bases.baseOf(id)) {
+      bases.documentIsClean(id, base.digest);
     }
+    return base;
   };
-  return vscode.Disposable.from(
+  const listeners = vscode.Disposable.from(
     vscode.workspace.onDidChangeTextDocument(({ document }) => {
       if (isKeyDocument(document)) {
         clearTimeout(timer);
@@ -57,10 +68,10 @@ export function resumeEdits(memory: DocumentServices['memory'], bases: DocumentS
         !bases.baseOf(document.uri.toString()) &&
         !tried.has(document)
       ) {
-        // The next attempt follows when the cluster is connected.
-        resume(document).catch(() => tried.delete(document));
+        void resume(document);
       }
     }),
     { dispose: () => clearTimeout(timer) },
   );
+  return { resume, dispose: () => listeners.dispose() };
 }
