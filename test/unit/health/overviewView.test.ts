@@ -79,6 +79,17 @@ describe('the Overview', () => {
     assert.deepEqual([3, 900].map(figureOf), ['3 in plaintext', 'Found.']);
   });
 
+  it('shows a different count of all Secrets also seconds after an audit', () => {
+    const kubernetes = known({ secrets: { count: 4, sampled: 4, plaintext: 4 } });
+    const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
+    const place = { id: 'a', endpoints: [] };
+    const figureAfter = (plaintextSecrets: number) => {
+      const stored = withResult([], place, 'encryption', { ...result('bad', 0), at: takenAt - 5000, plaintextSecrets });
+      return encryptionTile(resultsOf(stored, place), health, takenAt).figure;
+    };
+    assert.deepEqual([3, 4].map(figureAfter), ['4 in plaintext', 'Found.']);
+  });
+
   it('does not return to an earlier good result during an outage, but keeps a bad one', () => {
     const members = [sampleMember({ linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } })];
     const kubernetes = { problem: { code: 'cluster.noLeader', facts: {} } } as const;

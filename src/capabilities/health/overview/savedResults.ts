@@ -18,6 +18,7 @@ const storedResults = list(
     sentence: text(maxText),
     /** The sentence in a few words. */
     summary: optional(text(maxText)),
+    plaintextSecrets: optional(count),
     /** Milliseconds since 1970. */
     at: count,
   }),
@@ -38,13 +39,14 @@ export function resultsOf(stored: unknown, place: Place): ResultsOfCluster {
 
 /** Returns the saved results with a new one, which replaces the earlier result of its connection and subject. */
 export function withResult(stored: unknown, place: Place, subject: SavedSubject, result: SavedCheck): unknown {
-  const { level, sentence, summary, at } = result;
+  const { level, sentence, summary, plaintextSecrets, at } = result;
   const connection = storageNameOf(place);
   const others = storedResults(stored)
     ? stored.filter(other => other.connection !== connection || other.subject !== subject)
     : [];
   const texts = { sentence: sentence.slice(0, maxText), ...(summary && { summary: summary.slice(0, maxText) }) };
-  return [{ connection, subject, level, at, ...texts }, ...others].slice(0, maxKept);
+  const counts = plaintextSecrets !== undefined && { plaintextSecrets };
+  return [{ connection, subject, level, at, ...texts, ...counts }, ...others].slice(0, maxKept);
 }
 
 export function storageNameOf({ id, endpoints }: Place): string {

@@ -52,8 +52,8 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   const facts = health?.kind === 'examined' ? health.facts : undefined;
   const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
   const lag = (facts?.takenAt ?? 0) - (encryption?.at ?? 0);
-  // The check that follows each audit knows nothing new.
-  const isRecounted = sampled === count && lag > 60_000;
+  // The check that follows each audit usually knows nothing new.
+  const isRecounted = sampled === count && (lag > 60_000 || plaintext !== (encryption?.plaintextSecrets ?? plaintext));
   const isAuditBetter = encryption && (plaintext === 0 || (encryption.level === 'bad' && !isRecounted) || lag < 0);
   if (!facts || sampled === 0 || isAuditBetter) {
     const saved = savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
