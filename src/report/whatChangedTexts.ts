@@ -48,7 +48,8 @@ export function isUnrecorded({ object, action, fields, writer, managers, user }:
   return object !== undefined && action === 'changed' && fields.length > 0 && !(writer ?? managers ?? user);
 }
 
-function actionText({ cause, times = 1, duration }: Described): string {
+/** Returns a change with its fields, without who has made it. */
+export function actionText({ cause, times = 1, duration }: Described): string {
   const { fields, omittedFields: omitted = 0, reason, silence, lease, isVague } = cause;
   const words = {
     subject: subjectText(cause),

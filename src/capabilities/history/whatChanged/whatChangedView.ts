@@ -9,6 +9,7 @@ import { atRevision, firstNames, nameText, numberText } from '../../../report/me
 import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
 import type { Level } from '../../../report/verdict';
 import {
+  actionText,
   causeText,
   effectTexts,
   harmText,
@@ -389,9 +390,7 @@ function findingOf(
 
 function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
   // What is gone matters more than what was restarted.
-  const names = [...first.filter(({ action }) => action === 'deleted'), ...first].map(cause =>
-    briefText({ cause: { ...cause, user: undefined, writer: undefined } }),
-  );
+  const names = [...first.filter(({ action }) => action === 'deleted'), ...first].map(cause => actionText({ cause }));
   return {
     level: 'information',
     title: l10n.t('{0} changes left no recorded trouble', numberText(count)),
