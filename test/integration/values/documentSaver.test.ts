@@ -190,10 +190,11 @@ describe('saving a document @anyEtcd', function () {
     assert.match((await value()) ?? '', /^theirs/);
   });
 
-  it('asks where it is not known what the text began from', async () => {
-    const revision = await stored('somebody');
+  it('asks where it is not known what the text began from, and claims no conflict', async () => {
+    await stored('somebody');
     answer = () => false;
-    await assert.rejects(save('after'), isConflict(undefined, revision));
+    await assert.rejects(save('after'), error => hasCode(error, 'cancelled'));
+    assert.equal(await value(), 'somebody');
   });
 
   it('asks before it creates a deleted key again', async () => {
