@@ -2,6 +2,7 @@ import type { ClusterKnowledge } from '../../capabilities/health';
 import type { Disposable } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { collectMembers } from '../../core/health/members/collectMembers';
+import { conditionOf } from '../../core/health/members/quorum';
 import { Poller } from '../shared/connections/poller';
 import type { Services } from '../shared/services';
 
@@ -46,7 +47,8 @@ export class LiveMembers implements Disposable {
 
   private async readOnce(id: string, signal: AbortSignal): Promise<void> {
     const entry = this.read.get(id);
-    const store = this.services.connections.find(id)?.source?.store;
+    const { connections } = this.services;
+    const store = connections.find(id)?.source?.store;
     if (!entry || !this.readers.isShown(id)) {
       entry?.poller.stop();
       this.read.delete(id);
@@ -60,7 +62,12 @@ export class LiveMembers implements Disposable {
             this.readers.changed(id);
           }
         };
-        entry.last = { live: await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer }) };
+        const live = await collectMembers(store, { signal, isLinearizableEnough: true, onAnswer });
+        entry.last = { live };
+        // The tree and the status bar poll less often, and would look healthy beside this outage.
+        if (conditionOf(live).outage && !connections.find(id)?.condition?.outage) {
+          void connections.check(id);
+        }
       }
       // The Overview is updated even without new facts, because its ages have changed.
       this.readers.changed(id);
