@@ -117,6 +117,7 @@ describe('a reload of the window', function () {
     assert.match(await dialogText(page), /unknown which revision/);
     await pressDialogButton(page, 'Cancel');
     await waitForNotification(page, /You canceled the save/);
+    await page.locator('.statusbar').getByText('kubernetes-a · May Be Outdated').waitFor({ timeout: 20_000 });
     await activeEditor(page).click();
     await save(page);
     await pressDialogButton(page, 'Overwrite');

@@ -40,16 +40,18 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
     const news = unshownNews(bases, document);
     const outage = outageOf(connection);
     const isPermitted = isWritePermitted(connections, document.uri);
+    // After a reload, unsaved text can be older than the revision that was read.
+    const isBaseUnknown = facts?.keyValue && document.isDirty && !bases.baseOf(document.uri.toString());
     item.show({
       icon: connection?.configuration.file ? 'archive' : 'server-environment',
       text: [
-        textOf(document.uri, connection, facts, isPermitted),
-        ...(news ? [newsText(news)] : []),
+        textOf(document.uri, connection, isBaseUnknown ? undefined : facts, isPermitted),
+        ...(news ? [newsText(news)] : isBaseUnknown ? [l10n.t('May Be Outdated')] : []),
         ...(outage ? [outageText(outage)] : []),
       ].join(' · '),
       tooltip: tooltipOf(connection, facts, { uri: document.uri, isPermitted, news }),
       command: revealCommand(document.uri),
-      background: outage ? 'error' : isProduction || news ? 'warning' : undefined,
+      background: outage ? 'error' : isProduction || news || isBaseUnknown ? 'warning' : undefined,
     });
   };
   disposables.add(vscode.window.onDidChangeActiveTextEditor(update));
