@@ -289,6 +289,11 @@ describe('the cause of a recorded incident', function () {
     );
   });
 
+  it('does not call it harmless to scale up a workload that is unwell', async () => {
+    const text = textOf(await storyOf('quota-young.db.gz', { limit: 200 }));
+    assert.match(text, /· Deployment maps\/tiles: spec\.replicas 2 → 3/);
+  });
+
   it('is no all-clear for a namespace that does not exist', async () => {
     const { verdict } = whatChangedCapability.report(await storyOf('webhook-drain.db.gz', { namespace: 'paymnets' }));
     assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'There is no namespace paymnets']);

@@ -108,9 +108,10 @@ export async function rank(
     }
   }
   const pendingFor = (change: Change) => (hasStarted(facts, change) ? undefined : facts.pending.get(change.root));
-  // A Pod can fail seconds after it was ready.
+  // A Pod can fail seconds after it was ready, and scaling up a stuck rollout adds failing Pods beside ready ones.
   const hasFailedSince = (change: Change, { start, end }: Harm) =>
-    !end && canPrecede(change.moment, start) && (elapsed(change.moment, start) ?? 0) <= 60_000;
+    !end &&
+    (canPrecede(change.moment, start) ? (elapsed(change.moment, start) ?? 0) <= 60_000 : change.traits.scaled === 'up');
   // Folded, the reversal of a cause would leave the reader to believe that the cause is still in place.
   const causes = groupBy([...relations.keys()], ({ id }) => id);
   const isReversal = (change: Change) =>
