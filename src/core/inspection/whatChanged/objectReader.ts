@@ -1,4 +1,4 @@
-import { bytesFromText, latin1FromBytes } from '../../base/bytes';
+import { bytesFromText } from '../../base/bytes';
 import { RecentMap } from '../../base/collections';
 import { hasCode } from '../../base/errors';
 import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
@@ -18,7 +18,7 @@ const maxGeneratedName = 58;
 export class ObjectReader {
   /** The newest revision that could not be read because of a compaction; 0n if there is none. */
   compacted = 0n;
-  private readonly lists = new RecentMap<string, readonly JsonObject[]>(20);
+  private readonly lists = new RecentMap<string, readonly (JsonObject | undefined)[]>(20);
 
   constructor(
     private readonly reader: KeyspaceReader,
@@ -37,15 +37,7 @@ export class ObjectReader {
 
   /** Returns the first 500 objects with a prefix. */
   async list(prefix: string, revision: bigint): Promise<readonly JsonObject[]> {
-    const range = prefixRange(bytesFromText(prefix));
-    const id = `${revision} ${latin1FromBytes(range.key)}`;
-    const objects =
-      this.lists.get(id) ??
-      ((await this.values({ ...range, revision, limit: maxListed })) ?? [])
-        .map(({ value }) => objectIn(value))
-        .filter(each => each !== undefined);
-    this.lists.set(id, objects);
-    return objects;
+    return (await this.entries(prefix, revision)).filter(each => each !== undefined);
   }
 
   /** Returns the Pods that match a selector. In a namespace with too many, it checks those that begin with the name of their workload. */
@@ -54,10 +46,21 @@ export class ObjectReader {
     selectors: readonly (JsonValue | undefined)[],
     revision: bigint,
   ): Promise<{ readonly pods: readonly JsonObject[]; readonly isComplete: boolean }> {
-    const list = (start: string) => this.list(`${registry}/pods/${namespace}/${start}`, revision);
-    const isComplete = (await list('')).length < maxListed;
-    const all = await list(isComplete ? '' : name.slice(0, maxGeneratedName));
+    const prefix = `${registry}/pods/${namespace}/`;
+    const entries = await this.entries(prefix, revision);
+    const isCut = entries.length === maxListed;
+    const all = await this.list(isCut ? prefix + name.slice(0, maxGeneratedName) : prefix, revision);
+    const isComplete = !isCut && all.length === entries.length;
     return { pods: all.filter(pod => selectors.some(each => matchesSelector(each, podLabelsOf(pod)))), isComplete };
+  }
+
+  /** Returns undefined in the place of a value that is not an object. */
+  private async entries(prefix: string, revision: bigint): Promise<readonly (JsonObject | undefined)[]> {
+    const id = `${revision} ${prefix}`;
+    const request = { ...prefixRange(bytesFromText(prefix)), revision, limit: maxListed };
+    const entries = this.lists.get(id) ?? (await this.values(request))?.map(({ value }) => objectIn(value)) ?? [];
+    this.lists.set(id, entries);
+    return entries;
   }
 
   private async values(request: RangeRequest): Promise<readonly KeyValue[] | undefined> {
