@@ -136,7 +136,7 @@ function showEmptyText(): void {
     events.setEmptyText(
       l10n.t('No key matches'),
       l10n.t(
-        'The watch shows one once it exists. If you gave an object by name alone, add its type: deploy/NAME -n NAMESPACE.',
+        'The watch shows one once it exists. If you expected a match, check the spelling. An object has the form deploy/NAME -n NAMESPACE.',
       ),
     );
   } else if (stateKind === 'closed') {

@@ -63,7 +63,7 @@ async function* watch(
   const range = context.named?.kind === 'object' ? { key } : prefixRange(key);
   if (key.length > 0 && (await factOf(store.range({ ...range, countOnly: true }, context))).value?.count === 0) {
     context.warn?.(
-      `${noKeysText(key)} ${l10n.t('The watch shows one once it exists. If you gave an object by name alone, add its type: deploy/NAME -n NAMESPACE.')}`,
+      `${noKeysText(key)} ${l10n.t('The watch shows one once it exists. If you expected a match, check the spelling. An object has the form deploy/NAME -n NAMESPACE.')}`,
     );
   }
   const since =

@@ -159,7 +159,7 @@ describe('the command line @anyEtcd', function () {
       ],
       [1, /Did you mean \/registry\/minions\/cp-1\?/, 'get', '/registry/nodes/cp-1'],
       [0, /^\/registry\/services\/specs\/shop\/web\n$/, 'list', 'svc/web', '-n', 'shop'],
-      [0, /No key matches 'ghost'.+by name alone, add its type/, 'watch', 'ghost', '--seconds', '1'],
+      [0, /No key matches 'ghost'.+An object has the form deploy/, 'watch', 'ghost', '--seconds', '1'],
       [0, /\d+ passed\. To list them, add --all\.\n$/, 'health', '--only', 'operation'],
       [2, /name is empty/, 'delete', 'cm', '', '-n', 'shop', '--prefix', '--yes'],
       [0, /deletes the WHOLE object/, 'delete', 'cm/app-config', '-n', 'shop', '--dry-run'],

@@ -262,7 +262,7 @@ function extentTexts(story: Story): readonly string[] {
           ...routineTexts(story),
         ]
       : []),
-    ...(omittedLines > 0 ? [l10n.t('Less important lines that are not shown: {0}.', numberText(omittedLines))] : []),
+    ...(omittedLines > 0 ? [l10n.t('More lines that are not shown: {0}.', numberText(omittedLines))] : []),
   ];
 }
 

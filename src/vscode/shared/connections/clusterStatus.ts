@@ -156,7 +156,7 @@ export class ClusterStatus extends DisposableOwner {
       `${shortened(name)}: ${summary}`,
       ...((urgency === 'closed' || isOld) && worst ? [`(${ageText(checkedAt)})`] : []),
       ...(more > 0
-        ? [`· ${more === 1 ? l10n.t('1 more cluster') : l10n.t('{0} more clusters', numberText(more))}`]
+        ? [`· ${more === 1 ? l10n.t('1 more connection') : l10n.t('{0} more connections', numberText(more))}`]
         : []),
     ].join(' ');
     const overview = {
