@@ -1,7 +1,7 @@
 /** Keeps the expanded rows current without a watch, which would receive every value that is written. */
 
 import * as l10n from '@vscode/l10n';
-import type * as vscode from 'vscode';
+import * as vscode from 'vscode';
 import type { Disposable } from '../../core/base/disposable';
 import { hasCode, isOutage } from '../../core/base/errors';
 import { ageText } from '../../report/messageText';
@@ -36,11 +36,13 @@ export function rereadTree({ model, tree: view, collapsed }: ShownTree, { connec
       })
       .sort((a, b) => (a.level.readAt ?? 0) - (b.level.readAt ?? 0));
   const showAge = () => {
-    const readAt = shownLevels()[0]?.level.readAt;
-    view.description = readAt === undefined ? undefined : l10n.t('keys read {0}', ageText(readAt));
+    const [oldest] = shownLevels();
+    const readAt = oldest?.level.readAt;
+    const isOld = readAt !== undefined && Date.now() - readAt > maxSilentAge;
+    // In the first minute of an outage, "just now" would suggest that the cluster answers.
+    view.description = readAt && (isOld || !oldest?.outage) ? l10n.t('keys read {0}', ageText(readAt)) : undefined;
     // VS Code omits the description of a view that is alone. A message moves the rows, so it appears only if they are old.
-    view.message =
-      view.visible && readAt !== undefined && Date.now() - readAt > maxSilentAge ? view.description : undefined;
+    view.message = view.visible && isOld ? view.description : undefined;
   };
   let dueAt = 0;
   const round = async () => {
@@ -68,13 +70,9 @@ export function rereadTree({ model, tree: view, collapsed }: ShownTree, { connec
     showAge();
   };
   const timer = setInterval(round, minPause);
-  const shown = view.onDidChangeVisibility(round);
-  return {
-    dispose: () => {
-      clearInterval(timer);
-      shown.dispose();
-    },
-  };
+  return vscode.Disposable.from(view.onDidChangeVisibility(round), connections.onDidChangeCondition(showAge), {
+    dispose: () => clearInterval(timer),
+  });
 }
 
 function expandedLevels(
