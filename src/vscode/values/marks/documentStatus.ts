@@ -42,14 +42,15 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
     const isPermitted = isWritePermitted(connections, document.uri);
     // After a reload, unsaved text can be older than the revision that was read.
     const isBaseUnknown = facts?.keyValue && document.isDirty && !bases.baseOf(document.uri.toString());
+    const knownFacts = isBaseUnknown ? undefined : facts;
     item.show({
       icon: connection?.configuration.file ? 'archive' : 'server-environment',
       text: [
-        textOf(document.uri, connection, isBaseUnknown ? undefined : facts, isPermitted),
+        textOf(document.uri, connection, knownFacts, isPermitted),
         ...(news ? [newsText(news)] : isBaseUnknown ? [l10n.t('May Be Outdated')] : []),
         ...(outage ? [outageText(outage)] : []),
       ].join(' · '),
-      tooltip: tooltipOf(connection, facts, { uri: document.uri, isPermitted, news }),
+      tooltip: tooltipOf(connection, knownFacts, { uri: document.uri, isPermitted, news }),
       command: revealCommand(document.uri),
       background: outage ? 'error' : isProduction || news || isBaseUnknown ? 'warning' : undefined,
     });
