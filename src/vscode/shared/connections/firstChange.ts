@@ -7,7 +7,7 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { quotedText } from '../../../report/messageText';
-import { showWarningMessage } from '../dialogs/dialogs';
+import { setStatusBarMessage, showWarningMessage } from '../dialogs/dialogs';
 import type { ConnectionSettings } from './connectionSettings';
 
 /** The open questions by connection, so that Save All asks once. */
@@ -39,6 +39,7 @@ async function ask(settings: ConnectionSettings, { id, name }: ConnectionConfigu
   // Enter chooses the first button, and the question can appear while the user is typing. So that button changes no setting.
   const answer = await showWarningMessage(question, { modal: true, detail }, keep, allow);
   if (answer !== allow) {
+    setStatusBarMessage(l10n.t('Canceled. Nothing was changed.'), 10_000);
     throw new EtcdscopeError('cancelled', {});
   }
   await settings.update(id, { askBeforeFirstChange: undefined });
