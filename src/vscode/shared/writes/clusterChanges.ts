@@ -9,6 +9,7 @@ import type { ChangeOutcome, ChangeQuestion, ClusterChange } from '../../../capa
 import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
+import { shortenedKey } from '../../../report/keyInput';
 import { showError } from '../commandRegistry';
 import { connectedCluster, liveStore } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
@@ -159,7 +160,10 @@ async function report(
   if (logLine) {
     services.log.info(logLine);
   }
-  void services.journal().then(journal => journal.did(connectionId, sentence));
+  // The sentence about several keys only counts them.
+  const firstKey = undo?.applied?.[1] && undo.applied[0]?.change.key;
+  const entry = firstKey ? `${shortenedKey(firstKey)}, …: ${sentence}` : sentence;
+  void services.journal().then(journal => journal.did(connectionId, entry));
   for (const range of changed) {
     services.keyChanges.fire({ connectionId, ...range, ...(level === 'good' && { calledOn }) });
   }
