@@ -18,3 +18,4 @@ export { inOrderOfNames, memberKey, memberName } from './members/memberFacts';
 export { membersCapability } from './members/membersCapability';
 export { memberText, statusJson } from './members/statusJson';
 export { type ClusterKnowledge, isHealthOvertaken, overviewView } from './overview/overviewView';
+export { recountedAudit } from './overview/savedTiles';

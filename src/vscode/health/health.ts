@@ -8,6 +8,7 @@ import {
   healthSummary,
   isAnyMemberDown,
   parseThresholds,
+  recountedAudit,
   takenAtOf,
   verdictOf,
   type Wording,
@@ -209,6 +210,10 @@ export class Health extends DisposableOwner {
   private finish({ connectionId, outcome }: FinishedCheck): void {
     const views = outcome.kind === 'examined' ? checkViews(outcome, this.wording) : [];
     this.problems.learn(connectionId, outcome);
+    const recounted = recountedAudit(this.status.kept(outcome.configuration), outcome);
+    if (recounted) {
+      this.status.keep(outcome.configuration, 'encryption', recounted, recounted.at);
+    }
     this.status.set(connectionId, healthStatus(outcome, views, this.wording));
     this.rechecks.plan(connectionId, verdictOf(outcome), isAnyMemberDown(outcome));
     this.outdated.delete(connectionId);

@@ -4,6 +4,7 @@ import { openEtcd } from '../../../src/core/etcd';
 import { ClusterStatus, type ClusterVerdict } from '../../../src/vscode/shared/connections/clusterStatus';
 import { Log } from '../../../src/vscode/shared/log';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { memoryStorage } from '../../support/memoryStorage';
 import { servicesOver } from '../testServices';
 
 const healthy: ClusterVerdict = {
@@ -49,7 +50,7 @@ describe('the status of a cluster', () => {
   it('is one entry for all checks, red only during an outage', async () => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
     const { connections } = servicesOver(store, log, { id: 'a)b', name: 'production', endpoints: etcd.endpoints });
-    const status = new ClusterStatus(connections);
+    const status = new ClusterStatus(connections, memoryStorage());
     const shown = () => [items[0]?.text, (items[0]?.backgroundColor as vscode.ThemeColor | undefined)?.id];
     try {
       status.set('a)b', healthy);
@@ -71,6 +72,16 @@ describe('the status of a cluster', () => {
         Array(2).fill('command:etcdscope.showOverview?%5B%7B%22connectionId%22%3A%22a%29b%22%7D%5D'),
       );
       assert.equal(items.length, 1);
+
+      const subjectsAfter = (at: number) => {
+        for (const { configuration } of connections.all) {
+          status.keep(configuration, 'encryption', { level: 'bad', sentence: '…' }, at);
+        }
+        return status.clusters[0]?.verdicts.map(({ subject }) => subject);
+      };
+      status.set('a)b', { ...plaintext, isPartial: true, checkedAt: 1000 });
+      assert.deepEqual(subjectsAfter(1000), [healthy.subject, plaintext.subject]);
+      assert.deepEqual(subjectsAfter(2000), [healthy.subject], 'a later count replaces the audit');
     } finally {
       status.dispose();
       store.close();

@@ -7,7 +7,7 @@ import {
   overviewView,
 } from '../../../src/capabilities/health/overview/overviewView';
 import { resultsOf, type SavedCheck, withResult } from '../../../src/capabilities/health/overview/savedResults';
-import { encryptionTile } from '../../../src/capabilities/health/overview/savedTiles';
+import { encryptionTile, recountedAudit } from '../../../src/capabilities/health/overview/savedTiles';
 import { known } from '../../../src/core/health/healthFacts';
 import { commandList } from '../../../src/manifest/commandList';
 import { knowledge } from '../../support/overviewKnowledge';
@@ -79,15 +79,17 @@ describe('the Overview', () => {
     assert.deepEqual([3, 900].map(figureOf), ['3 in plaintext', 'Found.']);
   });
 
-  it('shows a different count of all Secrets also seconds after an audit', () => {
-    const kubernetes = known({ secrets: { count: 4, sampled: 4, plaintext: 4 } });
-    const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
+  it('replaces an audit with a later, different count of all Secrets, which outlasts the check', () => {
     const place = { id: 'a', endpoints: [] };
-    const figureAfter = (plaintextSecrets: number) => {
-      const stored = withResult([], place, 'encryption', { ...result('bad', 0), at: takenAt - 5000, plaintextSecrets });
-      return encryptionTile(resultsOf(stored, place), health, takenAt).figure;
+    const saved = (check: SavedCheck) => resultsOf(withResult([], place, 'encryption', check), place);
+    const figureAfter = (plaintextSecrets: number, count = 4, at = takenAt - 5000) => {
+      const kubernetes = known({ secrets: { count, sampled: 4, plaintext: 4 } });
+      const health = { ...healthy, facts: { ...healthy.facts, kubernetes } } as typeof healthy;
+      const audit = { ...result('bad', 0), at, plaintextSecrets };
+      return encryptionTile(saved(recountedAudit(saved(audit), health) ?? audit), undefined, takenAt).figure;
     };
-    assert.deepEqual([3, 4].map(figureAfter), ['4 in plaintext', 'Found.']);
+    assert.equal(figureAfter(3), '4 Secrets in plaintext');
+    assert.deepEqual([figureAfter(4), figureAfter(3, 900), figureAfter(3, 4, takenAt + 1)], Array(3).fill('Found.'));
   });
 
   it('does not return to an earlier good result during an outage, but keeps a bad one', () => {

@@ -6,8 +6,9 @@ import { ageText, durationText, numberTexts } from '../../../report/messageText'
 import type { ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
+import { countText } from '../../encryption/audit/atRestState';
 import { concernVerdict } from '../checks/concernVerdict';
-import type { HealthOutcome } from '../checks/healthOutcome';
+import { type HealthOutcome, takenAtOf } from '../checks/healthOutcome';
 import type { JudgedTile } from './liveTiles';
 import type { ResultsOfCluster, SavedCheck } from './savedResults';
 
@@ -53,7 +54,7 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
   const lag = (facts?.takenAt ?? 0) - (encryption?.at ?? 0);
   // The check that follows each audit usually knows nothing new.
-  const isRecounted = sampled === count && (lag > 60_000 || plaintext !== (encryption?.plaintextSecrets ?? plaintext));
+  const isRecounted = sampled === count && lag > 60_000;
   const isAuditBetter = encryption && (plaintext === 0 || (encryption.level === 'bad' && !isRecounted) || lag < 0);
   if (!facts || sampled === 0 || isAuditBetter) {
     const saved = savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
@@ -71,6 +72,20 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
     figure: plaintext > 0 ? l10n.t('{plaintext} in plaintext', counts) : l10n.t('No plaintext found'),
     detail: l10n.t('{sampled} of {count} Secrets were checked', counts),
   };
+}
+
+/** Returns the result that replaces a saved audit if a later health check has read all Secrets, and found a different number in plaintext. */
+export function recountedAudit({ encryption }: ResultsOfCluster, health: HealthOutcome): SavedCheck | undefined {
+  const secrets = health.kind === 'examined' ? health.facts.kubernetes?.value?.secrets : undefined;
+  const at = takenAtOf(health);
+  if (!encryption || at <= encryption.at || !secrets?.plaintext || secrets.sampled !== secrets.count) {
+    return undefined;
+  }
+  const { plaintext } = secrets;
+  const summary = l10n.t('{objects} in plaintext', { objects: countText(plaintext, 'secrets') });
+  return plaintext === (encryption.plaintextSecrets ?? plaintext)
+    ? undefined
+    : { level: 'bad', sentence: summary, summary, plaintextSecrets: plaintext, at };
 }
 
 export function upgradesTile(

@@ -189,7 +189,7 @@ export class Audits implements Disposable {
     if (configuration) {
       // A good result for other resources says nothing about the Secrets.
       if (found !== undefined || level !== 'good') {
-        this.status.keep(configuration, 'encryption', kept);
+        this.status.keep(configuration, 'encryption', kept, kept.at);
       }
       this.verdicts
         .keep(configuration, kept)

@@ -105,9 +105,14 @@ export class ClusterStatus extends DisposableOwner {
     return resultsOf(this.memory?.get(memoryKey), configuration);
   }
 
-  /** Keeps a result of this moment for the Overview. */
-  keep(configuration: ConnectionConfiguration, subject: SavedSubject, result: Omit<SavedCheck, 'at'>): void {
-    const stored = withResult(this.memory?.get(memoryKey), configuration, subject, { ...result, at: Date.now() });
+  /** Keeps a result for the Overview. `at` is its time in milliseconds since 1970. */
+  keep(
+    configuration: ConnectionConfiguration,
+    subject: SavedSubject,
+    result: Omit<SavedCheck, 'at'>,
+    at = Date.now(),
+  ): void {
+    const stored = withResult(this.memory?.get(memoryKey), configuration, subject, { ...result, at });
     // If it cannot be written, the next window says that this was not checked.
     this.memory?.update(memoryKey, stored).then(undefined, () => undefined);
     this.changes.fire();
@@ -115,7 +120,10 @@ export class ClusterStatus extends DisposableOwner {
 
   private summaryOfCluster(connection: Connection): RankedCluster {
     const { configuration, state, condition } = connection;
-    const verdicts = bySeverity([...(this.verdicts.get(configuration.id)?.values() ?? [])]);
+    // A later count of the Secrets replaces an audit, see `recountedAudit`.
+    const isCurrent = ({ isPartial, checkedAt }: ClusterVerdict) =>
+      !isPartial || checkedAt >= (this.kept(configuration).encryption?.at ?? 0);
+    const verdicts = bySeverity([...(this.verdicts.get(configuration.id)?.values() ?? [])].filter(isCurrent));
     const outage = condition?.outage ?? condition?.alarm;
     const signs = {
       isClosed: state.kind === 'disconnected',
