@@ -53,6 +53,8 @@ export function when(applies: (field: Field) => boolean, ...rules: readonly Rule
   return field => (applies(field) ? apply(rules, field) : undefined);
 }
 
+export const ifSet = (rule: Rule): Rule => when(({ isSet }) => isSet, rule);
+
 export const words = (text: string): string[] => text.split(' ');
 
 /** The same rules for several fields. */
@@ -65,7 +67,7 @@ export const required: Rule = field =>
 
 export const forbidden: Rule = field => (field.isSet ? field.refuse('forbidden', {}) : undefined);
 
-export const notEmpty = when(({ isSet }) => isSet, required);
+export const notEmpty = ifSet(required);
 
 export function allowedIf(isAllowed: (field: Field) => boolean): Rule {
   return field => (field.isSet && !isAllowed(field) ? field.refuse('notAllowed', {}) : undefined);
@@ -215,10 +217,7 @@ export function exactlyOne(text: string): Rule {
 function siblingRule(name: string, values: string | undefined, check: (field: Field, holds: boolean) => void): Rule {
   return field => {
     const other = field.sibling(name);
-    check(
-      field,
-      Boolean(values === undefined ? other.isSet && !other.is(false) : words(values).includes(`${other.value}`)),
-    );
+    check(field, values === undefined ? other.isSet && !other.is(false) : words(values).includes(`${other.value}`));
   };
 }
 

@@ -10,6 +10,7 @@ import {
   fields,
   forbiddenIf,
   format,
+  ifSet,
   immutable,
   immutableExcept,
   immutableOnceSet,
@@ -159,11 +160,7 @@ export const clusterRules: RuleTable = {
   'core.Namespace': { 'spec.finalizers.*': builtInFinalizer },
   'core.Node': {
     // The API server derives `podCIDR` and `podCIDRs` from each other.
-    ...sameFor(
-      'spec.',
-      'podCIDR podCIDRs',
-      when(({ isSet }) => isSet, immutableOnceSet),
-    ),
+    ...sameFor('spec.', 'podCIDR podCIDRs', ifSet(immutableOnceSet)),
     spec: spec =>
       spec.at('podCIDR').isSet || spec.at('podCIDRs').isSet ? undefined : immutableOnceSet(spec.at('podCIDRs')),
     'spec.providerID': immutableOnceSet,

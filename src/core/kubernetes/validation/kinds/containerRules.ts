@@ -26,9 +26,9 @@ import {
   range,
   required,
   requiredIf,
+  sameFor,
   unique,
   when,
-  words,
 } from '../rules';
 import { standardOrPrefixed } from './metadataRules';
 
@@ -72,14 +72,7 @@ export function podField(paths: string): Rule {
 
 export const initContainer = when(
   container => !hasSidecarPolicy(container),
-  fields(
-    Object.fromEntries(
-      words('lifecycle livenessProbe readinessProbe startupProbe').map(name => [
-        name,
-        onlyIf('restartPolicy', 'Always'),
-      ]),
-    ),
-  ),
+  fields(sameFor('', 'lifecycle livenessProbe readinessProbe startupProbe', onlyIf('restartPolicy', 'Always'))),
 );
 
 const withoutEscalation: Rule = context => {

@@ -7,6 +7,7 @@ import {
   exactlyIf,
   fields,
   format,
+  ifSet,
   immutable,
   keys,
   labelValue,
@@ -91,7 +92,7 @@ export function objectMetadata(kind: string | undefined): Rule {
     'ownerReferences.*.uid': required,
     // Only a deletion sets these two fields. If an edit removes them, the API server keeps the stored values.
     deletionTimestamp: when(({ isSet, stored }) => isSet && stored === undefined, immutable),
-    deletionGracePeriodSeconds: when(({ isSet }) => isSet, immutable),
+    deletionGracePeriodSeconds: ifSet(immutable),
   });
 }
 

@@ -69,6 +69,7 @@ const namedIfSeveral: Rule = list => {
 
 /** When the type of a Service changes, the API server drops the unchanged fields that the new type does not have. */
 const ifEdited = (...rules: readonly Rule[]) => when(({ value, stored }) => !equalJson(value, stored), ...rules);
+const notForExternalName = ifEdited(forbiddenIf('type', 'ExternalName'));
 
 const isExternalName = (spec: Field) => spec.at('type').is('ExternalName') || spec.at('type').stored === 'ExternalName';
 const isHeadless = (spec: Field) => (spec.at('clusterIP').value ?? spec.at('clusterIP').stored) === 'None';
@@ -87,12 +88,8 @@ const serviceSpec: Rule = spec => {
   }
   const nodePorts = spec.all('ports.*.nodePort');
   refuseRepeated(nodePorts, each => [each.value ?? 0, each.sibling('protocol').text]);
-  const stored = new Set(
-    spec
-      .with(spec.stored)
-      .all('ports.*.nodePort')
-      .map(({ value }) => value),
-  );
+  const storedPorts = spec.with(spec.stored).all('ports.*.nodePort');
+  const stored = new Set(storedPorts.map(({ value }) => value));
   if (spec.at('type').is('ClusterIP')) {
     nodePorts
       .find(({ isSet, value }) => isSet && !stored.has(value))
@@ -144,15 +141,12 @@ export const networkRules: RuleTable = {
     type: oneOf('ClusterIP NodePort LoadBalancer ExternalName'),
     ports: [namedIfSeveral, unique('name'), unique('port', 'protocol')],
     selector: labels,
-    clusterIP: [clusterAddress, sameAsFirstAddress, ifEdited(forbiddenIf('type', 'ExternalName'))],
+    clusterIP: [clusterAddress, sameAsFirstAddress, notForExternalName],
     clusterIPs: dualStack,
     'clusterIPs.*': clusterAddress,
-    ipFamilies: [unique(), ifEdited(forbiddenIf('type', 'ExternalName'))],
+    ipFamilies: [unique(), notForExternalName],
     'ipFamilies.*': oneOf('IPv4 IPv6'),
-    ipFamilyPolicy: [
-      oneOf('SingleStack PreferDualStack RequireDualStack'),
-      ifEdited(forbiddenIf('type', 'ExternalName')),
-    ],
+    ipFamilyPolicy: [oneOf('SingleStack PreferDualStack RequireDualStack'), notForExternalName],
     externalName: when(
       name => name.sibling('type').is('ExternalName'),
       required,
