@@ -134,14 +134,8 @@ export const schemeMismatch: Rule = (cluster, earlier) => {
   });
   const isCutOff = changed.some(member => cluster.failures.some(({ from, to }) => from === member || to === member));
   if (ofPeers.length > 0 || isCutOff) {
-    return [
-      certain(
-        'scheme-mismatch',
-        changed,
-        [...linesOf(ofPeers), ...changed.map(member => listedUrlOf(member).evidence)],
-        { subject: 'peer' },
-      ),
-    ];
+    const lines = [...linesOf(ofPeers), ...changed.map(member => listedUrlOf(member).evidence)];
+    return [certain('scheme-mismatch', changed, lines, { subject: 'peer' })];
   }
   // People try a URL with curl a few times.
   return isPersistent(all, 10) ? [likely('scheme-mismatch', [], linesOf(all), { subject: 'client' })] : [];
@@ -214,24 +208,21 @@ export const certificates: Rule = (cluster, earlier) => {
       keyUsage &&
       !keyUsage.includes(clientAuth),
   );
+  const hasCause = (member: Member | undefined, cause: CauseId) =>
+    earlier.some(({ id, members: own }) => id === cause && own.includes(member as Member));
   const found = [
     ...certificateCause('cert-expired', expiries, expired, true, Number.isFinite(time) ? time : undefined),
     ...certificateCause(
       'cert-wrong-ca',
       // A member that was started without TLS has no CA.
-      handshakesOf(cluster, 'unknownCa', 'ownUnknownCa').filter(
-        ({ reporter }) =>
-          !earlier.some(({ id, members: own }) => id === 'scheme-mismatch' && own.includes(reporter as Member)),
-      ),
+      handshakesOf(cluster, 'unknownCa', 'ownUnknownCa').filter(each => !hasCause(each.reporter, 'scheme-mismatch')),
       ofOtherAuthority(all),
       isSuspected,
     ),
     ...certificateCause('cert-usage', misused, onlyForServers, isSuspected),
     ...(early.length > 0 ? [likely('clock-skew', skewed, linesOf(early))] : []),
   ];
-  const moved = (handshake: Handshake) =>
-    earlier.some(({ id, members: own }) => id === 'address-changed' && own.includes(handshake.other as Member));
-  const unnamed = handshakesOf(cluster, 'missingName').filter(each => !moved(each));
+  const unnamed = handshakesOf(cluster, 'missingName').filter(each => !hasCause(each.other, 'address-changed'));
   return [
     ...found,
     ...certificateCause('cert-missing-san', unnamed, all.filter(lacksName), isSuspected && found.length === 0),

@@ -177,13 +177,8 @@ export const expensiveReads: Rule = (cluster, earlier) => {
     cluster.quorum === 'kept';
   const range = ranges.find(isRepeated) ?? (hasTimeouts || isExcerpt(cluster.members) ? ranges[0] : undefined);
   const [caller] = costsOf(cluster, run => run.callers).filter(isLarge);
-  return range
-    ? [
-        (isRepeated(range) ? certain : likely)('expensive-reads', [], [range.last, caller?.last], {
-          subject: range.name,
-        }),
-      ]
-    : [];
+  const finding = range && isRepeated(range) ? certain : likely;
+  return range ? [finding('expensive-reads', [], [range.last, caller?.last], { subject: range.name })] : [];
 };
 
 export const clockSkew: Rule = (cluster, earlier) => {

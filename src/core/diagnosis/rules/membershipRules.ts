@@ -222,14 +222,9 @@ export const learnerNotPromoted: Rule = (cluster, earlier) => {
   )?.last;
   const waiting = learners.filter(hasJoined);
   const isUnknown = refusal !== undefined && newest === undefined;
+  const lines = [refusal, lastOf(newest, 'configuration'), waiting[0]?.listed?.evidence];
   return (waiting.length > 0 || isUnknown) && !isExplained(earlier)
-    ? [
-        (refusal && !isUnknown ? certain : likely)('learner-not-promoted', waiting, [
-          refusal,
-          lastOf(newest, 'configuration'),
-          waiting[0]?.listed?.evidence,
-        ]),
-      ]
+    ? [(refusal && !isUnknown ? certain : likely)('learner-not-promoted', waiting, lines)]
     : [];
 };
 

@@ -53,27 +53,17 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
     ({ isBetweenPeers, signal }) => isBetweenPeers || signal.count >= 10,
   );
   const slow = causes.length === 0 ? [...slowMembers(cluster), ...members.flatMap(unansweredCalls)] : [];
-  const found = [
-    ...ofMembers,
-    ...(refused.length > 0 && !hasCause
-      ? [
-          certain(
-            'tls-failed',
-            refused.flatMap(({ reporter }) => reporter ?? []),
-            refused.map(({ signal }) => signal.last),
-          ),
-        ]
-      : []),
-    ...(slow.length > 0
-      ? [
-          certain(
-            'slow',
-            slow.map(({ member }) => member),
-            slow.map(({ line }) => line),
-          ),
-        ]
-      : []),
-  ];
+  const found = [...ofMembers];
+  if (refused.length > 0 && !hasCause) {
+    const reporters = refused.flatMap(({ reporter }) => reporter ?? []);
+    const lines = refused.map(({ signal }) => signal.last);
+    found.push(certain('tls-failed', reporters, lines));
+  }
+  if (slow.length > 0) {
+    const affected = slow.map(({ member }) => member);
+    const lines = slow.map(({ line }) => line);
+    found.push(certain('slow', affected, lines));
+  }
   const isAlone = found.length + causes.length === 0 && clientErrors.length > 0;
   const clientLines = clientErrors.map(({ last }) => last);
   return isAlone ? [certain('client-failed', [], clientLines)] : found;
