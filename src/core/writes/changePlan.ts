@@ -2,7 +2,7 @@
  * Changes of many keys as data: what each of them is now, and what it is to become. A plan can be shown before it is carried out, and
  * its reverse undoes it.
  */
-import { emptyBytes, equalBytes } from '../base/bytes';
+import { emptyBytes, equalBytes, latin1FromBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf } from '../base/collections';
 import { throwIfAborted } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
@@ -75,7 +75,7 @@ export async function planChanges(
   desired: readonly DesiredKey[],
   { signal }: CallOptions = {},
 ): Promise<ChangePlan> {
-  const wanted = [...new Map(desired.map(each => [Buffer.from(each.key).toString('latin1'), each])).values()];
+  const wanted = [...new Map(desired.map(each => [latin1FromBytes(each.key), each])).values()];
   const changes: PlannedChange[] = [];
   let formerBytes = 0;
   for await (const [each, before] of withCurrentStates(reader, wanted, { signal })) {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { getOrCreate } from '../../../core/base/collections';
 import type { AlarmType, ClusterFacts, EndpointFacts, MemberFacts, Problem } from '../../../core/health/healthFacts';
 import { alarmOfError } from '../../../core/health/members/statusAlarms';
 import { problemText } from '../../../report/errors/problemText';
@@ -112,9 +113,7 @@ export function metricsNotes({ members }: ClusterFacts, context: ViewContext): r
   for (const member of answering) {
     const { problem } = member.metrics;
     if (problem) {
-      const group = byReason.get(problem.code) ?? { problem, members: [] };
-      group.members.push(member);
-      byReason.set(problem.code, group);
+      getOrCreate(byReason, problem.code, () => ({ problem, members: [] })).members.push(member);
     }
   }
   return [...byReason.values()].map(({ problem, members: lacking }) => {

@@ -2,7 +2,7 @@ import { emptyBytes } from '../../base/bytes';
 import type { DecodedValue } from '../decodedValue';
 import { placeOfKey, type TypeMeta } from '../encode/checkIdentity';
 import type { EditLanguage } from '../encode/readYamlText';
-import { isJsonObject, type JsonObject, objectAt, objectsAt } from '../json';
+import { type JsonObject, objectAt, objectsAt } from '../json';
 import { currentDefinition } from '../manifests/currentDefinition';
 import { groupOf } from '../manifests/storedObject';
 import { kindOfResource } from '../references/objectKinds';
@@ -50,7 +50,7 @@ export function newObjectText(
  * other value.
  */
 export function definedType({ object }: Pick<DecodedValue, 'object'>): TypeMeta | undefined {
-  const spec = objectAt(currentDefinition(isJsonObject(object) ? object : {}), 'spec');
+  const spec = objectAt(currentDefinition(objectAt(object)), 'spec');
   const { kind } = objectAt(spec, 'names');
   const stored = objectsAt(spec, 'versions').find(({ storage }) => storage === true);
   return typeof kind === 'string' && typeof spec.group === 'string' && typeof stored?.name === 'string'

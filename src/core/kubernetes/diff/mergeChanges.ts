@@ -1,5 +1,5 @@
 import { identityText } from '../encode/matchElements';
-import { childOf, equalJson, isJsonObject, type JsonObject, type JsonValue, setProperty } from '../json';
+import { childOf, equalJson, isJsonObject, type JsonObject, type JsonValue, objectAt, setProperty } from '../json';
 import { type ChangePath, pathText } from '../secrets/shownValue';
 import { compareObjects, nameOfElement } from './fieldChanges';
 
@@ -38,7 +38,7 @@ function merge(conflicts: string[], path: ChangePath, before: Value, mine: Value
     return mine;
   }
   if (isJsonObject(mine) && isJsonObject(theirs)) {
-    return mergeMembers(conflicts, path, isJsonObject(before) ? before : {}, mine, theirs);
+    return mergeMembers(conflicts, path, objectAt(before), mine, theirs);
   }
   const merged = mergeElements(conflicts, path, before, mine, theirs);
   if (merged === undefined) {

@@ -2,7 +2,7 @@
  * Writes messages as the generated code of Kubernetes does: fields in the order of their numbers, fields that are not
  * pointers even if they are zero, maps sorted by key, and the numbers of a list one by one.
  */
-import { childOf, isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { childOf, isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
 import { wireType } from '../protobuf/wireReader';
 import type { FieldType, MessageType } from '../schema/schema';
 import { ByteWriter } from './byteWriter';
@@ -32,7 +32,7 @@ export function encodeField(field: FieldType, value: JsonValue | undefined, writ
       encodeElement(field, field.number, item, writer);
     }
   } else if (field.shape === 'map') {
-    const map = isJsonObject(value) ? value : {};
+    const map = objectAt(value);
     for (const key of Object.keys(map).sort(compareBytewise)) {
       writer.bytesField(field.number, encodeMapEntry(field, key, map[key] as JsonValue));
     }
@@ -118,7 +118,7 @@ export function encodeContent(field: FieldType, value: JsonValue): Uint8Array {
 /** Returns the fields of a message by name. If the JSON of the message is the value of one of its fields, returns that field. */
 export function messageFields(type: MessageType, value: JsonValue | undefined): JsonObject {
   if (type.json === 'object') {
-    return isJsonObject(value) ? value : {};
+    return objectAt(value);
   }
   const fields: Record<string, JsonValue> = {};
   for (const field of type.fields) {

@@ -1,4 +1,5 @@
 import { isAlias, isCollection, isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
+import { getOrCreate } from '../../base/collections';
 import { readYamlDocument } from '../parseStoredYaml';
 import { maxNesting, problemOf } from '../problem';
 import { isEditError, ProblemList } from './editError';
@@ -148,8 +149,7 @@ class YamlReader {
     }
     const [start, end] = range;
     // Cached: thousands of nodes can end before the same megabyte of spaces.
-    const textEnd = this.textEnds.get(end) ?? this.text.slice(0, end).trimEnd().length;
-    this.textEnds.set(end, textEnd);
+    const textEnd = getOrCreate(this.textEnds, end, () => this.text.slice(0, end).trimEnd().length);
     return { start, end: Math.max(start, textEnd) };
   }
 }

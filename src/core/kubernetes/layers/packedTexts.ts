@@ -1,5 +1,5 @@
 import { textFromBytes } from '../../base/bytes';
-import { isJsonObject, type JsonObject, type JsonValue } from '../json';
+import { isJsonObject, type JsonObject, type JsonValue, objectAt } from '../json';
 import { parseJson } from '../parseJson';
 import { writeYaml } from '../render/writeYaml';
 import { layersText } from './layer';
@@ -61,7 +61,7 @@ function helmRelease(text: string): JsonObject | undefined {
 
 /** Returns everything in a release once, so that a search counts no match twice. */
 function partsOf({ chart, info, config, manifest, ...rest }: JsonObject): readonly PackedText[] {
-  const { metadata, ...files } = isJsonObject(chart) ? chart : {};
+  const { metadata, ...files } = objectAt(chart);
   const parts: readonly (readonly [name: string, value: JsonValue | undefined])[] = [
     ['chart', metadata],
     ['status', info],

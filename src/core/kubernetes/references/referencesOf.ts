@@ -78,7 +78,7 @@ class ReferenceCollector {
     private readonly key: Uint8Array,
     private readonly etcdPrefixes: EtcdPrefixes,
   ) {
-    const metadata = isJsonObject(object.metadata) ? object.metadata : {};
+    const metadata = objectAt(object.metadata);
     this.kind = textOf(object.kind) ?? '';
     this.group = groupOfVersion(textOf(object.apiVersion));
     this.namespace = textOf(metadata.namespace);

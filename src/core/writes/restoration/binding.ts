@@ -1,4 +1,4 @@
-import { decodeValue, isJsonObject, type JsonObject, renderJson } from '../../kubernetes';
+import { decodeValue, type JsonObject, renderJson } from '../../kubernetes';
 import { objectAt } from '../../kubernetes/json';
 import { withField, without } from '../../kubernetes/manifests/storedObject';
 import { encodeEditInThread } from '../../kubernetes/thread';
@@ -39,7 +39,7 @@ const bindingAnnotations = [
  */
 export async function withBinding(key: Uint8Array, value: Uint8Array, binding: Binding): Promise<Uint8Array> {
   const decoded = decodeValue(key, value);
-  const object = isJsonObject(decoded.object) ? decoded.object : {};
+  const object = objectAt(decoded.object);
   const bound = 'claimRef' in binding ? boundVolume(object, binding) : boundClaim(object, binding);
   const written = await encodeEditInThread(decoded, renderJson({ ...decoded, object: bound }), 'json');
   const { uid } = objectAt(object, 'metadata');

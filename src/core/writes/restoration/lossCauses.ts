@@ -5,6 +5,7 @@ import type { EtcdStore } from '../../etcd';
 import { keyText } from '../../keyspace/keyText';
 import { type PastKey, readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject, type JsonValue } from '../../kubernetes';
+import { objectAt, objectsAt } from '../../kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import { isBeingDeleted } from '../beforeDeletion';
@@ -160,13 +161,12 @@ function causeByOwners(
  * cleanupFinishedJobs).
  */
 function hasExpired({ object, owners }: PastObject): boolean {
-  const { kind, spec, status } = isJsonObject(object) ? object : {};
-  const conditions = isJsonObject(status) && Array.isArray(status.conditions) ? status.conditions : [];
+  const { kind, spec } = objectAt(object);
   return (
     kind === 'Job' &&
     isJsonObject(spec) &&
     (spec.ttlSecondsAfterFinished !== undefined || owners.some(owner => owner.kind === 'CronJob')) &&
-    conditions.some(each => isJsonObject(each) && (each.type === 'Complete' || each.type === 'Failed'))
+    objectsAt(object, 'status', 'conditions').some(({ type }) => type === 'Complete' || type === 'Failed')
   );
 }
 

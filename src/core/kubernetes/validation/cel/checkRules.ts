@@ -1,5 +1,6 @@
 /** Evaluates `x-kubernetes-validations`. */
 import { EvaluationError, Optional, type ParseResult } from '@marcbachmann/cel-js';
+import { getOrCreate } from '../../../base/collections';
 import { childOf, isJsonObject, type JsonObject, type JsonValue } from '../../json';
 import type { Field } from '../checkedField';
 import { innerSchema } from '../customResource';
@@ -63,8 +64,7 @@ const parsedRules = new WeakMap<JsonObject, ParseResult>();
 /** Returns whether a rule holds; undefined if it cannot be evaluated here. */
 function holds(rule: JsonObject, variables: () => Record<string, unknown>): boolean | undefined {
   try {
-    const parsed = parsedRules.get(rule) ?? environment.parse(rewritten(String(rule.rule), adapted));
-    parsedRules.set(rule, parsed);
+    const parsed = getOrCreate(parsedRules, rule, () => environment.parse(rewritten(String(rule.rule), adapted)));
     const result = withinBudget(parsed, variables());
     return typeof result === 'boolean' ? result : undefined;
   } catch (error) {
@@ -77,8 +77,9 @@ export function checkRules(rules: readonly JsonObject[], schema: JsonObject, fie
   const { value = null, stored = null } = field;
   const converted = new Map<boolean, readonly unknown[]>();
   const variablesOf = (rule: JsonObject, sorts: boolean) => () => {
-    const [self, oldSelf] = converted.get(sorts) ?? [value, stored].map(each => celValue(each, schema, sorts));
-    converted.set(sorts, [self, oldSelf]);
+    const [self, oldSelf] = getOrCreate(converted, sorts, () =>
+      [value, stored].map(each => celValue(each, schema, sorts)),
+    );
     return {
       self,
       oldSelf: rule.optionalOldSelf ? (stored === null ? Optional.none() : Optional.of(oldSelf)) : oldSelf,
