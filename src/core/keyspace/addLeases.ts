@@ -16,7 +16,7 @@ export async function addLeases<Item extends KeyValue | undefined>(
   const unknown = keyValues.filter(keyValue => keyValue?.lease === 0n) as KeyValue[];
   const leases = new Map<KeyValue | undefined, bigint>();
   await Promise.all(
-    Array.from(batchesOf(unknown, keysTogether), async batch => {
+    batchesOf(unknown, keysTogether).map(async batch => {
       const requests = batch.map(({ key }) => ({ key, revision, keysOnly: true }));
       const results = await reader.ranges(requests, { signal });
       for (const [index, keyValue] of batch.entries()) {

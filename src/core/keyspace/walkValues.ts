@@ -109,8 +109,7 @@ export async function* walkSpans(
       walk = await RevisionWalk.start({ reader, ...options, size }, spans);
       const total = walked + walk.count;
       yield { keyValues: [], revision: walk.revision, walked, total, moves };
-      const { next } = walk;
-      for await (const { keyValues, memory } of oneAhead(next.bind(walk))) {
+      for await (const { keyValues, memory } of oneAhead(walk.next.bind(walk))) {
         retriesWithoutProgress = 0;
         spans = spansBehind(spans, (keyValues.at(-1) as KeyValue).key);
         for await (const part of options.wholePages ? [keyValues] : partsOf(keyValues)) {

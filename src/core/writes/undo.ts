@@ -231,7 +231,7 @@ async function* restoreDeleted(
   const former = new Map<string, bigint>();
   const objects: FormerKey[] = [];
   const deleted: Pick<KeyValue, 'key' | 'value'>[] = [];
-  const resultNow = (applied: ResultOfChanges): UndoResult => {
+  const resultNow = (applied: ChangeReport): UndoResult => {
     for (const each of applied.changes) {
       remember(states, each, former.get(hexFromBytes(each.change.key)));
     }
@@ -258,14 +258,9 @@ async function* restoreDeleted(
     const existing = changes.filter(change => change.before && !(isObject(change) && isUnfinished(change)));
     const isExisting = new Set(existing);
     const missing = changes.filter(change => !isExisting.has(change));
-    objects.push(
-      ...missing
-        .filter(isObject)
-        .map(({ key, lease, before: current }) => ({
-          ...{ key, lease, revision: before },
-          expectedModRevision: current?.modRevision ?? 0n,
-        })),
-    );
+    for (const { key, lease, before: current } of missing.filter(isObject)) {
+      objects.push({ key, lease, revision: before, expectedModRevision: current?.modRevision ?? 0n });
+    }
     const others = missing.filter(change => !isObject(change));
     yield { restored: 0, failed: 0, unknown: 0, conflicts: existing.length, ...conflictOf(existing[0]?.key) };
     yield resultNow(await applyChanges(store, { changes: others, unchanged: 0 }, options));
@@ -333,12 +328,7 @@ function sumOf(one: UndoResult, other: UndoResult): UndoResult {
   };
 }
 
-type ResultOfChanges = Pick<ChangeReport, 'changes'> & {
-  readonly reason?: EtcdscopeError | undefined;
-  readonly outcome: ChangeReport['outcome'];
-};
-
-function resultOf({ changes, reason, outcome: end }: ResultOfChanges): UndoResult {
+function resultOf({ changes, reason, outcome: end }: ChangeReport): UndoResult {
   const count = (wanted: AppliedChange['outcome']) => changes.filter(({ outcome }) => outcome === wanted).length;
   const [restored, conflicts, unknown] = [count('done'), count('conflict'), count('unknown')];
   const first = changes.find(({ outcome }) => outcome === 'conflict')?.change.key;

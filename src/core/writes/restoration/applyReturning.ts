@@ -134,11 +134,10 @@ async function applyLarge(
   );
   for (const [index, { change, written }] of attached.entries()) {
     const applied = third.changes[index] as AppliedChange;
-    const { revision: firstRevision } = written ?? {};
     if (!written) {
       results.set(change, applied);
-    } else if (applied.outcome === 'done' && firstRevision !== undefined) {
-      results.set(change, { ...applied, change, firstRevision: written.firstRevision ?? firstRevision });
+    } else if (applied.outcome === 'done' && written.revision !== undefined) {
+      results.set(change, { ...applied, change, firstRevision: written.firstRevision ?? written.revision });
     }
   }
   return reportOf(third);

@@ -344,11 +344,9 @@ function stageOf<T extends ReturningKey>({ given, place }: Item<T>): Stage {
   }
   switch (what) {
     case 'definition':
-      return 'definition';
     case 'namespace':
-      return 'namespace';
     case 'customResource':
-      return 'customResource';
+      return what;
     case 'pod':
     case 'job':
     case 'workload':

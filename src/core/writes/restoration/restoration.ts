@@ -59,7 +59,6 @@ export async function planRestoration(
   keys: readonly FormerKey[],
   options: CallOptions = {},
 ): Promise<RestorationPlan> {
-  const found: PlannedKey[] = [];
   const unavailable: FormerKey[] = [];
   const planned = (former: FormerKey, links: ObjectLinks): PlannedKey => ({
     ...former,
@@ -68,7 +67,7 @@ export async function planRestoration(
   });
   // Nothing else in etcd has owners.
   const isObject = ({ key }: FormerKey) => placeOfStoredKey(key, target.etcdPrefixes) !== undefined;
-  found.push(...keys.filter(key => !isObject(key)).map(key => planned(key, { owners: [], isManaged: false })));
+  const found = keys.filter(key => !isObject(key)).map(key => planned(key, { owners: [], isManaged: false }));
   let keptBytes = 0;
   for await (const { former, state } of usableStates(reader, keys.filter(isObject), options)) {
     if (state) {

@@ -108,8 +108,7 @@ export async function sameExceptUids(
   for (const [index, candidate] of candidates.entries()) {
     await yieldIfDue();
     const [one, other] = [lefts[index], rights[index]];
-    const isRead = one && other && one !== 'compacted' && other !== 'compacted';
-    if (isRead) {
+    if (one && other && one !== 'compacted' && other !== 'compacted') {
       const { key } = candidate;
       const former = await left.codec.plaintextOf(key, one.value);
       if (areSameExceptUids(key, former, await right.codec.plaintextOf(key, other.value), left.reader.etcdPrefixes)) {

@@ -33,10 +33,8 @@ export function withLaterGeneration(
   const { key } = state;
   return changedValue(codec, state, async value => {
     const decoded = decodeValue(key, value);
-    const [object, stored] = [
-      objectAt(decoded.object),
-      objectAt(decodeValue(key, await codec.plaintextOf(key, current)).object),
-    ];
+    const object = objectAt(decoded.object);
+    const stored = objectAt(decodeValue(key, await codec.plaintextOf(key, current)).object);
     const [former, last] = [object, stored].map(each => numberAt(each, 'metadata', 'generation'));
     const generation = last && (hasSameDesiredState(object, stored) ? last : last + 1);
     if (decoded.kind === undefined || !generation || (former ?? 0) >= generation) {
