@@ -92,9 +92,7 @@ function incompleteMember(id: bigint | undefined, { members }: ClusterFacts): Su
     // etcd also promotes a learner that has died since it caught up.
     return { reason: wasNotAsked(member) ? 'memberNotAsked' : 'memberUnreachable', member: member.id };
   }
-  return newestIndex(members) - appliedIndex(member) > maxLag
-    ? { reason: 'memberBehind', member: member.id }
-    : undefined;
+  return isBehind(member, members) ? { reason: 'memberBehind', member: member.id } : undefined;
 }
 
 function returnedMember(id: bigint, { members }: Plan, facts: ClusterFacts): Surprise | undefined {
@@ -147,7 +145,7 @@ export function surpriseOf(plan: Plan, facts: ClusterFacts): Surprise | undefine
   if (corrupt) {
     return { reason: 'corrupt', member: corrupt.memberId };
   }
-  const behind = expected.find(member => newestIndex(members) - appliedIndex(member) > maxLag);
+  const behind = expected.find(member => isBehind(member, members));
   return behind && { reason: 'memberBehind', member: behind.id };
 }
 
@@ -156,12 +154,9 @@ export function isSilent({ endpoint, status, isLearner, linearizableRead }: Memb
   return endpoint === undefined || !status.value || (!isLearner && linearizableRead.value === undefined);
 }
 
-function newestIndex(members: readonly MemberFacts[]): bigint {
-  return highestOf(members, status => status.raftAppliedIndex);
-}
-
-function appliedIndex({ status }: MemberFacts): bigint {
-  return status.value?.raftAppliedIndex ?? 0n;
+function isBehind(member: MemberFacts, members: readonly MemberFacts[]): boolean {
+  const newest = highestOf(members, status => status.raftAppliedIndex);
+  return newest - (member.status.value?.raftAppliedIndex ?? 0n) > maxLag;
 }
 
 /** etcd raises the alarm again with the next write to a member that is still too large. */

@@ -117,6 +117,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
   const largest = [...(facts.kubernetes?.value?.resources ?? []), ...(facts.otherPrefixes?.value ?? [])]
     .sort((a, b) => b.estimatedBytes - a.estimatedBytes)
     .slice(0, maxLargest);
+  const keptHistory = compactRevision === facts.compaction.value?.currentRevision ? 0 : options.keptHistory;
   const concern = spaceConcern(facts);
   const plan = {
     clusterId,
@@ -127,7 +128,7 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
     hasHistory: (facts.compaction.value?.currentRevision ?? 0n) > (facts.compaction.value?.compactRevision ?? 0n),
     ...(facts.compaction.value?.compactRevision === 0n && !facts.kubernetes && { lacksCompaction: true as const }),
     ...(hashKv(facts, defaultThresholds)?.status === 'critical' && { hasDifferentData: true as const }),
-    ...retentionOf(facts, options, compactRevision),
+    ...(compactRevision > 0n && keptHistory !== undefined && { keptHistory }),
     largest,
     ...(concern && { concern }),
     obstacles,
@@ -227,15 +228,6 @@ function compactRevisionOf(
   const oldest = oldestRevisionAt ?? lastCompactionAt;
   const isRecent = !isFull && oldest !== undefined && takenAt - oldest < recentHistory;
   return isRecent || currentRevision <= last ? 0n : currentRevision;
-}
-
-function retentionOf(
-  { compaction }: HealthFacts,
-  { keptHistory }: FreeSpaceOptions,
-  revision: bigint,
-): Pick<FreeSpacePlan, 'keptHistory'> {
-  const kept = revision === compaction.value?.currentRevision ? 0 : keptHistory;
-  return revision > 0n && kept !== undefined ? { keptHistory: kept } : {};
 }
 
 /** Estimates the pages that all keys and their current values need. Returns undefined if a sample of them was not typical. */
