@@ -6,6 +6,7 @@ import { prefixRange } from '../core/base/keyValue';
 import { text } from '../core/base/shape';
 import { factOf } from '../core/health/healthFacts';
 import { delimitersFrom, withoutDelimiter } from '../core/keyspace/delimiters';
+import { readableRevision } from '../core/keyspace/history/oldestRevision';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { limitedReader, unitedSpans } from '../core/keyspace/limitedReader';
 import { isEncryptedAtRest } from '../core/kubernetes/atRest/atRestNames';
@@ -28,13 +29,16 @@ export const atField = () =>
 
 /**
  * Returns a reader at the revision or time that an {@link atField} names.
+ * @param key The only key that will be read, see {@link revisionOfKey}.
  * @throws what {@link resolveRevision} throws.
  */
 export async function readerAt(
   reader: KeyspaceReader,
   at: string | undefined,
-  { signal, completeness, warn }: RunContext,
+  context: RunContext,
+  key?: Uint8Array,
 ): Promise<KeyspaceReader> {
+  const { signal, completeness, warn } = context;
   if (at === undefined) {
     return reader;
   }
@@ -48,9 +52,33 @@ export async function readerAt(
       ),
     );
   }
-  completeness?.readsAt(revision);
-  return readerAtRevision(reader, revision);
+  const readable = await revisionOfKey(reader, key, revision, context);
+  completeness?.readsAt(readable);
+  return readerAtRevision(reader, readable);
 }
+
+/** Returns the {@link readableRevision} of a single key, and says if it is a different one. Without a key, returns the given revision. */
+export async function revisionOfKey(
+  reader: KeyspaceReader,
+  key: Uint8Array | undefined,
+  revision: bigint,
+  context: RunContext,
+): Promise<bigint> {
+  const readable = key ? await readableRevision(reader, key, revision, context) : revision;
+  if (readable !== revision) {
+    const both = [revision, readable].map(numberText);
+    context.warn?.(
+      l10n.t(
+        'Revision {0} was compacted, but the key has the same value at revision {1}, which is read instead.',
+        ...both,
+      ),
+    );
+  }
+  return readable;
+}
+
+/** Returns the key of the named object; undefined if no single object was named. */
+export const namedKey = ({ named }: RunContext) => (named?.kind === 'object' ? named.key : undefined);
 
 /** Returns false for a key that only begins with that of the named object. */
 export function isNamed({ named }: RunContext, key: Uint8Array): boolean {
@@ -63,8 +91,9 @@ export async function namedReader(
   at: string | undefined,
   context: RunContext,
 ): Promise<KeyspaceReader> {
-  const reader = await readerAt(source, at, context);
-  return context.named?.kind === 'object' ? limitedReader(reader, unitedSpans([{ key: context.named.key }])) : reader;
+  const key = namedKey(context);
+  const reader = await readerAt(source, at, context, key);
+  return key ? limitedReader(reader, unitedSpans([{ key }])) : reader;
 }
 
 /** Returns a value as the reader of a result may see it: decrypted if possible, and without secrets if the front end hides them. */

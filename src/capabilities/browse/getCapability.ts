@@ -53,7 +53,7 @@ async function run(source: Source, input: Input, context: RunContext): Promise<R
     throw new EtcdscopeError('input.notOneObject', { name: input.key, reason: 'directory' });
   }
   const key = keyFromInput(input.key);
-  const reader = await readerAt(source.reader, input.at, context);
+  const reader = await readerAt(source.reader, input.at, context, key);
   const { keyValues, revision } = await reader.range({ key }, context);
   const [stored] = keyValues;
   if (!stored) {

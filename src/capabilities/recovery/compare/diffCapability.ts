@@ -18,7 +18,7 @@ import { goodIfSeen } from '../../../report/verdict';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
 import { resolveRevision } from '../../history/resolveRevision';
-import { atField, describeWrite, isNamed } from '../../keyContent';
+import { atField, describeWrite, isNamed, namedKey, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
 import { namespaceFields, prefixOption } from '../../nameFields';
@@ -172,12 +172,13 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
 async function pinned(
   source: Source,
   at: string | undefined,
-  { signal }: RunContext,
+  context: RunContext,
 ): Promise<Source & { readonly revision: bigint }> {
+  const [{ reader }, { signal }] = [source, context];
   const revision =
     at === undefined
-      ? await currentRevision(source.reader, { signal })
-      : (await resolveRevision(source.reader, at, signal)).revision;
+      ? await currentRevision(reader, { signal })
+      : await revisionOfKey(reader, namedKey(context), (await resolveRevision(reader, at, signal)).revision, context);
   return { ...sourceAt(source, revision), revision };
 }
 

@@ -10,7 +10,7 @@ import { keyFromInput, namesOf, prefixFromInput } from '../../../report/keyInput
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
 import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
 import { gapSentence } from '../../completeness';
-import { describeWrite } from '../../keyContent';
+import { describeWrite, revisionOfKey } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
@@ -82,8 +82,11 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
     const { etcdPrefixes } = cluster;
     const namespace = isPrefix || path !== undefined ? undefined : namespaceOfKey(key, etcdPrefixes);
+    const onlyKey = isPrefix || namespace ? undefined : key;
+    const at =
+      revision === undefined ? undefined : await revisionOfKey(source.reader, onlyKey, BigInt(revision), context);
     const request = {
-      left: { connectionId: source.configuration.id, revision: revision === undefined ? undefined : BigInt(revision) },
+      left: { connectionId: source.configuration.id, revision: at },
       right: { connectionId: cluster.configuration.id },
       prefix: namespace ? emptyBytes : key,
       ...(!isPrefix && { parts: [namespace ?? { key }] }),

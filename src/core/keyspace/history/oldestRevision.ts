@@ -27,3 +27,24 @@ export async function oldestRevision(
   }
   return high;
 }
+
+/**
+ * Returns a revision at which a key can be read as it was at the given one. A compaction keeps the last write before it, but etcd refuses
+ * to read at the revision of that write. Returns the given revision if it is readable, or if that state of the key is gone.
+ * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
+ */
+export async function readableRevision(
+  reader: Pick<KeyspaceReader, 'range'>,
+  key: Uint8Array,
+  revision: bigint,
+  { signal }: CallOptions = {},
+): Promise<bigint> {
+  const readAt = (at: bigint) => readPast(reader, key, { revision: at, keysOnly: true, signal });
+  if ((await readAt(revision)) !== 'compacted') {
+    return revision;
+  }
+  const newest = await reader.range({ key, countOnly: true }, { signal });
+  const oldest = await oldestRevision(reader, key, newest.revision, { signal });
+  const kept = await readAt(oldest);
+  return kept && kept !== 'compacted' && kept.modRevision <= revision && revision < oldest ? oldest : revision;
+}
