@@ -1,6 +1,7 @@
 /** Walks from each harm back to the changes that can explain it, and orders the lines: the causes of the worst harm first. */
 import { groupBy } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
+import { objectAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { best, type Candidate, candidatesOf, hasStarted, quotedPoints, suspectPoints, undoes } from './candidates';
 import { calls, creationOf, likelyPoints, runsNetwork } from './causeRules';
@@ -131,6 +132,13 @@ export async function rank(
 
 /** Returns the harms from which this one can follow, each with the share of their points that their causes keep. */
 function harmsBehind(harm: Dependent, harms: readonly Dependent[]): readonly (readonly [Dependent, number])[] {
+  const preemptor = harms.find(({ root, preemptedBy }) => root === harm.root && preemptedBy)?.preemptedBy;
+  const nodeLabels = ({ state }: Dependent) => objectAt(state, 'spec', 'nodeSelector');
+  // Displaced Pods take the room of others only on a node that suits both, and a known preemptor has taken it itself.
+  const canTakeRoom = (other: Dependent) =>
+    /Insufficient/.test(harm.text) &&
+    (preemptor ?? other.root) === other.root &&
+    Object.entries(nodeLabels(other)).every(([name, value]) => (nodeLabels(harm)[name] ?? value) === value);
   const shareOf = (other: Dependent) => {
     if (harm.symptom === 'noEndpoints') {
       const isSelected = harm.selector !== undefined && matchesSelector({ matchLabels: harm.selector }, other.labels);
@@ -153,7 +161,7 @@ function harmsBehind(harm: Dependent, harms: readonly Dependent[]): readonly (re
     if (other.root === harm.root) {
       return isDisplaced || harm.symptom === 'warning' ? 1 : harm.symptom === 'preempted' ? 0 : 0.7;
     }
-    return harm.uses.has(other.root) ? 1 : isDisplaced && /Insufficient/.test(harm.text) ? 0.85 : 0;
+    return harm.uses.has(other.root) ? 1 : isDisplaced && canTakeRoom(other) ? 0.85 : 0;
   };
   const overlaps = (other: Dependent) =>
     (!other.end || (elapsed(other.end, harm.start) ?? 0) <= 60_000) && (!harm.end || canPrecede(other.start, harm.end));
