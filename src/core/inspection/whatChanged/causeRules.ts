@@ -125,7 +125,8 @@ const isUnrelated: Condition = (change, harm) =>
   harm.messages.length > 0 &&
   change.cause.fields.every(({ path }) => /\.(env|args|command|requests|limits)\b|Probe/.test(path)) &&
   !stillSays(/Insufficient|Too many|affinity rules|ports|topology/)(change, harm);
-const isScaledUp: Condition = ({ traits, cause }) =>
+/** Also true if a compaction has removed the former number of replicas. */
+export const isScaledUp = ({ traits, cause }: Change) =>
   traits.scaled === 'up' || (cause.isVague === true && /^spec\.replicas$/.test(cause.fields[0]?.path ?? ''));
 const needsRoom = either(isScaledUp, has(/\.(resources|priority)/), was(/^created$/));
 

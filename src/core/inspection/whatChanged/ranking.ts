@@ -4,7 +4,7 @@ import { yieldIfDue } from '../../base/yieldIfDue';
 import { objectAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { best, type Candidate, candidatesOf, hasStarted, quotedPoints, suspectPoints, undoes } from './candidates';
-import { calls, creationOf, likelyPoints, runsNetwork } from './causeRules';
+import { calls, creationOf, isScaledUp, likelyPoints, runsNetwork } from './causeRules';
 import { type Change, canPrecede, elapsed, inOrder } from './change';
 import type { Role } from './changeStory';
 import { concernOf, isAlarming, riskOf, systemWriter, workloadKinds } from './concern';
@@ -111,8 +111,7 @@ export async function rank(
   const pendingFor = (change: Change) => (hasStarted(facts, change) ? undefined : facts.pending.get(change.root));
   // A Pod can fail seconds after it was ready, and scaling up a stuck rollout adds failing Pods beside ready ones.
   const hasFailedSince = (change: Change, { start, end }: Harm) =>
-    !end &&
-    (canPrecede(change.moment, start) ? (elapsed(change.moment, start) ?? 0) <= 60_000 : change.traits.scaled === 'up');
+    !end && (canPrecede(change.moment, start) ? (elapsed(change.moment, start) ?? 0) <= 60_000 : isScaledUp(change));
   // Folded, the reversal of a cause would leave the reader to believe that the cause is still in place.
   const causes = groupBy([...relations.keys()], ({ id }) => id);
   const isReversal = (change: Change) =>
