@@ -56,6 +56,19 @@ describe('the page Deleted', () => {
     );
   });
 
+  it('keeps the deletions in a file apart from a namespace that was deleted after it was saved', () => {
+    const later = (key: string) => deletedKey(key, 9, { intactAt: 8n, isAfterEnd: true });
+    const keys = [
+      deletedKey('/registry/secrets/a/revoked', 3),
+      later('/registry/secrets/a/b'),
+      later('/registry/namespaces/a'),
+    ];
+    assert.deepEqual(
+      rowsOf(searchedSource('wal', ...keys))?.map(row => row.split(' | ')[0]),
+      ['Namespace a, 2 objects', 'Secret a/revoked'],
+    );
+  });
+
   it('does not restore with a namespace what was deleted before it', () => {
     const keys = [
       deletedKey('/registry/secrets/a/revoked', 3),

@@ -81,12 +81,12 @@ const maxLevels = 16;
 export function deletionGroups(keys: readonly LinkedDeletion[], etcdPrefixes: EtcdPrefixes): readonly DeletionGroup[] {
   const byKey = new Map(keys.map(each => [keyText(each.key), each]));
   const byUid = new Map(keys.map(each => [each.links?.uid, each]));
-  const parentOf = ({ key, links, leftRevision, intactAt = leftRevision }: LinkedDeletion) => {
+  const parentOf = ({ key, links, isAfterEnd, leftRevision, intactAt = leftRevision }: LinkedDeletion) => {
     // A Secret that was revoked an hour earlier must not return with its namespace, even if a finalizer has kept it until then.
     const isBefore = (parent?: LinkedDeletion) => parent && !parent.recreatedBy && (parent.intactAt ?? 0n) <= intactAt;
-    // Without a mark, it was deleted directly in etcd, in any order.
+    // Without a mark, it was deleted directly in etcd, in any order. But a deletion after the end of a file is later than all in it.
     const isUnmarked = (parent?: LinkedDeletion) =>
-      parent && !parent.recreatedBy && parent.intactAt === parent.leftRevision;
+      parent && !parent.recreatedBy && parent.intactAt === parent.leftRevision && (isAfterEnd || !parent.isAfterEnd);
     const place = placeOfStoredKey(key, etcdPrefixes);
     const above = Object.values(place ? whatItDependsOn(place) : {}).map(each => byKey.get(keyText(each)));
     return (
