@@ -34,6 +34,11 @@ export function momentText(time: number): string {
   return isRecent ? timeText(time, textLanguage, 'minutes') : dateTimeText(time, textLanguage);
 }
 
+/** Like {@link momentText}, with seconds. */
+export function localTime(time: number): string {
+  return (Math.abs(Date.now() - time) < day / 2 ? timeText : dateTimeText)(time, textLanguage);
+}
+
 /** Like {@link timeSpanText}, for text that leaves this machine: `2026-12-24 02:40:07–02:40:17 UTC`. */
 export function utcSpanText(span: TimeSpan | undefined): string {
   if (!span || ![span.from, span.to].every(time => Math.abs(time) < maxTime)) {

@@ -12,6 +12,7 @@ import {
   whyCapability,
 } from '../../../capabilities/history';
 import { parseTime } from '../../../capabilities/history/resolveRevision';
+import { localTime } from '../../../capabilities/history/timeSpanTexts';
 import { type JournalEntry, journalSection } from '../../../capabilities/history/whatChanged/journal';
 import { withResolvedPrefix } from '../../../capabilities/namedInput';
 import { areSameClusters } from '../../../capabilities/sameCluster';
@@ -26,7 +27,7 @@ import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { commands } from '../../../manifest/commands';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { lastSegment } from '../../../report/keyInput';
-import { numberText, shortened, textLanguage } from '../../../report/messageText';
+import { numberText, shortened } from '../../../report/messageText';
 import {
   againAction,
   exportAction,
@@ -34,7 +35,6 @@ import {
   type ReportAction,
   type ReportView,
 } from '../../../report/reportView';
-import { dateTimeText, timeText } from '../../../report/timeText';
 import { causeText, effectTexts } from '../../../report/whatChangedTexts';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { fetchLog } from '../../../sources/tunnels/fetchLog';
@@ -81,7 +81,7 @@ const { title } = whatChangedCapability;
 /** The number of lines after Show More Lines. */
 const moreLines = 100;
 const maxPrefixes = 100;
-/** Times that are closer than this, in milliseconds, are shown without a date. */
+/** How far back the journal is shown if the span has no start time, in milliseconds. */
 const halfDay = 12 * 3_600_000;
 const maxJournal = 100;
 
@@ -286,10 +286,6 @@ async function read(
   }
   const { generation } = source;
   return { input, object, sourceId, wal, story: { ...story, journal }, generation, readAt: Date.now() };
-}
-
-function localTime(time: number): string {
-  return (Math.abs(Date.now() - time) < halfDay ? timeText : dateTimeText)(time, textLanguage);
 }
 
 function zoneText(): string {

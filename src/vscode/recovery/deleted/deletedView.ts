@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
-import { momentText, shortTimeSpan } from '../../../capabilities/history/timeSpanTexts';
+import { localTime, shortTimeSpan } from '../../../capabilities/history/timeSpanTexts';
 import type { ExistingKeys, LogCopy, SearchedSource } from '../../../capabilities/recovery';
 import { type DeletedRow, groupText, isOfCluster, missingValueHint } from '../../../capabilities/recovery';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
@@ -166,9 +166,7 @@ function withLimitOfFiles(verdict: ReportView['verdict'], sources: readonly Sear
 function verdictOf(content: DeletedContent): ReportView['verdict'] {
   const { rows, sources, isPartlyHeld } = content;
   const [own] = sources;
-  // Rounded up, because the seconds are not shown.
-  const minute = Math.ceil((own?.since ?? Number.NaN) / 60_000) * 60_000;
-  const since = minute <= Date.now() ? momentText(minute) : l10n.t('the last compaction');
+  const since = own?.since ? localTime(own.since) : l10n.t('the last compaction');
   const found = countOf(rows.filter(({ source }) => isOfCluster(source)));
   if (found > 0) {
     const isHeld = !isPartlyHeld && rows.some(({ source }) => source.kind === 'cluster');
@@ -283,7 +281,7 @@ function sourceItem(source: SearchedSource): Prose {
     wal: l10n.t('Write-ahead log {name}', { name: nameText(name) }),
     snapshot: l10n.t('Snapshot {name}', { name: nameText(name) }),
   }[kind];
-  const reach = since === undefined ? '' : l10n.t('It reaches back to {time}.', { time: momentText(since) });
+  const reach = since === undefined ? '' : l10n.t('It reaches back to {time}.', { time: localTime(since) });
   return [{ strong: title }, ['', reach, doubtText(source), ...(source.limits ?? [])].join(' ')];
 }
 
