@@ -229,14 +229,12 @@ describe('the cause of a recorded incident', function () {
     assert.doesNotMatch(keysOf(story, 'possible').join(), /replicasets/);
   });
 
-  it('is no eviction of Pods that cannot have taken the room of the preempted ones', async () => {
-    const { lines } = await storyOf('pinned.db.gz', { namespace: 'batch' });
-    const causes = lines.filter(({ role, harms }) => role && harms.some(({ object }) => object.name === 'low'));
-    assert.deepEqual(
-      causes.map(({ cause }) => cause.object?.name),
-      ['big'],
-    );
-  });
+  it('is no eviction of Pods that cannot have taken the room of the preempted ones', () =>
+    withSource(pathOf('pinned.db.gz'), async source => {
+      const text = textOf(await whyCapability.run(source, { key: '/registry/deployments/batch/low' }, {}));
+      assert.match(text, /Likely cause: Deployment batch\/big was created/);
+      assert.doesNotMatch(text, /Possible cause/);
+    }));
 
   it('is unknown for every harm from before the span, and the report lists or counts all of them', async () => {
     const story = await storyOf('node-pools.db.gz', { since: '1245' });
