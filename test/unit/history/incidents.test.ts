@@ -236,6 +236,15 @@ describe('the cause of a recorded incident', function () {
       assert.doesNotMatch(text, /Possible cause/);
     }));
 
+  it('is not in a red headline once it has ended, and a restored Service is no harm', () =>
+    withSource(pathOf('service-restored.db.gz'), async source => {
+      const story = await whyCapability.run(source, { key: '/registry/deployments/shop/web' }, {});
+      assert.match(whyCapability.report(story).verdict.sentence, /shows no trouble now, but the control plane/);
+      const [ended = assert.fail()] = story.harms;
+      const harms = [ended, { ...ended, symptom: 'warning', reason: 'Continues', isOver: false } as const];
+      assert.match(whyCapability.report({ ...story, harms }).verdict.sentence, /warnings \(Continues\)$/);
+    }));
+
   it('is unknown for every harm from before the span, and the report lists or counts all of them', async () => {
     const story = await storyOf('node-pools.db.gz', { since: '1245' });
     const unexplained = story.harms.filter(({ isExplained }) => !isExplained);
@@ -299,6 +308,10 @@ describe('the cause of a recorded incident', function () {
   it('does not call it harmless to scale up a workload that is unwell', async () => {
     const text = textOf(await storyOf('quota-young.db.gz', { limit: 200 }));
     assert.match(text, /· Deployment maps\/tiles: spec\.replicas 2 → 3/);
+    assert.match(
+      textOf(await storyOf('scaled-stuck-late.db.gz', {})),
+      /· Deployment shop\/web: spec\.replicas changed/,
+    );
   });
 
   it('is no all-clear for a namespace that does not exist', async () => {

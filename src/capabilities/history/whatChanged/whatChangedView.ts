@@ -179,9 +179,11 @@ function verdictOf(story: Story): ReportView['verdict'] {
     (isAside ? undefined : stopped) ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
   const causeOf = (harm: StoryHarm | undefined) =>
     lines.find(line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(each => isSame(each, harm)));
+  // An object is unwell because of what continues, even if what has ended was worse.
+  const current = harms.filter(({ isOver }) => !(isOver && isUnwell && focus !== undefined));
   // Above the changes of one writer, the harm of a different one would accuse the wrong person.
   const own =
-    alarming || (stopped && !isUnwell) ? [] : harms.filter(harm => story.writer === undefined || causeOf(harm));
+    alarming || (stopped && !isUnwell) ? [] : current.filter(harm => story.writer === undefined || causeOf(harm));
   // Of equal harms, the headline takes that of the first line.
   const equals = own.filter(each => (['symptom', 'isOver', 'pods'] as const).every(by => each[by] === own[0]?.[by]));
   const worst = equals.find(harm => causeOf(harm) === first) ?? own[0];

@@ -63,6 +63,9 @@ const warningSymptoms: Readonly<Record<string, Symptom>> = {
   Preempted: 'preempted',
   ProvisioningFailed: 'waiting',
 };
+
+/** Warnings about what Kubernetes repairs itself, such as the allocated address of a restored Service. */
+const selfRepairing = /^(FailedToUpdateEndpoint|(ClusterIP|Port)NotAllocated$)/;
 /** The number of warnings whose objects are read. */
 const maxResolved = 300;
 /** A warning that is repeated for less than this is a hiccup, and one that is older than that has ended. In milliseconds. */
@@ -101,7 +104,7 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
       }
     }
     const isRecent = (elapsed(last, now) ?? 0) <= maxWarningAge;
-    const isOwn = about.kind !== 'Pod' && about.kind !== 'Node' && !/^FailedToUpdateEndpoint/.test(reason);
+    const isOwn = about.kind !== 'Pod' && about.kind !== 'Node' && !selfRepairing.test(reason);
     if (!harm && (reason === 'Preempted' || (isOwn && (elapsed(first, last) ?? 0) >= minWarning))) {
       // A workload that has been failing since before the span has no write in it.
       const place = isOwn ? placeOf(key, facts.source.etcdPrefixes) : undefined;
