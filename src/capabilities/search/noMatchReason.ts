@@ -30,7 +30,14 @@ export async function noMatchReason(
   const { full, meant = full } = await meaningOfQuery(source, text, { signal: options.signal });
   // A deleted namespace still has objects on the page Deleted, so `full` is worth a search.
   if (namespace !== undefined && (await lacksNamespace(source, namespace))) {
-    return { reason: l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(namespace)), full };
+    const reason = source.file
+      ? l10n.t(
+          'The namespace {0} does not exist in the file {1}.',
+          nameText(namespace),
+          nameText(source.configuration.name),
+        )
+      : l10n.t('The namespace {0} does not exist. Check its spelling.', nameText(namespace));
+    return { reason, full };
   }
   return { reason: meant && l10n.t('Did you mean {0}?', nameText(meant)), full };
 }

@@ -50,7 +50,11 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
       await vscode.commands.executeCommand(commands.showOverview, { connectionId: id, isUnasked: true });
     }
     await vscode.commands.executeCommand(`${views.keyspace}.focus`);
-    await connectAndReport(services, id);
+    // Otherwise, the next command would be about the row that was selected before, such as the sample.
+    const hasOthers = services.connections.all.length > 1;
+    if ((await connectAndReport(services, id)) && hasOthers) {
+      await vscode.commands.executeCommand(commands.revealInTree, { connectionId: id }, { preserveFocus: true });
+    }
   }
 }
 

@@ -95,8 +95,8 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await panel().getByRole('button', { name: 'Open Write-Ahead Log…' }).click();
     await pick(page, 'Choose an Archive…');
     await pick(page, 'member.tgz');
-    await row('member.tgz').and(page.locator('.selected')).filter({ hasText: 'revisions 1 to' }).waitFor();
     await restoreButton().waitFor();
+    await row('kubernetes-a').and(page.locator('.selected')).waitFor();
     await checkPage('recover deleted keys');
   });
 
@@ -123,5 +123,19 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/')));
     const restored = keyValues.filter(({ key }) => isInNamespace(key, { namespace }, registryPrefixes));
     assert.deepEqual(linesWithoutUids(restored), linesWithoutUids(returning));
+  });
+
+  it('leaves the log open, whose answers cannot be taken for those of the cluster', async () => {
+    const { page, screenshot } = workbench();
+    await runCommand(page, 'View: Close All Editors');
+    await runCommand(page, 'etcdscope: Search Keys');
+    const input = page.locator('.quick-input-box input');
+    await page.locator('.quick-input-title', { hasText: 'member.tgz' }).waitFor();
+    await input.fill('deploy/web -n gone');
+    await page.locator('.quick-input-list').getByText('does not exist in the file member.tgz').waitFor();
+    await input.fill(`ns/${namespace}`);
+    await page.locator('.quick-input-list .monaco-list-row', { hasText: namespace }).first().click();
+    await page.locator('.codelens-decoration', { hasText: /From.a.file/ }).waitFor();
+    await screenshot('object of a log');
   });
 });

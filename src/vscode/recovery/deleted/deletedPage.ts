@@ -241,7 +241,12 @@ async function act(services: Services, action: string, page: Page): Promise<Page
     }
     case 'openLog':
     case 'openSnapshot':
-      return (await (name === 'openLog' ? openLogFile(undefined) : run(commands.openSnapshot))) ? again() : undefined;
+      if (!(await (name === 'openLog' ? openLogFile(undefined) : run(commands.openSnapshot)))) {
+        return undefined;
+      }
+      // Opening the file has selected it, but the next command is about the cluster.
+      await run(commands.revealInTree, { connectionId }, { preserveFocus: true });
+      return again();
     case 'saveSnapshot':
       return void (await run(commands.saveSnapshot, { connectionId }));
     case 'existing':
@@ -284,8 +289,8 @@ function isDeletedAgain(keys: DeletedRow['keys'], earlier: Found, later: Found):
   return keys.some(({ key }) => (after?.get(keyText(key)) ?? 0n) > (before?.get(keyText(key)) ?? 0n));
 }
 
-function run(command: string, target?: object): Thenable<unknown> {
-  return vscode.commands.executeCommand(command, target);
+function run(command: string, ...args: readonly object[]): Thenable<unknown> {
+  return vscode.commands.executeCommand(command, ...args);
 }
 
 async function actOnKeys(

@@ -45,6 +45,7 @@ export function showLenses(connections: Connections, bases: DocumentStates): Dis
       return [
         ...(news ? [new vscode.CodeLens(firstLine, commandForNews(document.uri, news))] : []),
         ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
+        ...lensesOfFile(connections, document.uri),
         ...lensesOfData(bases, document),
       ];
     }),
@@ -110,6 +111,14 @@ function commandForOutage(connectionId: string, { code }: EtcdscopeError): vscod
     command: commands.showDashboard,
     arguments: [{ connectionId }],
   };
+}
+
+/** Marks a document that can be taken for one of a connected cluster. A narrow window hides the entry in the status bar. */
+function lensesOfFile(connections: Connections, uri: vscode.Uri): readonly vscode.CodeLens[] {
+  const title = `$(archive)\u00a0${l10n.t('From a file, not from the live cluster')}`;
+  return connections.find(uri.authority)?.configuration.file && connections.all.some(({ source }) => source?.store)
+    ? [new vscode.CodeLens(firstLine, { title, command: commands.revealInTree, arguments: [uri] })]
+    : [];
 }
 
 /** Returns the code lenses above the data of a Secret or a ConfigMap, which show it decoded and open one entry. */
