@@ -128,7 +128,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
   it('leaves the log open, whose answers cannot be taken for those of the cluster', async () => {
     const { page, screenshot } = workbench();
     await runCommand(page, 'View: Close All Editors');
-    await runCommand(page, 'etcdscope: Search Keys');
+    await runCommand(page, 'Search Keys…');
     const input = page.locator('.quick-input-box input');
     await page.locator('.quick-input-title', { hasText: 'member.tgz' }).waitFor();
     await input.fill('deploy/web -n gone');
