@@ -8,11 +8,10 @@ import type { ClusterFacts } from '../../core/health/healthFacts';
 import { conditionOf } from '../../core/health/members/quorum';
 import { type SnapshotSource, snapshotSources, sourceName } from '../../core/operations/snapshotSources';
 import { commands } from '../../manifest/commands';
-import { isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { numberText, shortened } from '../../report/messageText';
 import { connectedCluster } from '../shared/connections/connectedSource';
-import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../shared/dialogs/chooseConnection';
 import {
   showErrorMessage,
   showInformationMessage,
@@ -26,7 +25,7 @@ import type { Services } from '../shared/services';
 /** Saves a snapshot of a live cluster to a file that the user chooses, and reports what is in it. */
 export async function save(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Save Snapshot');
-  const connection = await chooseConnection(services, target, { title, applies: isCluster });
+  const connection = await chooseCluster(services, target, title);
   if (!connection) {
     return;
   }

@@ -10,17 +10,16 @@ import {
   schedules,
   systemdFiles,
 } from '../../capabilities/backups';
-import { isCluster } from '../../report/connectionConfiguration';
 import { numberText } from '../../report/messageText';
 import { readableReader } from '../shared/connections/connectedSource';
-import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../shared/dialogs/chooseConnection';
 import { showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 
 /** Asks how and when to back up a cluster, and opens the files for it as unsaved documents. */
 export async function scheduleBackups(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Schedule Backups');
-  const connection = await chooseConnection(services, target, { title, applies: isCluster });
+  const connection = await chooseCluster(services, target, title);
   if (!connection) {
     return;
   }

@@ -7,8 +7,7 @@ import type { KeyRange } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { isReadable, readablePrefixes } from '../../core/keyspace/readableKeyspace';
 import { keyScheme } from '../../manifest/ids';
-import { isCluster } from '../../report/connectionConfiguration';
-import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../shared/dialogs/chooseConnection';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 import { pickKey } from '../shared/keyPicker/keyPicker';
 import type { Services } from '../shared/services';
@@ -33,7 +32,7 @@ export async function askScope(services: Services, target: unknown): Promise<Wat
     const { connectionId, key } = targetFromUri(target);
     return { connectionId, key };
   }
-  const connection = await chooseConnection(services, undefined, { title: l10n.t('Watch'), applies: isCluster });
+  const connection = await chooseCluster(services, undefined, l10n.t('Watch'));
   const text = connection && keyText(suggestedPrefix(services, connection.configuration.id));
   return connection && pickKey(services, connection.configuration, { title: l10n.t('Watch'), text, use: 'watch' });
 }

@@ -14,7 +14,7 @@ import { DisposableOwner } from '../../../core/base/disposable';
 import { allKeyNames } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { nextRolloutFile, rolloutStage } from '../../../core/encryption/rollout/rolloutStage';
 import { commands } from '../../../manifest/commands';
-import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { numberText } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -22,7 +22,7 @@ import { authorOfReport } from '../../../report/writers/reportAuthor';
 import { askConfigurationFile } from '../../shared/atRest/askConfigurationFile';
 import { liveStore } from '../../shared/connections/connectedSource';
 import type { Connection } from '../../shared/connections/connection';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import { confirmDanger } from '../../shared/dialogs/confirmation';
 import {
   showInformationMessage,
@@ -75,7 +75,7 @@ export class KeyRollouts extends DisposableOwner {
 
   /** Shows the rollout of a connection. If there is none, asks for a new key, or for the file that is being rolled out. */
   async rotate(target: unknown): Promise<void> {
-    const connection = await chooseConnection(this.services, target, { title: title(), applies: isCluster });
+    const connection = await chooseCluster(this.services, target, title());
     if (!connection) {
       return;
     }

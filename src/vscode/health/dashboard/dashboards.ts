@@ -2,8 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { record, text } from '../../../core/base/shape';
-import { isCluster } from '../../../report/connectionConfiguration';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';
 import { isConnectionTarget } from '../../shared/targets/keyTarget';
 import { ClusterMemory } from './clusterMemory';
@@ -92,10 +91,7 @@ export class Dashboards extends DisposableOwner {
     if (isConnectionTarget(target)) {
       return target.connectionId;
     }
-    const connection = await chooseConnection(this.services, undefined, {
-      title: l10n.t('Show Members'),
-      applies: isCluster,
-    });
+    const connection = await chooseCluster(this.services, undefined, l10n.t('Show Members'));
     return connection?.configuration.id;
   }
 }

@@ -1,7 +1,7 @@
 import type { EtcdStore } from '../../../core/etcd';
-import { type ConnectionConfiguration, isCluster } from '../../../report/connectionConfiguration';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { liveStore } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';
 
 export interface LiveCluster {
@@ -10,12 +10,12 @@ export interface LiveCluster {
 }
 
 /** Returns the cluster that a command is about: snapshots have no leases that expire. Undefined if the user closes the list. */
-export async function chooseCluster(
+export async function chooseLiveCluster(
   services: Services,
   target: unknown,
   title: string,
 ): Promise<LiveCluster | undefined> {
-  const connection = await chooseConnection(services, target, { title, applies: isCluster });
+  const connection = await chooseCluster(services, target, title);
   return (
     connection && {
       configuration: connection.configuration,

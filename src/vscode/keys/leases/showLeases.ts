@@ -11,7 +11,7 @@ import { showInformationMessage, showQuickPick, withCancellableProgress } from '
 import type { Services } from '../../shared/services';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 import { openKey } from '../openKey';
-import { chooseCluster, type LiveCluster } from './liveCluster';
+import { chooseLiveCluster, type LiveCluster } from './liveCluster';
 
 /** The maximum number of keys of a lease in a list. */
 const maxListed = 1000;
@@ -19,7 +19,7 @@ const maxListed = 1000;
 /** Lists the leases of a cluster, those that expire first at the top, with the keys that expire with them. */
 export async function showLeases(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Leases');
-  const cluster = await chooseCluster(services, target, title);
+  const cluster = await chooseLiveCluster(services, target, title);
   if (!cluster) {
     return;
   }

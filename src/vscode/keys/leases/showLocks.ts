@@ -21,7 +21,7 @@ import type { Services } from '../../shared/services';
 import { isPrefixTarget } from '../../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 import { openKey } from '../openKey';
-import { chooseCluster, type LiveCluster } from './liveCluster';
+import { chooseLiveCluster, type LiveCluster } from './liveCluster';
 
 /** The maximum number of other keys of a lease to name. */
 const maxNamed = 3;
@@ -29,7 +29,7 @@ const maxNamed = 3;
 /** Lists the locks and elections of a cluster or a directory that the user can read: who holds them, and how many wait. */
 export async function showLocks(services: Services, target: unknown): Promise<void> {
   const title = l10n.t('Locks and Elections');
-  const cluster = await chooseCluster(services, target, title);
+  const cluster = await chooseLiveCluster(services, target, title);
   if (!cluster) {
     return;
   }

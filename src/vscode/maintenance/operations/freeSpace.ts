@@ -7,10 +7,9 @@ import {
 } from '../../../capabilities/maintenance';
 import type { Disposable } from '../../../core/base/disposable';
 import type { FreeSpacePlan } from '../../../core/operations';
-import { isCluster } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import { liveStore } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import { showInputBox } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { askHistoryToKeep } from './historyQuestion';
@@ -47,10 +46,7 @@ export class FreeSpace implements Disposable {
 
   /** Shows what can be freed in a cluster. While that is being done, shows its progress instead. */
   async show(target: unknown): Promise<void> {
-    const connection = await chooseConnection(this.services, target, {
-      title: l10n.t('Free Space'),
-      applies: isCluster,
-    });
+    const connection = await chooseCluster(this.services, target, l10n.t('Free Space'));
     if (connection) {
       this.options.delete(connection.configuration.id);
       await this.plan(connection.configuration.id, connection.configuration.name);

@@ -11,10 +11,9 @@ import type { Disposable } from '../../../core/base/disposable';
 import type { MemberChange, MemberPlan } from '../../../core/operations';
 import { planMemberChange } from '../../../core/operations/planMembers';
 import { commands } from '../../../manifest/commands';
-import { isCluster } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import { liveStore } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { isMemberTarget } from '../../shared/targets/keyTarget';
@@ -47,10 +46,7 @@ export class MemberChanges implements Disposable {
 
   /** Asks what to change, and shows the plan. While one is being carried out, shows its progress instead. */
   async ask(kind: MemberChange['kind'], target: unknown): Promise<void> {
-    const connection = await chooseConnection(this.services, target, {
-      title: changeLabel({ kind }),
-      applies: isCluster,
-    });
+    const connection = await chooseCluster(this.services, target, changeLabel({ kind }));
     if (!connection) {
       return;
     }

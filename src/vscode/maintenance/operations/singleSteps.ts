@@ -16,11 +16,10 @@ import type { EtcdStore } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { StepReport } from '../../../core/operations';
-import { isCluster } from '../../../report/connectionConfiguration';
 import { bytesText, nameText, shortened } from '../../../report/messageText';
 import type { ReportSection } from '../../../report/reportView';
 import { connectedCluster } from '../../shared/connections/connectedSource';
-import { chooseConnection } from '../../shared/dialogs/chooseConnection';
+import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import {
   showInformationMessage,
   showQuickPick,
@@ -53,7 +52,7 @@ export const singleSteps = {
 } as const;
 
 async function runSteps(services: Services, target: unknown, title: string, ask: Question): Promise<void> {
-  const connection = await chooseConnection(services, target, { title, applies: isCluster });
+  const connection = await chooseCluster(services, target, title);
   if (!connection) {
     return;
   }

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { commands } from '../../../manifest/commands';
-import { isFile, placeOf } from '../../../report/connectionConfiguration';
+import { isCluster, isFile, placeOf } from '../../../report/connectionConfiguration';
 import { shortened } from '../../../report/messageText';
 import type { Connection, Connections } from '../connections/connection';
 import { connectionOfActiveTab } from '../panels/openTabs';
@@ -51,6 +51,11 @@ export async function chooseConnection(
       ? implied
       : pickConnection(connections, { ...question, applies: isOffered }))
   );
+}
+
+/** As {@link chooseConnection}, for a command that does not support files. */
+export function chooseCluster(services: Services, target: unknown, title: string): Promise<Connection | undefined> {
+  return chooseConnection(services, target, { title, applies: isCluster });
 }
 
 /**
