@@ -85,8 +85,6 @@ export async function rememberSnapshot(memory: vscode.Memento, entry: SnapshotEn
 }
 
 async function forgetSnapshot(memory: vscode.Memento, id: string): Promise<void> {
-  await memory.update(
-    memoryKey,
-    recentSnapshots(memory).filter(entry => entry.id !== id),
-  );
+  const others = recentSnapshots(memory).filter(entry => entry.id !== id);
+  await memory.update(memoryKey, others);
 }

@@ -88,11 +88,10 @@ async function chooseCluster(
 }
 
 async function examine(
-  services: SnapshotServices,
+  { connections }: SnapshotServices,
   { configuration }: Connection,
   snapshotId: string,
 ): Promise<DamagedCluster> {
-  const { connections } = services;
   const cluster = await connectedCluster(connections, configuration.id);
   const snapshot = await connectedSource(connections, snapshotId);
   return withCancellableProgress(

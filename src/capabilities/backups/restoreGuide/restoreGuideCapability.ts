@@ -119,9 +119,9 @@ async function planForMember(
   const more = await Promise.all(others.map(unpackedSources));
   const account = await rebuildSnapshot([{ name: path, ...files }, ...more.flat()], options);
   const { revision, members, isAuthEnabled } = account;
+  const directory = path.replace(memberPart, '');
   // The log alone would lose the database beside it.
-  const from =
-    files.database === undefined ? path.replace(memberPart, '') : path.replace(memberPart, '').replace(/[\\/]wal$/, '');
+  const from = files.database === undefined ? directory : directory.replace(/[\\/]wal$/, '');
   const copy = (await stat(from)).isDirectory() ? `${from}.${token}` : undefined;
   return {
     description: { status: { revision: BigInt(revision) }, members, isAuthEnabled, digest: 'right' },

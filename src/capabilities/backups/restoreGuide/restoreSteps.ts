@@ -268,7 +268,7 @@ function hostOf([url = '']: readonly string[]): string {
 /** The documentation of k3s and RKE2, "Snapshot Restore in new nodes": the token decrypts the certificates in the snapshot. */
 function resetCluster({ system, fileName }: RestoreFacts): readonly RestoreStep[] {
   const service = system === 'k3s' ? 'k3s' : 'rke2-server';
-  const folder = system === 'k3s' ? '/var/lib/rancher/k3s/server' : '/var/lib/rancher/rke2/server';
+  const folder = `/var/lib/rancher/${system}/server`;
   const [snapshot, token] = [fileName, `${fileName}.token`].map(name => shellWord(`./${name}`));
   return [
     {

@@ -43,16 +43,13 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
       ? l10n.t('There can be Secrets of other API servers, which were not checked.')
       : undefined,
   ].filter(text => text !== undefined);
-  const secrets = audit && encryptedText(audit);
-  const detail = [
-    ...(saved.intermediary
-      ? [l10n.t('It is unknown which member has sent it through the proxy or load balancer.')]
-      : []),
-    ...(saved.intermediary?.hasNamespace ? [namespaceWarning()] : []),
-    ...(secrets ? [secrets] : []),
+  const details = [
+    saved.intermediary && l10n.t('It is unknown which member has sent it through the proxy or load balancer.'),
+    saved.intermediary?.hasNamespace && namespaceWarning(),
+    audit && encryptedText(audit),
     ...warnings,
-  ].join(' ');
-  return { sentence: facts, detail, isWarning: warnings.length > 0 };
+  ];
+  return { sentence: facts, detail: details.filter(Boolean).join(' '), isWarning: warnings.length > 0 };
 }
 
 function disagreementText(disagreement: NonNullable<SavedSnapshot['disagreement']>): string {
