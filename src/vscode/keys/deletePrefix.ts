@@ -35,7 +35,7 @@ async function askTarget({ connections }: Services): Promise<PrefixTarget | unde
     prompt: l10n.t(
       'The prefix of the keys to delete. They are counted and shown first. Leaving this empty selects EVERY key.',
     ),
-    validateInput: value => prefixProblem(value),
+    validateInput: prefixProblem,
   });
   return text === undefined ? undefined : { connectionId: connection.configuration.id, prefix: prefixFromInput(text) };
 }

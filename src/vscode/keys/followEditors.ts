@@ -1,7 +1,7 @@
 /** Lets the editors of keys follow their new names. VS Code does so only for files that its Explorer renames. */
 import * as vscode from 'vscode';
 import { concatBytes, startsWithBytes } from '../../core/base/bytes';
-import type { MoveReport, MoveRequest } from '../../core/writes/moveKeys';
+import type { MoveRequest } from '../../core/writes/moveKeys';
 import { commands } from '../../manifest/commands';
 import { keyScheme } from '../../manifest/ids';
 import { targetFromUri } from '../shared/targets/keyUri';
@@ -17,14 +17,14 @@ interface KeyEditor {
 const maxEditors = 20;
 
 /** Runs a move, and opens the documents of its keys again where they were, because they close with the old names. */
-export async function followKeys<Report extends Pick<MoveReport, 'moved'>>(
+export async function followKeys<Report extends { readonly moved?: number } | undefined>(
   connectionId: string,
   request: MoveRequest,
   move: () => Promise<Report>,
 ): Promise<Report> {
   const editors = request.isCopy ? [] : editorsOf(connectionId, request);
   const report = await move();
-  if (report.moved > 0) {
+  if (report?.moved) {
     await openAgain(connectionId, request, editors);
   }
   return report;

@@ -37,20 +37,20 @@ export async function reportInterruptedChanges(
       await change.remove();
     } else {
       // Several can wait for an answer.
-      offer(services, connectionId, { change, progress })
+      offer(services, connectionId, change, progress)
         .then(change.remove)
         .catch(error => showError(services, error));
     }
   }
 }
 
-interface Offer {
-  readonly change: InterruptedChange & Note;
-  readonly progress: string;
-}
-
 /** Says what was interrupted, until the user closes the message or finishes the change. */
-async function offer(services: Services, connectionId: string, { change, progress }: Offer): Promise<void> {
+async function offer(
+  services: Services,
+  connectionId: string,
+  change: InterruptedChange & Note,
+  progress: string,
+): Promise<void> {
   const { move, startedAt, task } = change;
   const name = shortened(services.connections.find(connectionId)?.configuration.name ?? connectionId);
   const began = dateTimeText(startedAt, textLanguage);
@@ -60,12 +60,8 @@ async function offer(services: Services, connectionId: string, { change, progres
   const ask = () => showWarningMessage([message, progress].join(' ').trim(), ...(move ? [finish] : []), show);
   let answer = await ask();
   while (answer === show) {
-    await showPreview(
-      [message, progress, '', ...(await keyLines(await liveStore(services.connections, connectionId), change))].join(
-        '\n',
-      ),
-      task,
-    );
+    const lines = await keyLines(await liveStore(services.connections, connectionId), change);
+    await showPreview([message, progress, '', ...lines].join('\n'), task);
     answer = await ask();
   }
   if (move && answer === finish) {

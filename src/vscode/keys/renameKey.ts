@@ -106,15 +106,14 @@ export async function askAndMove(
     return false;
   }
   const cluster = await clusterToChange(services, connectionId);
-  const { moved, isTried } = await followKeys(connectionId, request, async () => {
-    const outcome = await askToMove(services, cluster, request, { skipsDialog: !mustAsk, changed });
-    return { moved: outcome?.moved ?? 0, isTried: outcome !== undefined };
-  });
-  if (moved > 0) {
+  const outcome = await followKeys(connectionId, request, () =>
+    askToMove(services, cluster, request, { skipsDialog: !mustAsk, changed }),
+  );
+  if (outcome?.moved) {
     const renamed = isPrefix ? { connectionId, prefix: to } : { connectionId, key: to };
     await vscode.commands.executeCommand(commands.revealInTree, renamed, { preserveFocus });
   }
-  return isTried;
+  return outcome !== undefined;
 }
 
 async function askName(

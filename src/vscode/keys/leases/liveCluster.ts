@@ -1,12 +1,13 @@
-import type { EtcdStore } from '../../../core/etcd';
-import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import type * as vscode from 'vscode';
+import type { ClusterSource } from '../../../capabilities/source';
 import { liveStore } from '../../shared/connections/connectedSource';
 import { chooseCluster } from '../../shared/dialogs/chooseConnection';
 import type { Services } from '../../shared/services';
 
-export interface LiveCluster {
-  readonly configuration: ConnectionConfiguration;
-  readonly store: EtcdStore;
+export type LiveCluster = Pick<ClusterSource, 'configuration' | 'store'>;
+
+export interface KeyChoice extends vscode.QuickPickItem {
+  readonly key?: Uint8Array;
 }
 
 /** Returns the cluster that a command is about: snapshots have no leases that expire. Undefined if the user closes the list. */
@@ -15,11 +16,6 @@ export async function chooseLiveCluster(
   target: unknown,
   title: string,
 ): Promise<LiveCluster | undefined> {
-  const connection = await chooseCluster(services, target, title);
-  return (
-    connection && {
-      configuration: connection.configuration,
-      store: await liveStore(services.connections, connection.configuration.id),
-    }
-  );
+  const configuration = (await chooseCluster(services, target, title))?.configuration;
+  return configuration && { configuration, store: await liveStore(services.connections, configuration.id) };
 }

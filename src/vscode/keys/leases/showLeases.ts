@@ -11,7 +11,7 @@ import { showInformationMessage, showQuickPick, withCancellableProgress } from '
 import type { Services } from '../../shared/services';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 import { openKey } from '../openKey';
-import { chooseLiveCluster, type LiveCluster } from './liveCluster';
+import { chooseLiveCluster, type KeyChoice, type LiveCluster } from './liveCluster';
 
 /** The maximum number of keys of a lease in a list. */
 const maxListed = 1000;
@@ -65,10 +65,6 @@ function leaseItem({ id, remaining, granted, keys: [first, ...others] }: Lease):
   };
 }
 
-interface KeyChoice extends vscode.QuickPickItem {
-  readonly key?: Uint8Array;
-}
-
 async function showKeys(services: Services, cluster: LiveCluster, lease: Lease): Promise<void> {
   const { configuration, store } = cluster;
   const revoke: KeyChoice = {
@@ -89,11 +85,8 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
   if (chosen?.key) {
     await openKey(services, { connectionId: configuration.id, key: chosen.key });
   } else if (chosen) {
-    await confirmAndApply(
-      services,
-      await clusterToChange(services, configuration.id),
-      await revocation(cluster, lease.id),
-    );
+    const changed = await clusterToChange(services, configuration.id);
+    await confirmAndApply(services, changed, await revocation(cluster, lease.id));
   }
 }
 

@@ -21,7 +21,7 @@ import type { Services } from '../../shared/services';
 import { isPrefixTarget } from '../../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 import { openKey } from '../openKey';
-import { chooseLiveCluster, type LiveCluster } from './liveCluster';
+import { chooseLiveCluster, type KeyChoice, type LiveCluster } from './liveCluster';
 
 /** The maximum number of other keys of a lease to name. */
 const maxNamed = 3;
@@ -80,10 +80,6 @@ function holderTexts(client: LockClient): readonly string[] {
   return text === leaseText(client.keyValue.lease) ? [lease] : [text, lease];
 }
 
-interface ClientItem extends vscode.QuickPickItem {
-  readonly key?: Uint8Array;
-}
-
 async function showClients(services: Services, cluster: LiveCluster, held: HeldLock): Promise<void> {
   const { id: connectionId } = cluster.configuration;
   const { lock, isElection } = held;
@@ -97,7 +93,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     void showInformationMessage(l10n.t('{0} has been released in the meantime.', quoted(lock.name)));
     return;
   }
-  const items = clients.map((client, index): ClientItem => {
+  const items = clients.map((client, index): KeyChoice => {
     const detail = clientDetail(client);
     return {
       label: clientText(client),
@@ -106,7 +102,7 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
       key: client.keyValue.key,
     };
   });
-  const release: ClientItem = {
+  const release: KeyChoice = {
     label: isElection ? l10n.t('End Its Leadership…') : l10n.t('Release the Lock…'),
     iconPath: new vscode.ThemeIcon('unlock'),
   };
@@ -118,11 +114,8 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
   if (chosen?.key) {
     await openKey(services, { connectionId, key: chosen.key });
   } else if (chosen) {
-    await confirmAndApply(
-      services,
-      await clusterToChange(services, connectionId),
-      lockRelease(cluster, { ...held, holder }, clients[1]),
-    );
+    const changed = await clusterToChange(services, connectionId);
+    await confirmAndApply(services, changed, lockRelease(cluster, { ...held, holder }, clients[1]));
   }
 }
 
