@@ -1,6 +1,5 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { DisposableStore } from '../../../core/base/disposable';
 import { parseFieldQuery, type ValueQuery } from '../../../core/kubernetes/search/valueQuery';
 import { keysText } from '../../../report/messageText';
 import { createQuickPick } from '../../shared/dialogs/dialogs';
@@ -32,8 +31,7 @@ export async function askQuery(
   title: string,
   { before, count, isKubernetes }: QueryOptions,
 ): Promise<AskedQuery | undefined> {
-  const disposables = new DisposableStore();
-  const pick = disposables.add(createQuickPick<QueryItem>());
+  const pick = createQuickPick<QueryItem>();
   pick.title = title;
   const showExample = (isOfKubernetes?: boolean) => {
     pick.placeholder = l10n.t('Text in values, or a field: {0}', isOfKubernetes ? 'spec.replicas > 3' : 'rollout > 50');
@@ -46,9 +44,8 @@ export async function askQuery(
     pick.items = meanings();
   };
   list();
-  disposables.add(pick.onDidChangeValue(list));
+  pick.onDidChangeValue(list);
   const counting = new AbortController();
-  disposables.add({ dispose: () => counting.abort() });
   void count(counting.signal).then(
     keys => {
       pick.title = `${title} · ${keysText(keys)}`;
@@ -57,21 +54,20 @@ export async function askQuery(
     () => undefined,
   );
   return new Promise(resolve => {
-    disposables.addAll(
-      pick.onDidAccept(() => {
-        // Enter can come before VS Code has the items for the last characters.
-        const chosen = pick.activeItems[0]?.label;
-        const item = meanings().find(({ label }) => label === chosen) ?? meanings()[0];
-        if (item) {
-          resolve({ text: pick.value, query: item.query });
-          pick.hide();
-        }
-      }),
-      pick.onDidHide(() => {
-        resolve(undefined);
-        disposables.dispose();
-      }),
-    );
+    pick.onDidAccept(() => {
+      // Enter can come before VS Code has the items for the last characters.
+      const chosen = pick.activeItems[0]?.label;
+      const item = meanings().find(({ label }) => label === chosen) ?? meanings()[0];
+      if (item) {
+        resolve({ text: pick.value, query: item.query });
+        pick.hide();
+      }
+    });
+    pick.onDidHide(() => {
+      resolve(undefined);
+      counting.abort();
+      pick.dispose();
+    });
     pick.show();
   });
 }

@@ -18,7 +18,6 @@ import { visible } from '../../../report/writers/markdownText';
 import { setContext } from '../../shared/commandRegistry';
 import { type Connections, etcdPrefixesOf } from '../../shared/connections/connection';
 import { titleOfDocument } from '../../shared/targets/documentTitle';
-import type { Selection } from '../../shared/targets/focusedRow';
 import { appearanceOfKey } from '../../shared/targets/keyAppearance';
 import { type KeyTarget, keepsFocus } from '../../shared/targets/keyTarget';
 import { uriFromKey } from '../../shared/targets/keyUri';
@@ -42,7 +41,7 @@ export type ResultNode = KeyNode | LineNode;
 /** The view that lists what a search in values has found. It is visible while there is a search. */
 export class ResultsView extends DisposableOwner implements vscode.TreeDataProvider<ResultNode> {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<undefined>());
-  private readonly view: vscode.TreeView<ResultNode>;
+  readonly tree: vscode.TreeView<ResultNode>;
   private search: ValueSearch | undefined;
   private drawn: readonly FoundValue[] = [];
 
@@ -51,11 +50,7 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   constructor(readonly connections: Connections) {
     super();
     const options = { treeDataProvider: this, showCollapseAll: true, canSelectMany: true, ...keepsFocus };
-    this.view = this.disposables.add(vscode.window.createTreeView(views.search, options));
-  }
-
-  get tree(): Selection<ResultNode> {
-    return this.view;
+    this.tree = this.disposables.add(vscode.window.createTreeView(views.search, options));
   }
 
   /** Shows a search, or hides the view if there is none. */
@@ -73,8 +68,8 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
   /** Updates the view to the current state of the search. */
   update(): void {
     const { search } = this;
-    this.view.description = search && this.titleOf(search);
-    this.view.message = search && this.messageOf(search);
+    this.tree.description = search && this.titleOf(search);
+    this.tree.message = search && this.messageOf(search);
     const isRunning = search?.state.kind === 'running';
     void setContext(contextKeys.isSearching, isRunning);
     void setContext(contextKeys.canReplace, !isRunning && search?.request.query.kind !== 'field');
@@ -108,7 +103,7 @@ export class ResultsView extends DisposableOwner implements vscode.TreeDataProvi
     const keys = this.getChildren();
     const next = keys[index] ?? keys.at(-1);
     if (next) {
-      await this.view.reveal(next, { select: true, focus: true });
+      await this.tree.reveal(next, { select: true, focus: true });
     }
   }
 
