@@ -19,7 +19,7 @@ import {
 import { askEndpoints } from './askEndpoints';
 import { describeTls } from './certificatesForm';
 import type { FoundCluster } from './foundClusters';
-import { askChoice, askText, type Choice } from './quickInputs';
+import { askChoice, askText, askTrimmedText, type Choice } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
 
 type Where = FoundCluster | 'direct' | 'ssh' | 'kubectl' | 'talos' | 'managed';
@@ -207,7 +207,7 @@ async function askHost(place: StepPlace, hosts: readonly string[], current: stri
       return answer;
     }
   }
-  const answer = await askText({
+  return askTrimmedText({
     ...place,
     value: typed || current,
     isAccepted: typed !== '',
@@ -215,7 +215,6 @@ async function askHost(place: StepPlace, hosts: readonly string[], current: stri
     placeholder: 'admin@10.0.0.1',
     validate: text => (sshHostGrammar.test(text.trim()) ? undefined : l10n.t('Enter {0}.', '[user@]host[:port]')),
   });
-  return mapAnswer(answer, host => host.trim());
 }
 
 async function askThroughKubectl(place: StepPlace, kept: Reach, programs: ProgramTools): Promise<Answer<Reach>> {

@@ -5,7 +5,7 @@ import { hasCode } from '../../core/base/errors';
 import { canAccess } from '../../core/base/regularFile';
 import { separator } from '../shared/dialogs/dialogs';
 import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';
-import { askChoice, askText, type Choice } from './quickInputs';
+import { askChoice, askText, type Choice, iconChoice } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, type StepPlace } from './stepSequence';
 
 type FileField = 'caFile' | 'certificateFile' | 'keyFile';
@@ -97,24 +97,16 @@ function choicesOf(tls: TlsDraft, hasSources: boolean): readonly (Choice<Action>
   const row = (field: Field, label: string, icon: string, whenEmpty: string): Choice<Action> => {
     const value = tls[field];
     return {
-      label,
-      iconPath: new vscode.ThemeIcon(icon),
-      description: value ?? whenEmpty,
-      value: field,
+      ...iconChoice(field, label, icon, value ?? whenEmpty),
       ...(value !== undefined && { buttons: [clear], buttonValue: `clear ${field}` }),
     };
   };
   const none = l10n.t('none');
-  const source: Choice<Action> = {
-    label: l10n.t('Source'),
-    iconPath: new vscode.ThemeIcon('arrow-swap'),
-    description: tls.source ? describeTls(tls) : l10n.t('files of this machine'),
-    value: 'source',
-  };
+  const source = tls.source ? describeTls(tls) : l10n.t('files of this machine');
   const serverName = row('serverName', l10n.t('Server Name…'), 'server', l10n.t('the host of the endpoint'));
   return [
-    { label: l10n.t('Continue'), iconPath: new vscode.ThemeIcon('arrow-right'), value: 'done' },
-    ...(hasSources ? [source] : []),
+    iconChoice('done', l10n.t('Continue'), 'arrow-right'),
+    ...(hasSources ? [iconChoice('source', l10n.t('Source'), 'arrow-swap', source)] : []),
     separator(l10n.t('Server verification')),
     ...(tls.source === 'talosctl'
       ? [serverName]

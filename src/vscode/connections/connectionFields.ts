@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { type ConnectionColor, connectionColors } from '../../report/connectionConfiguration';
 import { numberText } from '../../report/messageText';
-import { askChoice, askText } from './quickInputs';
+import { askChoice, askText, askTrimmedText } from './quickInputs';
 import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
 
 /** The inputs for single fields of a connection. */
@@ -11,12 +11,8 @@ import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
  * Asks for the name of a connection.
  * @param otherNames The names of the other connections.
  */
-export async function askName(
-  place: StepPlace,
-  current: string,
-  otherNames: readonly string[],
-): Promise<Answer<string>> {
-  const answer = await askText({
+export function askName(place: StepPlace, current: string, otherNames: readonly string[]): Promise<Answer<string>> {
+  return askTrimmedText({
     ...place,
     value: current,
     prompt: l10n.t('The name shown in the view'),
@@ -29,12 +25,11 @@ export async function askName(
       return otherNames.includes(name) ? l10n.t('Another connection has this name.') : undefined;
     },
   });
-  return mapAnswer(answer, name => name.trim());
 }
 
 /** Asks for a user name. The answer is empty for no user. */
-export async function askUsername(place: StepPlace, current: string): Promise<Answer<string>> {
-  const answer = await askText({
+export function askUsername(place: StepPlace, current: string): Promise<Answer<string>> {
+  return askTrimmedText({
     ...place,
     value: current,
     prompt: l10n.t(
@@ -42,12 +37,11 @@ export async function askUsername(place: StepPlace, current: string): Promise<An
     ),
     placeholder: 'root',
   });
-  return mapAnswer(answer, name => name.trim());
 }
 
-export async function askLabel(place: StepPlace, current: string): Promise<Answer<string>> {
+export function askLabel(place: StepPlace, current: string): Promise<Answer<string>> {
   const maxLength = 24;
-  const answer = await askText({
+  return askTrimmedText({
     ...place,
     value: current,
     prompt: l10n.t('A short word to show next to the name. Leave empty for none.'),
@@ -55,7 +49,6 @@ export async function askLabel(place: StepPlace, current: string): Promise<Answe
     validate: value =>
       value.trim().length > maxLength ? l10n.t('Use {0} characters at most.', numberText(maxLength)) : undefined,
   });
-  return mapAnswer(answer, label => label.trim());
 }
 
 /** Asks for a color. The answer is undefined for the default color. */

@@ -19,7 +19,7 @@ import { type ConnectionDraft, fieldsOf } from './connectionDraft';
 import { askColor, askDelimiter, askLabel, askName, askUsername } from './connectionFields';
 import type { ConnectionFeatureServices } from './connectionServices';
 import { askPluginName, askSocket, withPlugin } from './kmsPluginQuestions';
-import { askChoice, type Choice } from './quickInputs';
+import { askChoice, type Choice, iconChoice } from './quickInputs';
 import { type Answer, acceptedValue, type FormAnswer, mapAnswer, type StepPlace } from './stepSequence';
 import { testConnection } from './testConnection';
 
@@ -120,12 +120,7 @@ function choicesOf(
   { acceptLabel }: FormOptions,
   showsAll: boolean,
 ): readonly (Choice<Action> | vscode.QuickPickItem)[] {
-  const row = (value: Action, label: string, icon: string, description: string): Choice<Action> => ({
-    label,
-    iconPath: new vscode.ThemeIcon(icon),
-    description,
-    value,
-  });
+  const row = iconChoice<Action>;
   const mark = (value: Action, label: string, isOn: boolean | undefined, meaning: string): Choice<Action> => ({
     ...row(value, label, isOn ? 'pass-filled' : 'circle-large-outline', isOn ? l10n.t('on') : l10n.t('off')),
     detail: meaning,
@@ -137,8 +132,8 @@ function choicesOf(
       ? l10n.t('Ask first')
       : l10n.t('Allowed');
   const first: (Choice<Action> | vscode.QuickPickItem)[] = [
-    { label: acceptLabel, iconPath: new vscode.ThemeIcon('check'), value: 'done' },
-    { label: l10n.t('Test Connection'), iconPath: new vscode.ThemeIcon('pulse'), value: 'test' },
+    row('done', acceptLabel, 'check'),
+    row('test', l10n.t('Test Connection'), 'pulse'),
     separator(l10n.t('Cluster')),
     {
       ...row('endpoints', l10n.t('Endpoints…'), 'globe', placeOf({ id: '', ...draft })),

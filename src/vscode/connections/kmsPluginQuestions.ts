@@ -1,9 +1,8 @@
 import { isAbsolute } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
 import type { KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
 import { shortened } from '../../report/messageText';
-import { askChoice, askText } from './quickInputs';
+import { askChoice, askText, iconChoice } from './quickInputs';
 import { acceptedValue } from './stepSequence';
 
 export type KmsPlugins = Readonly<Record<string, string>>;
@@ -27,9 +26,9 @@ export async function askWhetherToCall(title: string, { name, endpoint }: KmsPro
         name,
       ),
       choices: [
-        { label: l10n.t('Use {0}', shortened(path)), iconPath: new vscode.ThemeIcon('plug'), value: 'here' },
-        { label: l10n.t('Use a Different Socket…'), iconPath: new vscode.ThemeIcon('edit'), value: 'elsewhere' },
-        { label: l10n.t('Do Not Use It'), iconPath: new vscode.ThemeIcon('circle-slash'), value: 'not' },
+        iconChoice('here', l10n.t('Use {0}', shortened(path)), 'plug'),
+        iconChoice('elsewhere', l10n.t('Use a Different Socket…'), 'edit'),
+        iconChoice('not', l10n.t('Do Not Use It'), 'circle-slash'),
       ],
     }),
   );
@@ -62,9 +61,9 @@ export async function askSocket(title: string, name: string, path: string): Prom
 
 /** Asks which plugin is meant: one with a known name, or any other by its name. */
 export async function askPluginName(title: string, names: readonly string[]): Promise<string | undefined> {
-  const other = { label: l10n.t('Another Plugin…'), iconPath: new vscode.ThemeIcon('edit'), value: '' };
+  const other = iconChoice('', l10n.t('Another Plugin…'), 'edit');
   if (names.length > 0) {
-    const known = names.map(name => ({ label: shortened(name), iconPath: new vscode.ThemeIcon('plug'), value: name }));
+    const known = names.map(name => iconChoice(name, shortened(name), 'plug'));
     const placeholder = l10n.t('Choose a KMS v2 plugin');
     const chosen = acceptedValue(await askChoice<string>({ title, placeholder, choices: [...known, other] }));
     if (chosen !== other.value) {

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { createInputBox, createQuickPick } from '../shared/dialogs/dialogs';
-import type { Answer, StepPlace } from './stepSequence';
+import { type Answer, mapAnswer, type StepPlace } from './stepSequence';
 
 export interface TextQuestion extends StepPlace {
   readonly value?: string;
@@ -52,10 +52,20 @@ export function askText(question: TextQuestion): Promise<Answer<string>> {
   });
 }
 
+/** As {@link askText}, but returns the text without spaces at its ends. */
+export async function askTrimmedText(question: TextQuestion): Promise<Answer<string>> {
+  return mapAnswer(await askText(question), text => text.trim());
+}
+
 export interface Choice<T> extends vscode.QuickPickItem {
   readonly value: T;
   /** The value that the button of this choice selects. */
   readonly buttonValue?: T;
+}
+
+/** Returns a choice with the codicon of this name. */
+export function iconChoice<const T>(value: T, label: string, icon: string, description?: string): Choice<T> {
+  return { value, label, iconPath: new vscode.ThemeIcon(icon), description };
 }
 
 export interface ChoiceQuestion<T> extends StepPlace {

@@ -54,9 +54,8 @@ export async function testConnection(
     if (!hasCode(error, 'cancelled')) {
       log.error(`Testing the connection ${configuration.id}`, error);
       const failure = withConnection(error, configuration.id);
-      const detail = [...stepLines(configuration, { error: failure }), '', errorSentence(failure, connections)].join(
-        '\n',
-      );
+      const steps = stepLines(configuration, { error: failure });
+      const detail = [...steps, '', errorSentence(failure, connections)].join('\n');
       await showErrorMessage(l10n.t("Could not connect to '{0}'.", name), { modal: true, detail });
     }
     return false;
