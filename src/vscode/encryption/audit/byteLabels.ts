@@ -85,7 +85,7 @@ export function envelopeFacts(envelope: AtRestEnvelope): readonly string[] {
 }
 
 function printableText(text: string): string {
-  return keyText(new TextEncoder().encode(text));
+  return keyText(bytesFromText(text));
 }
 
 function dekSourceMeaning(type: number): string {
@@ -141,7 +141,7 @@ export function labelledPlaintext(value: Uint8Array, decoded: DecodedValue): rea
   const found = secretEntries(decoded)
     .flatMap(({ name, stored }) => {
       const start = stored.length === 0 ? -1 : indexOfBytes(value, stored);
-      const label = l10n.t('Readable, {name}', { name: shortened(keyText(bytesFromText(name))) });
+      const label = l10n.t('Readable, {name}', { name: shortened(printableText(name)) });
       return start < 0 ? [] : [{ start, end: start + stored.length, label, tone: 'readable' as const }];
     })
     .sort((a, b) => a.start - b.start || b.end - a.end);

@@ -17,6 +17,7 @@ import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { numberText, textLanguage } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
+import type { Verdict } from '../../../report/verdict';
 import { authorOfReport } from '../../../report/writers/reportAuthor';
 import type { ReportTab } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
@@ -39,26 +40,19 @@ export function viewOfAudit(services: Services, { name, content }: ReportTab<Tab
   if (audit) {
     return { ...finishedView(facts, audit), takenAt: audit.record.endedAt.getTime() };
   }
+  const unfinished = (verdict: Verdict) => unfinishedView(facts, verdict, run?.rows);
   switch (run?.state.phase) {
     case undefined:
-      return unfinishedView(facts, earlierVerdict(previous));
+      return unfinished(earlierVerdict(previous));
     case 'running':
       return runningView(facts, run.state.progress);
     case 'failed': {
       const sentence = errorSentence(run.state.error, services.connections);
-      return unfinishedView(
-        facts,
-        { level: 'warning', sentence, detail: l10n.t('The audit has no result.') },
-        run.rows,
-      );
+      return unfinished({ level: 'warning', sentence, detail: l10n.t('The audit has no result.') });
     }
     default: {
       const detail = l10n.t('Partial results are listed below. They are not a verdict.');
-      return unfinishedView(
-        facts,
-        { level: 'information', sentence: l10n.t('The audit was stopped.'), detail },
-        run?.rows,
-      );
+      return unfinished({ level: 'information', sentence: l10n.t('The audit was stopped.'), detail });
     }
   }
 }

@@ -41,6 +41,10 @@ import { saveKeyFile } from './saveKeyFile';
 
 const title = () => l10n.t('Create EncryptionConfiguration');
 
+function choose<T extends vscode.QuickPickItem>(items: readonly T[], placeHolder: string): Promise<T | undefined> {
+  return showQuickPick(items, { title: title(), placeHolder, ignoreFocusOut: true });
+}
+
 /** The content of the file to create. */
 interface Draft {
   readonly text: string;
@@ -110,12 +114,7 @@ async function askForDraft({ connections }: Pick<Services, 'connections'>): Prom
       draft: secondDraft,
     },
   ];
-  const purpose = await showQuickPick(purposes, {
-    title: title(),
-    placeHolder: l10n.t('Choose what the file is for'),
-    ignoreFocusOut: true,
-  });
-  return purpose?.draft();
+  return (await choose(purposes, l10n.t('Choose what the file is for')))?.draft();
 }
 
 /**
@@ -188,11 +187,7 @@ async function rotationDraft(own?: Connection): Promise<Draft | undefined> {
     providers.flatMap(each => (each.kind === 'kms' ? [each.name] : [])),
   );
   const provider = await askProvider(previous.entries[0]?.providers[0]?.kind, taken);
-  if (provider === undefined) {
-    return undefined;
-  }
-  const created = createEncryptionConfiguration({ previous, provider });
-  return draftOf(created, own);
+  return provider && draftOf(createEncryptionConfiguration({ previous, provider }), own);
 }
 
 /** Returns a draft in which a key encrypts that could only decrypt before. */
@@ -211,8 +206,7 @@ async function secondDraft(): Promise<Draft | undefined> {
     void showInformationMessage(l10n.t('The file has no key that could encrypt in place of the current one.'));
     return undefined;
   }
-  const placeHolder = l10n.t('Choose the key that encrypts from then on');
-  const chosen = await showQuickPick(choices, { title: title(), placeHolder, ignoreFocusOut: true });
+  const chosen = await choose(choices, l10n.t('Choose the key that encrypts from then on'));
   return chosen && { keyName: chosen.label, text: nextRolloutFile(previous, chosen.label) };
 }
 
@@ -282,8 +276,7 @@ async function askProvider(
   };
   // What encrypts until now is first, so that Enter alone keeps it.
   const ordered = [...choices, kms].sort((a, b) => Number(b.provider === current) - Number(a.provider === current));
-  const placeHolder = l10n.t('Choose the provider');
-  const chosen = await showQuickPick(ordered, { title: title(), placeHolder, ignoreFocusOut: true });
+  const chosen = await choose(ordered, l10n.t('Choose the provider'));
   return chosen?.provider === 'kms' ? askPlugin(taken) : chosen?.provider;
 }
 
@@ -329,6 +322,5 @@ async function askWhetherSeveral(): Promise<boolean | undefined> {
       isSeveral: true,
     },
   ];
-  const placeHolder = l10n.t('Choose how many API servers the cluster has');
-  return (await showQuickPick(choices, { title: title(), placeHolder, ignoreFocusOut: true }))?.isSeveral;
+  return (await choose(choices, l10n.t('Choose how many API servers the cluster has')))?.isSeveral;
 }

@@ -208,7 +208,6 @@ export class KeyRollouts extends DisposableOwner {
   private async end(connectionId: string): Promise<void> {
     const connection = this.services.connections.find(connectionId);
     const facts = this.runs.get(connectionId)?.facts;
-    const confirmLabel = l10n.t('Stop Following');
     const question =
       facts && isComplete(facts)
         ? {
@@ -216,16 +215,14 @@ export class KeyRollouts extends DisposableOwner {
             detail: l10n.t(
               'Then the rollout is complete. Keep the earlier files as long as you keep backups of etcd that need them.',
             ),
-            confirmLabel,
           }
         : {
             message: l10n.t('Stop following this rollout?'),
             detail: l10n.t(
               'It is not complete. No file and no object is changed. To follow it again, choose the file that the API servers have loaded.',
             ),
-            confirmLabel,
           };
-    if (connection && (await confirmDanger(question))) {
+    if (connection && (await confirmDanger({ ...question, confirmLabel: l10n.t('Stop Following') }))) {
       this.runs.get(connectionId)?.stop();
       await this.memory.set(connection.configuration, undefined);
       this.tabs.close(connectionId);
@@ -239,11 +236,11 @@ export class KeyRollouts extends DisposableOwner {
     if (!connection || !run?.facts || !(await confirmDanger(questionFor(run.facts)))) {
       return;
     }
-    const { path: previous, keyName } = run.rollout;
+    const previous = run.rollout.path;
     const question = { title: title(), name: nextName(previous), folder: vscode.Uri.file(dirname(previous)) };
     const path = await saveKeyFile(question, () => this.nextFile(connectionId, run));
     if (path !== undefined) {
-      await this.follow(connection, { ...run.rollout, path, keyName, previous }, run.facts?.use?.cleanSince);
+      await this.follow(connection, { ...run.rollout, path, previous }, run.facts?.use?.cleanSince);
       void showInformationMessage(l10n.t('Created {0}. The next step is to load it on every API server.', path));
     }
   }

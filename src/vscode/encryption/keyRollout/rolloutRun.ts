@@ -145,8 +145,7 @@ export class RolloutRun {
   private async watchFile(): Promise<void> {
     const { path } = this.rollout;
     const version = await fileVersion(path);
-    const { signal } = this.controller;
-    signal.throwIfAborted();
+    this.controller.signal.throwIfAborted();
     this.filePoller = new Poller({
       work: async round => {
         if ((await fileVersion(path)) !== version && !round.aborted) {
