@@ -166,23 +166,18 @@ function flagTexts({ source, flags }: Extract<UpgradeObstacle, { id: 'flags' }>,
       to === '3.5'
         ? l10n.t('Change them when you replace the member.')
         : l10n.t('Change them before you replace the member. Its current release accepts the result, too.'),
-    items: flags.map(flag => flagItem(flag)),
+    items: flags.map(flagItem),
   };
 }
 
 function flagItem({ name, replacement, isFatal, isOff }: RefusedFlag): Prose {
   const prefix = isFatal ? '--' : '';
-  return replacement === undefined
-    ? [
-        { code: `${prefix}${name}` },
-        ' ',
-        ...prose(
-          name === 'enable-v2' && !isOff
-            ? l10n.t('has no replacement: run `etcdutl check v2store` on each member, then remove it')
-            : l10n.t('has no replacement: remove it'),
-        ),
-      ]
-    : [{ code: `${prefix}${name}` }, ` → `, { code: `${prefix}${replacement}` }];
+  const flag = { code: `${prefix}${name}` };
+  const advice =
+    name === 'enable-v2' && !isOff
+      ? l10n.t('has no replacement: run `etcdutl check v2store` on each member, then remove it')
+      : l10n.t('has no replacement: remove it');
+  return replacement === undefined ? [flag, ' ', ...prose(advice)] : [flag, ' → ', { code: `${prefix}${replacement}` }];
 }
 
 function recordTexts(

@@ -4,7 +4,7 @@ import type { CustomResourceVersions } from '../../../core/inspection/versions/s
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { shellWord } from '../../../report/etcdctlCommand';
-import { type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
+import { counted, type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
 import { andMore, numberText } from '../../../report/messageText';
 import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
@@ -71,10 +71,9 @@ export function unknownFinding(concerns: readonly FoundObjects[]): Finding {
   const rest = concerns.length - items.length;
   return {
     level: 'warning',
-    title:
-      count === 1
-        ? l10n.t('1 object has no readable API version')
-        : l10n.t('{count} objects have no readable API version', { count: numberText(count) }),
+    title: counted(count, l10n.t('1 object has no readable API version'), count =>
+      l10n.t('{count} objects have no readable API version', { count }),
+    ),
     items: rest > 0 ? [...items, [l10n.t('and {count} more resources', { count: numberText(rest) })]] : items,
     paragraphs: [
       paragraph(
@@ -170,14 +169,10 @@ function blocksOf(commands: readonly string[]): readonly string[] {
   return batchesOf([...new Set(commands)], limits).map(batch => batch.join('\n'));
 }
 
-function storedAs({ resource, count, apiVersion }: Removed): string {
-  return count === 1
-    ? l10n.t('{resource}: 1 object is stored as {version}', { resource, version: apiVersion })
-    : l10n.t('{resource}: {count} objects are stored as {version}', {
-        resource,
-        count: numberText(count),
-        version: apiVersion,
-      });
+function storedAs({ resource, count, apiVersion: version }: Removed): string {
+  return counted(count, l10n.t('{resource}: 1 object is stored as {version}', { resource, version }), count =>
+    l10n.t('{resource}: {count} objects are stored as {version}', { resource, count, version }),
+  );
 }
 
 /** Returns 36 for `1.36`, and 0 for an unknown release. */

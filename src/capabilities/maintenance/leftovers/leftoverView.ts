@@ -81,6 +81,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
     }),
   }));
   const omitted = entriesOf(check).length - findings.length;
+  const more = l10n.t('{count} more are in the exported JSON.', { count: numberText(omitted) });
   const notes = notesOf(check);
   return {
     title: l10n.t('Leftovers'),
@@ -95,17 +96,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
       verdictActions: [{ id: leftoverActions.setConfiguration, label: l10n.t('Set EncryptionConfiguration…') }],
     }),
     sections:
-      findings.length === 0
-        ? []
-        : [
-            {
-              title: l10n.t('Findings'),
-              findings,
-              ...(omitted > 0 && {
-                items: [[l10n.t('{count} more are in the exported JSON.', { count: numberText(omitted) })]],
-              }),
-            },
-          ],
+      findings.length === 0 ? [] : [{ title: l10n.t('Findings'), findings, ...(omitted > 0 && { items: [[more]] }) }],
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Search Again'), isRefresh: true },
@@ -147,18 +138,17 @@ export function uncheckedText(encrypted: number): string {
 function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
   const { terminating, encrypted, keys } = check.report;
   const leftovers = certainLeftovers(check);
-  const total = (reasons: (reason: LeftoverReason) => boolean) =>
-    leftovers.reduce((sum, { reason, count }) => sum + (reasons(reason) ? count : 0), 0);
+  const total = (some: readonly Leftover[]) => some.reduce((sum, { count }) => sum + count, 0);
   const unchecked = encrypted.count > 0 ? uncheckedText(encrypted.count) : '';
   const verdict = (level: NotGoodVerdict['level'], sentence: string, ...details: readonly string[]) => ({
     level,
     sentence,
     detail: [...details, unchecked].filter(Boolean).join(' '),
   });
-  const count = total(() => true);
+  const count = total(leftovers);
   const leftOver = counted(count, l10n.t('1 leftover object'), count => l10n.t('{count} leftover objects', { count }));
   const readFirst = l10n.t('Read each finding before you delete anything.');
-  const corrupted = total(reason => reason === 'corrupted');
+  const corrupted = total(leftovers.filter(isCorrupted));
   if (corrupted > 0) {
     return verdict(
       'bad',

@@ -128,21 +128,18 @@ function unfinishedVerdict(
   const done = steps.filter(({ outcome }) => outcome === 'done' || outcome === 'fulfilled').length;
   const facts = numberTexts({ done, steps: plan.steps.length });
   const isCancelled = report?.outcome === 'cancelled';
+  const cancelled = l10n.t('Canceled after {done} of {steps} steps', facts);
   if (steps.at(-1)?.waitingFor?.reason === 'noQuorum') {
     return {
       level: 'bad',
       sentence: l10n.t('The cluster has no quorum: writes are blocked'),
-      detail: [isCancelled ? `${l10n.t('Canceled after {done} of {steps} steps', facts)}.` : '', leftOver, reason]
-        .filter(Boolean)
-        .join(' '),
+      detail: [isCancelled ? `${cancelled}.` : '', leftOver, reason].filter(Boolean).join(' '),
     };
   }
   return {
     // Nothing has changed then, and the reason can be good news.
     level: isCancelled || (done === 0 && leftOver === undefined) ? 'warning' : 'bad',
-    sentence: isCancelled
-      ? l10n.t('Canceled after {done} of {steps} steps', facts)
-      : l10n.t('Stopped after {done} of {steps} steps', facts),
+    sentence: isCancelled ? cancelled : l10n.t('Stopped after {done} of {steps} steps', facts),
     detail: [leftOver, reason].filter(Boolean).join(' '),
   };
 }

@@ -129,8 +129,7 @@ export class OperationTabs<P extends Plan> implements Disposable {
         this.stops.get(connectionId)?.abort();
         return this.change(connectionId, { isCancelling: true });
       case operationActions.saveSnapshot:
-        await vscode.commands.executeCommand(commands.saveSnapshot, { connectionId });
-        return;
+        return vscode.commands.executeCommand(commands.saveSnapshot, { connectionId });
       default:
         await this.operation.act(action, tab);
     }
