@@ -91,8 +91,7 @@ export class Charts {
       element('div', { class: 'toolbar' }, this.percentileChoice(), this.timeSpanChoice()),
     );
     const grid = element('div', { class: 'charts' }, ...this.cards.map(card => card.element));
-    this.element = element('section', {}, heading, this.notes.element, grid);
-    this.element.hidden = true;
+    this.element = element('section', { hidden: true }, heading, this.notes.element, grid);
     onThemeChange(() => {
       for (const card of this.cards) {
         card.redraw();

@@ -61,8 +61,8 @@ export class Members {
       element('div', { role: 'rowgroup' }, header),
       this.body,
     );
-    this.element = element('section', { class: 'members' }, element('h2', { text: l10n.t('Members') }), table);
-    this.element.hidden = true;
+    const title = element('h2', { text: l10n.t('Members') });
+    this.element = element('section', { class: 'members', hidden: true }, title, table);
   }
 
   show({ members, connectionId, isWritable }: DashboardView): void {

@@ -5,12 +5,8 @@ import { levelMark } from '../ui/levelNames';
 
 /** Sentences, each with an icon. They are only redrawn if they changed, so that selected text stays selected. */
 export class Notes {
-  readonly element = element('ul', { class: 'notes' });
+  readonly element = element('ul', { class: 'notes', hidden: true });
   private shown = '';
-
-  constructor() {
-    this.element.hidden = true;
-  }
 
   show(notes: readonly NoteView[]): void {
     const next = JSON.stringify(notes);

@@ -30,12 +30,11 @@ export class Quorum {
     this.actions = element('div', { class: 'actions' }, ...Object.values(this.remedies));
     this.element = element(
       'section',
-      { class: 'quorum', attributes: { 'aria-label': l10n.t('Quorum') } },
+      { class: 'quorum', hidden: true, attributes: { 'aria-label': l10n.t('Quorum') } },
       this.mark,
       element('div', { class: 'quorum-words' }, this.sentence, this.detail, this.actions, this.notes.element),
       this.picture,
     );
-    this.element.hidden = true;
   }
 
   show(quorum: QuorumView | undefined): void {

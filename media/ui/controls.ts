@@ -130,8 +130,7 @@ export interface ErrorLine {
 
 /** A line for errors that occur in the page. It is hidden until there is one. */
 export function errorLine(): ErrorLine {
-  const line = element('p', { class: 'problem', role: 'alert' });
-  line.hidden = true;
+  const line = element('p', { class: 'problem', role: 'alert', hidden: true });
   return {
     element: line,
     show: error => {

@@ -9,6 +9,7 @@ export interface ElementOptions {
   readonly id?: string;
   readonly title?: string;
   readonly role?: string;
+  readonly hidden?: boolean;
   /** `aria-…` and other attributes. Undefined ones are omitted. */
   readonly attributes?: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly on?: { readonly [N in keyof HTMLElementEventMap]?: (event: HTMLElementEventMap[N]) => void };
@@ -27,14 +28,14 @@ export function element<N extends keyof HTMLElementTagNameMap>(
 
 /** Applies the same options to an element that the browser has no type for. */
 export function apply<E extends HTMLElement>(made: E, options: ElementOptions, children: readonly Child[] = []): E {
-  const { class: classes, text, id, title, role, attributes = {}, on = {} } = options;
+  const { class: classes, text, id, title, role, hidden, attributes = {}, on = {} } = options;
   if (classes !== undefined) {
     made.className = classes;
   }
   if (text !== undefined) {
     made.textContent = text;
   }
-  setAttributes(made, { id, title, role, ...attributes });
+  setAttributes(made, { id, title, role, hidden: hidden ? '' : undefined, ...attributes });
   for (const [type, listener] of Object.entries(on)) {
     made.addEventListener(type, listener as EventListener);
   }

@@ -22,7 +22,7 @@ export function createHeading(onContinue: () => void): Heading {
   const dot = element('span', { class: 'state-dot', attributes: { 'aria-hidden': true } });
   const label = element('span', { class: 'ellipsis' });
   const state = element('span', { class: 'state' }, dot, label);
-  const paused = element('span', { class: 'paused number' });
+  const paused = element('span', { class: 'paused number', hidden: true });
   // Without seconds and counts, because announcing each of their changes would drown out everything else.
   const spoken = announcement();
   const name = element('span', { class: 'connection' });
@@ -45,7 +45,6 @@ export function createHeading(onContinue: () => void): Heading {
     ),
     element('div', { class: 'figures' }, element('div', { class: 'figures-text' }, rate, totals), line.element),
   );
-  paused.hidden = true;
   return {
     element: whole,
     show: view => {
