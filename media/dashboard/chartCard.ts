@@ -1,20 +1,15 @@
 import { quantityText, type Unit } from '../../src/report/quantityText';
 import { timeText } from '../../src/report/timeText';
-import { type ChartData, LineChart } from '../ui/chart';
+import { type ChartData, type ChartLine, LineChart } from '../ui/chart';
 import { element, setAttributes, setText } from '../ui/element';
 import { l10n, language } from '../ui/l10n';
-import { type LineStyle, lineSwatch } from '../ui/lineStyle';
+import { lineSwatch } from '../ui/lineStyle';
 
 export interface ChartCardOptions {
   readonly title: string;
   readonly unit: Unit;
   /** Called when the card scrolls into view, since a hidden card is not updated. */
   readonly onAppear: () => void;
-}
-
-interface Readout {
-  readonly element: HTMLElement;
-  readonly value: HTMLElement;
 }
 
 /** Milliseconds between updates of the description for screen readers. Focus also updates it. */
@@ -34,7 +29,7 @@ export class ChartCard {
   private readonly readouts = element('ul', { class: 'readouts' });
   private readonly empty = element('div', { class: 'chart-empty muted' });
   private readonly spoken = element('div', { class: 'announcement', attributes: { 'aria-live': 'polite' } });
-  private lines: Readout[] = [];
+  private values: HTMLElement[] = [];
   private looks = '';
   private data: ChartData = { times: [], lines: [], from: 0, to: 1 };
   private pointed: number | undefined;
@@ -46,7 +41,10 @@ export class ChartCard {
       group: 'dashboard',
       format: value => this.format(value),
       steps: unit === 'bytes' ? 'binary' : unit === 'count' ? 'whole' : 'any',
-      onPoint: index => this.onPoint(index),
+      onPoint: index => {
+        this.pointed = index;
+        this.updateReadouts();
+      },
     });
     this.frame = element(
       'div',
@@ -102,8 +100,8 @@ export class ChartCard {
     const looks = JSON.stringify(lines.map(({ label, look }) => [label, look]));
     if (looks !== this.looks) {
       this.looks = looks;
-      this.lines = lines.map(({ label, look }) => createReadout(label, look));
-      this.readouts.replaceChildren(...this.lines.map(({ element }) => element));
+      this.values = lines.map(() => element('span', { class: 'readout-value' }));
+      this.readouts.replaceChildren(...lines.map((line, index) => drawReadout(line, this.values[index])));
     }
     this.updateReadouts();
   }
@@ -113,16 +111,11 @@ export class ChartCard {
     const { times, lines } = this.pointed === undefined ? this.data : this.chart.drawn;
     const last = times.length - 1;
     const index = Math.min(this.pointed ?? last, last);
-    for (const [number, { value }] of this.lines.entries()) {
+    for (const [number, value] of this.values.entries()) {
       setText(value, this.valueText(lines[number]?.values[index]));
     }
     const time = this.pointed === undefined ? undefined : times[index];
     setText(this.summary, time === undefined ? '' : timeText(time, language));
-  }
-
-  private onPoint(index: number | undefined): void {
-    this.pointed = index;
-    this.updateReadouts();
   }
 
   private onKey(event: KeyboardEvent): void {
@@ -183,8 +176,7 @@ export class ChartCard {
   }
 }
 
-function createReadout(label: string, look: LineStyle): Readout {
-  const value = element('span', { class: 'readout-value' });
+function drawReadout({ label, look }: ChartLine, value: HTMLElement | undefined): HTMLElement {
   const name = element('span', { class: 'announcement', text: label });
-  return { element: element('li', { class: 'readout', title: label }, lineSwatch(look), name, value), value };
+  return element('li', { class: 'readout', title: label }, lineSwatch(look), name, value);
 }

@@ -1,6 +1,6 @@
 import { oneOf, record, type ShapeType } from '../../src/core/base/shape';
 import { SampleHistory } from '../../src/protocol/sampleHistory';
-import type { HistoryView, NoteView, SampleView, SeriesName } from '../../src/report/membersView';
+import type { HistoryView, SampleView, SeriesName } from '../../src/report/membersView';
 import type { Unit } from '../../src/report/quantityText';
 import { dropdown } from '../ui/controls';
 import { element } from '../ui/element';
@@ -74,7 +74,7 @@ export class Charts {
   private readonly samples = new SampleHistory(60 * minute);
   private readonly cards: readonly ChartCard[];
   private readonly legend = element('ul', { class: 'chart-legend' });
-  private readonly notes = new Notes();
+  readonly notes = new Notes();
   private layout: ChartLayout;
   private legendNames = '';
   private isStale = false;
@@ -97,10 +97,6 @@ export class Charts {
         card.redraw();
       }
     });
-  }
-
-  showNotes(notes: readonly NoteView[]): void {
-    this.notes.show(notes);
   }
 
   /** Replaces all samples. The next {@link draw} shows them. */

@@ -124,7 +124,7 @@ function show(view: DashboardView): void {
   quorum.show(view.quorum);
   tiles.show(view.tiles);
   members.show(view);
-  charts.showNotes(view.metricsNotes);
+  charts.notes.show(view.metricsNotes);
   const news = [view.problem ?? '', view.quorum?.sentence ?? ''].join(' ').trim();
   if (news !== announced) {
     announced = news;

@@ -73,17 +73,16 @@ export class Quorum {
     if (hasQuorum) {
       bracket.style.gridColumn = `1 / span ${Math.max(1, needed)}`;
     }
-    const seats = element('div', { class: 'seats' }, ...voters.map(drawSeat), bracket);
-    seats.style.setProperty('--seats', String(voters.length));
-    const aside = element(
-      'div',
-      { class: 'seats learners' },
-      ...learners.map(drawSeat),
-      element('div', { class: 'bracket plain', text: l10n.t('no vote') }),
-    );
-    aside.style.setProperty('--seats', String(learners.length));
-    this.picture.replaceChildren(seats, ...(learners.length > 0 ? [aside] : []));
+    const noVote = element('div', { class: 'bracket plain', text: l10n.t('no vote') });
+    const aside = learners.length > 0 ? [drawSeats('seats learners', learners, noVote)] : [];
+    this.picture.replaceChildren(drawSeats('seats', voters, bracket), ...aside);
   }
+}
+
+function drawSeats(look: string, seats: readonly SeatView[], bracket: HTMLElement): HTMLElement {
+  const made = element('div', { class: look }, ...seats.map(drawSeat), bracket);
+  made.style.setProperty('--seats', String(seats.length));
+  return made;
 }
 
 /** The icons of reachable members. */

@@ -145,11 +145,7 @@ function drawSection(view: ReportSection): HTMLElement {
 function remembered(made: HTMLDetailsElement, title: string): HTMLElement {
   made.open = unfolded.has(title);
   made.addEventListener('toggle', () => {
-    if (made.open) {
-      unfolded.add(title);
-    } else {
-      unfolded.delete(title);
-    }
+    unfolded[made.open ? 'add' : 'delete'](title);
     keep();
   });
   return made;

@@ -1,15 +1,13 @@
 import type { EventContext, EventView, KeyAction, RowView } from '../../src/protocol/watch';
 import { dateTimeText } from '../../src/report/timeText';
 import { element, setCutText, setText } from '../ui/element';
-import { type Column, Grid, type Viewport } from '../ui/grid';
+import { type Column, Grid, type GridOptions } from '../ui/grid';
 import { icons } from '../ui/icons';
 import { l10n, language } from '../ui/l10n';
 import { actionLabels, changeLabels, eventTimeText } from './labels';
 
-export interface EventsOptions {
-  readonly onView: (viewport: Viewport) => void;
-  readonly onSelect: (row: RowView | undefined) => void;
-  readonly onFollow: (isFollowing: boolean) => void;
+export interface EventsOptions
+  extends Required<Pick<GridOptions<RowView, string>, 'onView' | 'onSelect' | 'onFollow'>> {
   readonly act: (id: number, action: KeyAction) => void;
 }
 
@@ -78,7 +76,7 @@ function earlierText({ estimate }: EventView): string {
 }
 
 /** The list of events. */
-export function createEvents({ onView, onSelect, onFollow, act }: EventsOptions): Grid<RowView> {
+export function createEvents({ act, ...listeners }: EventsOptions): Grid<RowView> {
   return new Grid<RowView>({
     label: l10n.t('Events'),
     columns,
@@ -91,14 +89,12 @@ export function createEvents({ onView, onSelect, onFollow, act }: EventsOptions)
       onClick: ({ id }) => act(id, action),
     })),
     menuOf: ({ id, event }) => (event ? menuContext(id) : undefined),
-    onView,
-    onSelect,
+    ...listeners,
     onOpen: row => {
       if (row.event) {
         act(row.id, 'compare');
       }
     },
-    onFollow,
   });
 }
 
