@@ -18,6 +18,14 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     );
   });
 
+  it('compares a template with the one that was rolled back to, and has the deletion of the namespace', () =>
+    withSource(pathOf('rolled-back-twice.db.gz'), async source => {
+      const why = async (key: string) =>
+        textOf(await whyCapability.run(source, { key, all: true }, audited('rolled-back-twice.audit.log.gz')));
+      assert.match(await why('/registry/deployments/shop/img'), /image img:1 → broken:3/);
+      assert.match(await why('/registry/statefulsets/db/pg'), /Namespace db.*it is back/);
+    }));
+
   it('puts a namespace first whose deletion only an audit log has', async () => {
     const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
     const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();

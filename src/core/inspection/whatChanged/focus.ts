@@ -90,6 +90,8 @@ export function governs(
     (pods.length === 0 || (change.traits.selectors?.some(by => pods.some(each => matchesSelector(by, each))) ?? true));
   return (
     isPolicy ||
+    (change.cause.action === 'deleted' &&
+      change.id === idOf(registry, { kind: 'Namespace', name: object.namespace ?? '' })) ||
     // Kubernetes creates the account `default` in every namespace.
     (uses.has(change.id) && !(change.cause.action === 'created' && kind === 'ServiceAccount' && name === 'default')) ||
     [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))

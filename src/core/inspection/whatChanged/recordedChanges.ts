@@ -376,10 +376,15 @@ function ownedFields(fields: JsonObject): readonly FieldChange[] {
     .map(path => ({ path, what: 'changed' }));
 }
 
+const annotationOf = (object: JsonObject, name: string) =>
+  textAt(object, 'metadata', 'annotations', `deployment.kubernetes.io/${name}`);
+/** Returns the number of the last rollout of a Deployment or a ReplicaSet. */
+const numberOf = (object: JsonObject) => Number(annotationOf(object, 'revision'));
+/** Returns the numbers of the rollouts that a ReplicaSet had before it was used again. */
+const earlierNumbersOf = (set: JsonObject) => annotationOf(set, 'revision-history')?.split(',').map(Number) ?? [];
+
 /** Returns the ReplicaSets of a Deployment, the current one last; none if it has had only one. */
 async function replicaSetsOf(facts: StoryFacts, objects: ObjectReader, place: Place, deployment: JsonObject) {
-  const numberOf = (each: JsonObject) =>
-    Number(textAt(each, 'metadata', 'annotations', 'deployment.kubernetes.io/revision'));
   if (!(numberOf(deployment) > 1)) {
     return [];
   }
@@ -407,16 +412,20 @@ function templateChanges(
   );
   return own.slice(1).map((each, index) => {
     // A rollback uses an earlier ReplicaSet again. Only the last one can be dated.
-    const isReused = textAt(each, 'metadata', 'annotations', 'deployment.kubernetes.io/revision-history') !== undefined;
+    const isReused = earlierNumbersOf(each).length > 0;
     const last = each === own.at(-1) ? rollbackTime(scalings, own, Math.max(...written)) : undefined;
     const time = isReused ? last : timeAt(each, 'metadata', 'creationTimestamp');
-    const [before, after] = [templates[index], templates[index + 1]];
+    // The template before this one has a later place in the list if it was used again, and none if its ReplicaSet was deleted.
+    const former = own.findIndex(set => [numberOf(set), ...earlierNumbersOf(set)].includes(numberOf(each) - 1));
+    const [before, after] = [templates[former], templates[index + 1]];
     const traits = {
       ...traitsOf('Deployment', before, after),
       isStuck: lastReady >= 0 && lastReady <= index,
       isRollback: isReused,
     };
-    return { ...facts.describe(key, bytes(before), bytes(after)), time, traits };
+    return before
+      ? { ...facts.describe(key, bytes(before), bytes(after)), time, traits }
+      : { action: 'changed', fields: [{ path: 'spec.template', what: 'changed' }], isVague: true, time, traits };
   });
 }
 

@@ -3,6 +3,7 @@
  * around each harm are read (`dependencies.ts`), and a table of rules finds the changes among them that can explain it (`ranking.ts`).
  */
 
+import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
@@ -193,10 +194,13 @@ function linesOf(
   // No harm can point to a change that blocks requests, so other incidents would displace it.
   const risky = facts.options.limit ? [] : lines.filter(({ cause }) => cause.trafficRisk).slice(0, 3);
   const shown = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
+  // As an example of no trouble, an object would seem to be cleared although its other change is only beyond the limit.
+  const isSuspect = ({ cause }: StoryLine) => Number(important.some(each => equalBytes(each.cause.key, cause.key)));
+  const examples = folded.slice(0, maxListed).sort((a, b) => isSuspect(a) - isSuspect(b));
   return {
     lines: shown.map(inOrderOfRevisions),
     omittedLines: lines.length - shown.length,
-    folded: { count: folded.length, first: folded.slice(0, maxListed).map(({ cause }) => cause) },
+    folded: { count: folded.length, first: examples.map(({ cause }) => cause) },
   };
 }
 
