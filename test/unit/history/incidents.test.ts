@@ -305,6 +305,13 @@ describe('the cause of a recorded incident', function () {
     );
   });
 
+  it('gives no object as an example of no trouble if its edit is beyond the limit', async () => {
+    const examplesOf = async (limit: number) =>
+      (await storyOf('pinned.db.gz', { limit })).folded.first.map(({ object }) => object?.kind).join();
+    assert.match(await examplesOf(200), /CronJob/);
+    assert.doesNotMatch(await examplesOf(10), /CronJob/);
+  });
+
   it('does not call it harmless to scale up a workload that is unwell', async () => {
     const text = textOf(await storyOf('quota-young.db.gz', { limit: 200 }));
     assert.match(text, /· Deployment maps\/tiles: spec\.replicas 2 → 3/);

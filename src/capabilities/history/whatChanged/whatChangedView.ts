@@ -393,11 +393,12 @@ function findingOf(
 function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
   // What is gone matters more than what was restarted.
   const names = [...first.filter(({ action }) => action === 'deleted'), ...first].map(cause => actionText({ cause }));
+  const examples = [...new Set(names)].slice(0, maxHarms).join('; ');
   return {
     level: 'information',
     title: l10n.t('{0} changes left no recorded trouble', numberText(count)),
     items: [],
-    paragraphs: [{ label: l10n.t('Such as'), text: [[...new Set(names)].slice(0, maxHarms).join('; ')] }],
+    paragraphs: examples ? [{ label: l10n.t('Such as'), text: [examples] }] : [],
     commands: [],
   };
 }

@@ -195,8 +195,10 @@ function linesOf(
   const risky = facts.options.limit ? [] : lines.filter(({ cause }) => cause.trafficRisk).slice(0, 3);
   const shown = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
   // As an example of no trouble, an object would seem to be cleared although its other change is only beyond the limit.
-  const isSuspect = ({ cause }: StoryLine) => Number(important.some(each => equalBytes(each.cause.key, cause.key)));
-  const examples = folded.slice(0, maxListed).sort((a, b) => isSuspect(a) - isSuspect(b));
+  const hidden = lines.slice(limit).filter(({ cause }) => cause.action === 'changed');
+  const examples = folded
+    .slice(0, maxListed)
+    .filter(({ cause }) => !hidden.some(each => equalBytes(each.cause.key, cause.key)));
   return {
     lines: shown.map(inOrderOfRevisions),
     omittedLines: lines.length - shown.length,
