@@ -124,6 +124,12 @@ describe('the write-ahead log of a member', function () {
     await eventually('its editor', () =>
       vscode.window.visibleTextEditors.some(({ document }) => document.getText() === 'another'),
     );
+    // The log has only the first deletion of these keys.
+    await cluster.store.delete(bytesFromText('/lost/a'));
+    await cluster.etcd.etcdctl(['compact', String((await cluster.store.delete(bytesFromText('/lost/b'))).revision)]);
+    assert.match(await rows(), /^\/lost\/\*, 2 keys,.+ the last changes can be missing$/);
+    const again = await answering(this, ['Restore 2 Keys'], async () => reportAfter('Restore /lost/*, 2 keys'));
+    assert.match(again.dialogs[0]?.detail ?? '', /its later value is not restored/);
     await closeEditors();
   });
 

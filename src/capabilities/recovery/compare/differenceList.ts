@@ -16,6 +16,8 @@ export interface ListedDifference extends KeyDifference {
   readonly isRemnant?: boolean;
   /** True if the key has existed again since, and its later value is compacted. */
   readonly isSuperseded?: boolean | undefined;
+  /** True if a file has its deletion, and the cluster has compacted writes after that file. The key can have existed again then. */
+  readonly isBeforeGap?: boolean;
   /** Who has deleted it, according to an audit log. */
   user?: FoundUser | undefined;
 }

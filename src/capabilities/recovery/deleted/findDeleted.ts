@@ -1,6 +1,7 @@
 /** The search for deleted keys. The page Deleted, `deleted` and `restore` all list what it finds. */
 
 import type { CallOptions } from '../../../core/base/keyValue';
+import { factOf } from '../../../core/health/healthFacts';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
 import {
   type DeletedKey,
@@ -12,6 +13,7 @@ import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import { isReadable } from '../../../core/keyspace/readableKeyspace';
+import { readPast } from '../../../core/keyspace/readKey';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { prefixesOfSources } from '../../knownRegistries';
@@ -87,10 +89,14 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
   }
 
   async function* keys(): AsyncGenerator<FoundDeletion> {
+    let hasGap = current === source.wholeReader ? false : undefined;
     for await (const deleted of candidates()) {
       const isExpired = isShortLived(deleted.key, etcdPrefixes) || deleted.left?.lease !== 0n;
       if (isWanted(deleted.key)) {
-        yield { ...deleted, rightRevision: revision, isExpired };
+        hasGap ??=
+          (await factOf(readPast(current, deleted.key, { revision, keysOnly: true, signal }))).value === 'compacted';
+        const isBeforeGap = hasGap && !deleted.isAfterEnd && !deleted.isRemnant;
+        yield { ...deleted, rightRevision: revision, isExpired, ...(isBeforeGap && { isBeforeGap }) };
       }
     }
   }

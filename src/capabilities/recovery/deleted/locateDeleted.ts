@@ -13,6 +13,7 @@ import { withCurrentStates } from '../../../core/writes/changePlan';
 import { numberText } from '../../../report/messageText';
 import { gapSentence } from '../../completeness';
 import { type AuditContext, usersOf } from '../../history/auditUsers';
+import { timeOfRevision } from '../../history/revisionTimes';
 import { pageOf } from '../../listed';
 import { type ClusterRelation, relationOf } from '../../sameCluster';
 import { keyQuery } from '../../search/keyQuery';
@@ -92,6 +93,8 @@ export async function locateDeleted(
   const hasDiverged = compared?.basis === 'values';
   const known = source === missingIn ? 'same' : await relationOf(source, missingIn);
   const [oldest] = source.kind === 'wal' ? await readKnownTimes(source.file, { signal }) : [];
+  // The latest possible time, in whole seconds: nothing is known about a deletion before it.
+  const start = oldest?.time ?? (await timeOfRevision(source.reader, searched.since, { signal, isExact: true }))?.to;
   const limit = total > maxListed ? maxListed : searched.limit;
   const gaps = [
     limit !== undefined &&
@@ -121,7 +124,7 @@ export async function locateDeleted(
             ...limitsOf(source.file).map(each => `${l10n.t('What Is Not Shown')}: ${each}`),
           ].flatMap(each => each ?? [])
         : [],
-    since: oldest?.time ?? searched.time?.to,
+    since: start && Math.ceil(start / 1000) * 1000,
   };
 }
 

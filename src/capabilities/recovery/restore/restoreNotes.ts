@@ -37,6 +37,10 @@ export function doubtLines(all: readonly ListedDifference[]): Lines {
     namesOf(all.filter(each => each[doubt]).map(({ key }) => key)),
   );
   return [
+    all.some(({ isBeforeGap }) => isBeforeGap) &&
+      l10n.t(
+        'The history after the end of the file was compacted. If a key has existed again in that time, its later value is not restored.',
+      ),
     likely &&
       l10n.t(
         '⚠ ESTIMATES, because the log lacks its beginning: {keys}. A value can be one that etcd refused. Check them first.',

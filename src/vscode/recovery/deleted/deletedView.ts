@@ -136,7 +136,7 @@ function notesOf({ source, cause, keys, isOutdated }: DeletedRow, namesSource: b
     isOutdated && l10n.t('a different row has later values'),
     keys.some(({ isRemnant }) => isRemnant) && l10n.t('in an unused part of the file'),
     keys.some(each => each.isSuperseded && !each.recreatedBy) && l10n.t('deleted again later'),
-    keys.some(each => each.isRemnant || each.isAfterEnd || each.isSuperseded) &&
+    keys.some(each => each.isRemnant || each.isAfterEnd || each.isSuperseded || each.isBeforeGap) &&
       l10n.t('the last changes can be missing'),
     withoutValue > 0 && l10n.t('no value for {0}', keysText(withoutValue)),
   ]
