@@ -26,6 +26,12 @@ describe('the cause of a recorded incident, after a compaction,', function () {
       assert.match(await why('/registry/statefulsets/db/pg'), /Namespace db.*it is back/);
     }));
 
+  it('has the first rollout of a ReplicaSet that was used again, and takes none of its steps for a scaling', async () => {
+    const text = textOf(await storyOf('reused-late.db.gz', { all: true, namespace: 'shop' }));
+    assert.match(text, /calm:3 → calm:2.*calm:2 → calm:3.*03:31:54 · [^\n]*calm:1 → calm:2/s);
+    assert.doesNotMatch(text, /spec\.replicas/);
+  });
+
   it('puts a namespace first whose deletion only an audit log has', async () => {
     const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
     const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();

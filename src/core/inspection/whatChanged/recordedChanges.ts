@@ -410,18 +410,25 @@ function templateChanges(
   const written = ownEntries(deployment).flatMap(
     entry => (fieldAt(entry.fields, ['f:spec', 'f:template']) && timeOf(entry)) || [],
   );
-  return own.slice(1).map((each, index) => {
-    // A rollback uses an earlier ReplicaSet again. Only the last one can be dated.
-    const isReused = earlierNumbersOf(each).length > 0;
+  // A rollback uses an earlier ReplicaSet again. Only its first rollout and the last rollback can be dated.
+  const rollouts = own.slice(1).flatMap((each, index) => {
+    const [first = numberOf(each)] = earlierNumbersOf(each);
     const last = each === own.at(-1) ? rollbackTime(scalings, own, Math.max(...written)) : undefined;
-    const time = isReused ? last : timeAt(each, 'metadata', 'creationTimestamp');
+    return [
+      ...(first > 1
+        ? [{ index, number: first, time: timeAt(each, 'metadata', 'creationTimestamp'), isRollback: false }]
+        : []),
+      ...(first < numberOf(each) ? [{ index, number: numberOf(each), time: last, isRollback: true }] : []),
+    ];
+  });
+  return rollouts.map(({ index, number, time, isRollback }) => {
     // The template before this one has a later place in the list if it was used again, and none if its ReplicaSet was deleted.
-    const former = own.findIndex(set => [numberOf(set), ...earlierNumbersOf(set)].includes(numberOf(each) - 1));
+    const former = own.findIndex(set => [numberOf(set), ...earlierNumbersOf(set)].includes(number - 1));
     const [before, after] = [templates[former], templates[index + 1]];
     const traits = {
       ...traitsOf('Deployment', before, after),
       isStuck: lastReady >= 0 && lastReady <= index,
-      isRollback: isReused,
+      isRollback,
     };
     return before
       ? { ...facts.describe(key, bytes(before), bytes(after)), time, traits }

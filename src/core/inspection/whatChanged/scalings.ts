@@ -21,14 +21,18 @@ export function takeScaling({ registry, namespace }: Place, value: Uint8Array, s
     /^Scaled \w+ replica set (\S{1,253})(?: from (\d{1,9}))? to (\d{1,9})(?: from (\d{1,9}))?$/.exec(
       textAt(event, 'message') ?? '',
     ) ?? [];
-  const time = timeAt(event, 'lastTimestamp');
+  // The same step of a later rollout only updates the Event of the earlier one.
+  const times = new Set(['firstTimestamp', 'lastTimestamp'].flatMap(name => timeAt(event, name) ?? []));
   const id = idOf(registry, {
     kind: 'Deployment',
     namespace,
     name: textAt(event, 'involvedObject', 'name')?.slice(0, maxName) ?? '',
   });
-  if (replicaSet && to && time !== undefined && scalings.size < maxScaled) {
-    const all = [...(scalings.get(id) ?? []), { time, replicaSet, from: from ?? former, to }];
+  if (replicaSet && to && scalings.size < maxScaled) {
+    const all = [
+      ...(scalings.get(id) ?? []),
+      ...[...times].map(time => ({ time, replicaSet, from: from ?? former, to })),
+    ];
     scalings.set(id, all.sort((a, b) => a.time - b.time).slice(-20));
   }
 }
@@ -46,8 +50,11 @@ export function requestedScalings(scalings: readonly Scaling[], sets: readonly J
   return scalings.flatMap((scaling, index) => {
     const { time, replicaSet, from, to } = scaling;
     // A rollout scales two ReplicaSets. One that is stuck only starts the new one, and its rollback only ends that.
+    const near = scalings.filter(other => Math.abs(other.time - time) < 30_000);
     const isRollout =
-      scalings.some(other => other.replicaSet !== replicaSet && Math.abs(other.time - time) < 30_000) ||
+      near.some(other => other.replicaSet !== replicaSet) ||
+      // The Events of the other one can be combined, or have the times of other rollouts.
+      (!isAlone(replicaSet) && near.some(other => other.to === '0' && other.time >= time)) ||
       (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet) ||
       ([from ?? '0', to].includes('0') && !isAlone(replicaSet));
     const isPartial = sets.some(each => {
