@@ -153,6 +153,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
 
   it('does not give a Deployment the numbers of one ReplicaSet of its stuck rollout', async () => {
     const text = textOf(await storyOf('recreated-late.db.gz', { all: true, limit: 200 }));
+    assert.match(text, /20:29:30 · Deployment shop\/web: spec.replicas changed/);
     assert.match(text, /20:30:54 · Deployment shop\/web: spec.replicas changed/);
     assert.doesNotMatch(text, /spec.replicas \d/);
   });

@@ -52,7 +52,7 @@ export function requestedScalings(scalings: readonly Scaling[], sets: readonly J
     // A rollout scales two ReplicaSets. One that is stuck only starts the new one, and its rollback only ends that.
     const near = scalings.filter(other => Math.abs(other.time - time) < 30_000);
     const isRollout =
-      near.some(other => other.replicaSet !== replicaSet) ||
+      near.some(other => other.replicaSet !== replicaSet && !isProportional(scaling, other)) ||
       // The Events of the other one can be combined, or have the times of other rollouts.
       (!isAlone(replicaSet) && near.some(other => other.to === '0' && other.time >= time)) ||
       (from === '0' && (scalings[index - 1]?.replicaSet ?? replicaSet) !== replicaSet) ||
@@ -64,6 +64,12 @@ export function requestedScalings(scalings: readonly Scaling[], sets: readonly J
     });
     return isRollout ? [] : [{ ...scaling, isPartial }];
   });
+}
+
+/** A scaling during a rollout moves its ReplicaSets in the same direction, and neither starts nor ends one. */
+function isProportional(...steps: readonly Scaling[]): boolean {
+  const directions = new Set(steps.map(({ from, to }) => Number(to) > Number(from)));
+  return directions.size === 1 && steps.every(({ from, to }) => Number(from) > 0 && Number(to) > 0);
 }
 
 /**
