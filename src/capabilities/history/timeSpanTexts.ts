@@ -35,8 +35,8 @@ export function momentText(time: number): string {
 }
 
 /** Like {@link momentText}, with seconds. */
-export function localTime(time: number): string {
-  return (Math.abs(Date.now() - time) < day / 2 ? timeText : dateTimeText)(time, textLanguage);
+export function localTime(time: number, now = Date.now()): string {
+  return (Math.abs(now - time) < day / 2 ? timeText : dateTimeText)(time, textLanguage);
 }
 
 /** Like {@link timeSpanText}, for text that leaves this machine: `2026-12-24 02:40:07–02:40:17 UTC`. */

@@ -9,6 +9,7 @@ import { type DashboardView, type HistoryView, type MemberView, maxMembers } fro
 import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
+import { localTime } from '../../history/timeSpanTexts';
 import { memberIdText, memberKey, memberName } from './memberFacts';
 import { metricsNotes } from './memberNotes';
 import { maxEndpoints, memberView, noFacts, roleOf, roleText } from './memberView';
@@ -173,7 +174,7 @@ function knownMemberView(
 ): MemberView {
   const role = roleText(roleOf(member));
   const version = member.status.value?.version;
-  const time = checkedAt === undefined ? undefined : momentText(checkedAt, context);
+  const time = checkedAt === undefined ? undefined : localTime(checkedAt, context.now);
   return {
     key: memberKey(member),
     name: memberName(member),
@@ -198,9 +199,4 @@ function knownMemberView(
       answeredBy?.problem ? [{ level: 'bad' as const, text: problemText(answeredBy.problem, context).sentence }] : [],
     ),
   };
-}
-
-/** Returns the time of day, with the date if it is long ago: a window can be open for days. */
-function momentText(time: number, { now }: ViewContext): string {
-  return now - time < 12 * 60 * 60 * 1000 ? timeText(time, textLanguage) : dateTimeText(time, textLanguage);
 }

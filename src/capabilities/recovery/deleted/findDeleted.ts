@@ -9,13 +9,11 @@ import {
   deletedKeys,
   keysDeletedLater,
 } from '../../../core/keyspace/history/deletedKeys';
-import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { limitedReader } from '../../../core/keyspace/limitedReader';
 import { isReadable } from '../../../core/keyspace/readableKeyspace';
 import { readPast } from '../../../core/keyspace/readKey';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import { timeOfRevision } from '../../history/revisionTimes';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
 import { readableOnBoth } from '../compare/compareSources';
@@ -38,8 +36,6 @@ export interface SearchedHistory {
   readonly limit: number | undefined;
   /** The first revision that was searched. */
   readonly since: bigint;
-  /** When that revision was written. */
-  readonly time: TimeSpan | undefined;
   /** The last revision of the source. */
   readonly revision: bigint;
 }
@@ -101,6 +97,5 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
     }
   }
 
-  const time = await timeOfRevision(source.reader, since, { signal });
-  return { searched: { isComplete, limit, since, time, revision }, isLimited: parts !== undefined, keys: keys() };
+  return { searched: { isComplete, limit, since, revision }, isLimited: parts !== undefined, keys: keys() };
 }
