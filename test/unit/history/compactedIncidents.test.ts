@@ -32,6 +32,18 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     assert.doesNotMatch(text, /spec\.replicas/);
   });
 
+  it('says that a ConfigMap was written after its last audited edit', async () => {
+    const text = textOf(
+      await storyOf('restored-audited.db.gz', { all: true }, audited('restored-audited.audit.log.gz')),
+    );
+    assert.match(text, /Likely cause: ConfigMap shop\/cart was changed.*shop\/cart may have had different values/s);
+  });
+
+  it('has the rollout that a rollback has undone, and does not fold it', async () => {
+    const story = await storyOf('restored-audited.db.gz', { limit: 20 });
+    assert.match(textOf(story), /04:13:20 · Deployment shop\/api: .*api:1 → reg\/api:broken/);
+  });
+
   it('puts a namespace first whose deletion only an audit log has', async () => {
     const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
     const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();

@@ -186,7 +186,7 @@ describe('the cause of a recorded incident', function () {
         /worker-3 is cordoned.*\n.*allow no eviction now: pdb\/web\./,
       );
       assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
-      assert.match(textOf(await why('deployments/pdb/web')), /has a Pod on a cordoned node/);
+      assert.match(textOf(await why('deployments/pdb/web')), /has a Pod on a cordoned node.*eviction now: pdb\/web\./s);
       const ofNamespace = await whatChangedCapability.run(source, { namespace: 'pdb' }, {});
       assert.match(textOf(ofNamespace), /Node worker-3: spec.unschedulable/);
       const ignored = await why('deployments/rbac/web');

@@ -100,7 +100,7 @@ export function governs(
 
 export interface Waiting {
   readonly focusState?: 'blocking' | 'blocksDrain' | 'cordoned' | 'rollingOut' | undefined;
-  /** For a cordoned node, those of the first 500 PodDisruptionBudgets that allow no eviction, on any node. Absent if none was read. */
+  /** Those of the first 500 PodDisruptionBudgets that allow no eviction: those of a workload, or all for a cordoned node. Absent if none was read. */
   readonly blockingBudgets?: readonly string[] | undefined;
 }
 
@@ -113,22 +113,25 @@ export async function waitingOf(
 ): Promise<Waiting> {
   const list = (directory: string) => objects.list(`${registry}/${directory}/`, revision);
   const namesOf = ({ metadata }: JsonObject) => [textAt(metadata, 'namespace'), textAt(metadata, 'name')];
+  const blocking = (all: readonly JsonObject[]) => all.filter(waitingState).map(each => namesOf(each).join('/'));
   const focusState = waitingState(object);
   // A drain ignores DaemonSets.
   if (focusState || (object.kind !== 'Deployment' && object.kind !== 'StatefulSet')) {
     const all = focusState === 'cordoned' ? await list('poddisruptionbudgets') : [];
-    const blocking = all.filter(waitingState).map(each => namesOf(each).join('/'));
-    return { focusState, blockingBudgets: all.length > 0 ? blocking : undefined };
+    return { focusState, blockingBudgets: all.length > 0 ? blocking(all) : undefined };
   }
   const [namespace, name] = namesOf(object);
   const selectorOf = (owner: JsonObject) => fieldAt(owner, ['spec', 'selector']);
   const budgets = await list(`poddisruptionbudgets/${namespace}`);
-  if (!budgets.some(each => waitingState(each) && matchesSelector(selectorOf(each), podLabelsOf(object)))) {
+  const blockingBudgets = blocking(budgets.filter(each => matchesSelector(selectorOf(each), podLabelsOf(object))));
+  if (blockingBudgets.length === 0) {
     return {};
   }
   const cordoned = (await list('minions')).filter(waitingState).map(node => textAt(node, 'metadata', 'name'));
   const { pods } = await objects.pods({ registry, namespace, name }, [selectorOf(object)], revision);
-  return pods.some(pod => cordoned.includes(textAt(pod, 'spec', 'nodeName'))) ? { focusState: 'blocksDrain' } : {};
+  return pods.some(pod => cordoned.includes(textAt(pod, 'spec', 'nodeName')))
+    ? { focusState: 'blocksDrain', blockingBudgets }
+    : {};
 }
 
 /** Returns a state that is no harm, but can be what somebody is waiting for. */

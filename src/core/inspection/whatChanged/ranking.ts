@@ -348,5 +348,5 @@ function hasLeftNoTrouble(change: Change, isWell: boolean): boolean {
       ? kind === 'Pod' && root !== change.id
       : /^(created|restarted)$/.test(cause.action) ||
         (cause.action === 'changed' && isRollout && traits.scaled !== 'toZero');
-  return workloadKinds.test(kind) && isRoutine && isWell && !traits.isRollback;
+  return workloadKinds.test(kind) && isRoutine && isWell && !traits.isPartOfRollback;
 }

@@ -411,24 +411,23 @@ function templateChanges(
     entry => (fieldAt(entry.fields, ['f:spec', 'f:template']) && timeOf(entry)) || [],
   );
   // A rollback uses an earlier ReplicaSet again. Only its first rollout and the last rollback can be dated.
-  const rollouts = own.slice(1).flatMap((each, index) => {
+  const rollouts = own.flatMap((each, index) => {
     const [first = numberOf(each)] = earlierNumbersOf(each);
     const last = each === own.at(-1) ? rollbackTime(scalings, own, Math.max(...written)) : undefined;
     return [
-      ...(first > 1
-        ? [{ index, number: first, time: timeAt(each, 'metadata', 'creationTimestamp'), isRollback: false }]
-        : []),
-      ...(first < numberOf(each) ? [{ index, number: numberOf(each), time: last, isRollback: true }] : []),
+      ...(first > 1 ? [{ index, number: first, time: timeAt(each, 'metadata', 'creationTimestamp') }] : []),
+      ...(first < numberOf(each) ? [{ index, number: numberOf(each), time: last }] : []),
     ];
   });
-  return rollouts.map(({ index, number, time, isRollback }) => {
+  const rollbacks = own.flatMap(set => [...earlierNumbersOf(set), numberOf(set)].slice(1));
+  return rollouts.map(({ index, number, time }) => {
     // The template before this one has a later place in the list if it was used again, and none if its ReplicaSet was deleted.
     const former = own.findIndex(set => [numberOf(set), ...earlierNumbersOf(set)].includes(number - 1));
-    const [before, after] = [templates[former], templates[index + 1]];
+    const [before, after] = [templates[former], templates[index]];
     const traits = {
       ...traitsOf('Deployment', before, after),
-      isStuck: lastReady >= 0 && lastReady <= index,
-      isRollback,
+      isStuck: lastReady >= 0 && lastReady < index,
+      isPartOfRollback: rollbacks.includes(number) || rollbacks.includes(number + 1),
     };
     return before
       ? { ...facts.describe(key, bytes(before), bytes(after)), time, traits }

@@ -1,6 +1,6 @@
 /** Infers changes that neither the history nor `managedFields` have: a deletion, a restore, the removal of a field. */
 import { bytesFromText, equalBytes } from '../../base/bytes';
-import { textAt } from '../../kubernetes/json';
+import { textAt, timeAt } from '../../kubernetes/json';
 import { type Change, canPrecede } from './change';
 import type { CauseAction } from './changeStory';
 import { isOnlyMetadata } from './concern';
@@ -24,10 +24,14 @@ export async function addMissingBindings(facts: StoryFacts, objects: ObjectReade
 /** Adds the last write of a ConfigMap or a Secret if it came after the creation of a Pod. Revisions keep that order after a compaction. */
 export async function addRewritten(facts: StoryFacts, objects: ObjectReader, { sample, start }: Harm, key: Uint8Array) {
   const [pod, used] = await Promise.all([objects.keyValue(sample), objects.keyValue({ ...sample, key })]);
+  const created = { time: timeAt((await objects.read(sample)) ?? undefined, 'metadata', 'creationTimestamp') };
+  // A restore is in no audit log, so all known writes can be older than the Pod.
+  const own = facts.changes.filter(({ cause }) => equalBytes(cause.key, key));
+  const isLastKnown = own.some(({ moment }) => canPrecede(created, moment));
   // A later edit with the same tool replaces the record of the one that matters.
   const isKnown = (each: Change) =>
     each.cause.action === 'changed' &&
-    (!each.cause.isRecorded || (canPrecede(each.moment, start) && !isOnlyMetadata(each)));
+    (!each.cause.isRecorded || (isLastKnown && canPrecede(each.moment, start) && !isOnlyMetadata(each)));
   if (pod && used && used.version > 1n && used.modRevision > pod.createRevision) {
     addUnlessKnown(facts, { ...sample, key }, 'rewritten', isKnown);
   }

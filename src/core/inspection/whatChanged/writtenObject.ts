@@ -175,8 +175,8 @@ export interface Traits {
   readonly scaled?: 'up' | 'down' | 'toZero' | undefined;
   /** True for a template that has no ready Pod, while the Pods of an earlier one still run. */
   readonly isStuck?: boolean;
-  /** True for the return to an earlier template. After a compaction, that is the only trace of a rollout that has failed. */
-  readonly isRollback?: boolean;
+  /** True for the return to an earlier template, and for the rollout that it undoes. After a compaction, that is the only trace of a rollout that has failed. */
+  readonly isPartOfRollback?: boolean;
 }
 
 const maxTraits = 50;
