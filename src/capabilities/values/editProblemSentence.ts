@@ -26,7 +26,7 @@ export function editProblemSentence(problem: EditProblem): string {
     apiVersionChanged: l10n.t('The apiVersion of a stored object cannot be changed.'),
     nameMismatch: l10n.t('The name must match the key.'),
     namespaceMismatch: l10n.t('The namespace must match the key.'),
-    identityChanged: l10n.t("'{field}' of a stored object cannot be changed. Undo this edit.", { field }),
+    identityChanged: l10n.t("'{field}' of a stored object cannot be changed. Keep its stored value.", { field }),
     uidRemoved: l10n.t(
       "'{field}' cannot be removed: Kubernetes recognizes the object by it, and would delete what the object owns. Undo this edit, or load a manifest without it with Load Value from File….",
       { field },

@@ -1,7 +1,7 @@
 /** The search for deleted keys. The page Deleted, `deleted` and `restore` all list what it finds. */
 
+import { throwUnless } from '../../../core/base/errors';
 import type { CallOptions } from '../../../core/base/keyValue';
-import { factOf } from '../../../core/health/healthFacts';
 import type { CompareProgress } from '../../../core/keyspace/compare/compareKeyspaces';
 import {
   type DeletedKey,
@@ -89,8 +89,10 @@ export async function findDeleted(source: Source, options: FindDeletedOptions): 
     for await (const deleted of candidates()) {
       const isExpired = isShortLived(deleted.key, etcdPrefixes) || deleted.left?.lease !== 0n;
       if (isWanted(deleted.key)) {
-        hasGap ??=
-          (await factOf(readPast(current, deleted.key, { revision, keysOnly: true, signal }))).value === 'compacted';
+        // A cluster that was restored can be behind the file.
+        hasGap ??= await readPast(current, deleted.key, { revision, keysOnly: true, signal })
+          .catch(error => throwUnless(error, 'revision.future'))
+          .then(state => state === 'compacted');
         const isBeforeGap = hasGap && !deleted.isAfterEnd && !deleted.isRemnant;
         yield { ...deleted, rightRevision: revision, isExpired, ...(isBeforeGap && { isBeforeGap }) };
       }
