@@ -28,7 +28,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
 
   it('has the first rollout of a ReplicaSet that was used again, and takes none of its steps for a scaling', async () => {
     const text = textOf(await storyOf('reused-late.db.gz', { all: true, namespace: 'shop' }));
-    assert.match(text, /calm:3 → calm:2.*calm:2 → calm:3.*03:31:54 · [^\n]*calm:1 → calm:2/s);
+    assert.match(text, /calm:2 → calm:3.*calm:3 → calm:2.*03:31:54 · [^\n]*calm:1 → calm:2/s);
     assert.doesNotMatch(text, /spec\.replicas/);
   });
 
