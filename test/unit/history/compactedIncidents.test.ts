@@ -44,6 +44,12 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     assert.match(textOf(story), /04:13:20 · Deployment shop\/api: .*api:1 → reg\/api:broken/);
   });
 
+  it('shows the rollback of a listed rollout, whatever the limit is', async () => {
+    const text = textOf(await storyOf('reused-late.db.gz', { limit: 1 }));
+    assert.match(text, /calm:2 → calm:3.*calm:3 → calm:2/s);
+    assert.doesNotMatch(text, /calm:1/);
+  });
+
   it('puts a namespace first whose deletion only an audit log has', async () => {
     const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
     const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();

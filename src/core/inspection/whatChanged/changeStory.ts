@@ -6,7 +6,7 @@ import type { FieldChange } from '../../kubernetes/diff';
 export interface StoryOptions extends WriteSpan {
   /** Returns false for the keys with the prefix that are to be ignored. */
   readonly includes?: (key: Uint8Array) => boolean;
-  /** The maximum number of lines. By default 10, or fewer if the cause is clear. */
+  /** The maximum number of lines. By default 10, or fewer if the cause is clear. A stopped controller and later values of listed fields are added. */
   readonly limit?: number | undefined;
   /** True if the changes that left no recorded trouble are lines too. */
   readonly isUnfolded?: boolean | undefined;

@@ -117,7 +117,12 @@ export async function rank(
   const isReversal = (change: Change) =>
     causes
       .get(change.id)
-      ?.some(each => relations.get(each)?.[0]?.role === 'likely' && inOrder(change, each) > 0 && undoes(change, each));
+      ?.some(
+        each =>
+          /^(likely|possible)$/.test(relations.get(each)?.[0]?.role ?? '') &&
+          inOrder(change, each) > 0 &&
+          undoes(change, each),
+      );
   const isWell = (change: Change) =>
     !isReversal(change) &&
     (harmsByRoot.get(change.root) ?? []).every(harm => hasStarted(facts, change) && !hasFailedSince(change, harm)) &&

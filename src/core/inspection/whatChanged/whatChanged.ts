@@ -193,7 +193,10 @@ function linesOf(
   const stopped = lines.find(({ cause }) => isStoppedController(cause));
   // No harm can point to a change that blocks requests, so other incidents would displace it.
   const risky = facts.options.limit ? [] : lines.filter(({ cause }) => cause.trafficRisk).slice(0, 3);
-  const shown = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
+  const first = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
+  // Without its rollback, a bad value would seem to be still in place.
+  const latest = first.map(line => lines.reduce((last, each) => (replaces(each, last) ? each : last), line));
+  const shown = lines.filter(line => first.includes(line) || latest.includes(line));
   // As an example of no trouble, an object would seem to be cleared although its other change is only beyond the limit.
   const hidden = lines.slice(limit).filter(({ cause }) => cause.action === 'changed');
   const examples = folded
@@ -204,6 +207,17 @@ function linesOf(
     omittedLines: lines.length - shown.length,
     folded: { count: folded.length, first: examples.map(({ cause }) => cause) },
   };
+}
+
+/** Returns true if a line has a later value for a field of an object that a different line shows. In other keys, that is often a counter. */
+function replaces(line: StoryLine, earlier: StoryLine): boolean {
+  const isRecorded = line.cause.isRecorded || earlier.cause.isRecorded;
+  return (
+    line.cause.object !== undefined &&
+    (isRecorded ? (elapsed(earlier, line) ?? 0) > 0 : line.revision > earlier.revision) &&
+    equalBytes(line.cause.key, earlier.cause.key) &&
+    earlier.cause.fields.some(({ path }) => line.cause.fields.some(each => each.path === path))
+  );
 }
 
 /** Milliseconds. An estimate is the last renewal of a Lease, of which there is one at least every ten seconds. */
