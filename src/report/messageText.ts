@@ -3,6 +3,7 @@
  * themselves are translated with `l10n.t` of `@vscode/l10n`.
  */
 import * as l10n from '@vscode/l10n';
+import { getOrCreate } from '../core/base/collections';
 import { quantityText } from './quantityText';
 
 /** Maximum length in characters. A key can have a megabyte, but a notification should not. */
@@ -123,8 +124,12 @@ const units = [
 export function durationText(milliseconds: number, unitDisplay: 'narrow' | 'long' = 'long'): string {
   const [unit, length] = units.find(([, size]) => milliseconds >= 2 * size) ?? ['second', 1000];
   const count = Math.max(0, Math.floor(milliseconds / length));
-  return new Intl.NumberFormat(textLanguage, { style: 'unit', unit, unitDisplay }).format(count);
+  const create = () => new Intl.NumberFormat(textLanguage, { style: 'unit', unit, unitDisplay });
+  return getOrCreate(durationFormats, `${textLanguage} ${unit} ${unitDisplay}`, create).format(count);
 }
+
+/** A format is slow to create, and the tree checks the age of every expanded row. */
+const durationFormats = new Map<string, Intl.NumberFormat>();
 
 /** Returns a measured time, such as `12.4 ms` or `1.23 s`. */
 export function millisecondsText(milliseconds: number): string {

@@ -71,9 +71,7 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
   item.id = nodeId(node);
   item.iconPath = new vscode.ThemeIcon(icon, color === undefined ? undefined : new vscode.ThemeColor(color));
   const sentences = sentencesOf(node, etcdPrefixes);
-  if (node.details) {
-    item.description = detailTexts(node.details, Date.now()).join(' · ');
-  }
+  item.description = node.description = keyDescription(node);
   const hasDocument = node.key.length <= maxDocumentKey;
   // Without a tooltip, VS Code asks for one when the pointer rests on the row: see `resolveTreeItem`.
   if (note !== undefined || !traits.isLive || traits.isFormer) {
@@ -97,6 +95,11 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
   }
   item.accessibilityInformation = { label: [shortened(node.name), note ?? l10n.t('key'), ...sentences].join(', ') };
   return item;
+}
+
+/** Returns what the row of a key shows beside its name at this moment. */
+export function keyDescription({ details }: KeyNode): string | undefined {
+  return details && detailTexts(details, Date.now()).join(' · ');
 }
 
 /** Returns the tooltip of a key, with what else is known about it. */

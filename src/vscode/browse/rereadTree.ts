@@ -9,6 +9,7 @@ import type { Services } from '../shared/services';
 import { refreshesItself } from '../shared/settings';
 import type { ConnectionTree } from './connectionTree';
 import type { KeyspaceModel } from './keyspaceModel';
+import { keyDescription } from './levelItem';
 import type { LevelNode, LoadedLevel, ParentNode, TreeNode } from './treeNode';
 
 /** Milliseconds between two rounds, and the number of levels in one. */
@@ -44,8 +45,19 @@ export function rereadTree({ model, tree: view, collapsed }: ShownTree, { connec
     // VS Code omits the description of a view that is alone. A message moves the rows, so it appears only if they are old.
     view.message = view.visible && isOld ? view.description : undefined;
   };
+  // An object also gets older in a file, under a watch and in an outage, when nothing is read.
+  const showObjectAges = () => {
+    const aged = (view.visible ? connections.all : [])
+      .flatMap(({ configuration }) => model.loadedTree(configuration.id) ?? [])
+      .flatMap(tree => expandedLevels(tree, tree.root, collapsed).flatMap(({ rows }) => rows))
+      .filter(row => row.kind === 'key' && row.description && row.description !== keyDescription(row));
+    if (aged.length > 0) {
+      model.showRows(aged);
+    }
+  };
   let dueAt = 0;
   const round = async () => {
+    showObjectAges();
     const startedAt = Date.now();
     if (!view.visible || startedAt < dueAt) {
       showAge();

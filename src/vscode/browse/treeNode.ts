@@ -68,6 +68,8 @@ export interface KeyNode extends ConnectionTarget {
   mark?: RowMark | undefined;
   /** Details about the object of the key, if they have been read. */
   details?: ObjectDetails | undefined;
+  /** The details as they were last drawn. They include an age. */
+  description?: string | undefined;
 }
 
 export interface LoadMoreNode extends ConnectionTarget {

@@ -115,6 +115,13 @@ describe('a tree that follows what others write', () => {
     await treeRow(page, 'web-3', { level: 5 }).waitFor();
   });
 
+  it('keeps the age of an object current while nothing is written', async function () {
+    this.timeout(90_000);
+    const [key, creationTimestamp] = ['/registry/pods/shop/young', new Date(Date.now() - 105_000).toISOString()];
+    await somebodyElse.put(bytesFromText(key), bytesFromText(objectAt(key, creationTimestamp)));
+    await treeRow(workbench().page, 'young').getByText('2m').waitFor({ timeout: 60_000 });
+  });
+
   it('is switched off again', async () => {
     const { page } = workbench();
     // An open key has a watch, too.
@@ -125,11 +132,11 @@ describe('a tree that follows what others write', () => {
 });
 
 /** A stored object that the API server could read. */
-function objectAt(key: string): string {
+function objectAt(key: string, creationTimestamp?: string): string {
   const kinds: Readonly<Record<string, string>> = { deployments: 'Deployment', pods: 'Pod', secrets: 'Secret' };
   const [, , resource = '', namespace, name] = key.split('/');
   const apiVersion = resource === 'deployments' ? 'apps/v1' : 'v1';
-  return JSON.stringify({ apiVersion, kind: kinds[resource], metadata: { name, namespace } });
+  return JSON.stringify({ apiVersion, kind: kinds[resource], metadata: { name, namespace, creationTimestamp } });
 }
 
 /** Of all rows but the connection's, the label and how many keys are below. */
