@@ -121,7 +121,9 @@ export async function keyRestoration(
   return {
     effects: [{ action: current ? 'overwrite' : 'create', key }],
     ...questionOf(configuration, {
-      question: l10n.t('Restore the key {0}?', quoted(key)),
+      question: current
+        ? l10n.t('Restore the key {0} and overwrite its current value?', quoted(key))
+        : l10n.t('Restore the key {0}?', quoted(key)),
       confirmLabel: l10n.t('Restore Key'),
       lines: [
         isOther && l10n.t('⚠ THIS VALUE IS FROM A DIFFERENT CLUSTER.'),
