@@ -194,6 +194,7 @@ describe('comparing and restoring', function () {
     assert.notEqual(leased?.lease, 0n);
     assert.match(dialogs[0]?.detail ?? '', /^Connection: Writable .*\nFrom: before\.db @ \d+\nThe current value, last/);
     assert.match(dialogs[0]?.detail ?? '', /new → "old changed"/);
+    assert.match(dialogs[0]?.message ?? '', /and overwrite its current value\?$/);
     assert.match(dialogs[1]?.detail ?? '', /does not exist and will be created\.\nThe value will be: .?old deleted/);
     assert.match(dialogs[2]?.message ?? '', /^NOT WRITTEN, because they now have a different lease/);
     assert.match(dialogs[3]?.detail ?? '', /OVERWRITTEN, although[\s\S]*keeps its lease/);
