@@ -50,6 +50,25 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     assert.doesNotMatch(text, /calm:1/);
   });
 
+  it('has no trigger if the time at which Pods were lost is unknown', async () => {
+    const text = textOf(await storyOf('pods-deleted-late.db.gz', { all: true }));
+    assert.match(text, /Likely cause of: Deployment shop\/fine: 2 Pods not created.*fine:3 → fine:2/s);
+    assert.doesNotMatch(text, /Trigger/);
+  });
+
+  it('can be older than a span that begins with its trigger', async () => {
+    const since = async (time: string) =>
+      textOf(
+        await storyOf(
+          'restored-audited.db.gz',
+          { since: `2027-01-01T${time}Z` },
+          audited('restored-audited.audit.log.gz'),
+        ),
+      );
+    assert.match(await since('04:13:40'), /The cause can be older than this span/);
+    assert.doesNotMatch(await since('04:13:00'), /The cause can be older/);
+  });
+
   it('puts a namespace first whose deletion only an audit log has', async () => {
     const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
     const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();

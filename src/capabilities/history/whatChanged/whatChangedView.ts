@@ -191,6 +191,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const others = harms.length + omittedHarms - (worst ? 1 : 0);
   const user = alarming?.cause.neededBy;
   const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
+  const isCut = story.since > 1n && (story.sinceTime !== undefined || story.recordedSince === undefined);
   const detail = [
     ...(user ? [l10n.t('{0} still refers to it, and can fail without it.', objectText(user))] : []),
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
@@ -209,7 +210,13 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(worst?.time && worst.time < (story.sinceTime ?? 0)
       ? [l10n.t('The trouble began before this span: choose a longer one.')]
-      : []),
+      : isCut && worst && cause?.role !== 'likely'
+        ? [
+            l10n.t(
+              'The cause can be older than this span, and a restart or a rollout only its trigger: choose a longer span.',
+            ),
+          ]
+        : []),
     ...(worst && !worst.isExplained && story.recordedSince !== undefined && story.files.length > 0 && !story.hasAuditLog
       ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]
       : []),

@@ -206,7 +206,9 @@ function relationsOf(
     first.points - rival >= minLead &&
     !(isGuess && candidates.some(isSuspect));
   const created = first.link === 'firstUsed' ? creationOf(harm) : harm.created;
-  const isNew = created !== undefined || harm.symptom === 'notCreated';
+  // If nothing dates the loss of a Pod, every earlier rollout would pass for its trigger.
+  const isDated = (harm.start.time ?? harm.start.revision) !== undefined;
+  const isNew = created !== undefined || (harm.symptom === 'notCreated' && isDated);
   const trigger = triggers.findLast(
     each =>
       isNew &&
