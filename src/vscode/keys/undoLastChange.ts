@@ -6,9 +6,10 @@ import { recoveryNote } from '../../capabilities/keys';
 import { connectionLine } from '../../capabilities/keys/changeLines';
 import { emptiedText, withoutOwnerText } from '../../capabilities/keys/omittedObjects';
 import { isObjectKey } from '../../capabilities/values/documentFormat';
-import { hasCode } from '../../core/base/errors';
+import { hasCode, throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import type { EtcdStore } from '../../core/etcd';
+import { readPast } from '../../core/keyspace/readKey';
 import { type JournaledChange, journaled } from '../../core/writes/changeJournal';
 import { undoMove } from '../../core/writes/moveKeys';
 import { undoRewrite } from '../../core/writes/rewriteValues';
@@ -51,7 +52,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   const write = recentWrites.take(chosen);
   if (!write) {
     if (!isLast) {
-      void showInformationMessage(l10n.t('This change is already undone.'));
+      void showInformationMessage(l10n.t('Undo has already run for this change.'));
     }
     return;
   }
@@ -104,11 +105,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
       ...(write.move && { move: { ...write.move, report: { ...write.move.report, moved } } }),
       isRest: true,
     };
-    if (isToContinue) {
-      recentWrites.add(rest);
-    } else {
-      recentWrites.postpone(rest);
-    }
+    recentWrites.addRest(write, rest, isToContinue ? 'first' : 'last');
   }
   log.info(`Undid revision ${revision} on ${connectionId}: ${result.restored} keys, ${result.conflicts} conflicts`);
   const show = isWhole ? showInformationMessage : showWarningMessage;
@@ -121,13 +118,23 @@ export async function undoLastChange(services: Services, given: unknown): Promis
   // After most edits of a workload, its controller writes the status.
   const key = result.conflicts === 1 && !result.gone ? result.firstConflict : undefined;
   const isObject = key !== undefined && isObjectKey(key, etcdPrefixesOf(connections, connectionId));
-  const advice =
-    isObject &&
-    l10n.t('This also happens when Kubernetes updates a status. You can restore the former revision from the history.');
-  const message = [...sentences, advice, note, reason].filter(Boolean).join(' ');
+  const advice = isObject ? await conflictAdvice(services, write, key) : [];
+  const message = [...sentences, ...advice, note, reason].filter(Boolean).join(' ');
   void show(message, ...(isObject ? [l10n.t('Show History')] : [])).then(
     answer => answer && vscode.commands.executeCommand(commands.showHistory, { connectionId, key }),
   );
+}
+
+async function conflictAdvice({ connections }: Services, write: RecentWrite, key: Uint8Array): Promise<Lines> {
+  const former = await liveStore(connections, write.connectionId)
+    .then(store => readPast(store, key, { revision: write.revision - 1n, keysOnly: true }))
+    .catch(throwIfUnexpected);
+  return [
+    l10n.t('This also happens when Kubernetes updates a status.'),
+    typeof former === 'object' && l10n.t('You can restore the former revision from the history.'),
+    former === 'compacted' &&
+      l10n.t('Earlier revisions were compacted. A snapshot or a write-ahead log can have them.'),
+  ];
 }
 
 /**

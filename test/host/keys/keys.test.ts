@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { commands } from '../../../src/manifest/commands';
+import { RecentWrites } from '../../../src/vscode/shared/writes/recentWrites';
 import { eventually } from '../../support/eventually';
 import { acceptUntilEnd } from '../connections/quickInput';
 import {
@@ -367,10 +368,26 @@ describe('creating and deleting keys', function () {
       });
       try {
         await run(commands.undoLastChange, undefined);
+        await answering(this, ['Delete Key'], () => run(commands.deleteKey, key(name)));
+        const { revision } = await cluster.put(name, object);
+        await cluster.etcd.etcdctl(['compact', String(revision)]);
+        await run(commands.undoLastChange, undefined);
       } finally {
         Object.assign(vscode.window, { showWarningMessage });
       }
-      assert.match(shown.join(), /^Nothing was undone.*updates a status.*,Show History$/);
+      assert.match(String(shown[0]), /^Nothing was undone.*updates a status\. You can restore.*,Show History$/);
+      assert.match(String(shown[1]), /^Nothing was undone.*updates a status\. Earlier revisions were compacted/);
+    });
+
+    it('keeps the time of a write for what is left of it', async () => {
+      const writes = new RecentWrites();
+      const write = { connectionId: 'a', generation: 0, sentence: '', range: { key: bytes('a') }, revision: 2n };
+      writes.add(write);
+      const at = writes.of('a')[0]?.at ?? assert.fail();
+      await eventually('a later time', () => Date.now() > at);
+      writes.take(write);
+      writes.addRest(write, { ...write, isRest: true }, 'last');
+      assert.equal(writes.of('a')[0]?.at, at);
     });
   });
 

@@ -48,10 +48,10 @@ export class RecentWrites {
     this.mark(write);
   }
 
-  /** Makes a write the last one that is offered, so that it does not prevent others from being undone. */
-  postpone(write: RecentWrite): void {
-    this.writes.unshift(write);
-    this.mark(write);
+  /** Offers what is left of a taken write, with the time of that write. As the last one, it does not prevent others from being undone. */
+  addRest(write: RecentWrite, rest: RecentWrite, place: 'first' | 'last'): void {
+    this.writes.splice(place === 'last' ? 0 : this.writes.length, 0, rest);
+    this.mark(rest, write);
   }
 
   /** Returns the writes of a connection, the newest first, each with a number and its time in milliseconds since 1970. */
@@ -62,8 +62,8 @@ export class RecentWrites {
     });
   }
 
-  private mark(write: RecentWrite): void {
-    this.marks.set(write, this.marks.get(write) ?? { id: ++this.lastId, at: Date.now() });
+  private mark(write: RecentWrite, original = write): void {
+    this.marks.set(write, this.marks.get(original) ?? { id: ++this.lastId, at: Date.now() });
     if (!this.isJoining) {
       this.changes.fire();
     }
