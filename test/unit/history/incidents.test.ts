@@ -177,6 +177,17 @@ describe('the cause of a recorded incident', function () {
       }
     }));
 
+  it('is still found after a controller has caught up, and a label does not move the start of an outage', () =>
+    withSource(pathOf('binding-restored.tar.gz'), async source => {
+      const why = async (key: string, since?: string) =>
+        textOf(await whyCapability.run(source, { key: `/registry/${key}`, since }, {}));
+      assert.match(
+        await why('deployments/shop/late'),
+        /2 Pods not created \(has ended\)\n.*Likely cause: ClusterRoleBinding/,
+      );
+      assert.match(await why('services/specs/shop/mail', '1849'), /06:28:5\d · Service shop\/mail: no ready endpoint/);
+    }));
+
   it('says what a drain or a rollout waits for, instead of no trouble', () =>
     withSource(pathOf('direct-writes.db.gz'), async source => {
       const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});

@@ -250,7 +250,13 @@ function takeState(
   ) {
     // A write to `scale` records no time in the object.
     pending.push(() =>
-      observeState(facts, subject, write, object, place.what === 'workload' ? subject.changedAt : undefined),
+      observeState(
+        facts,
+        subject,
+        write,
+        object,
+        /^(workload|service)$/.test(place.what) ? subject.changedAt : undefined,
+      ),
     );
   }
   const times = [

@@ -221,12 +221,17 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
     observePod(facts, subject, write, value, root);
   } else if (place.resource === 'endpointslices') {
     const slice = objectIn(value);
-    const old = slice && !subject.harm && signOfSlice(slice) ? objectIn(write.before()) : undefined;
+    const old = slice && !subject.harm && signOfSlice(slice) ? objectIn(write.before(), without.templates) : undefined;
     if (slice && old && hasEndpoints(old)) {
       addHarm(facts, subject, write, slice, { symptom: 'noEndpoints' }, facts.momentOf(write));
     } else if (slice && hasEndpoints(slice)) {
       endHarm(subject, facts.momentOf(write));
+    } else if (old) {
+      // It was empty before. A new label of its Service is copied to it, and replaces the time of that.
+      subject.changedAt ??= { time: lastWritten(old) };
     }
+  } else if (signsOf(place) === signOfWorkload) {
+    observeLateAnswer(facts, subject, write);
   }
   // A changed slice was judged above. A new one is empty for a moment.
   const isJudged = place?.what === 'service' && write.action !== 'created';
@@ -238,6 +243,24 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
     facts.unsettled.delete(write.id);
   }
   return false;
+}
+
+/** Adds the harm that ends when a controller writes the first status long after a change of its workload. */
+function observeLateAnswer(facts: StoryFacts, subject: Subject, write: Write): void {
+  const [last, start = {}] = [facts.unsettled.get(write.id)?.write, subject.changedAt];
+  const isLate =
+    last && last.revision === start.revision && (facts.clock.now() ?? 0) - (start.time ?? Number.NaN) >= patience;
+  const workload = isLate && objectIn(last.value(), without.templates);
+  const sign = workload && signOfWorkload(workload);
+  if (sign && sign.symptom === 'notCreated' && sign.isPending) {
+    addHarm(facts, subject, last, workload, sign, start);
+    endHarm(subject, facts.momentOf(write));
+  }
+}
+
+function lastWritten(object: JsonObject): number | undefined {
+  const entries = listAt(object, 'metadata', 'managedFields').slice(0, 200);
+  return Math.max(0, ...entries.flatMap(each => timeAt(each, 'time') ?? [])) || undefined;
 }
 
 /** Drops the oldest entries, many at once: to find its first entry, a Map passes all that were deleted before it. */
@@ -398,9 +421,7 @@ export function observeState(
   if (!sign) {
     return;
   }
-  const entries = listAt(object, 'metadata', 'managedFields').slice(0, 200);
-  const times = entries.flatMap(each => timeAt(each, 'time') ?? []);
-  const written = times.length > 0 ? Math.max(...times) : undefined;
+  const written = lastWritten(object);
   // A ReplicaSet whose status is much newer than its spec has lost its Pods then, as in a namespace that is being deleted.
   const hasLostPods = object.kind === 'ReplicaSet' && (elapsed(changedAt ?? {}, { time: written }) ?? 0) > 5000;
   const start =
