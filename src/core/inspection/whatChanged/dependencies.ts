@@ -10,8 +10,9 @@ import { shownMessage } from '../../kubernetes/secrets/shownValue';
 import { canPrecede, elapsed } from './change';
 import type { StoryObject, Symptom } from './changeStory';
 import type { ObjectReader } from './objectReader';
+import { hasEndpoints, signsOf } from './signs';
 import { type Harm, idOf, kindOf, placeOf, rootOf, type StoryFacts, type Warning } from './storyFacts';
-import { addMessage, hasEndpoints, signsOf } from './symptoms';
+import { addMessage } from './symptoms';
 import { addRewritten } from './untracedChanges';
 import { jsonOf, podLabelsOf, subjectsOf, without } from './writtenObject';
 

@@ -19,6 +19,7 @@ import type { ObjectReader } from './objectReader';
 import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
 import { requestedScalings, rollbackTime, type Scaling, takeScaling } from './scalings';
+import { signsOf } from './signs';
 import { renewalTime } from './storyClock';
 import {
   idOf,
@@ -33,7 +34,7 @@ import {
   type StoryFacts,
   type Subject,
 } from './storyFacts';
-import { addStart, observeLostPods, observeState, signsOf } from './symptoms';
+import { addStart, observeLostPods, observeState } from './symptoms';
 import {
   conditionOf,
   hasFailed,
