@@ -79,7 +79,7 @@ describe('replacing a text in values @anyEtcd', () => {
     });
     assert.deepEqual(
       planned.values.map(({ key, excerpts }) => [keyText(key), excerpts]),
-      [['/text', [{ line: 0, before: '', removed: 'old', added: 'n"ew', after: '' }]]],
+      [['/text', [{ before: '', removed: 'old', added: 'n"ew', after: '' }]]],
     );
     await store.deletePrefix(bytesFromText('/'));
   });

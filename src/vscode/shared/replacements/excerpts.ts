@@ -2,8 +2,6 @@ import type { ReplacedValue } from './replaceInValue';
 
 /** A place that changes, with the rest of its line. All parts are short. */
 export interface Excerpt {
-  /** From 0, in the text of the value. */
-  readonly line: number;
   readonly before: string;
   readonly removed: string;
   readonly added: string;
@@ -19,15 +17,11 @@ const maxAfter = 60;
 
 /** Returns the first places that change in a value. */
 export function excerptsOf({ text, replacements }: Pick<ReplacedValue, 'text' | 'replacements'>): readonly Excerpt[] {
-  let [line, counted] = [0, 0];
   return replacements.slice(0, maxExcerpts).map(({ start, end, text: added }) => {
-    line += text.slice(counted, start).split('\n').length - 1;
-    counted = start;
     const from = Math.max(text.lastIndexOf('\n', start - 1) + 1, start - maxBefore);
     const lineEnd = text.indexOf('\n', end);
     const to = Math.min(lineEnd < 0 ? text.length : lineEnd, end + maxAfter);
     return {
-      line,
       before: copied((from > 0 && text[from - 1] !== '\n' ? '…' : '') + text.slice(from, start).trimStart()),
       removed: copied(cut(text.slice(start, end))),
       added: copied(cut(added)),
