@@ -136,3 +136,9 @@ export function getOrCreate<Key, Value>(
   }
   return value;
 }
+
+export async function drain(items: AsyncIterable<unknown> | Iterable<unknown>): Promise<void> {
+  for await (const _ of items) {
+    // Only the reading matters.
+  }
+}

@@ -109,3 +109,7 @@ export const noValue = emptyBytes;
 export function leaseText(id: bigint): string {
   return id.toString(16).padStart(16, '0');
 }
+
+export function withoutBytes({ createRevision, modRevision, version, lease }: KeyValue) {
+  return { createRevision, modRevision, version, lease };
+}

@@ -4,7 +4,7 @@
  * Revisions repeat after a restore, and with the same token and members even the cluster id stays the same. Data that was
  * read before then says nothing about the current keys, and no write may be based on it.
  */
-import { createHash } from 'node:crypto';
+import { digestOf } from '../base/digest';
 import { Emitter } from '../base/emitter';
 import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
@@ -284,10 +284,6 @@ async function contradicts(ask: Send, { memberId, key, revision, digest }: Witne
     throwUnless(error, 'revision.compacted', 'auth.permissionDenied');
     return false;
   }
-}
-
-function digestOf(value: Uint8Array): string {
-  return createHash('sha256').update(value).digest('base64');
 }
 
 interface RaftLog {

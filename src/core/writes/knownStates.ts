@@ -2,9 +2,10 @@
  * Proves with the history of a cluster that it is the one that a state was read from. A cluster that the same script has set up again can
  * have the same revisions, so a key that does not exist there says nothing.
  */
-import { createHash } from 'node:crypto';
+
 import { equalBytes } from '../base/bytes';
 import { batchesOf, groupBy } from '../base/collections';
+import { digestOf } from '../base/digest';
 import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
@@ -63,9 +64,4 @@ function isSame({ modRevision, content }: KnownState, found: KeyValue | undefine
     found?.modRevision === modRevision &&
     (typeof content === 'string' ? digestOf(found.value) === content : equalBytes(found.value, content))
   );
-}
-
-/** Returns what identifies a value that is not kept. */
-export function digestOf(value: Uint8Array): string {
-  return createHash('sha256').update(value).digest('base64');
 }

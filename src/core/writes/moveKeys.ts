@@ -1,5 +1,6 @@
 import { concatBytes, hexFromBytes, startsWithBytes } from '../base/bytes';
 import { RecentMap } from '../base/collections';
+import { digestOf } from '../base/digest';
 import type { KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
 import { readAtRestNames } from '../kubernetes/atRest/atRestNames';
@@ -15,7 +16,7 @@ import {
 } from './changePages';
 import type { PlannedChange } from './changePlan';
 import { FormerStates } from './formerStates';
-import { checkHistory, digestOf, type KnownState } from './knownStates';
+import { checkHistory, type KnownState } from './knownStates';
 import { settleChanges } from './settleChanges';
 import type { UndoOptions } from './undo';
 

@@ -1,4 +1,5 @@
 import { hexFromBytes } from '../base/bytes';
+import { digestOf } from '../base/digest';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { EtcdStore } from '../etcd';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
@@ -6,7 +7,7 @@ import type { AppliedChange } from './applyChanges';
 import { changePages, type LeftReason, type PagesOptions, type PagesReport, pagesBelow, pagesOf } from './changePages';
 import { type PlannedChange, withCurrentStates, withoutValue } from './changePlan';
 import { FormerStates } from './formerStates';
-import { checkHistory, digestOf, type KnownState } from './knownStates';
+import { checkHistory, type KnownState } from './knownStates';
 import { settleChanges } from './settleChanges';
 import type { UndoOptions, UndoResult } from './undo';
 

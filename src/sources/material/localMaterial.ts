@@ -5,6 +5,7 @@ import { basename, dirname, join, relative, sep } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { pipeline as pipeTo } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
+import { drain } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
 import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/regularFile';
 import type { MaterialFile } from '../../core/diagnosis/readMaterial';
@@ -195,6 +196,7 @@ export async function* textFile(
   // A crash leaves zeros in a log, but not in its first line.
   if ((!isWide && start.subarray(0, 100).includes(0)) || /\.(?:xz|bz2|zst|lz4)$/.test(name)) {
     yield { name, kind: 'unread', reason: formatOf(start) === 'database' ? 'snapshot' : 'binary' };
+    // An entry of an archive must be read completely, or not at all.
     await drain(file === undefined ? content : []);
     return;
   }
@@ -249,12 +251,5 @@ async function* narrowed(content: Content): AsyncGenerator<Uint8Array, void> {
   const decoder = new TextDecoder('utf-16le');
   for await (const chunk of content) {
     yield Buffer.from(decoder.decode(chunk, { stream: true }));
-  }
-}
-
-/** An entry of an archive must be read completely, or not at all. */
-async function drain(content: Content): Promise<void> {
-  for await (const _ of content) {
-    // Nothing of it is needed.
   }
 }

@@ -236,7 +236,7 @@ function guard(child: ChildProcess | undefined, folder: string | undefined): voi
   } else {
     guarded.set(child.pid, folder);
   }
-  guardInput ??= startGuard();
+  guardInput ??= startGuard('-e', guardScript);
   guardInput.write(`${JSON.stringify([...guarded])}\n`);
   if (guarded.size === 0) {
     guardInput.end();
@@ -244,8 +244,9 @@ function guard(child: ChildProcess | undefined, folder: string | undefined): voi
   }
 }
 
-function startGuard(): Socket {
-  const child = spawn(process.execPath, ['-e', guardScript], {
+/** Starts Node.js in a process that outlasts this one. Returns its input, which closes when this process ends. Errors are ignored. */
+export function startGuard(...args: readonly string[]): Socket {
+  const child = spawn(process.execPath, args, {
     // Otherwise, signals to this process and its children would end the guard as well.
     detached: true,
     windowsHide: true,

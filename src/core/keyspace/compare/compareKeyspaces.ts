@@ -1,6 +1,6 @@
 import { compareBytes, emptyBytes, equalBytes } from '../../base/bytes';
 import { throwIfAborted } from '../../base/errors';
-import type { CallOptions, KeyValue } from '../../base/keyValue';
+import { type CallOptions, type KeyValue, withoutBytes } from '../../base/keyValue';
 import { addLeases } from '../addLeases';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { ComparedSide, KeySequence, ValueComparison } from './comparedSide';
@@ -301,10 +301,6 @@ export interface KeyDifference {
   readonly isLikely?: boolean;
 }
 
-function numbersOf({ createRevision, modRevision, version, lease }: KeyValue): KeyNumbers {
-  return { createRevision, modRevision, version, lease };
-}
-
 /** Returns the difference between the states of a key that is known to differ, or that exists on one side only. */
 export function differenceOf(left: KeyValue | undefined, right: KeyValue): KeyDifference;
 export function differenceOf(left: KeyValue | undefined, right: KeyValue | undefined): KeyDifference | undefined;
@@ -314,8 +310,8 @@ export function differenceOf(left: KeyValue | undefined, right: KeyValue | undef
     key && {
       kind: left === undefined ? 'created' : right === undefined ? 'deleted' : 'changed',
       key,
-      ...(left && { left: numbersOf(left) }),
-      ...(right && { right: numbersOf(right) }),
+      ...(left && { left: withoutBytes(left) }),
+      ...(right && { right: withoutBytes(right) }),
       ...(left?.isValueMissing && { isValueMissing: true }),
       ...(left?.isLikely && { isLikely: true }),
     }

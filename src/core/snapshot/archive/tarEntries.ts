@@ -4,6 +4,7 @@
  * length.
  */
 import { joinBytes } from '../../base/bytes';
+import { drain } from '../../base/collections';
 import type { ArchiveEntry } from './archiveEntry';
 import { notUnpacked } from './unpacking';
 
@@ -67,8 +68,8 @@ export async function* tarEntries(archive: AsyncIterable<Uint8Array>): AsyncGene
       modifiedAt: dateAt(header, 136),
       content,
     };
-    await skip(content);
-    await skip(stream.pieces(padded(stored) - stored));
+    await drain(content);
+    await drain(stream.pieces(padded(stored) - stored));
     extension = {};
   }
   throw notUnpacked('tooManyFiles');
@@ -76,12 +77,6 @@ export async function* tarEntries(archive: AsyncIterable<Uint8Array>): AsyncGene
 
 function padded(size: number): number {
   return Math.ceil(size / block) * block;
-}
-
-async function skip(pieces: AsyncIterable<Uint8Array>): Promise<void> {
-  for await (const _ of pieces) {
-    // Not needed.
-  }
 }
 
 /** The checksum is the sum of all bytes, with its own counted as spaces. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { KeyValue } from '../../../core/base/keyValue';
+import { type KeyValue, withoutBytes } from '../../../core/base/keyValue';
 import type { Connection } from '../../shared/connections/connection';
 import type { DocumentFacts, LoadedDocument } from '../opening/loadedDocument';
 
@@ -79,8 +79,4 @@ export function editionOf({ keyValue, generation, rendered }: LoadedDocument): E
     ...(keyValue && keyValue.value.length <= maxKeptValue && { value: keyValue.value }),
     facts: { ...about, size: keyValue?.value.length ?? 0, ...(keyValue && { keyValue: withoutBytes(keyValue) }) },
   };
-}
-
-function withoutBytes({ createRevision, modRevision, version, lease }: KeyValue): Omit<KeyValue, 'key' | 'value'> {
-  return { createRevision, modRevision, version, lease };
 }
