@@ -142,3 +142,7 @@ export async function drain(items: AsyncIterable<unknown> | Iterable<unknown>): 
     // Only the reading matters.
   }
 }
+
+export function sumOf<T>(items: readonly T[], numberOf: (item: T) => number): number {
+  return items.reduce((sum, item) => sum + numberOf(item), 0);
+}

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { sumOf } from '../../../core/base/collections';
 import {
   type AuditReport,
   type ProviderCount,
@@ -257,8 +258,4 @@ export function proofOf({ resources }: AuditReport): Proof {
 
 function plaintextIn(byProvider: readonly ProviderCount[]): number {
   return byProvider.find(({ provider }) => provider === plaintext)?.count ?? 0;
-}
-
-function sumOf<T>(items: readonly T[], numberOf: (item: T) => number): number {
-  return items.reduce((sum, item) => sum + numberOf(item), 0);
 }

@@ -2,6 +2,8 @@
  * Reads the providers of an entry, with the same checks as the API server (k8s.io/apiserver,
  * apis/apiserver/validation/validation_encryption.go).
  */
+
+import { sumOf } from '../../base/collections';
 import { type LocalProviderKind, localProviders, providerKinds } from '../localProviders';
 import type { ConfigurationNode } from './configurationNode';
 import type { ConfigurationReader } from './configurationReader';
@@ -169,10 +171,7 @@ function readTimeout(reader: ConfigurationReader, node: ConfigurationNode | unde
   const unsigned = text.replace(/^\+/, '');
   const parts = [...unsigned.matchAll(part)];
   const isWhole = parts.length > 0 && parts.map(([all]) => all).join('') === unsigned;
-  const milliseconds = parts.reduce(
-    (sum, [, number, unit = '']) => sum + Number(number) * (unitMilliseconds[unit] ?? 0),
-    0,
-  );
+  const milliseconds = sumOf(parts, ([, number, unit = '']) => Number(number) * (unitMilliseconds[unit] ?? 0));
   if (!isWhole || milliseconds <= 0) {
     reader.problems.add('badTimeout', node, { expected: '3s' });
     return undefined;

@@ -3,6 +3,7 @@
  * labeled as such.
  */
 
+import { sumOf } from '../../base/collections';
 import type { Fact, HealthFacts, KubernetesFacts, ResourceFacts } from '../healthFacts';
 import type { CheckMeasures, CheckOf, CheckStatus, CheckTheme, Limit } from '../healthReport';
 import type { HealthThresholds } from '../thresholds';
@@ -24,7 +25,7 @@ export const secretsEncryption: Check<'secretsEncryption'> = ({ kubernetes }) =>
 export const eventsShare: Check<'eventsShare'> = (facts, thresholds) =>
   checkShare('eventsShare', facts, thresholds, ({ resources }) => {
     const events = resources.filter(({ resource }) => resource === 'events' || resource === 'events.events.k8s.io');
-    const estimatedBytes = sumOf(events);
+    const estimatedBytes = sumOf(events, each => each.estimatedBytes);
     return {
       ...shareOf(estimatedBytes, facts),
       count: events.reduce((sum, { count }) => sum + count, 0),
@@ -132,13 +133,9 @@ function checkShare<Id extends 'eventsShare' | 'largestResource'>(
   return found && { ...found, ...allowanceOf(thresholds.noticeableSpace) };
 }
 
-function sumOf(resources: readonly Pick<ResourceFacts, 'estimatedBytes'>[]): number {
-  return resources.reduce((sum, { estimatedBytes }) => sum + estimatedBytes, 0);
-}
-
 /** Returns nothing if the size of some keys is unknown. */
 function shareOf(bytes: number, facts: HealthFacts): { readonly share?: number } {
   const uses = spaceUses(facts);
-  const all = sumOf(uses);
+  const all = sumOf(uses, each => each.estimatedBytes);
   return uses.some(({ isAtLeast }) => isAtLeast) ? {} : { share: all === 0 ? 0 : bytes / all };
 }
