@@ -68,10 +68,10 @@ export const rolloutActions = {
 /** Returns the number of objects with the new key, and of all that should have it. */
 export function objectCounts({ use }: Pick<RolloutFacts, 'use'>): { readonly fresh: number; readonly total: number } {
   const uses = (use?.uses ?? []).filter(({ isRotated }) => isRotated);
-  return { fresh: sumOf(uses.filter(({ isNew }) => isNew)), total: sumOf(uses) };
+  return { fresh: objectCount(uses.filter(({ isNew }) => isNew)), total: objectCount(uses) };
 }
 
-export function sumOf(uses: KeyUseReport['uses']): number {
+export function objectCount(uses: KeyUseReport['uses']): number {
   return uses.reduce((sum, { count }) => sum + count, 0);
 }
 

@@ -8,13 +8,13 @@ import type { ReportAction, ReportSection, ReportView } from '../../../report/re
 import {
   checkName,
   isWrittenByAll,
+  objectCount,
   objectCounts,
   type RolloutFacts,
   type RolloutFile,
   type RolloutStep,
   rolloutActions,
   rolloutSteps,
-  sumOf,
 } from './rolloutSteps';
 
 export interface RolloutWords {
@@ -154,14 +154,14 @@ function dangerOf(
   { uses, state }: KeyUseReport,
 ): { readonly sentence: string; readonly detail: string } | undefined {
   const unreadableUses = uses.filter(({ isReadable }) => !isReadable);
-  const unreadable = sumOf(unreadableUses);
+  const unreadable = objectCount(unreadableUses);
   const missing = unreadableUses.map(use => (use.provider === 'plaintext' ? 'identity' : keyOf(use)));
   const keys = [...new Set(missing)].slice(0, 5).join(', ');
   if (unreadable > 0) {
     return {
       sentence: l10n.t('With this file, API servers cannot read {count} of {total} objects.', {
         count: numberText(unreadable),
-        total: numberText(sumOf(uses)),
+        total: numberText(objectCount(uses)),
       }),
       detail:
         file.stage === 'only' && previous
@@ -211,8 +211,8 @@ function objectSections({ file, use }: RolloutFacts): readonly ReportSection[] {
   const resources = new Set(use.uses.flatMap(({ resource, isRotated }) => (isRotated ? [resource] : [])));
   const bars = [...resources].map(resource => {
     const uses = use.uses.filter(each => each.resource === resource);
-    const fresh = sumOf(uses.filter(({ isNew }) => isNew));
-    const total = sumOf(uses);
+    const fresh = objectCount(uses.filter(({ isNew }) => isNew));
+    const total = objectCount(uses);
     return {
       name: [shortened(resource)],
       detail: l10n.t('{fresh} of {total} with the new key', { fresh: numberText(fresh), total: numberText(total) }),

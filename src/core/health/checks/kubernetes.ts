@@ -4,7 +4,7 @@
  */
 
 import { sumOf } from '../../base/collections';
-import type { Fact, HealthFacts, KubernetesFacts, ResourceFacts } from '../healthFacts';
+import type { Fact, HealthFacts, KubernetesFacts } from '../healthFacts';
 import type { CheckMeasures, CheckOf, CheckStatus, CheckTheme, Limit } from '../healthReport';
 import type { HealthThresholds } from '../thresholds';
 import { allowanceOf, type Check, findingOf, grade, reported, spaceUses } from './checkTools';
