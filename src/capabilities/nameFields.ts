@@ -1,4 +1,4 @@
-/** The input fields for names, which `withResolvedName` turns into keys. */
+/** The input fields for names, which `withResolvedName` turns into keys, and for the name of an earlier state. */
 import * as l10n from '@vscode/l10n';
 import { argument, field, type InputField, required } from './capability';
 
@@ -20,4 +20,13 @@ export const prefixOption = () => field.key(l10n.t('Only keys with this prefix, 
 export const namespaceFields = () => ({
   namespace: field.text(l10n.t('The Kubernetes namespace.')),
   allNamespaces: field.flag(l10n.t('All Kubernetes namespaces.')),
+});
+
+export const earlierStateFields = () => ({
+  from: argument(
+    field.source(
+      l10n.t('The earlier state: a snapshot, a write-ahead log or a connection. Default: the same keyspace.'),
+    ),
+  ),
+  since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
 });

@@ -148,3 +148,8 @@ export function ageText(time: number, now = Date.now()): string {
 export function withSuggestion(sentence: string, meant: unknown): string {
   return typeof meant === 'string' ? `${sentence} ${l10n.t('Did you mean {0}?', nameText(meant))}` : sentence;
 }
+
+/** Escapes text for an attribute in double quotes or for the content of an element. */
+export function escapedHtml(text: string): string {
+  return text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+}

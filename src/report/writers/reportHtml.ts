@@ -1,4 +1,5 @@
 import { levelSymbols } from '../levels';
+import { escapedHtml } from '../messageText';
 import type { Prose, ReportFinding, ReportSection, ReportTable, ReportView } from '../reportView';
 import { verdictsOf } from '../reportView';
 import { visible } from './markdownText';
@@ -127,14 +128,6 @@ function proseHtml(prose: Prose): string {
     .join('');
 }
 
-const entities: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
-
 function textHtml(text: string): string {
-  return visible(text).replaceAll(/[&<>"']/g, character => entities[character] ?? '');
+  return escapedHtml(visible(text)).replaceAll("'", '&#39;');
 }

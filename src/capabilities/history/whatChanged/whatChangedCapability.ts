@@ -11,10 +11,10 @@ import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
-import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
+import { type Capability, field, inputOf, type RunContext } from '../../capability';
 import { isNamed } from '../../keyContent';
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
-import { namespaceFields, prefixOption } from '../../nameFields';
+import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
 import { describeLogCopy } from '../../recovery/logActivity/logCopy';
 import type { Source } from '../../source';
 import { sourceFacts } from '../../sourceFacts';
@@ -25,12 +25,7 @@ import { timeOfRevision } from '../revisionTimes';
 import { gapTexts, maxLines, type Story, wholeStory } from './whatChangedView';
 
 const input = inputOf({
-  from: argument(
-    field.source(
-      l10n.t('The earlier state: a snapshot, a write-ahead log or a connection. Default: the same keyspace.'),
-    ),
-  ),
-  since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
+  ...earlierStateFields(),
   until: field.text(l10n.t('The last revision or time to include.')),
   prefix: prefixOption(),
   namespace: field.text(l10n.t('Only what has changed or harmed this Kubernetes namespace.')),

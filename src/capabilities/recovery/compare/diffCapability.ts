@@ -16,24 +16,19 @@ import { atRevision, keysText, nameText, numberText, numberTexts } from '../../.
 import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, type RunContext } from '../../capability';
+import { type Capability, field, inputOf, type RunContext } from '../../capability';
 import { resolveRevision } from '../../history/resolveRevision';
 import { atField, describeWrite, isNamed, namedKey, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
 import { type Listed, pageFields, pageOf, pageText } from '../../listed';
-import { namespaceFields, prefixOption } from '../../nameFields';
+import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
 import { areDifferentClusters } from '../../sameCluster';
 import { type Source, sourceAt } from '../../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { compareSources } from './compareSources';
 
 const input = inputOf({
-  from: argument(
-    field.source(
-      l10n.t('The earlier state: a snapshot, a write-ahead log or a connection. Default: the same keyspace.'),
-    ),
-  ),
-  since: field.text(l10n.t('The revision or the time of the earlier state: 1469, 30m, 02:40 or 2026-12-24T02:40:00Z.')),
+  ...earlierStateFields(),
   at: atField(),
   prefix: prefixOption(),
   namespace: field.text(l10n.t('Only the objects of this Kubernetes namespace.')),

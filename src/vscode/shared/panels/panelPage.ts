@@ -1,4 +1,5 @@
 import { serializeStartData, startDataId } from '../../../protocol/contract';
+import { escapedHtml } from '../../../report/messageText';
 
 export interface PanelPage {
   /** URLs as the panel sees them. */
@@ -31,24 +32,19 @@ function contentPolicy({ nonce, source }: Pick<PanelPage, 'nonce' | 'source'>): 
 /** Returns the page of a panel. It contains only its start data, which its script turns into elements. */
 export function panelPage(page: PanelPage): string {
   return `<!DOCTYPE html>
-<html lang="${escaped(page.language)}">
+<html lang="${escapedHtml(page.language)}">
 <head>
 <meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${escaped(contentPolicy(page))}">
+<meta http-equiv="Content-Security-Policy" content="${escapedHtml(contentPolicy(page))}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<link rel="stylesheet" href="${escaped(page.style)}">
-<title>${escaped(page.title)}</title>
+<link rel="stylesheet" href="${escapedHtml(page.style)}">
+<title>${escapedHtml(page.title)}</title>
 </head>
 <body>
 <main id="root"></main>
 <script type="application/json" id="${startDataId}">${serializeStartData(page.startData)}</script>
-<script nonce="${escaped(page.nonce)}" src="${escaped(page.script)}"></script>
+<script nonce="${escapedHtml(page.nonce)}" src="${escapedHtml(page.script)}"></script>
 </body>
 </html>
 `;
-}
-
-/** Escapes text for an attribute or for the content of an element. */
-function escaped(text: string): string {
-  return text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
