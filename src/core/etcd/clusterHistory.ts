@@ -4,10 +4,11 @@
  * Revisions repeat after a restore, and with the same token and members even the cluster id stays the same. Data that was
  * read before then says nothing about the current keys, and no write may be based on it.
  */
-import { digestOf } from '../base/digest';
+
 import { Emitter } from '../base/emitter';
 import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
+import { digestOf } from '../base/valueDigest';
 import { RevisionClock } from '../keyspace/history/revisionClock';
 import { withSignal } from './abort';
 import { statusMethod } from './clusterMessages';

@@ -5,9 +5,9 @@
 
 import { equalBytes } from '../base/bytes';
 import { batchesOf, groupBy } from '../base/collections';
-import { digestOf } from '../base/digest';
 import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
+import { digestOf } from '../base/valueDigest';
 import type { EtcdStore } from '../etcd';
 import type { KeySample } from '../keyspace/countKeys';
 import { readTogether } from './changePlan';

@@ -1,7 +1,7 @@
 import { concatBytes, hexFromBytes, startsWithBytes } from '../base/bytes';
 import { RecentMap } from '../base/collections';
-import { digestOf } from '../base/digest';
 import type { KeyValue } from '../base/keyValue';
+import { digestOf } from '../base/valueDigest';
 import type { EtcdStore } from '../etcd';
 import { readAtRestNames } from '../kubernetes/atRest/atRestNames';
 import { describeRegistryKey, type EtcdPrefixes } from '../kubernetes/registryPath';

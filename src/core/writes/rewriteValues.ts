@@ -1,6 +1,6 @@
 import { hexFromBytes } from '../base/bytes';
-import { digestOf } from '../base/digest';
 import type { CallOptions, KeyValue } from '../base/keyValue';
+import { digestOf } from '../base/valueDigest';
 import type { EtcdStore } from '../etcd';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { AppliedChange } from './applyChanges';

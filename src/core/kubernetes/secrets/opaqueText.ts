@@ -42,9 +42,9 @@ export function replaceOpaque(text: string, name: string, replacement: (opaque: 
 function isMixed(run: string): boolean {
   const words = run.match(/[A-Za-z\d]{6,}/g)?.filter(word => /[A-Z]/.test(word) && /[a-z]/.test(word)) ?? [];
   const length = words.reduce((sum, word) => sum + word.length, 0);
-  const changes = sumOf(
-    words,
-    word => word.match(/[a-z](?=[A-Z\d])|[A-Z](?=\d|[A-Z][A-Z])|\d(?=[A-Za-z])/g)?.length ?? 0,
+  const changes = words.reduce(
+    (sum, word) => sum + (word.match(/[a-z](?=[A-Z\d])|[A-Z](?=\d|[A-Z][A-Z])|\d(?=[A-Za-z])/g)?.length ?? 0),
+    0,
   );
   return length >= 16 && changes >= length / 4;
 }
