@@ -1,6 +1,8 @@
+import assert from 'node:assert/strict';
 import { copyFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedWrites } from '../../support/recordedIncidents';
@@ -44,7 +46,10 @@ describe('the story of a rollout that failed', () => {
     await assertAccessible(page);
     await screenshot('what changed');
     const store = await openEtcd({ endpoints: etcd.endpoints });
-    await store.put(bytesFromText('/later'), bytesFromText('1')).finally(() => store.close());
+    // A new key would move the rows of the tree whenever that is listed again.
+    const { keyValues } = await store.range(prefixRange(bytesFromText('/registry/leases/')));
+    const { key, value } = keyValues[0] ?? assert.fail();
+    await store.put(key, value).finally(() => store.close());
     await panel().getByRole('button', { name: 'Refresh' }).click();
     await panel().getByText('Writes in this span: 326.').first().waitFor();
     await chooseFromContextMenu(
