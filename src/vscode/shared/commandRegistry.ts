@@ -3,8 +3,8 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { hasCode } from '../../core/base/errors';
 import { type CommandId, type CommandName, commands } from '../../manifest/commands';
-import type { ContextKey } from '../../manifest/ids';
-import { offerCommands, showErrorMessage } from './dialogs/dialogs';
+import { type ContextKey, extensionId } from '../../manifest/ids';
+import { offerCommands, showErrorMessage, showWarningMessage } from './dialogs/dialogs';
 import { withoutLinks } from './dialogs/inertText';
 import type { Services } from './services';
 
@@ -31,6 +31,12 @@ export function registerCommand(
     }
   };
   return vscode.commands.registerCommand(id, async (...args: readonly unknown[]) => {
+    if (hasLostRow(id, args)) {
+      void showWarningMessage(
+        l10n.t('Nothing was done, because the row was being updated or no longer exists. Try again.'),
+      );
+      return undefined;
+    }
     const [, selected] = args;
     if (!Array.isArray(selected) || selected.length < 2 || selected.some(row => row?.kind !== 'connection')) {
       return run(...args);
@@ -40,6 +46,16 @@ export function registerCommand(
     }
     return undefined;
   });
+}
+
+/**
+ * While a directory above it is refreshed, VS Code 1.139 passes undefined for a clicked row. The command would then take the selected or
+ * the open key. The title of a view passes the same if no row has the focus, so its commands must work without one.
+ */
+function hasLostRow(id: CommandId, args: readonly unknown[]): boolean {
+  const { menus } = vscode.extensions.getExtension(extensionId)?.packageJSON.contributes ?? {};
+  const isInTitle = menus?.['view/title'].some(({ command }: vscode.Command) => command === id);
+  return !isInTitle && args.length === 2 && [args[0], args[1] ?? []].flat().includes(undefined);
 }
 
 /**

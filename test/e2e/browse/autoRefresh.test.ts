@@ -7,9 +7,18 @@ import { watchersOf } from '../../support/etcd/watchers';
 import { eventually } from '../../support/eventually';
 import { closeAllEditors, waitForActiveTab } from '../support/editor';
 import { useWorkbench } from '../support/journey';
+import { dialog } from '../support/messages';
 import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
-import { chooseFromContextMenu, expandRow, openViewContainer, treeRow, treeTexts } from '../support/tree';
+import {
+  chooseFromContextMenu,
+  chooseFromMenu,
+  expandRow,
+  lostRowAlert,
+  openViewContainer,
+  treeRow,
+  treeTexts,
+} from '../support/tree';
 
 describe('a tree that follows what others write', () => {
   const workbench = useWorkbench({ theme: 'dark', settings: { 'workbench.tree.enableStickyScroll': false } });
@@ -103,6 +112,17 @@ describe('a tree that follows what others write', () => {
       [...new Set(await selections.jsonValue())].filter(name => name !== 'web-0'),
       ['api-0'],
     );
+  });
+
+  it('does not turn to the open key if the row of a context menu disappears', async () => {
+    const { page } = workbench();
+    await waitForActiveTab(page, /^api-0/);
+    await clickRow(treeRow(page, 'web-1'), { button: 'right' });
+    await somebodyElse.delete(bytesFromText('/registry/pods/shop/web-1'));
+    await treeRow(page, 'web-1').waitFor({ state: 'detached' });
+    await chooseFromMenu(page, 'Delete Key…');
+    await lostRowAlert(page).or(dialog(page)).waitFor();
+    assert.deepEqual(await dialog(page).allInnerTexts(), []);
   });
 
   it('stays expanded when a key beside /registry changes the top row', async () => {
