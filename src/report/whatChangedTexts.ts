@@ -173,7 +173,7 @@ export function linkText(link: Link): string {
     selects: l10n.t('It selects the Pods that then failed.'),
     selected: l10n.t('The Service selects the Pods of this workload.'),
     rights: l10n.t('It grants rights to the service account of the Pods.'),
-    controller: l10n.t('It grants rights to the controller that has not acted since.'),
+    controller: l10n.t('It grants rights to the controller that then stopped acting.'),
     stopped: l10n.t('Its holder must act on these Pods, and has probably stopped.'),
     admission: l10n.t('It checks or changes each new Pod.'),
     preemptor: l10n.t('The scheduler has removed the Pods for one with a higher priority.'),

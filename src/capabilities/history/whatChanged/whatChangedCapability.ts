@@ -33,7 +33,7 @@ const input = inputOf({
   resource: field.text(l10n.t('Only lines with writes of this resource, such as deployments.')),
   writer: field.text(l10n.t('Only changes whose field manager or user contains this text, such as kubectl.')),
   all: field.flag(l10n.t('Also lists the changes that left no recorded trouble.')),
-  limit: field.count(l10n.t('The maximum number of lines. Default: up to about 10.')),
+  limit: field.count(l10n.t('The number of lines. Related ones can be added. Default: up to about 10.')),
 });
 
 export type StoryInput = ShapeType<typeof input>;
