@@ -47,6 +47,9 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     directory = await mkdtemp(join(tmpdir(), 'etcdscope-journey-'));
     etcd = await startDemoEtcd(directory);
     store = await openEtcd({ endpoints: etcd.endpoints });
+    // Two leases would expire during some task. While the tree updates its counts, Watch… gets no row, and asks for a key.
+    const { leases } = await store.leases.readAll(await store.leases.list());
+    await Promise.all(leases.filter(({ granted }) => granted < 600).map(({ id }) => store.leases.revoke(id)));
   });
 
   after(async () => {
