@@ -1,7 +1,7 @@
 import { isMap, isScalar, isSeq, type Node, Scalar } from 'yaml';
 import { firstNotBefore } from '../../base/collections';
 import { readPlainScalar } from '../encode/plainScalar';
-import { type FieldPath, type JsonValue, setProperty } from '../json';
+import { equalJson, type FieldPath, type JsonValue, setProperty } from '../json';
 import { readYamlDocument } from '../parseStoredYaml';
 import { ProblemError } from '../problem';
 import type { EtcdPrefixes } from '../registryPath';
@@ -60,23 +60,19 @@ export interface PointedAt {
  * reference; for the name of a field that contains references, all of them.
  */
 export function referencesAt(references: readonly Reference[], { path, isFieldName }: PointedAt): readonly Reference[] {
-  const exact = references.filter(reference => isSame(reference.path, path));
+  const exact = references.filter(reference => equalJson(reference.path, path));
   if (exact.length > 0) {
     return exact;
   }
   if (sayingFields.includes(path.at(-1))) {
-    return references.filter(({ field }) => field.length > 0 && isSame(field, path.slice(0, -1)));
+    return references.filter(({ field }) => field.length > 0 && equalJson(field, path.slice(0, -1)));
   }
   return isFieldName ? references.filter(({ field }) => isFieldOf(field, path)).slice(0, maxTogether) : [];
 }
 
 /** Returns true if the field is the one at the path, or an element of the list at the path. */
 function isFieldOf(field: FieldPath, path: FieldPath): boolean {
-  return isSame(field, path) || (typeof field.at(-1) === 'number' && isSame(field.slice(0, -1), path));
-}
-
-function isSame(a: FieldPath, b: FieldPath): boolean {
-  return a.length === b.length && a.every((part, index) => part === b[index]);
+  return equalJson(field, path) || (typeof field.at(-1) === 'number' && equalJson(field.slice(0, -1), path));
 }
 
 /** A field name or a scalar value, and its position in a text. */

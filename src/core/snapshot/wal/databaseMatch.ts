@@ -1,4 +1,3 @@
-import { equalBytes } from '../../base/bytes';
 import { withProgress } from '../jobs/withProgress';
 import { KeyTable, keyHash } from '../keyIndex/keyTable';
 import { emptyRecord, isDeletion, isRevision, readRecord } from '../keyIndex/storedRecord';
@@ -9,7 +8,7 @@ import type { EntryRange, EntryRequests } from './entryRequests';
 import { guardOf } from './guardedWrite';
 import type { LoggedEntries } from './logEntries';
 import { checkRevisions, type LoggedDatabase } from './loggedDatabase';
-import { changesIn, type LoggedRequest, putsIn, type Span } from './loggedRequest';
+import { changesIn, type LoggedRequest, putsIn, type Span, spanEquals } from './loggedRequest';
 import type { RequestSource } from './replay';
 import type { KeyBytes } from './replayedKeys';
 
@@ -69,7 +68,9 @@ function* compareEnd(
   yield* requests.visit(range, (_index, request, source) => {
     for (const { key, value } of request ? putsIn(request) : []) {
       writes++;
-      if (newest.values.some(row => isSame(key, row.key, source) && isSame(value, row.value, source))) {
+      if (
+        newest.values.some(row => spanEquals(source.bytes, key, row.key) && spanEquals(source.bytes, value, row.value))
+      ) {
         isKnown = true;
         writes = 0;
       }
@@ -159,10 +160,6 @@ class WrittenValues {
 function hashOf({ start, end }: Span, { bytes }: KeyBytes): number {
   // Nobody gains from a collision: the values themselves are never mixed up.
   return keyHash(bytes, start, end, 1, 1) || 1;
-}
-
-function isSame({ start, end }: Span, expected: Uint8Array, { bytes }: RequestSource): boolean {
-  return end - start === expected.length && equalBytes(bytes.subarray(start, end), expected);
 }
 
 interface NewestValues {

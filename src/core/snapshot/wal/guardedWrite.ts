@@ -1,4 +1,4 @@
-import type { LoggedCompare, LoggedRequest, Span } from './loggedRequest';
+import { type LoggedCompare, type LoggedRequest, type Span, spanEquals } from './loggedRequest';
 
 /**
  * Returns the compare of a request as the Kubernetes API server makes it: a transaction that writes one key if it is unchanged, and
@@ -20,7 +20,7 @@ export function guardOf(request: LoggedRequest, bytes: Uint8Array): LoggedCompar
         (each === compare || each.target === 'value') &&
         each.result === 'equal' &&
         isEmpty(each.rangeEnd) &&
-        isSame(each.key, write.key, bytes),
+        spanEquals(bytes, each.key, bytes.subarray(write.key.start, write.key.end)),
     ) &&
     failure.every(({ kind }) => kind === 'read');
   return isGuarded ? compare : undefined;
@@ -28,8 +28,4 @@ export function guardOf(request: LoggedRequest, bytes: Uint8Array): LoggedCompar
 
 function isEmpty({ start, end }: Span): boolean {
   return start === end;
-}
-
-function isSame(a: Span, b: Span, bytes: Uint8Array): boolean {
-  return Buffer.compare(bytes.subarray(a.start, a.end), bytes.subarray(b.start, b.end)) === 0;
 }

@@ -1,9 +1,15 @@
 /** The requests that the entries of a log contain, as far as they change keys. */
+import { equalBytes } from '../../base/bytes';
 
 /** A part of the file that contains the request. */
 export interface Span {
   readonly start: number;
   readonly end: number;
+}
+
+/** Returns true if a span of `bytes` has the expected content. */
+export function spanEquals(bytes: Uint8Array, { start, end }: Span, expected: Uint8Array): boolean {
+  return end - start === expected.length && equalBytes(bytes.subarray(start, end), expected);
 }
 
 export interface LoggedPut {

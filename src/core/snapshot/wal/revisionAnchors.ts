@@ -3,14 +3,14 @@
  * Kubernetes API server names the one of the object's last write. That proves which entry had it.
  */
 
-import { bytesFromText, equalBytes } from '../../base/bytes';
+import { bytesFromText } from '../../base/bytes';
 import { firstNotBefore } from '../../base/collections';
 import { KeyTable } from '../keyIndex/keyTable';
 import type { RevisionAnchor } from './anchoredReplay';
 import type { EntryRange } from './entryRequests';
 import { guardOf } from './guardedWrite';
 import type { LeasedKeys } from './leasedKeys';
-import type { LoggedCompare, LoggedOperation, LoggedRequest, Span } from './loggedRequest';
+import { type LoggedCompare, type LoggedOperation, type LoggedRequest, type Span, spanEquals } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
 
 /** A key from before the log, as its first transaction describes it. */
@@ -53,10 +53,6 @@ interface KeyState {
 const maxUncounted = 10_000;
 
 const compactionKey = bytesFromText('compact_rev_key');
-
-function isCompactionKey({ start, end }: Span, { bytes }: KeyBytes): boolean {
-  return end - start === compactionKey.length && equalBytes(bytes.subarray(start, end), compactionKey);
-}
 
 export class AnchorFinder {
   private readonly table = new KeyTable(1024, 64 * 1024);
@@ -178,7 +174,7 @@ export class AnchorFinder {
       if (isFirst && named > 0) {
         state.named = named;
         // All API servers but one fail to write this key. Of others, a version does not say whether they exist.
-        if (isCompactionKey(key, source)) {
+        if (spanEquals(source.bytes, key, compactionKey)) {
           state.exists = true;
           this.before.push({ key: state.key, revision: 0, version: named + 1 });
         }

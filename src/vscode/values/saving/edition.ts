@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { type KeyValue, withoutBytes } from '../../../core/base/keyValue';
+import { digestOf } from '../../../core/base/valueDigest';
 import type { Connection } from '../../shared/connections/connection';
 import type { DocumentFacts, LoadedDocument } from '../opening/loadedDocument';
 
@@ -38,7 +38,7 @@ const maxKeptValue = 32 * 1024;
  */
 export function digestOfText(text: string): string {
   const withoutMark = text.startsWith('\ufeff') ? text.slice(1) : text;
-  return createHash('sha256').update(withoutMark.replace(/\r\n?/g, '\n')).digest('base64');
+  return digestOf(withoutMark.replace(/\r\n?/g, '\n'));
 }
 
 export function digestOfContent(content: Uint8Array): string {
@@ -46,11 +46,7 @@ export function digestOfContent(content: Uint8Array): string {
 }
 
 export function stateOf(keyValue: KeyValue | undefined, generation: number | undefined): KeyState {
-  return {
-    revision: keyValue?.modRevision ?? 0n,
-    generation,
-    valueDigest: keyValue && createHash('sha256').update(keyValue.value).digest('base64'),
-  };
+  return { revision: keyValue?.modRevision ?? 0n, generation, valueDigest: keyValue && digestOf(keyValue.value) };
 }
 
 export function isSameState(one: KeyState, other: KeyState): boolean {
