@@ -15,7 +15,8 @@ import { eventually } from '../../support/eventually';
 import { seededRandom } from '../../support/seededRandom';
 
 const cases = 1000;
-const keys = Array.from({ length: 12 }, (_, index) => bytesFromText(`/random/${index}`));
+/** A case mostly waits for its dozen round trips, so several series run at once, each with its own keys. */
+const series = 20;
 
 describe('changes of many keys', function () {
   this.timeout(120_000);
@@ -39,11 +40,13 @@ describe('changes of many keys', function () {
     return new Map(keyValues.map(({ key, value }) => [textFromBytes(key) ?? '', textFromBytes(value) ?? '']));
   }
 
-  it(`are undone without losing the write of anybody else, in ${cases} random cases @slow`, async () => {
-    const random = seededRandom(7);
+  async function undoRandomChanges(seed: number): Promise<void> {
+    const prefix = `/random/${seed}/`;
+    const keys = Array.from({ length: 12 }, (_, index) => bytesFromText(`${prefix}${index}`));
+    const random = seededRandom(seed);
     const pick = () => keys.filter(() => random.below(3) === 0);
-    for (let count = 0; count < cases; count++) {
-      const before = await contents('/random/');
+    for (let count = 0; count < cases / series; count++) {
+      const before = await contents(prefix);
       const desired = pick().map(key => ({
         key,
         ...(random.below(3) > 0 && { value: bytesFromText(`ours ${count}`) }),
@@ -63,11 +66,15 @@ describe('changes of many keys', function () {
       await during;
       await write();
       await applyChanges(store, undoOf(report));
-      const after = await contents('/random/');
+      const after = await contents(prefix);
       for (const key of keys.map(each => textFromBytes(each) ?? '')) {
         assert.equal(after.get(key), others.get(key) ?? before.get(key), `${key} in case ${count}`);
       }
     }
+  }
+
+  it(`are undone without losing the write of anybody else, in ${cases} random cases @slow`, async () => {
+    await Promise.all(Array.from({ length: series }, (_, index) => undoRandomChanges(index + 1)));
   });
 
   it('are undone one after the other, although undoing writes the keys again', async () => {
