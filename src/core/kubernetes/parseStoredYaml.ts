@@ -1,8 +1,6 @@
 import type { Document, ParseOptions, SchemaOptions } from 'yaml';
 import { readYamlDocuments, YamlNestingError } from '../base/yamlDocuments';
 import { exact } from './encode/plainScalar';
-import { readSimpleYaml } from './encode/simpleYaml';
-import { type ScalarNode, valueOfNode } from './encode/textNode';
 import { isJsonObject, type JsonObject, type JsonValue } from './json';
 import { maxNesting, type Problem, ProblemError } from './problem';
 
@@ -35,11 +33,6 @@ export function parseStoredYaml(text: string): StoredYaml | undefined {
   if (text.length > maxRead || (text.match(/[[{?]/g)?.length ?? 0) > maxIndicators) {
     return { apiVersion, kind, problem: { code: 'tooLarge', offset: Math.min(maxRead, text.length) } };
   }
-  const simple = readSimpleYaml(text, readUsualScalar);
-  if (simple) {
-    const object = valueOfNode(simple) as JsonObject;
-    return { ...typeMetaOf(object), object };
-  }
   try {
     const { document, secondAt } = readYamlDocument(text, { intAsBigInt: true }) ?? {};
     if (document === undefined || document.errors.length > 0 || secondAt !== undefined) {
@@ -51,17 +44,6 @@ export function parseStoredYaml(text: string): StoredYaml | undefined {
     // If the parser fails for any reason, the text is shown unchanged.
     return undefined;
   }
-}
-
-/** What can be anything but a string in the core schema of YAML 1.2 (section 10.3.2). */
-const noString = /^(?:null|true|false|-?\.(?:inf|nan)|0[ox][\da-f]+|-?(?:\.\d+|\d+(?:\.\d*)?)(?:e[-+]?\d+)?)$/i;
-
-/** Reads strings, and the other scalars if they are written as in JSON. */
-function readUsualScalar(source: string): ScalarNode['value'] | undefined {
-  if (!noString.test(source)) {
-    return source;
-  }
-  return /^(?:null|true|false|0|-?[1-9]\d{0,14})$/.test(source) ? JSON.parse(source) : undefined;
 }
 
 export function typeMetaOf({ apiVersion, kind }: JsonObject): { readonly apiVersion?: string; readonly kind?: string } {

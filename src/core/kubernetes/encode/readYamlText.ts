@@ -5,7 +5,6 @@ import { maxNesting, problemOf } from '../problem';
 import { isEditError, ProblemList } from './editError';
 import { readJsonText } from './jsonText';
 import { readPlainScalar } from './plainScalar';
-import { readSimpleYaml } from './simpleYaml';
 import type { ScalarNode, TextEntry, TextNode, TextRange } from './textNode';
 
 /** Maximum number of nodes that all aliases of a text can expand to. Aliases of aliases multiply. */
@@ -170,9 +169,7 @@ export function readText(text: string, language: EditLanguage, problems: Problem
   if (text.length > maxText) {
     problems.fail('tooLarge', { start: maxText, end: maxText });
   }
-  return language === 'json'
-    ? readJsonText(text, problems)
-    : (readSimpleYaml(text, readPlainScalar) ?? readYamlText(text, problems, keepsNames));
+  return language === 'json' ? readJsonText(text, problems) : readYamlText(text, problems, keepsNames);
 }
 
 /** Returns the nodes of a text with its names as they are written; undefined if it cannot be parsed. */

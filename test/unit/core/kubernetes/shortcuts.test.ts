@@ -1,7 +1,6 @@
 /** Each way of reading less is compared with the complete decoding. `ETCDSCOPE_MUTATIONS` makes the run longer. */
 
 import assert from 'node:assert/strict';
-import { stringify } from 'yaml';
 import { emptyBytes } from '../../../../src/core/base/bytes';
 import { summarizeObject } from '../../../../src/core/inspection/leftovers/objectFacts';
 import { decodeCreated } from '../../../../src/core/inspection/whatChanged/objectChanges';
@@ -10,15 +9,9 @@ import { corruptedAt } from '../../../../src/core/kubernetes/corruption';
 import type { DecodedValue } from '../../../../src/core/kubernetes/decodedValue';
 import { decodePartly, decodeValue } from '../../../../src/core/kubernetes/decodeValue';
 import { writeOrigin } from '../../../../src/core/kubernetes/diff/writeOrigin';
-import { ProblemList } from '../../../../src/core/kubernetes/encode/editError';
-import { readPlainScalar } from '../../../../src/core/kubernetes/encode/plainScalar';
-import { readText } from '../../../../src/core/kubernetes/encode/readYamlText';
-import { readSimpleYaml } from '../../../../src/core/kubernetes/encode/simpleYaml';
 import { parseJson } from '../../../../src/core/kubernetes/parseJson';
-import { parseStoredYaml } from '../../../../src/core/kubernetes/parseStoredYaml';
 import { maxNesting } from '../../../../src/core/kubernetes/problem';
 import { hasEnvelope } from '../../../../src/core/kubernetes/protobuf/envelope';
-import { renderYaml } from '../../../../src/core/kubernetes/render/renderValue';
 import { matchValues } from '../../../../src/core/kubernetes/search/matchValues';
 import { fieldsThatMatch, parseFieldQuery } from '../../../../src/core/kubernetes/search/valueQuery';
 import { wholeObject } from '../../../../src/core/kubernetes/secrets/shownValue';
@@ -102,45 +95,5 @@ describe('reading less of a value', function () {
     assert.throws(() => parseJson(nested(maxNesting + 1)), { code: 'tooDeep' });
     // A long text is refused before its end is read.
     assert.throws(() => parseJson(`${nested(maxNesting + 1).padEnd(300_000)}x`), { code: 'tooDeep' });
-  });
-
-  it('reads simple YAML as the package does, with the same positions', () => {
-    const small = real.filter(({ length }) => length < 2000).map(whole);
-    const texts = small.flatMap(each => [
-      renderYaml(each),
-      stringify(each.object, { lineWidth: 40, singleQuote: true, blockQuote: 'literal' }),
-    ]);
-    assert.ok(texts.filter(text => readSimpleYaml(text, readPlainScalar)).length > 0.95 * texts.length);
-    const random = seededRandom(60);
-    const pieces = [
-      ...' \n\t:-#\'"\\|>{}[]&*!?,%@`~.0é\u00a0',
-      '',
-      '  ',
-      '- ',
-      ': ',
-      ' #',
-      '\n  ',
-      '|\n',
-      '...',
-      '---',
-      'on',
-      '1e3',
-      '0x',
-    ];
-    for (let count = 0; count < mutations; count++) {
-      const original = random.pick(texts);
-      const near = original.indexOf(random.pick(['', '\n', ': ', '- ', '|']), random.below(original.length));
-      const at = Math.max(0, near + random.below(3));
-      const text = original.slice(0, at) + random.pick(pieces) + original.slice(at + random.below(3));
-      const simple = readSimpleYaml(text, readPlainScalar);
-      if (simple) {
-        // Only the package reads the marker for the end of a document.
-        const marked = `${text}...\n`;
-        const problems = new ProblemList(marked);
-        assert.deepEqual(simple, readText(marked, 'yaml', problems), text);
-        problems.throwIfAny();
-        assert.deepEqual(parseStoredYaml(text), parseStoredYaml(marked), text);
-      }
-    }
   });
 });
