@@ -1,3 +1,4 @@
+import { type Node, parseTree } from 'jsonc-parser';
 import { equalJson, isJsonObject, type JsonObject, type JsonValue } from '../json';
 import { parseJson } from '../parseJson';
 import { problemOf } from '../problem';
@@ -14,95 +15,58 @@ import { type TextEntry, type TextNode, valueOfNode } from './textNode';
  */
 export function readJsonText(text: string, problems: ProblemList): TextNode {
   try {
+    // jsonc-parser does not limit the nesting, and continues after an error.
     parseJson(text);
   } catch (error) {
     const { code, offset } = problemOf(error);
     problems.fail(code === 'tooDeep' || code === 'tooLarge' ? code : 'syntax', { start: offset, end: offset + 1 });
   }
-  return new ValidJsonReader(text, problems).read();
+  return nodesOfJson(text, problems);
 }
 
-/** Returns the nodes of a text that is known to be valid JSON, such as the stored text of an object. */
-export function nodesOfJson(validText: string): TextNode {
-  return new ValidJsonReader(validText, undefined).read();
+/**
+ * Returns the nodes of a text that is known to be valid JSON, such as the stored text of an object.
+ * @param problems Receives the duplicate keys.
+ */
+export function nodesOfJson(validText: string, problems?: ProblemList): TextNode {
+  return convertNode(parseTree(validText) as Node, validText, problems);
 }
 
-const space = /[ \t\n\r]*/y;
-const scalar = /"[^"\\]*(?:\\.[^"\\]*)*"|[^\s,\]}]+/y;
+function convertNode(node: Node, text: string, problems: ProblemList | undefined): TextNode {
+  const { offset: start, children = [] } = node;
+  const end = start + node.length;
+  switch (node.type) {
+    case 'object':
+      return { kind: 'map', start, end, entries: convertProperties(children, text, problems) };
+    case 'array':
+      return { kind: 'list', start, end, items: children.map(item => convertNode(item, text, problems)) };
+    case 'number':
+      return { kind: 'scalar', start, end, value: readNumber(text.slice(start, end)) };
+    default:
+      return { kind: 'scalar', start, end, value: node.value };
+  }
+}
 
-class ValidJsonReader {
-  private position = 0;
-
-  constructor(
-    private readonly text: string,
-    private readonly problems: ProblemList | undefined,
-  ) {}
-
-  read(): TextNode {
-    this.match(space);
-    const start = this.position;
-    switch (this.text[start]) {
-      case '{': {
-        const entries = this.entries();
-        return { kind: 'map', start, end: this.position, entries };
-      }
-      case '[': {
-        const items = this.items(() => this.read());
-        return { kind: 'list', start, end: this.position, items };
-      }
-      default: {
-        const source = this.match(scalar);
-        return { kind: 'scalar', start, end: this.position, value: readScalar(source) };
-      }
+function convertProperties(properties: readonly Node[], text: string, problems: ProblemList | undefined): TextEntry[] {
+  const seen = new Set<string>();
+  return properties.map(({ children }) => {
+    const [key, content] = children as [Node, Node];
+    const name: string = key.value;
+    const range = { start: key.offset, end: key.offset + key.length };
+    if (seen.has(name)) {
+      problems?.add('duplicateKey', range, { name });
     }
-  }
-
-  private entries(): TextEntry[] {
-    const seen = new Set<string>();
-    return this.items(() => {
-      const start = this.position;
-      const name = JSON.parse(this.match(scalar)) as string;
-      const range = { start, end: this.position };
-      if (seen.has(name)) {
-        this.problems?.add('duplicateKey', range, { name });
-      }
-      seen.add(name);
-      this.match(space);
-      this.position++;
-      this.problems?.path.push(name);
-      const value = this.read();
-      this.problems?.path.pop();
-      return { name, range, value };
-    });
-  }
-
-  /** Reads the items between two brackets, separated by commas. */
-  private items<T>(read: () => T): T[] {
-    const items: T[] = [];
-    this.position++;
-    this.match(space);
-    while (!/[\]}]/.test(this.text[this.position] ?? ']')) {
-      items.push(read());
-      this.match(space);
-      if (this.text[this.position] === ',') {
-        this.position++;
-        this.match(space);
-      }
-    }
-    this.position++;
-    return items;
-  }
-
-  private match(pattern: RegExp): string {
-    pattern.lastIndex = this.position;
-    const found = pattern.exec(this.text)?.[0] ?? '';
-    this.position += found.length;
-    return found;
-  }
+    seen.add(name);
+    problems?.path.push(name);
+    const value = convertNode(content, text, problems);
+    problems?.path.pop();
+    return { name, range, value };
+  });
 }
 
-function readScalar(source: string): null | boolean | number | bigint | string {
-  return /^-?\d{16,}$/.test(source) ? exact(BigInt(source)) : (JSON.parse(source) as null | boolean | number | string);
+/** Reads a number from its text, because jsonc-parser rounds whole numbers beyond 2^53. */
+function readNumber(source: string): number | bigint {
+  return /^-?\d{16,}$/.test(source) ? exact(BigInt(source)) : Number(source);
 }
 
 /** Characters that Go's encoding/json escapes in addition to those that JSON requires. */
