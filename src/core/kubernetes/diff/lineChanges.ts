@@ -1,3 +1,4 @@
+import { diffArrays } from 'diff';
 import { namesSecret, shownPair } from '../secrets/shownValue';
 
 /** A field that changed. */
@@ -118,28 +119,21 @@ function unchangedLines(
   budget: MatchingBudget,
 ): readonly (readonly [number, number])[] {
   const pairsOfLines = old.length * fresh.length;
-  if (pairsOfLines > budget.pairs) {
+  if (pairsOfLines === 0 || pairsOfLines > budget.pairs) {
     return [];
   }
   budget.pairs -= pairsOfLines;
-  const width = fresh.length + 1;
-  // At [row, column]: the number of lines that the rest of both texts has in common.
-  const common = new Uint16Array((old.length + 1) * width);
-  const at = (row: number, column: number) => common[row * width + column] ?? 0;
-  for (let row = old.length - 1; row >= 0; row--) {
-    for (let column = fresh.length - 1; column >= 0; column--) {
-      common[row * width + column] =
-        old[row] === fresh[column] ? at(row + 1, column + 1) + 1 : Math.max(at(row + 1, column), at(row, column + 1));
-    }
-  }
   const pairs: [number, number][] = [];
-  for (let row = 0, column = 0; at(row, column) > 0; ) {
-    if (old[row] === fresh[column]) {
-      pairs.push([row++, column++]);
-    } else if (at(row + 1, column) >= at(row, column + 1)) {
-      row++;
+  let [oldIndex, freshIndex] = [0, 0];
+  for (const { added, removed, count } of diffArrays([...old], [...fresh])) {
+    if (added) {
+      freshIndex += count;
+    } else if (removed) {
+      oldIndex += count;
     } else {
-      column++;
+      for (let line = 0; line < count; line++) {
+        pairs.push([oldIndex++, freshIndex++]);
+      }
     }
   }
   return pairs;
