@@ -177,6 +177,8 @@ function tests() {
       format: 'cjs',
       entryPoints: [
         'cborg',
+        'p-limit',
+        'string-width',
         '@secretlint/secretlint-rule-preset-recommend',
         '@hpcc-js/wasm-zstd',
         '@noble/ciphers/salsa.js',

@@ -1,49 +1,28 @@
+import pLimit, { type LimitFunction } from 'p-limit';
 import { EtcdscopeError, throwIfAborted } from './errors';
+import { onAbort } from './onAbort';
 
-/** Runs at most `most` tasks concurrently. Other tasks wait in the order of their calls. */
+/** Runs a limited number of tasks at once, in the order of their calls. It adds cancellation to p-limit. */
 export class Limiter {
-  private running = 0;
-  private readonly waiting: (() => void)[] = [];
+  private readonly limit: LimitFunction;
 
-  constructor(private readonly most: number) {}
+  constructor(maxRunning: number) {
+    this.limit = pLimit(maxRunning);
+  }
 
   /**
    * Runs a task. Rejects with code `cancelled` if the signal fires before the task starts. A running task must handle the
    * signal itself.
    */
-  async run<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    throwIfAborted(signal);
-    if (this.running < this.most) {
-      this.running++;
-    } else {
-      // A finished task passes its slot on directly, so that no new task can take it.
-      await this.turn(signal);
-    }
-    try {
-      throwIfAborted(signal);
-      return await task();
-    } finally {
-      const next = this.waiting.shift();
-      if (next) {
-        next();
-      } else {
-        this.running--;
-      }
-    }
-  }
-
-  private turn(signal: AbortSignal | undefined): Promise<void> {
+  run<T>(task: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     return new Promise((resolve, reject) => {
-      const begin = () => {
-        signal?.removeEventListener('abort', leave);
-        resolve();
-      };
-      const leave = () => {
-        this.waiting.splice(this.waiting.indexOf(begin), 1);
-        reject(new EtcdscopeError('cancelled'));
-      };
-      signal?.addEventListener('abort', leave, { once: true });
-      this.waiting.push(begin);
+      throwIfAborted(signal);
+      const forget = onAbort(signal, () => reject(new EtcdscopeError('cancelled')));
+      this.limit(() => {
+        forget();
+        throwIfAborted(signal);
+        return task();
+      }).then(resolve, reject);
     });
   }
 }

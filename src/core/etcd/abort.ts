@@ -1,17 +1,6 @@
-import { setMaxListeners } from 'node:events';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
-
-/** Calls the listener when the signal fires. Returns a function that removes the listener. */
-export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
-  if (!signal) {
-    return () => {};
-  }
-  // Hundreds of calls can share a signal for a while. Node would report this as a leak.
-  setMaxListeners(0, signal);
-  signal.addEventListener('abort', listener, { once: true });
-  return () => signal.removeEventListener('abort', listener);
-}
+import { onAbort } from '../base/onAbort';
 
 /** Waits for work that other callers can also wait for. The signal ends the waiting (code `cancelled`), not the work. */
 export async function withSignal<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {

@@ -1,4 +1,5 @@
 /** The connection to one member. It is opened when needed and again after it broke, always with a deadline. */
+
 import { checkServerIdentity } from 'node:tls';
 import {
   Client,
@@ -9,7 +10,8 @@ import {
   type ServiceError,
 } from '@grpc/grpc-js';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../base/errors';
-import { onAbort, withSignal } from './abort';
+import { onAbort } from '../base/onAbort';
+import { withSignal } from './abort';
 import type { Endpoint } from './endpoint';
 import { type MemberStream, openMemberStream, type StreamCall } from './memberStream';
 import { reach } from './reach';

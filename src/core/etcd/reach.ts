@@ -4,11 +4,12 @@
  *
  * The check sends the HTTP/2 connection preface (RFC 9113, 3.4). A gRPC server responds with a SETTINGS frame.
  */
+
 import { X509Certificate } from 'node:crypto';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
 import { type ErrorFacts, EtcdscopeError, throwIfAborted } from '../base/errors';
-import { onAbort } from './abort';
+import { onAbort } from '../base/onAbort';
 import { isApiServer, type ReachOptions } from './apiServer';
 import type { TlsMaterial } from './tlsMaterial';
 import { addressOf, nameToAskFor, type Target } from './transport';

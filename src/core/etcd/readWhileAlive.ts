@@ -1,6 +1,6 @@
 import { type Client, type Metadata, status } from '@grpc/grpc-js';
 import { EtcdscopeError, throwIfAborted } from '../base/errors';
-import { onAbort } from './abort';
+import { onAbort } from '../base/onAbort';
 import { statusMethod } from './clusterMessages';
 import type { MemberChannel } from './memberChannel';
 import { isServiceError } from './translateError';

@@ -1,6 +1,6 @@
 import { EtcdscopeError } from '../base/errors';
 import type { CallOptions } from '../base/keyValue';
-import { onAbort } from './abort';
+import { onAbort } from '../base/onAbort';
 import type { Cluster } from './cluster';
 import type { MemberChannel } from './memberChannel';
 import { translateUnreadable } from './translateError';

@@ -1,11 +1,13 @@
 /** A KMS v2 plugin of the API server, called over its unix socket in the same way as the API server calls it. */
+
 import { createHash, randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { Client, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { getOrCreate, RecentMap } from '../../base/collections';
 import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import { Limiter } from '../../base/limiter';
-import { onAbort, withSignal } from '../abort';
+import { onAbort } from '../../base/onAbort';
+import { withSignal } from '../abort';
 import type { Method } from '../wire';
 import { type KmsCiphertext, type KmsStatus, kmsDecryptMethod, kmsEncryptMethod, kmsStatusMethod } from './kmsMessages';
 

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../base/errors';
-import { onAbort } from '../abort';
+import { onAbort } from '../../base/onAbort';
 import type { TlsMaterial } from '../tlsMaterial';
 import { addressOf, identityCheckOf, nameToAskFor, type Target } from '../transport';
 

@@ -1,6 +1,6 @@
 import { setImmediate as othersRun } from 'node:timers/promises';
 import { EtcdscopeError, hasCode } from '../../base/errors';
-import { onAbort } from '../abort';
+import { onAbort } from '../../base/onAbort';
 import type { Cluster } from '../cluster';
 import { later } from '../clusterHistory';
 import type { ResponseHeader } from '../header';
