@@ -1,6 +1,7 @@
 import { isReadableAtRest } from './atRest/atRestLabel';
 import type { DecodedValue } from './decodedValue';
 import { corruptions } from './problem';
+import { hasWholeFields } from './protobuf/wireReader';
 import { isResourceName } from './registryObjects';
 import { type RegistryKey, resourceNameOf } from './registryPath';
 
@@ -56,25 +57,5 @@ export function looksCutOff(value: Uint8Array): boolean {
 
 /** Skips the fields of the envelope, and returns true if the last one ends exactly at the end of the value. */
 function endsWithMessage(value: Uint8Array): boolean {
-  let at = magicBytes;
-  while (at < value.length) {
-    const wireType = (value[at++] as number) & 7;
-    let number = 0;
-    for (let shift = 0; ; shift += 7) {
-      const byte = value[at++];
-      if (byte === undefined || shift > 28) {
-        return false;
-      }
-      number += (byte & 0x7f) * 2 ** shift;
-      if (byte < 0x80) {
-        break;
-      }
-    }
-    if (wireType === 2) {
-      at += number;
-    } else if (wireType !== 0) {
-      return false;
-    }
-  }
-  return at === value.length && at > magicBytes;
+  return value.length > magicBytes && hasWholeFields(value, magicBytes);
 }

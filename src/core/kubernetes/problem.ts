@@ -38,7 +38,7 @@ export interface Problem {
   readonly offset: number;
 }
 
-/** Carries a problem out of nested decoding. It is caught where the decoding started and never leaves this folder. */
+/** Carries a problem out of nested decoding. It is caught where the decoding started. */
 export class ProblemError extends Error implements Problem {
   constructor(
     readonly code: ProblemCode,

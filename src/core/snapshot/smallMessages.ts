@@ -1,5 +1,7 @@
 /** Reads and writes the small protobuf messages that etcd stores beside its keys: leases, alarms, users and roles. */
 import { joinBytes } from '../base/bytes';
+import { ProblemError } from '../kubernetes/problem';
+import { readFields, WireReader, wireType } from '../kubernetes/protobuf/wireReader';
 
 interface ProtobufField {
   readonly number: number;
@@ -14,49 +16,24 @@ const maxFields = 10_000;
 /** Returns the fields in order, as views into `message`; undefined if it is malformed. */
 export function protobufFields(message: Uint8Array): readonly ProtobufField[] | undefined {
   const fields: ProtobufField[] = [];
-  let at = 0;
-  while (at < message.length) {
-    const tag = varintAt(message, at);
-    if (!tag || fields.length === maxFields) {
-      return undefined;
+  const reader = new WireReader(message);
+  const isWhole = readFields(reader, 0, message.length, tag => {
+    if (fields.length === maxFields) {
+      throw new ProblemError('tooLarge', reader.position);
     }
-    const number = Number(tag.value >> 3n);
-    const wireType = Number(tag.value & 7n);
-    at = tag.end;
-    if (wireType === 0 || wireType === 2) {
-      const varint = varintAt(message, at);
-      if (!varint) {
-        return undefined;
-      }
-      at = varint.end;
-      if (wireType === 0) {
-        fields.push({ number, value: varint.value });
-        continue;
-      }
-      if (varint.value > BigInt(message.length - at)) {
-        return undefined;
-      }
-      fields.push({ number, bytes: message.subarray(at, at + Number(varint.value)) });
-      at += Number(varint.value);
-    } else if (wireType === 1 || wireType === 5) {
-      at += wireType === 1 ? 8 : 4;
-    } else {
-      return undefined;
+    const number = tag >>> 3;
+    switch (tag & 7) {
+      case wireType.varint:
+        fields.push({ number, value: BigInt.asUintN(64, BigInt(reader.int64())) });
+        return true;
+      case wireType.bytes:
+        fields.push({ number, bytes: reader.content() });
+        return true;
+      default:
+        return false;
     }
-  }
-  return at === message.length ? fields : undefined;
-}
-
-function varintAt(bytes: Uint8Array, start: number): { readonly value: bigint; readonly end: number } | undefined {
-  let value = 0n;
-  for (let at = start; at < bytes.length && at < start + 10; at++) {
-    const byte = bytes[at] as number;
-    value |= BigInt(byte & 0x7f) << BigInt(7 * (at - start));
-    if (byte < 0x80) {
-      return { value: BigInt.asUintN(64, value), end: at + 1 };
-    }
-  }
-  return undefined;
+  });
+  return isWhole ? fields : undefined;
 }
 
 /** The fields of a message by their numbers. An absent field has its default, and so has each field of a malformed message. */

@@ -1,16 +1,16 @@
 /** Judges the files of a member, each one and against the others, as etcd does when it starts (etcd-io/etcd, server/etcdserver/bootstrap.go). */
+
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32cOf } from '../../base/crc32c';
 import { hasCode, throwUnless } from '../../base/errors';
 import { type OpenFile, openRegularFile, readRegularFile } from '../../base/regularFile';
-import { WireReader } from '../../kubernetes/protobuf/wireReader';
+import { readFields, WireReader } from '../../kubernetes/protobuf/wireReader';
 import { type JobOptions, runJob } from '../../snapshot/jobs/runJob';
 import { describeSnapshot, readBesideEtcd } from '../../snapshot/openSnapshot';
 import type { SnapshotDescription } from '../../snapshot/snapshotDescription';
 import { segmentsIn } from '../../snapshot/wal/logFiles';
 import type { LogState } from '../../snapshot/wal/logState';
-import { readFields } from '../../snapshot/wal/raftEntry';
 
 /** Why etcd does not start with the files of a member, or starts without a part of its data. */
 export type DirectoryProblem =

@@ -1,5 +1,7 @@
 /** The body of a kms v2 value (k8s.io/apiserver, encrypt/envelope/kmsv2/v2/api.proto), with the position of each field. */
 import { concatBytes, emptyBytes, textFromBytes } from '../../base/bytes';
+import { ProblemError, problemOf } from '../../kubernetes/problem';
+import { WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
 import type {
   EncryptedObject,
   EnvelopePart,
@@ -26,34 +28,19 @@ const maxAnnotations = 32 * 1024;
 const maxAnnotationEntries = 8 * 1024;
 
 const field = { encryptedData: 1, keyId: 2, encryptedDekSource: 3, annotations: 4, dekSourceType: 5 } as const;
-const wire = { varint: 0, fixed64: 1, bytes: 2, fixed32: 5 } as const;
-
-/** The number of bytes of fixed-length fields, by wire type. */
-const fixedLengths: Readonly<Record<number, number>> = { [wire.fixed64]: 8, [wire.fixed32]: 4 };
-
-class WireProblem extends Error {
-  constructor(
-    readonly code: EnvelopeProblemCode,
-    readonly offset: number,
-  ) {
-    super(code);
-  }
-}
 
 /**
  * Parses the message that begins at `start` and extends to the end of `value`. Never throws: errors are in `problem`, and
  * the unparsed bytes are one part.
  */
 export function readEncryptedObject(value: Uint8Array, start: number): ReadEncryptedObject {
-  const reader = new ObjectReader(value, start);
+  const reader = new ObjectReader(new WireReader(value, start));
   try {
     reader.read();
     return { object: reader.object(), parts: reader.parts, ...checked(reader) };
   } catch (error) {
-    if (!(error instanceof WireProblem)) {
-      throw error;
-    }
-    const { code, offset } = error;
+    const { code: cause, offset } = problemOf(error);
+    const code = cause === 'truncated' ? 'badLength' : 'badProtobuf';
     const end = reader.parts.at(-1)?.end ?? start;
     const rest: EnvelopePart[] = end < value.length ? [{ name: 'rest', start: end, end: value.length }] : [];
     return { object: reader.object(), parts: [...reader.parts, ...rest], problem: { code, offset } };
@@ -72,7 +59,7 @@ export function writeEncryptedObject(object: EncryptedObject): Uint8Array {
     lengthDelimited(field.encryptedDekSource, object.encryptedDekSource),
     ...annotations,
     // Fields with the value zero are omitted (proto3).
-    ...(isZero ? [] : [varint(field.dekSourceType * 8 + wire.varint), varint(object.dekSourceType)]),
+    ...(isZero ? [] : [varint(field.dekSourceType * 8 + wireType.varint), varint(object.dekSourceType)]),
   );
 }
 
@@ -87,10 +74,7 @@ class ObjectReader {
   private dekSourceType = 0;
   private readonly annotations = new Map<string, Uint8Array>();
 
-  constructor(
-    private readonly value: Uint8Array,
-    public position: number,
-  ) {}
+  constructor(readonly wire: WireReader) {}
 
   object(): EncryptedObject {
     const { encryptedData, keyId, encryptedDekSource, dekSourceType, annotations } = this;
@@ -102,35 +86,35 @@ class ObjectReader {
    * unknown.
    */
   read(): void {
-    while (this.position < this.value.length) {
-      const start = this.position;
-      const tag = this.varint();
+    while (this.wire.hasMore) {
+      const start = this.wire.position;
+      const tag = this.wire.tag();
       const [number, type] = [Math.floor(tag / 8), tag % 8];
-      if (type === wire.bytes && number >= field.encryptedData && number <= field.annotations) {
+      if (type === wireType.bytes && number >= field.encryptedData && number <= field.annotations) {
         this.readBytesField(number, start);
-      } else if (type === wire.varint && number === field.dekSourceType) {
-        const at = this.position;
-        this.dekSourceType = this.varint();
+      } else if (type === wireType.varint && number === field.dekSourceType) {
+        const at = this.wire.position;
+        this.dekSourceType = this.wire.uint32();
         this.places.dekSourceType = at;
         this.addPart('fieldHeader', start, at);
-        this.addPart('dekSourceType', at, this.position);
+        this.addPart('dekSourceType', at, this.wire.position);
       } else {
-        this.skip(number, type, start);
-        this.addPart('unknownField', start, this.position);
+        skipField(this.wire, tag);
+        this.addPart('unknownField', start, this.wire.position);
       }
     }
   }
 
   private readBytesField(number: number, start: number): void {
-    const bytes = this.bytes();
-    const at = this.position - bytes.length;
+    const bytes = this.wire.content();
+    const at = this.wire.position - bytes.length;
     switch (number) {
       case field.encryptedData:
         this.encryptedData = bytes;
         this.places.encryptedData = at;
         break;
       case field.keyId:
-        this.keyId = this.text(bytes, at);
+        this.keyId = requireText(bytes, at);
         this.places.keyId = at;
         break;
       case field.encryptedDekSource:
@@ -141,27 +125,23 @@ class ObjectReader {
         this.readAnnotation(bytes, at);
     }
     this.addPart('fieldHeader', start, at);
-    this.addPart(partOfField[number] ?? 'unknownField', at, this.position);
+    this.addPart(partOfField[number] ?? 'unknownField', at, this.wire.position);
   }
 
   /** Parses an entry of a map: {1 key, 2 value}. */
   private readAnnotation(entry: Uint8Array, at: number): void {
-    const inner = new ObjectReader(entry, 0);
+    const inner = new WireReader(this.wire.bytes, at, at + entry.length);
     let name = '';
     let content: Uint8Array = emptyBytes;
-    try {
-      while (inner.position < entry.length) {
-        const tag = inner.varint();
-        if (tag === 8 + wire.bytes) {
-          name = inner.text(inner.bytes(), inner.position);
-        } else if (tag === 16 + wire.bytes) {
-          content = inner.bytes();
-        } else {
-          inner.skip(Math.floor(tag / 8), tag % 8, inner.position);
-        }
+    while (inner.hasMore) {
+      const tag = inner.tag();
+      if (tag === 8 + wireType.bytes) {
+        name = requireText(inner.content(), at);
+      } else if (tag === 16 + wireType.bytes) {
+        content = inner.content();
+      } else {
+        skipField(inner, tag);
       }
-    } catch (error) {
-      throw error instanceof WireProblem ? new WireProblem(error.code, at + error.offset) : error;
     }
     if (this.annotations.size < maxAnnotationEntries) {
       this.annotations.set(name, content);
@@ -170,65 +150,27 @@ class ObjectReader {
     this.places.annotations ??= at;
   }
 
-  private text(bytes: Uint8Array, at: number): string {
-    const text = textFromBytes(bytes);
-    if (text === undefined) {
-      throw new WireProblem('badProtobuf', at);
-    }
-    return text;
-  }
-
-  private bytes(): Uint8Array {
-    const at = this.position;
-    const length = this.varint();
-    if (length > this.value.length - this.position) {
-      throw new WireProblem('badLength', at);
-    }
-    this.position += length;
-    return this.value.subarray(this.position - length, this.position);
-  }
-
-  private skip(number: number, type: number, start: number): void {
-    const length = fixedLengths[type];
-    if (number === 0) {
-      throw new WireProblem('badProtobuf', start);
-    } else if (type === wire.varint) {
-      this.varint();
-    } else if (type === wire.bytes) {
-      this.bytes();
-    } else if (length === undefined) {
-      // A group, which this message has never contained, or an invalid wire type.
-      throw new WireProblem('badProtobuf', start);
-    } else if (length > this.value.length - this.position) {
-      throw new WireProblem('badLength', start);
-    } else {
-      this.position += length;
-    }
-  }
-
-  /** Exact up to 2^53, which is far beyond any valid length, tag or type. Larger numbers are approximate. */
-  private varint(): number {
-    const start = this.position;
-    let result = 0;
-    for (let factor = 1; this.position - start < 10; factor *= 128) {
-      const byte = this.value[this.position];
-      if (byte === undefined) {
-        throw new WireProblem('badLength', start);
-      }
-      this.position++;
-      result += (byte & 0x7f) * factor;
-      if (byte < 0x80) {
-        return result;
-      }
-    }
-    throw new WireProblem('badProtobuf', start);
-  }
-
   private addPart(name: EnvelopePartName, start: number, end: number): void {
     if (end > start) {
       this.parts.push({ name, start, end });
     }
   }
+}
+
+function requireText(bytes: Uint8Array, at: number): string {
+  const text = textFromBytes(bytes);
+  if (text === undefined) {
+    throw new ProblemError('badEnvelope', at);
+  }
+  return text;
+}
+
+/** Refuses a group, which this message has never contained. */
+function skipField(reader: WireReader, tag: number): void {
+  if ((tag & 7) === wireType.startGroup) {
+    throw new ProblemError('badTag', reader.position);
+  }
+  reader.skip(tag);
 }
 
 const partOfField: Readonly<Record<number, EnvelopePartName>> = {
@@ -241,8 +183,8 @@ const partOfField: Readonly<Record<number, EnvelopePartName>> = {
 /** Returns why the API server would reject a well-formed message (ValidateEncryptedObject in kmsv2/envelope.go). */
 function checked(reader: ObjectReader): { readonly problem?: EnvelopeProblem } {
   const { encryptedData, keyId, encryptedDekSource, dekSourceType } = reader.object();
-  const { places, position: end } = reader;
-  const problem = (code: EnvelopeProblemCode, offset = end) => ({ problem: { code, offset } });
+  const { places, wire } = reader;
+  const problem = (code: EnvelopeProblemCode, offset = wire.end) => ({ problem: { code, offset } });
   if (dekSourceType > dekSourceTypes.hkdfSha256ExtendedNonceSeed) {
     return problem('unknownDekSourceType', places.dekSourceType);
   }
@@ -260,7 +202,7 @@ function checked(reader: ObjectReader): { readonly problem?: EnvelopeProblem } {
 
 function lengthDelimited(number: number, ...contents: readonly Uint8Array[]): Uint8Array {
   const content = concatBytes(...contents);
-  return concatBytes(varint(number * 8 + wire.bytes), varint(content.length), content);
+  return concatBytes(varint(number * 8 + wireType.bytes), varint(content.length), content);
 }
 
 function varint(value: number): Uint8Array {

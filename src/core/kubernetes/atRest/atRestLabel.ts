@@ -1,4 +1,5 @@
 import { bytesFromText, latin1FromBytes } from '../../base/bytes';
+import { WireReader } from '../protobuf/wireReader';
 
 /**
  * The prefix reserved for encrypted values. The `identity` provider refuses to read values that begin with it
@@ -109,18 +110,19 @@ function ciphertextIn(bytes: Uint8Array, names: number, body: number, end: numbe
   }
   if (hasAt(bytes, names, end, kmsV2) && bytes[body] === 0x0a) {
     // A protobuf message whose first field is the data (value/encrypt/envelope/kmstypes/v2).
-    let length = 0;
-    let at = body + 1;
-    for (let shift = 0; shift < 28 && at < end; shift += 7) {
-      const byte = bytes[at++] as number;
-      length |= (byte & 0x7f) << shift;
-      if (byte < 0x80) {
-        break;
-      }
-    }
-    return [at, Math.min(end, at + length)];
+    return readContentRange(new WireReader(bytes, body + 1, end)) ?? [body, end];
   }
   return [body, end];
+}
+
+/** Returns the range of a length-delimited field, which can be truncated; undefined if its length is malformed. */
+function readContentRange(reader: WireReader): readonly [number, number] | undefined {
+  try {
+    const length = reader.uint32();
+    return [reader.position, Math.min(reader.end, reader.position + length)];
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns true for text such as base64 from a provider that Kubernetes does not have: only that provider can tell what it means. */

@@ -5,7 +5,7 @@ import { selfDescribedCbor } from '../cbor/cborReader';
 import { decodeValue } from '../decodeValue';
 import { hasEnvelope } from '../protobuf/envelope';
 import type { WireField } from '../protobuf/structure';
-import { wireType } from '../protobuf/wireReader';
+import { hasWholeFields } from '../protobuf/wireReader';
 import { base64 } from './base64Text';
 import { gzip, zlib } from './deflated';
 import { type LayerFormat, type LayerKind, LayerTooLargeError } from './layer';
@@ -156,42 +156,6 @@ function isKnown(content: Uint8Array, isWord: () => boolean): boolean {
     return isTelling || (content.length >= minText && !isWord());
   }
   return format !== 'binary';
-}
-
-/** Returns true if bytes can be the fields of a protobuf message, without their content. */
-function hasWholeFields(bytes: Uint8Array): boolean {
-  let at = 0;
-  const varint = () => {
-    let value = 0;
-    for (let factor = 1; at < bytes.length; factor *= 128) {
-      const byte = bytes[at++] as number;
-      value += (byte & 0x7f) * factor;
-      if (byte < 0x80) {
-        return value;
-      }
-    }
-    return Number.POSITIVE_INFINITY;
-  };
-  while (at < bytes.length) {
-    const tag = varint();
-    switch (tag % 8) {
-      case wireType.varint:
-        at = varint() === Number.POSITIVE_INFINITY ? bytes.length + 1 : at;
-        break;
-      case wireType.bytes:
-        at = varint() + at;
-        break;
-      case wireType.fixed64:
-        at += 8;
-        break;
-      case wireType.fixed32:
-        at += 4;
-        break;
-      default:
-        return false;
-    }
-  }
-  return at === bytes.length;
 }
 
 function hasText(field: WireField): boolean {

@@ -121,7 +121,13 @@ export class WireReader {
 
   /** Reads a length and skips the content. Returns the start of the content; its end is the new position. */
   lengthDelimited(): number {
-    return this.skipBytes(this.uint32());
+    return this.skipBytes(Number(this.int64()));
+  }
+
+  /** Reads a length, and returns that many bytes as a view. */
+  content(): Uint8Array {
+    const start = this.lengthDelimited();
+    return this.bytes.subarray(start, this.position);
   }
 
   text(): string {
@@ -199,10 +205,34 @@ export class WireReader {
 
   private skipBytes(length: number): number {
     const start = this.position;
-    if (length > this.end - start) {
+    if (length < 0 || length > this.end - start) {
       throw new ProblemError('truncated', start);
     }
     this.position = start + length;
     return start;
   }
+}
+
+/** Calls `visit` for each field, and skips those for which it returns false. Returns false if the message is malformed. */
+export function readFields(reader: WireReader, start: number, end: number, visit: (tag: number) => boolean): boolean {
+  reader.narrow(start, end);
+  try {
+    while (reader.hasMore) {
+      const tag = reader.tag();
+      if (!visit(tag)) {
+        reader.skip(tag);
+      }
+    }
+    return true;
+  } catch (error) {
+    if (error instanceof ProblemError) {
+      return false;
+    }
+    throw error;
+  }
+}
+
+/** Returns true if the bytes from `start` on are complete fields of a message. It does not examine their content. */
+export function hasWholeFields(bytes: Uint8Array, start = 0): boolean {
+  return readFields(new WireReader(bytes), start, bytes.length, () => false);
 }

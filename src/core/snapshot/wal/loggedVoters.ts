@@ -1,5 +1,6 @@
 import type { WireReader } from '../../kubernetes/protobuf/wireReader';
-import { readFields, readRaftId, readRaftNumber } from './raftEntry';
+import { readFields } from '../../kubernetes/protobuf/wireReader';
+import { readRaftId, readRaftNumber } from './raftEntry';
 
 /** The kinds of membership changes (etcd-io/raft, raftpb/raft.proto, `ConfChangeType`). */
 const change = { addVoter: 0, remove: 1, update: 2, addLearner: 3 } as const;

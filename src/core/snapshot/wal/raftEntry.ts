@@ -1,5 +1,4 @@
-import { ProblemError } from '../../kubernetes/problem';
-import { type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
+import { readFields, type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
 import type { Span } from './loggedRequest';
 
 /** An entry of the Raft log (etcd-io/raft, raftpb/raft.proto). */
@@ -57,23 +56,4 @@ export function readRaftId(reader: WireReader, start: number, end: number, field
     return true;
   });
   return isWhole ? id : 0n;
-}
-
-/** Calls `visit` for each field, and skips those for which it returns false. Returns false if the message is malformed. */
-export function readFields(reader: WireReader, start: number, end: number, visit: (tag: number) => boolean): boolean {
-  reader.narrow(start, end);
-  try {
-    while (reader.hasMore) {
-      const tag = reader.tag();
-      if (!visit(tag)) {
-        reader.skip(tag);
-      }
-    }
-    return true;
-  } catch (error) {
-    if (error instanceof ProblemError) {
-      return false;
-    }
-    throw error;
-  }
 }
