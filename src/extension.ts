@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { RecentMap } from './core/base/collections';
 import { type Disposable, DisposableStore } from './core/base/disposable';
 import { setLanguage } from './report/messageText';
 import { register as registerAccess } from './vscode/access/register';
@@ -63,7 +63,7 @@ export function activate(context: vscode.ExtensionContext): void {
     plaintextSecrets: new PlaintextSecrets(),
     heldValues: new HeldValues(),
     recentWrites: () => recentWrites,
-    pendingKeys: new RecentMap(maxPendingKeys),
+    pendingKeys: new LRUCache({ max: maxPendingKeys }),
     selection: { targets: () => [] },
   };
 

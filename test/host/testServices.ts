@@ -1,5 +1,7 @@
 /** What `activate` gives a feature, over one store or file that a test opened: for the parts of a feature that have no command. */
+
 import assert from 'node:assert/strict';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { extensionId } from '../../src/manifest/ids';
 import { createAtRestValues } from '../../src/vscode/shared/atRest/createAtRestValues';
@@ -49,7 +51,7 @@ export function servicesOver(
     plaintextSecrets: new PlaintextSecrets(),
     heldValues: new HeldValues(),
     recentWrites: async () => recentWrites,
-    pendingKeys: new Map(),
+    pendingKeys: new LRUCache({ max: 10 }),
     selection: { targets: () => [] },
   };
 }

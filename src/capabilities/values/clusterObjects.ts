@@ -1,6 +1,7 @@
 /** Reads the other objects of a cluster that the editor needs for validation and completion. */
+import { LRUCache } from 'lru-cache';
 import { bytesFromText, equalBytes, textFromBytes } from '../../core/base/bytes';
-import { getOrCreate, RecentMap } from '../../core/base/collections';
+import { getOrCreate } from '../../core/base/collections';
 import { throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
@@ -20,7 +21,7 @@ export interface ObjectSource {
 
 /** The maximum number of cached definitions for each reader. One can take megabytes. */
 const maxKept = 4;
-const kept = new WeakMap<KeyspaceReader, RecentMap<string, JsonObject>>();
+const kept = new WeakMap<KeyspaceReader, LRUCache<string, JsonObject>>();
 
 /** Each can have 1.5 MiB. */
 const maxNeighbors = 8;
@@ -57,7 +58,7 @@ export async function readDefinition(
   }
   const path = `${registryOfKey(target.key, reader?.etcdPrefixes)}/apiextensions.k8s.io/customresourcedefinitions/${resource}.${group}`;
   const key = bytesFromText(path);
-  const definitions = getOrCreate(kept, reader, () => new RecentMap<string, JsonObject>(maxKept));
+  const definitions = getOrCreate(kept, reader, () => new LRUCache<string, JsonObject>({ max: maxKept }));
   return unlessUnreadable(async () => {
     const head = await readKey(reader, key, { keysOnly: true });
     const known = head && definitions.get(`${head.modRevision} ${path}`);

@@ -1,21 +1,3 @@
-/** A map with a maximum size. When it is exceeded, the entry that was set least recently is removed. */
-export class RecentMap<Key, Value> extends Map<Key, Value> {
-  constructor(private readonly maxEntries: number) {
-    super();
-  }
-
-  /** Makes the entry the most recent one, even if the map already has it. */
-  override set(key: Key, value: Value): this {
-    this.delete(key);
-    super.set(key, value);
-    if (this.size > this.maxEntries) {
-      const [oldest] = this.keys();
-      this.delete(oldest as Key);
-    }
-    return this;
-  }
-}
-
 /**
  * Returns the first index in a sorted list for which `isBefore` is false, or `to` if there is none.
  *
@@ -125,7 +107,7 @@ export function copiedInto<T extends Uint32Array | Uint16Array | Uint8Array>(fro
 
 /** Returns the value of a key, after adding one if it has none. */
 export function getOrCreate<Key, Value>(
-  map: { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown },
+  map: { get(key: Key): Value | undefined; set(key: Key, value: NoInfer<Value>): unknown },
   key: Key,
   create: () => NoInfer<Value>,
 ): Value {

@@ -1,4 +1,4 @@
-import { RecentMap } from '../base/collections';
+import { LRUCache } from 'lru-cache';
 import { Emitter } from '../base/emitter';
 import { EtcdscopeError } from '../base/errors';
 import {
@@ -131,7 +131,7 @@ export class EtcdStore {
   readonly maintenance: Maintenance;
   readonly leases: Leases;
   readonly access: AccessControl;
-  private readonly written = new RecentMap<bigint, true>(maxWritten);
+  private readonly written = new LRUCache<bigint, true>({ max: maxWritten });
   private readonly guardedWrites: GuardedWrites;
   private readonly lostWrites = new Emitter<LostWrite>();
 

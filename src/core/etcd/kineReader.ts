@@ -6,8 +6,9 @@
  * - Keys are in the order of the database's collation.
  * Therefore this lists the smallest directory around a range, and answers from that list. Keys that do not begin with a slash are kine's own.
  */
+import { LRUCache } from 'lru-cache';
 import { bytesFromText, compareBytes, emptyBytes, equalBytes, latin1FromBytes, startsWithBytes } from '../base/bytes';
-import { firstNotBefore, RecentMap } from '../base/collections';
+import { firstNotBefore } from '../base/collections';
 import { EtcdscopeError, hasCode } from '../base/errors';
 import {
   type CallOptions,
@@ -42,7 +43,7 @@ interface Listing {
 type Reading = CallOptions & { readonly revision: bigint };
 
 export class KineReader implements KeyspaceReader {
-  private readonly listings = new RecentMap<Listing, true>(maxListings);
+  private readonly listings = new LRUCache<Listing, true>({ max: maxListings });
   /** Runs one listing at a time, because the next caller often needs the same one and can reuse it. */
   private readonly listing = new Limiter(1);
   private hasKeysOnly = true;

@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import { compareBytes, latin1FromBytes } from '../base/bytes';
-import { RecentMap } from '../base/collections';
 import { hasCode } from '../base/errors';
 import { prefixRange } from '../base/keyValue';
 import type { Deletion, Deletions, DeletionsOptions } from '../keyspace/history/deletedKeys';
@@ -24,7 +24,7 @@ export async function liveDeletions(
     const { revision } = await source.range({ ...first, countOnly: true }, options);
     const oldest = await oldestRevision(source, first.key, revision, options);
     const since = revision - oldest > maxPastRevisions ? revision - maxPastRevisions : oldest;
-    const found = new RecentMap<string, Deletion>(maxDeletions);
+    const found = new LRUCache<string, Deletion>({ max: maxDeletions });
     const take = ({ key, modRevision }: { readonly key: Uint8Array; readonly modRevision: bigint }): void => {
       found.set(latin1FromBytes(key), { key, revision: modRevision });
     };

@@ -1,7 +1,8 @@
+import { LRUCache } from 'lru-cache';
 import { hexFromBytes } from '../base/bytes';
-import { RecentMap } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
 import type { AppliedChange } from './applyChanges';
+import type { UidReplacements } from './restoration/replaceUids';
 
 /** The maximum number of states to remember: about 2 MB. */
 const maxStates = 20_000;
@@ -11,19 +12,19 @@ const maxStates = 20_000;
  * still be undone.
  */
 export class FormerStates {
-  private readonly revisions = new RecentMap<string, bigint>(maxStates);
-  private readonly newUids = new RecentMap<string, string>(maxStates);
+  private readonly revisions = new LRUCache<string, bigint>({ max: maxStates });
+  private readonly newUids = new LRUCache<string, string>({ max: maxStates });
   /** The writes of the last Undo that were not confirmed, with the revisions that they bring back. At most those that are sent at once. */
   readonly unconfirmed = new Map<AppliedChange, bigint>();
 
   /** The uids that Kubernetes objects have since they were brought back, by their former ones. */
-  get uids(): ReadonlyMap<string, string> {
+  get uids(): UidReplacements {
     return this.newUids;
   }
 
   /** Records the uids that objects were brought back with. */
   addUids(uids: ReadonlyMap<string, string>): void {
-    for (const [former, uid] of this.newUids) {
+    for (const [former, uid] of [...this.newUids]) {
       const latest = uids.get(uid);
       if (latest !== undefined) {
         this.newUids.set(former, latest);

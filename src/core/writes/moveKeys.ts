@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import { concatBytes, hexFromBytes, startsWithBytes } from '../base/bytes';
-import { RecentMap } from '../base/collections';
 import type { KeyValue } from '../base/keyValue';
 import { digestOf } from '../base/valueDigest';
 import type { EtcdStore } from '../etcd';
@@ -41,7 +41,7 @@ export interface MovedKey {
 export interface MoveReport extends Omit<PagesReport, 'changed'> {
   readonly moved: number;
   /** The last 10,000 keys that were moved, by their new names in hexadecimal. */
-  readonly movedKeys: ReadonlyMap<string, MovedKey>;
+  readonly movedKeys: Pick<ReadonlyMap<string, MovedKey>, 'get'>;
   /** The first of them. They show later whether it is the history of the same cluster, also for keys that are not remembered. */
   readonly known: readonly KnownState[];
 }
@@ -85,7 +85,7 @@ export async function moveKeys(
       ? value
       : { key: newKey, value: value ?? keyValue.value, lease, ...(!isCopy && { movedFrom: keyValue }) };
   };
-  const movedKeys = new RecentMap<string, MovedKey>(maxMovedKeys);
+  const movedKeys = new LRUCache<string, MovedKey>({ max: maxMovedKeys });
   const known: KnownState[] = [];
   const didChange = ({ modRevision }: KeyValue, { key, value }: PlannedChange, revision: bigint) => {
     const digest = digestOf(value as Uint8Array);

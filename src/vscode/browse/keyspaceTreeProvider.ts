@@ -1,5 +1,6 @@
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { getOrCreate, RecentMap } from '../../core/base/collections';
+import { getOrCreate } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
 import { isCluster } from '../../report/connectionConfiguration';
 import { type Connection, etcdPrefixesOf, isKine } from '../shared/connections/connection';
@@ -32,7 +33,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
   /** VS Code forgets that a row is expanded if its parent changes, as when a first key beside `/registry/` makes `/` the top row. */
-  readonly expanded = new RecentMap<string, true>(maxExpanded);
+  readonly expanded = new LRUCache<string, true>({ max: maxExpanded });
   readonly onDidChangeTreeData = this.changes.event;
 
   constructor(

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import {
   type EarlierAnalysis,
@@ -9,7 +10,6 @@ import {
   targetOf,
 } from '../../capabilities/maintenance';
 import type { Source } from '../../capabilities/source';
-import { RecentMap } from '../../core/base/collections';
 import type { Area } from '../../core/inspection/space/spaceTree';
 import { type CommandId, commands } from '../../manifest/commands';
 import { shownKey } from '../../report/keyInput';
@@ -28,7 +28,7 @@ const maxKept = 20;
 /** Reads all keys of a cluster or file, and shows what takes the space. */
 export function spacePage(services: Services): ReportKind<SpaceAnalysis> {
   /** By connection, also after its tab was closed. */
-  const last = new RecentMap<string, EarlierAnalysis>(maxKept);
+  const last = new LRUCache<string, EarlierAnalysis>({ max: maxKept });
   return capabilityReport(services, spaceCapability, {
     icon: 'pie-chart',
     tabTitle: name => l10n.t('Space: {0}', name),

@@ -1,3 +1,4 @@
+import type { LRUCache } from 'lru-cache';
 import type * as vscode from 'vscode';
 import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
 import type { PlaintextSecrets } from './atRest/plaintextSecrets';
@@ -29,7 +30,7 @@ export interface Services {
    * The texts with which documents for keys that do not exist yet open, by URI. Nothing is written before the first save, which
    * requires that the key still does not exist.
    */
-  readonly pendingKeys: Map<string, string>;
+  readonly pendingKeys: LRUCache<string, string>;
   readonly selection: Selection;
 }
 

@@ -15,7 +15,7 @@
  * text while the document shows the later one. Such a save was *overtaken*: its text belongs to the earlier base.
  */
 
-import { RecentMap } from '../../core/base/collections';
+import { LRUCache } from 'lru-cache';
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { type Edition, modificationTime } from './saving/edition';
@@ -67,7 +67,7 @@ const maxReads = 4;
 
 export class DocumentStates extends DisposableOwner {
   /** By URI, least recently used first. */
-  private readonly states = new RecentMap<string, DocumentState>(maxDocuments);
+  private readonly states = new LRUCache<string, DocumentState>({ max: maxDocuments });
   private readonly changes = this.disposables.add(new Emitter<string>());
 
   /** Fires with the URI of a document that shows a different edition, or whose {@link KeyNews} changed. */

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { RecentMap } from '../../core/base/collections';
+import { LRUCache } from 'lru-cache';
 import type { EtcdStore } from '../../core/etcd';
 import { durationText } from '../../report/messageText';
 import type { EventEntry } from './listEntry';
@@ -9,7 +9,7 @@ const maxKnown = 500;
 
 /** Says what happened to the lease of a key. */
 export class LeaseWords {
-  private readonly known = new RecentMap<bigint, number>(maxKnown);
+  private readonly known = new LRUCache<bigint, number>({ max: maxKnown });
 
   constructor(private readonly store: () => Pick<EtcdStore, 'leases'>) {}
 

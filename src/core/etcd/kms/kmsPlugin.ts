@@ -3,7 +3,8 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { Client, credentials, type ServiceError, status } from '@grpc/grpc-js';
-import { getOrCreate, RecentMap } from '../../base/collections';
+import { LRUCache } from 'lru-cache';
+import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import { Limiter } from '../../base/limiter';
 import { onAbort } from '../../base/onAbort';
@@ -62,7 +63,7 @@ class SocketPlugin implements KmsPlugin {
   readonly socket: string;
   private readonly limiter = new Limiter(maxCalls);
   /** The results that the plugin has decrypted, only in memory. The least recently used ones are removed first. */
-  private readonly answers = new RecentMap<string, Uint8Array>(maxAnswers);
+  private readonly answers = new LRUCache<string, Uint8Array>({ max: maxAnswers });
   private readonly running = new Map<string, Promise<Uint8Array>>();
   private readonly closing = new AbortController();
   private client: Client | undefined;

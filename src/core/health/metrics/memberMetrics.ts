@@ -1,4 +1,4 @@
-import { RecentMap } from '../../base/collections';
+import { LRUCache } from 'lru-cache';
 
 /** Cumulative buckets as in Prometheus, in ascending order of their bounds. */
 export interface Histogram {
@@ -80,7 +80,7 @@ const maxMembers = 100;
  */
 export class MetricsMemory {
   /** By member id, oldest reading first. */
-  private readonly readings = new RecentMap<bigint, MemberMetrics[]>(maxMembers);
+  private readonly readings = new LRUCache<bigint, MemberMetrics[]>({ max: maxMembers });
 
   /** Stores the reading, and returns the oldest one that is recent enough and from the same process. */
   next(memberId: bigint, reading: MemberMetrics): MemberMetrics | undefined {

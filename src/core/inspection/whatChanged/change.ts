@@ -192,33 +192,3 @@ export function spanning(first: Pick<StoryCause, 'fields'>, last: Pick<StoryCaus
     return { ...field, ...(before !== undefined && { before }) };
   });
 }
-
-/**
- * A map that drops entries that were not used recently. Unlike `RecentMap`, it does not reorder entries on a read, which is too slow for a
- * million writes.
- */
-export class AgingMap<Value> {
-  private young = new Map<string, Value>();
-  private old = new Map<string, Value>();
-  private size = 0;
-
-  /** @param maxSize The size of each of the two generations, in bytes. */
-  constructor(private readonly maxSize: number) {}
-
-  get(id: string): Value | undefined {
-    const young = this.young.get(id);
-    const old = young === undefined ? this.old.get(id) : undefined;
-    return old === undefined ? young : this.set(id, old);
-  }
-
-  set(id: string, value: Value): Value {
-    const count = this.young.size;
-    this.young.set(id, value);
-    // This estimates the size of an entry, including the copies of its key.
-    this.size += this.young.size > count ? 300 + 3 * id.length : 0;
-    if (this.size > this.maxSize) {
-      [this.old, this.young, this.size] = [this.young, new Map(), 0];
-    }
-    return value;
-  }
-}

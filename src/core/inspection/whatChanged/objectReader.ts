@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import { bytesFromText } from '../../base/bytes';
-import { RecentMap } from '../../base/collections';
 import { hasCode } from '../../base/errors';
 import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
@@ -18,7 +18,7 @@ const maxGeneratedName = 58;
 export class ObjectReader {
   /** The newest revision that could not be read because of a compaction; 0n if there is none. */
   compacted = 0n;
-  private readonly lists = new RecentMap<string, readonly (JsonObject | undefined)[]>(20);
+  private readonly lists = new LRUCache<string, readonly (JsonObject | undefined)[]>({ max: 20 });
 
   constructor(
     private readonly reader: KeyspaceReader,

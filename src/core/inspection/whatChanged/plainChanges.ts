@@ -1,5 +1,7 @@
 /** The changes of keys outside of Kubernetes. */
+
 import { equalBytes, textFromBytes } from '../../base/bytes';
+import { getOrCreate } from '../../base/collections';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { periodicTimes, spanning } from './change';
 import { remember, type StoryFacts, type Subject } from './storyFacts';
@@ -9,7 +11,7 @@ export function takePlain(facts: StoryFacts, subject: Subject, write: Write): vo
   const lease = write.lease();
   const directory = id.slice(0, id.lastIndexOf('/') + 1);
   if (lease !== 0n) {
-    const known = facts.etcdLeases.get(`${lease}`) ?? facts.etcdLeases.set(`${lease}`, { revision, keys: 0 });
+    const known = getOrCreate(facts.etcdLeases, `${lease}`, () => ({ revision, keys: 0 }));
     known.revision = revision;
     known.keys += Number(action !== 'deleted') - Number(subject.lease === lease);
   }

@@ -1,5 +1,6 @@
 /** What one pass over the writes has found: changes, harm, and what is known about each key. All of it has a size limit. */
 
+import { LRUCache } from 'lru-cache';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import {
   describeChange,
@@ -15,7 +16,7 @@ import { distinctKind, kindOfKey } from '../../kubernetes/references/objectKinds
 import { describeGroupedKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../kubernetes/search/objectQuery';
-import { AgingMap, Change, elapsed, type Moment, periodicTimes } from './change';
+import { Change, elapsed, type Moment, periodicTimes } from './change';
 import type { CauseAction, RoutineKind, StoryCause, StoryObject, StoryOptions, Symptom } from './changeStory';
 import { concernOf } from './concern';
 import { StoryClock } from './storyClock';
@@ -151,22 +152,22 @@ const mebibyte = 1024 * 1024;
 export class StoryFacts {
   readonly clock: StoryClock;
   readonly routine: Record<RoutineKind, number> = { leases: 0, events: 0, status: 0, bookkeeping: 0, unread: 0 };
-  readonly subjects = new AgingMap<Subject>(16 * mebibyte);
+  readonly subjects = createCache<Subject>(32 * mebibyte);
   /** `marks` has the objects that a change has affected, and `touched` those whose dependents it has. Both are keyed by {@link idOf}. */
-  readonly marks = new AgingMap<Mark>(4 * mebibyte);
-  readonly touched = new AgingMap<Change>(4 * mebibyte);
+  readonly marks = createCache<Mark>(8 * mebibyte);
+  readonly touched = createCache<Change>(8 * mebibyte);
   /** The last changes that have reached a workload from outside: from its owner, its autoscaler or its namespace. */
-  readonly reached = new AgingMap<readonly Change[]>(2 * mebibyte);
+  readonly reached = createCache<readonly Change[]>(4 * mebibyte);
   /** The last change of a different object that has deleted a Pod of each workload, such as the drain of its node. */
-  readonly displaced = new AgingMap<Change>(mebibyte);
+  readonly displaced = createCache<Change>(2 * mebibyte);
   /** The last Pods of each workload that became ready. */
-  readonly starts = new AgingMap<readonly { readonly created: Moment; readonly ready: Moment }[]>(2 * mebibyte);
+  readonly starts = createCache<readonly { readonly created: Moment; readonly ready: Moment }[]>(4 * mebibyte);
   /** The objects whose last state shows whether they are unwell, by the id of their keys. */
   readonly unsettled = new Map<string, { readonly subject: Subject; write: Write }>();
   /** The workloads that wait for Pods at the end of the span, too briefly to call it harm: for how many milliseconds. */
-  readonly pending = new AgingMap<number>(mebibyte);
+  readonly pending = createCache<number>(2 * mebibyte);
   /** When a ReplicaSet or a StatefulSet has last lost a Pod. */
-  readonly podRemovals = new AgingMap<Moment>(mebibyte);
+  readonly podRemovals = createCache<Moment>(2 * mebibyte);
   readonly harms: Harm[] = [];
   /** By root and symptom. */
   readonly lastHarms = new Map<string, Harm>();
@@ -174,7 +175,7 @@ export class StoryFacts {
   /** The Leases of Kubernetes itself that exist, by the id of their keys. */
   readonly leases = new Map<string, Subject>();
   /** Of each etcd lease: the revision of its last put, and the number of keys that were created with it and still exist. */
-  readonly etcdLeases = new AgingMap<{ revision: bigint; keys: number }>(mebibyte);
+  readonly etcdLeases = createCache<{ revision: bigint; keys: number }>(2 * mebibyte);
   readonly events: Subject = { place: undefined, take: () => undefined, burst: 0, burstStart: undefined };
   changes: Change[] = [];
   /** The last revision of the span, after the pass. */
@@ -186,7 +187,7 @@ export class StoryFacts {
   /** The number of changes that match the filters, but were dropped for more important ones; and that of such harms. */
   pruned = 0;
   prunedHarms = 0;
-  private readonly groups = new AgingMap<{ readonly change: Change; readonly count: number }>(mebibyte);
+  private readonly groups = createCache<{ readonly change: Change; readonly count: number }>(2 * mebibyte);
   /** The filter by resource. */
   private readonly type: KindReading | undefined;
   private opened = 0;
@@ -398,4 +399,9 @@ export function remember(subject: Subject, change: Change): void {
   if (subject.changes?.at(-1) !== change) {
     subject.changes = [...(subject.changes ?? []).slice(1 - periodicTimes), change];
   }
+}
+
+/** Returns a cache by id. The size of an entry is an estimate, which includes the copies of its id. */
+function createCache<Value extends object | number>(maxBytes: number): LRUCache<string, Value> {
+  return new LRUCache({ maxSize: maxBytes, sizeCalculation: (_value, id) => 300 + 3 * id.length });
 }

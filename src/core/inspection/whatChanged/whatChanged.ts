@@ -244,7 +244,10 @@ function newSubject(facts: StoryFacts, { key, id }: Write): Subject {
   const take = isInternal ? takeInternal : place ? ofObject : takePlain;
   const subject = { place, take, burst: 0, burstStart: facts.clock.rough };
   // Events are not remembered: each has a new name, and they would displace the keys that matter.
-  return what === 'event' ? subject : facts.subjects.set(id, subject);
+  if (what !== 'event') {
+    facts.subjects.set(id, subject);
+  }
+  return subject;
 }
 
 /** How long a symptom that is also part of a healthy rollout must have lasted, in milliseconds. */

@@ -2,8 +2,9 @@
  * The cache of a connection's keys, with which a second search or inspection reads only what has changed. It is only in memory, and never
  * contains values.
  */
+import { LRUCache } from 'lru-cache';
 import { compareBytes, equalBytes } from '../../base/bytes';
-import { firstNotBefore, RecentMap } from '../../base/collections';
+import { firstNotBefore } from '../../base/collections';
 import { endOfKeyspace } from '../../base/keyValue';
 import { isBelow, reaches, type Span } from '../partition';
 import type { CachedPage } from './cachedPage';
@@ -22,7 +23,7 @@ const maxReadings = 8;
 
 /** The cached readings of one reader. They must not be used with a different reader, not even for the same cluster after a restore. */
 export class KeyCache {
-  private readonly readings = new RecentMap<string, CachedReading>(maxReadings);
+  private readonly readings = new LRUCache<string, CachedReading>({ max: maxReadings });
 
   constructor(private readonly maxBytes = defaultMaxBytes) {}
 
@@ -43,7 +44,7 @@ export class KeyCache {
 
   /** Drops other readings, the least recently used first. Returns false if that is not enough. */
   private makeRoom(growing: CachedReading, bytes: number): boolean {
-    const all = [...new Set([...this.readings.values(), growing])];
+    const all = [...new Set([growing, ...this.readings.values()])].reverse();
     const fits = () => all.reduce((sum, reading) => sum + reading.bytes, bytes) <= this.maxBytes;
     for (const other of all) {
       if (other !== growing && !fits()) {

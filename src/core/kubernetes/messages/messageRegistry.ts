@@ -9,7 +9,7 @@ import {
   file_google_protobuf_timestamp,
   file_google_protobuf_wrappers,
 } from '@bufbuild/protobuf/wkt';
-import { RecentMap } from '../../base/collections';
+import { LRUCache } from 'lru-cache';
 import type { MessageSchema, MessageType } from './messageType';
 
 /** The well-known types come with the compiler, so users have no files of them. */
@@ -24,7 +24,7 @@ const wellKnownFiles = [
 ].map(({ proto }) => proto);
 
 /** By the digest of the schema. */
-const registries = new RecentMap<string, Registry>(16);
+const registries = new LRUCache<string, Registry>({ max: 16 });
 
 /** Returns the types of a schema. @throws Error if the descriptors are not valid, or lack a type that they use. */
 export function registryOf({ descriptors, digest }: MessageSchema): Registry {

@@ -1,5 +1,6 @@
+import { LRUCache } from 'lru-cache';
 import { equalBytes } from '../../base/bytes';
-import { firstNotBefore, RecentMap } from '../../base/collections';
+import { firstNotBefore } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import { endOfKeyspace, type KeyValue } from '../../base/keyValue';
 import type { IndexPart, KeyIndexData } from './keyIndexData';
@@ -15,7 +16,7 @@ const maxPartial = 4096;
 export class KeyIndex {
   private readonly newest: RevisionView;
   /** By the number of rows that are visible at the revision. The most recently used one is the last. */
-  private readonly views = new RecentMap<number, RevisionView>(maxViews);
+  private readonly views = new LRUCache<number, RevisionView>({ max: maxViews });
   /** The result of the last search. In a listing, the next one is close to it. */
   private hint = 0;
 

@@ -1,5 +1,8 @@
 import { latin1FromBytes } from '../../base/bytes';
 
+/** New uids by the former ones. */
+export type UidReplacements = Pick<ReadonlyMap<string, string>, 'get' | 'size'>;
+
 const uidLength = 36;
 /** Not as a part of a name, such as `pvc-…` or `snapcontent-…`: the object with that name keeps it, as its key does. */
 const uids = /(?<![\w.-])[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}(?![_.-])/g;
@@ -17,7 +20,7 @@ export function uidsIn(value: Uint8Array): ReadonlyMap<number, string> {
  * @param replacements The new uid by the former one, both in their usual form of 36 characters.
  * @returns the same array if the value names none of them.
  */
-export function replaceUids(value: Uint8Array, replacements: ReadonlyMap<string, string>): Uint8Array {
+export function replaceUids(value: Uint8Array, replacements: UidReplacements): Uint8Array {
   if (replacements.size === 0 || value.length < uidLength) {
     return value;
   }

@@ -17,7 +17,7 @@ import {
 import { linksOf, type ObjectLinks } from './objectLinks';
 import { planReturn } from './planReturn';
 import { factsIn, type ObjectSource } from './readObjects';
-import { replaceUids } from './replaceUids';
+import { replaceUids, type UidReplacements } from './replaceUids';
 import { plainCodec, type ValueCodec } from './valueCodec';
 import { valueToWrite } from './valueToWrite';
 
@@ -120,7 +120,7 @@ async function claimsAmong(
 }
 
 /** Returns a change of objects whose uids are different now. */
-export function changeWithUids(change: PlannedChange, uids: ReadonlyMap<string, string>): PlannedChange {
+export function changeWithUids(change: PlannedChange, uids: UidReplacements): PlannedChange {
   const { before, value } = change;
   return {
     ...change,

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { RecentMap } from '../../../core/base/collections';
 import type { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
@@ -88,7 +88,7 @@ function describe(key: Uint8Array, value: Uint8Array, head: readonly string[]): 
 const maxRemembered = 50;
 
 /** The colored ranges of documents that may be visible, by URI. */
-const rangesByUri = new RecentMap<string, readonly ToneRange[]>(maxRemembered);
+const rangesByUri = new LRUCache<string, readonly ToneRange[]>({ max: maxRemembered });
 
 const colors: Readonly<Record<Tone, string | undefined>> = {
   name: 'charts.blue',

@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import { type KnownMember, memberKey } from '../../../capabilities/health';
-import { RecentMap } from '../../../core/base/collections';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { SampleHistory } from '../../../protocol/sampleHistory';
 import { Sampler } from './memberSampler';
@@ -68,7 +68,7 @@ const maxMembers = 100;
 
 /** The results of the last complete check of each member, which are added to the brief checks after it. */
 export class MeasuresMemory {
-  private readonly measures = new RecentMap<string, Measures>(maxMembers);
+  private readonly measures = new LRUCache<string, Measures>({ max: maxMembers });
 
   /**
    * Returns the facts of a member. After a brief check, they are completed with earlier results, unless the member is no longer

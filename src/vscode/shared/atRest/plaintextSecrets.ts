@@ -1,4 +1,4 @@
-import { RecentMap } from '../../../core/base/collections';
+import { LRUCache } from 'lru-cache';
 import { Emitter } from '../../../core/base/emitter';
 
 /** The maximum number of connections. */
@@ -6,7 +6,7 @@ const maxKept = 100;
 
 /** How many Secrets the last audit of each connection found in plaintext. */
 export class PlaintextSecrets {
-  private readonly counts = new RecentMap<string, number>(maxKept);
+  private readonly counts = new LRUCache<string, number>({ max: maxKept });
   private readonly changes = new Emitter<string>();
 
   /** Fires with the id of a connection. */

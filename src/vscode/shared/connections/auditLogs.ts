@@ -1,9 +1,9 @@
 /** The audit logs that the user has opened for each connection. They are forgotten with the window. */
+import { LRUCache } from 'lru-cache';
 import type { RunContext } from '../../../capabilities/capability';
-import { RecentMap } from '../../../core/base/collections';
 
 const maxConnections = 100;
-const opened = new RecentMap<string, readonly string[]>(maxConnections);
+const opened = new LRUCache<string, readonly string[]>({ max: maxConnections });
 
 export function setAuditLogs(connectionId: string, paths: readonly string[]): void {
   opened.set(connectionId, paths);

@@ -1,10 +1,10 @@
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import { type Capability, completenessOf, type Sources } from '../../../capabilities/capability';
 import { withGaps } from '../../../capabilities/completeness';
 import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { SavedSubject } from '../../../capabilities/health/overview/savedResults';
 import { currentStore, type Source } from '../../../capabilities/source';
-import { RecentMap } from '../../../core/base/collections';
 import { isCluster } from '../../../report/connectionConfiguration';
 import { shownSource } from '../connections/connectedSource';
 import type { Connection } from '../connections/connection';
@@ -35,7 +35,7 @@ export function capabilityReport<T>(
 ): ReportKind<T> {
   const { title, needs, formats } = capability;
   /** What each result lacks. A result that a button of the tab replaces keeps the gaps of its connection. */
-  const gaps = new RecentMap<string, readonly string[]>(maxTabs);
+  const gaps = new LRUCache<string, readonly string[]>({ max: maxTabs });
   const reportOf = (connectionId: string, content: T) =>
     withGaps(capability.report(content), gaps.get(connectionId) ?? []);
   return {

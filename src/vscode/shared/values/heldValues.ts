@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import { latin1FromBytes } from '../../../core/base/bytes';
-import { RecentMap } from '../../../core/base/collections';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { KeyTarget } from '../targets/keyTarget';
 
@@ -11,7 +11,7 @@ const maxHeld = 40;
  * etcd itself may have compacted them since.
  */
 export class HeldValues {
-  private readonly held = new RecentMap<string, KeyValue>(maxHeld);
+  private readonly held = new LRUCache<string, KeyValue>({ max: maxHeld });
 
   /** Stores the value of a key at a revision. */
   hold(target: KeyTarget, revision: bigint, keyValue: KeyValue): void {
@@ -20,7 +20,7 @@ export class HeldValues {
 
   /** Drops the values of a connection whose cluster was replaced, because the same revisions now have different values. */
   forget(connectionId: string): void {
-    for (const name of this.held.keys()) {
+    for (const name of [...this.held.keys()]) {
       if (name.startsWith(`${connectionId} `)) {
         this.held.delete(name);
       }
@@ -29,8 +29,8 @@ export class HeldValues {
 
   /** Drops the values that a closed page has provided. */
   release(isOfPage: (keyValue: KeyValue) => boolean): void {
-    for (const name of [...this.held.keys()]) {
-      if (isOfPage(this.held.get(name) as KeyValue)) {
+    for (const [name, keyValue] of [...this.held]) {
+      if (isOfPage(keyValue)) {
         this.held.delete(name);
       }
     }

@@ -1,7 +1,8 @@
 /** The setting `etcdscope.protobufTypes`, which says what the values below a prefix are. It applies to all connections and open files. */
+
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { RecentMap } from '../../../core/base/collections';
 import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
 import { fileVersion } from '../../../core/base/regularFile';
@@ -26,7 +27,7 @@ export interface MessageTypeEntry {
 const maxEntries = 200;
 
 /** By path. */
-const schemaFiles = new RecentMap<string, SchemaFile>(16);
+const schemaFiles = new LRUCache<string, SchemaFile>({ max: 16 });
 
 /** Returns the entries that are complete, the longest prefix first. VS Code marks the others in the settings. */
 export function messageTypeEntries(): readonly MessageTypeEntry[] {

@@ -1,3 +1,4 @@
+import { LRUCache } from 'lru-cache';
 import type * as vscode from 'vscode';
 import { decrypting } from '../../../capabilities/encryption/atRest/decrypting';
 import type { BlameHistory } from '../../../capabilities/history/blame/blameTexts';
@@ -9,7 +10,6 @@ import {
   type WrittenState,
 } from '../../../capabilities/history/blame/keyStates';
 import type { Source } from '../../../capabilities/source';
-import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
@@ -61,7 +61,7 @@ const maxDocuments = 32;
 /** Reads the history of documents when it is first needed, and keeps it until their keys or the open files change. Never connects. */
 export class BlamedDocuments implements Disposable {
   private readonly disposables = new DisposableStore();
-  private readonly readings = new RecentMap<string, Reading>(maxDocuments);
+  private readonly readings = new LRUCache<string, Reading>({ max: maxDocuments });
   private readonly parsed = new WeakMap<
     vscode.TextDocument,
     { version: number; fields: Promise<ParsedFields | undefined> }

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import type { FileStat } from 'vscode';
 import * as vscode from 'vscode';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
-import { RecentMap } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -225,7 +225,7 @@ const maxStats = 100;
  * different client, VS Code would never load that value. So the first stat after a save describes what was saved.
  */
 class StatsAfterSave {
-  private readonly stats = new RecentMap<string, { readonly stat: FileStat; readonly until: number }>(maxStats);
+  private readonly stats = new LRUCache<string, { readonly stat: FileStat; readonly until: number }>({ max: maxStats });
 
   put(uri: string, stat: FileStat): void {
     this.stats.set(uri, { stat, until: Date.now() + timeToAsk });

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
-import { RecentMap } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode, isOutage, throwUnless } from '../../../core/base/errors';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
@@ -35,7 +35,7 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   private readonly deletedFiles = this.disposables.add(new DeletedFiles());
   private readonly copiedFiles = this.disposables.add(new CopiedFiles());
   private readonly unreadFolders: UnreadFolders;
-  private readonly unavailable = new RecentMap<string, true>(maxUnavailable);
+  private readonly unavailable = new LRUCache<string, true>({ max: maxUnavailable });
 
   constructor(
     private readonly services: Services,
@@ -286,7 +286,7 @@ const maxFolders = 100;
  * learns of a new file in them. Never connects.
  */
 class UnreadFolders extends DisposableOwner {
-  private readonly folders = new RecentMap<string, vscode.Uri>(maxFolders);
+  private readonly folders = new LRUCache<string, vscode.Uri>({ max: maxFolders });
   /** The condition of a connection is known only while something follows it. */
   private readonly followed: FollowedConnections;
 

@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { digestOfContent, type KeyState } from '../saving/edition';
@@ -13,7 +13,7 @@ const maxFolders = 200;
  * remembers it.
  */
 export class EmptyFolders {
-  private readonly uris = new RecentMap<string, vscode.Uri>(maxFolders);
+  private readonly uris = new LRUCache<string, vscode.Uri>({ max: maxFolders });
 
   has(uri: vscode.Uri): boolean {
     return this.uris.has(uri.toString());
@@ -42,7 +42,7 @@ export class EmptyFolders {
   }
 
   private forget(isMeant: (folder: vscode.Uri) => boolean): void {
-    for (const [id, folder] of this.uris) {
+    for (const [id, folder] of [...this.uris]) {
       if (isMeant(folder)) {
         this.uris.delete(id);
       }
@@ -63,7 +63,7 @@ const maxFiles = 1000;
  */
 export class CopiedFiles implements Disposable {
   /** By URI. */
-  private readonly states = new RecentMap<string, KeyState>(maxFiles);
+  private readonly states = new LRUCache<string, KeyState>({ max: maxFiles });
   /** Files that the user is moving and that have not been read since. */
   private moving = new Set<string>();
   private readonly listener = vscode.workspace.onWillRenameFiles(({ files }) => {
@@ -115,7 +115,7 @@ interface Deletion extends DeletedKey {
  */
 export class DeletedFiles implements Disposable {
   /** By URI, oldest first. */
-  private readonly deletions = new RecentMap<string, Deletion>(maxDeleted);
+  private readonly deletions = new LRUCache<string, Deletion>({ max: maxDeleted });
   /** The URIs of the latest request to delete files. */
   private requested: ReadonlySet<string> = new Set();
   private readonly listener = vscode.workspace.onWillDeleteFiles(({ files }) => {
@@ -146,7 +146,7 @@ export class DeletedFiles implements Disposable {
       digests: new Set([...digests, digestOfContent(keyValue.value)]),
     });
     let bytes = 0;
-    for (const deletion of [...this.deletions.values()].reverse()) {
+    for (const deletion of this.deletions.values()) {
       bytes += deletion.keyValue?.value.length ?? 0;
       if (bytes > maxBytes) {
         deletion.keyValue = undefined;

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import type { ObjectForm } from '../../../capabilities/values/documentFormat';
-import { RecentMap } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
 import { keyScheme } from '../../../manifest/ids';
 import { showInformationMessage } from '../../shared/dialogs/dialogs';
@@ -20,7 +20,7 @@ export type ChosenForm = Partial<Omit<ObjectForm, 'language'>>;
  */
 export class ObjectForms {
   /** By the URI of the key's own document. */
-  private readonly chosen = new RecentMap<string, ChosenForm>(maxDocuments);
+  private readonly chosen = new LRUCache<string, ChosenForm>({ max: maxDocuments });
 
   formOf(uri: vscode.Uri): ObjectForm {
     const usual = objectSettings();

@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { brokenSentence, editProblemSentence } from '../../../capabilities/values';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
 import { encodeUnrecorded } from '../../../capabilities/values/encodeDocument';
 import { type Remark, reviewWrite } from '../../../capabilities/values/reviewWrite';
 import { bytesFromText } from '../../../core/base/bytes';
-import { RecentMap } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { type ErrorFacts, throwUnless } from '../../../core/base/errors';
 import { readKey } from '../../../core/keyspace/readKey';
@@ -53,7 +53,7 @@ export class EditCheck implements Disposable {
   private readonly timers = new Map<string, NodeJS.Timeout>();
   private readonly running = new Set<string>();
   /** The stored values by URI, each for the revision of its base. */
-  private readonly stored = new RecentMap<string, StoredValue & { readonly revision: bigint }>(maxKept);
+  private readonly stored = new LRUCache<string, StoredValue & { readonly revision: bigint }>({ max: maxKept });
 
   constructor(private readonly parts: EditCheckParts) {
     this.disposables.addAll(

@@ -1,10 +1,10 @@
 /** "Who Uses This?": a code lens and Find All References. Both read all objects, so they run only on request. */
 
 import * as l10n from '@vscode/l10n';
+import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { momentText } from '../../../capabilities/history/timeSpanTexts';
 import { isObjectKey } from '../../../capabilities/values/documentFormat';
-import { RecentMap } from '../../../core/base/collections';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
@@ -27,7 +27,7 @@ import { type FoundUsers, findUsers } from './findUsers';
 const maxKept = 50;
 
 export function showUsers(services: Services): Disposable {
-  const results = new RecentMap<string, Omit<FoundUsers, 'locations'>>(maxKept);
+  const results = new LRUCache<string, Omit<FoundUsers, 'locations'>>({ max: maxKept });
   const changes = new vscode.EventEmitter<void>();
   const search = async (target: KeyTarget, signal?: AbortSignal) => {
     const { locations, ...result } = await findUsers(services, target, signal);

@@ -1,5 +1,5 @@
+import { LRUCache } from 'lru-cache';
 import type * as vscode from 'vscode';
-import { RecentMap } from '../../../core/base/collections';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import type { Connections } from '../../shared/connections/connection';
@@ -20,7 +20,7 @@ const maxAllowed = 100;
  * would write decrypted values to the user's profile, so their documents are read-only until the user chooses to edit them.
  */
 export class EditPermissions extends DisposableOwner {
-  private readonly allowed = new RecentMap<string, true>(maxAllowed);
+  private readonly allowed = new LRUCache<string, true>({ max: maxAllowed });
   private readonly changes = this.disposables.add(new Emitter<void>());
 
   readonly onDidChange = this.changes.event;

@@ -1,19 +1,5 @@
 import assert from 'node:assert/strict';
-import { firstNotBefore, RecentMap } from '../../../../src/core/base/collections';
-
-describe('a map with a bound', () => {
-  it('drops what was set longest ago', () => {
-    const map = new RecentMap<string, number>(2);
-    map.set('a', 1).set('b', 2).set('a', 3).set('c', 4);
-    assert.deepEqual(
-      [...map],
-      [
-        ['a', 3],
-        ['c', 4],
-      ],
-    );
-  });
-});
+import { firstNotBefore } from '../../../../src/core/base/collections';
 
 describe('a binary search', () => {
   it('finds every place in a list, and its end', () => {
