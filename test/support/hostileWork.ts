@@ -69,6 +69,7 @@ import { replaceUids } from '../../src/core/writes/restoration/replaceUids';
 import { areSameExceptUids } from '../../src/core/writes/restoration/sameExceptUids';
 import { keyFromInput } from '../../src/report/keyInput';
 import { markdownCode, markdownCodeBlock, markdownText } from '../../src/report/writers/markdownText';
+import { terminalWidth } from '../../src/report/writers/terminalWidth';
 import { advertisedUrlOf } from '../../src/sources/tunnels/kubectl';
 import { etcdOfApiServer } from '../../src/sources/tunnels/nodeFinder';
 import { labelledPlaintext } from '../../src/vscode/encryption/audit/byteLabels';
@@ -285,6 +286,7 @@ export const workOnTexts: readonly HostileWork<string>[] = [
     run: text => refusedFlags(text, { from: '3.6', to: '3.7', isDowngrade: false }),
   },
   { name: 'Markdown', limit: cut, run: text => [markdownText(text), markdownCode(text), markdownCodeBlock([text])] },
+  { name: 'widths in a terminal', limit: cut, run: terminalWidth },
 ];
 
 export const workOnValues: readonly HostileWork<Uint8Array>[] = [

@@ -15,6 +15,7 @@ import {
   verdictsOf,
 } from '../reportView';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from './markdownText';
+import { padToWidth, terminalWidth } from './terminalWidth';
 
 /** Returns a report as Markdown, for files, tickets and chats. Text from a cluster stays text. */
 export function markdownOfReport(report: ReportView): string {
@@ -55,8 +56,8 @@ export function lanesText(view: ReportLanes | undefined): readonly string[] {
     return [];
   }
   const { lanes, times, legend } = view;
-  const width = Math.min(maxLaneName, Math.max(...lanes.map(({ name }) => name.length)));
-  const row = (name: string, text: string) => `${name.slice(-width).padEnd(width)}  ${text}`.trimEnd();
+  const width = Math.max(...lanes.map(({ name }) => terminalWidth(name.slice(-maxLaneName))));
+  const row = (name: string, text: string) => `${padToWidth(name.slice(-maxLaneName), width)}  ${text}`.trimEnd();
   const [first = '', last = ''] = [times[0], times.at(-1)];
   const lines = [
     ...lanes.map(({ name, cells }) => row(name, cells.map(state => laneSymbols[state]).join(''))),

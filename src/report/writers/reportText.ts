@@ -5,9 +5,10 @@ import { verdictsOf } from '../reportView';
 import type { Level } from '../verdict';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 import { terminalAdvice, terminalCommand, terminalName } from './terminalCommands';
+import { padToWidth, terminalWidth } from './terminalWidth';
 
 export interface TextOptions {
-  /** The width in characters; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can be copied. */
+  /** The width in columns; by default, unlimited. Sentences are wrapped, but keys and commands are not, so that they can be copied. */
   readonly columns?: number;
   readonly hasColors?: boolean;
   /** Also prints the content of optional sections. */
@@ -80,19 +81,10 @@ class Page {
         typeof part === 'object' && 'code' in part ? oneLine(part.code).replaceAll(' ', glue) : plain([part]),
       )
       .join('');
-    const lines: string[] = [];
-    for (const word of text.trim() === '' ? [] : text.split(' ')) {
-      const last = lines.at(-1);
-      if (last !== undefined && first.length + last.length + 1 + word.length <= this.columns) {
-        lines[lines.length - 1] = `${last} ${word}`;
-      } else {
-        lines.push(word);
-      }
-    }
-    for (const [index, line] of lines.entries()) {
-      this.lines.push(
-        this.styled(`${index === 0 ? first : ' '.repeat(first.length)}${line.replaceAll(glue, ' ')}`, style),
-      );
+    const words = text.trim() === '' ? [] : text.split(' ').map(word => word.replaceAll(glue, ' '));
+    const indent = ' '.repeat(terminalWidth(first));
+    for (const [index, line] of wrapWords(words, this.columns - indent.length).entries()) {
+      this.lines.push(this.styled(`${index === 0 ? first : indent}${line}`, style));
     }
   }
 
@@ -153,7 +145,7 @@ class Page {
   private table({ head, rows, numbers = [] }: ReportTable): void {
     const all = [...(head ? [head] : []), ...rows];
     const widths = (all[0] ?? []).map((_, column) =>
-      all.reduce((most, row) => Math.max(most, plain(row[column] ?? []).length), 0),
+      all.reduce((most, row) => Math.max(most, terminalWidth(plain(row[column] ?? []))), 0),
     );
     const start = widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 2);
     if (start + Math.min(widths.at(-1) ?? 0, minLastColumn) > this.columns) {
@@ -166,14 +158,14 @@ class Page {
     }
     for (const row of all) {
       const cells = row.map((cell, column) =>
-        plain(cell)[numbers.includes(column) ? 'padStart' : 'padEnd'](widths[column] ?? 0),
+        padToWidth(plain(cell), widths[column] ?? 0, numbers.includes(column) ? 'right' : 'left'),
       );
       const style = row === head ? 'faint' : undefined;
       const line = `  ${cells.join('  ')}`.trimEnd();
-      if (line.length <= this.columns) {
+      if (terminalWidth(line) <= this.columns) {
         this.lines.push(this.styled(line, style));
       } else {
-        this.add(row.at(-1) ?? [], { first: line.slice(0, start), style });
+        this.add(row.at(-1) ?? [], { first: ['', ...cells.slice(0, -1), ''].join('  '), style });
       }
     }
   }
@@ -185,6 +177,23 @@ class Page {
 
 /** The minimum width of the last column of a table, in characters. */
 const minLastColumn = 40;
+
+/** Joins words to lines of at most `columns`. A longer word gets its own line. */
+function wrapWords(words: readonly string[], columns: number): readonly string[] {
+  const lines: string[] = [];
+  let used = 0;
+  for (const word of words) {
+    const width = terminalWidth(word);
+    if (lines.length > 0 && used + 1 + width <= columns) {
+      lines[lines.length - 1] += ` ${word}`;
+      used += 1 + width;
+    } else {
+      lines.push(word);
+      used = width;
+    }
+  }
+  return lines;
+}
 
 function plain(prose: Prose): string {
   return prose
