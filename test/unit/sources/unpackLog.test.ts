@@ -6,7 +6,7 @@ import { join, normalize } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Worker } from 'node:worker_threads';
 import { gzipSync } from 'node:zlib';
-import { type Header, pack } from 'tar-stream';
+import { extract, type Header, pack } from 'tar-stream';
 import { maxHeaders } from '../../../src/core/snapshot/archive/tarEntries';
 import { unpackLog } from '../../../src/sources/files/unpackLog';
 import { rejectsWith } from '../../support/etcd/rejectsWith';
@@ -25,6 +25,18 @@ async function archive(...entries: readonly (Partial<Header> & Pick<Header, 'nam
   }
   packed.finalize();
   return buffer(packed as unknown as AsyncIterable<Uint8Array> as never);
+}
+
+/** Returns the names that tar-stream finds. Rejects if it reports an error. */
+async function listWithPackage(bytes: Buffer): Promise<readonly string[]> {
+  const reader = extract();
+  reader.end(bytes);
+  const names: string[] = [];
+  for await (const entry of reader) {
+    names.push(entry.header.name);
+    entry.resume();
+  }
+  return names;
 }
 
 describe('archives of a write-ahead log', () => {
@@ -152,6 +164,21 @@ describe('archives of a write-ahead log', () => {
       reason: 'tooManyFiles',
     });
     await unpacked(await archive({ name, pax: { comment: 'x'.repeat(4 * 1024) } }));
+  });
+
+  it('are refused if they are truncated between two files, which tar-stream accepts', async () => {
+    const [first, second] = [`wal/${segment}`, `wal/1${segment.slice(1)}`];
+    const whole = await archive({ name: first }, { name: second });
+    const truncated = whole.subarray(0, whole.indexOf(second));
+    assert.deepEqual(await listWithPackage(truncated), [first]);
+    await rejectsWith(unpacked(truncated), 'snapshot.notUnpacked', { reason: 'damaged' });
+  });
+
+  it('are refused if the header with a long name is corrupted, which tar-stream ignores', async () => {
+    const corrupted = await archive({ name: `${'a'.repeat(200)}/wal/${segment}` });
+    corrupted.fill(0, 512, 1024);
+    assert.deepEqual(await listWithPackage(corrupted), ['PaxHeader']);
+    await rejectsWith(unpacked(corrupted), 'snapshot.notUnpacked', { reason: 'damaged' });
   });
 
   it('leave nothing behind if they are corrupted', async () => {
