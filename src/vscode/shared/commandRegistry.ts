@@ -25,7 +25,7 @@ export function registerCommand(
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
         services.log.error(id, error);
-        void showError(services, error);
+        await showError(services, error);
       }
       return undefined;
     }
@@ -96,7 +96,7 @@ export function setContext(key: ContextKey, value: boolean | readonly string[]):
   return vscode.commands.executeCommand('setContext', key, value);
 }
 
-/** Shows an error as one sentence, with a button that opens the log. Resolves when the user closes the message. */
+/** Shows an error as one sentence, with a button that opens the log. Resolves as soon as the message is shown. */
 export async function showError(services: Pick<Services, 'connections'>, error: unknown): Promise<void> {
   const { errorSentence } = await import('../../report/errors/errorSentences');
   // Its message is one of ours, or of VS Code.
@@ -104,7 +104,7 @@ export async function showError(services: Pick<Services, 'connections'>, error: 
     error instanceof vscode.FileSystemError
       ? withoutLinks(error.message.replace(/^\w+ \(FileSystemError\): (Error: )?/, ''))
       : errorSentence(error, services.connections);
-  await offerCommands(showErrorMessage, sentence, [l10n.t('Show Log'), commands.showLog]);
+  void offerCommands(showErrorMessage, sentence, [l10n.t('Show Log'), commands.showLog]);
 }
 
 /** Returns an owner that calls `create` when its object is first needed, and disposes the object. */

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { openEtcd } from '../../../src/core/etcd';
@@ -116,8 +115,6 @@ describe('every command, for a user who can read a part of the keyspace', functi
     Object.assign(vscode.window, stubs);
     try {
       await task();
-      // A command ends before the sentence about its error is loaded.
-      await sleep(100);
     } finally {
       Object.assign(vscode.window, { showInputBox, showQuickPick, showWarningMessage, showOpenDialog, showSaveDialog });
       Object.assign(vscode.window, { showErrorMessage, showInformationMessage });
@@ -144,9 +141,6 @@ describe('every command, for a user who can read a part of the keyspace', functi
       for (const target of name in writing ? [] : [{ connectionId }]) {
         const { questions, errors } = await run(name, target);
         const denied = errors.find(error => error.startsWith('Permission denied'));
-        if (denied) {
-          console.error(`${name}: ${questions.join()} ${denied}`);
-        }
         if (denied && questions.length > 0) {
           wrong.push(`${name}: ${questions.join()} ${denied}`);
         }
