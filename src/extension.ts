@@ -1,4 +1,3 @@
-import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from './core/base/disposable';
 import { setLanguage } from './report/messageText';
@@ -24,14 +23,10 @@ import { Log } from './vscode/shared/log';
 import { restoreTabs } from './vscode/shared/panels/registerTabs';
 import type { Services } from './vscode/shared/services';
 import { registerMissingDocuments } from './vscode/shared/targets/keyUri';
-import { HeldValues } from './vscode/shared/values/heldValues';
 import { createKeyChanges } from './vscode/shared/writes/keyChanges';
 import { register as registerTasks } from './vscode/tasks/register';
 import { register as registerValues } from './vscode/values/register';
 import { register as registerWatch } from './vscode/watch/register';
-
-/** The maximum number of new keys that are not saved yet. Each belongs to an open editor, and is removed when that closes. */
-const maxPendingKeys = 200;
 
 /** Creates the services that all subjects share, then registers the subjects. Everything is disposed with the window. */
 export function activate(context: vscode.ExtensionContext): void {
@@ -61,9 +56,7 @@ export function activate(context: vscode.ExtensionContext): void {
     keyChanges,
     atRest,
     plaintextSecrets: new PlaintextSecrets(),
-    heldValues: new HeldValues(),
     recentWrites: () => recentWrites,
-    pendingKeys: new LRUCache({ max: maxPendingKeys }),
     selection: { targets: () => [] },
   };
 

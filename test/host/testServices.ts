@@ -1,7 +1,6 @@
 /** What `activate` gives a feature, over one store or file that a test opened: for the parts of a feature that have no command. */
 
 import assert from 'node:assert/strict';
-import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { extensionId } from '../../src/manifest/ids';
 import { createAtRestValues } from '../../src/vscode/shared/atRest/createAtRestValues';
@@ -11,7 +10,6 @@ import type { Connection, Connections } from '../../src/vscode/shared/connection
 import type { Log } from '../../src/vscode/shared/log';
 import type { Services } from '../../src/vscode/shared/services';
 import { Journal } from '../../src/vscode/shared/storedJournal';
-import { HeldValues } from '../../src/vscode/shared/values/heldValues';
 import { createKeyChanges } from '../../src/vscode/shared/writes/keyChanges';
 import { RecentWrites } from '../../src/vscode/shared/writes/recentWrites';
 import { connectedTo, sourceOver } from '../support/sources';
@@ -49,9 +47,7 @@ export function servicesOver(
     keyChanges: createKeyChanges(),
     atRest: createAtRestValues({ connections, log }),
     plaintextSecrets: new PlaintextSecrets(),
-    heldValues: new HeldValues(),
     recentWrites: async () => recentWrites,
-    pendingKeys: new LRUCache({ max: 10 }),
     selection: { targets: () => [] },
   };
 }

@@ -1,4 +1,3 @@
-import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import { getOrCreate } from '../../core/base/collections';
 import { DisposableOwner } from '../../core/base/disposable';
@@ -20,8 +19,6 @@ const allClusters: GroupNode = { kind: 'group', connectionId: '', group: '' };
 /** The number of clusters from which it is shown. The rows of two are read as fast as their summary. */
 const manyClusters = 3;
 
-const maxExpanded = 200;
-
 /** Provides the rows of the model to VS Code as tree items. */
 export class KeyspaceTreeProvider extends DisposableOwner implements vscode.TreeDataProvider<TreeNode> {
   private readonly changes = this.disposables.add(new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>());
@@ -32,8 +29,9 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   private readonly justDisconnected = new Set<string>();
   private allClustersRow: Promise<AllClustersRow> | undefined;
 
-  /** VS Code forgets that a row is expanded if its parent changes, as when a first key beside `/registry/` makes `/` the top row. */
-  readonly expanded = new LRUCache<string, true>({ max: maxExpanded });
+  /** It is loaded before the first directory is drawn. */
+  private rows: Awaited<ReturnType<typeof load>> | undefined;
+
   readonly onDidChangeTreeData = this.changes.event;
 
   constructor(
@@ -60,6 +58,15 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     this.changes.fire(connectionId === undefined ? undefined : this.model.connectionNode(connectionId));
   }
 
+  /** Remembers that a row was expanded or collapsed. */
+  setExpanded(node: TreeNode, isExpanded: boolean): void {
+    if (isExpanded) {
+      this.rows?.expandedRows.set(nodeId(node), true);
+    } else {
+      this.rows?.expandedRows.delete(nodeId(node));
+    }
+  }
+
   private get connections(): Services['connections'] {
     return this.services.connections;
   }
@@ -78,13 +85,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       return [];
     }
     if (node.kind === 'prefix' && this.model.parent(node)?.kind === 'connection') {
-      // A top row stands for a chain of directories, each of which can become a row.
-      const { prefix } = node;
-      for (const [index, byte] of prefix.subarray(0, maxExpanded).entries()) {
-        if (byte === prefix.at(-1)) {
-          this.expanded.set(nodeId({ ...node, prefix: prefix.subarray(0, index + 1) }), true);
-        }
-      }
+      this.rows?.expandTopRow(node);
     }
     if (node.kind === 'group') {
       if (node.scope) {
@@ -118,7 +119,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     if (connection && this.plain.isPlain(connection)) {
       item.contextValue &&= `${item.contextValue} plain`;
     }
-    if (node.kind === 'prefix' && this.expanded.get(nodeId(node))) {
+    if (node.kind === 'prefix' && this.rows?.expandedRows.has(nodeId(node))) {
       item.collapsibleState = vscode.TreeItemCollapsibleState.Expanded;
     }
     return item;
@@ -132,6 +133,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
       return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
     }
     const rows = await load();
+    this.rows = rows;
     switch (node.kind) {
       case 'connection':
         return connection?.configuration.file

@@ -18,7 +18,6 @@ import {
   isParentNode,
   isTreeNode,
   type LoadMoreNode,
-  nodeId,
   rowMimeType,
   type TreeNode,
 } from './treeNode';
@@ -100,11 +99,11 @@ export class KeyspaceView extends DisposableOwner {
       this.view.onDidChangeVisibility(() => this.followShown()),
       this.view.onDidCollapseElement(({ element }) => {
         this.collapsed.add(element);
-        this.provider.expanded.delete(nodeId(element));
+        this.provider.setExpanded(element, false);
       }),
       this.view.onDidExpandElement(({ element }) => {
         this.collapsed.delete(element);
-        this.provider.expanded.set(nodeId(element), true);
+        this.provider.setExpanded(element, true);
       }),
     );
     this.followShown();

@@ -2,6 +2,7 @@
 export { AllClustersRow } from './allClustersItem';
 export { connectionTooltip } from './connectionTooltip';
 export { drop } from './drop';
+export { expandedRows, expandTopRow } from './expandedRows';
 export { expiryNote } from './expiryNote';
 export { keyItem, keyTooltip, prefixItem, sortedByLabel } from './levelItem';
 export { locateRow, notFoundText } from './locateRow';

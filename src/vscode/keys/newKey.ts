@@ -19,6 +19,7 @@ import { delimiterOf } from '../shared/settings';
 import { isConnectionTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { objectSettings } from '../shared/values/objectSettings';
+import { pendingKeys } from '../shared/values/pendingKeys';
 import { keyNameValidation, type NameProblem, nameError } from './keyNameInput';
 
 /**
@@ -60,7 +61,7 @@ export async function newKey(services: Services, target: unknown): Promise<void>
   const reader = await connections.reader(connectionId);
   await reader.range({ key, countOnly: true });
   const uri = uriFromKey({ connectionId, key });
-  services.pendingKeys.set(uri.toString(), await newKeyText(reader, key));
+  pendingKeys.set(uri.toString(), await newKeyText(reader, key));
   await vscode.window.showTextDocument(uri, { preview: false });
 }
 

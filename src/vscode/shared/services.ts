@@ -1,4 +1,3 @@
-import type { LRUCache } from 'lru-cache';
 import type * as vscode from 'vscode';
 import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
 import type { PlaintextSecrets } from './atRest/plaintextSecrets';
@@ -7,7 +6,6 @@ import type { Connections } from './connections/connection';
 import type { Log } from './log';
 import type { Journal } from './storedJournal';
 import type { ConnectionTarget } from './targets/keyTarget';
-import type { HeldValues } from './values/heldValues';
 import type { KeyChanges } from './writes/keyChanges';
 import type { RecentWrites } from './writes/recentWrites';
 
@@ -23,14 +21,8 @@ export interface Services {
   readonly keyChanges: KeyChanges;
   readonly atRest: AtRestValues;
   readonly plaintextSecrets: PlaintextSecrets;
-  readonly heldValues: HeldValues;
   /** Loaded with the first write. */
   readonly recentWrites: () => Promise<RecentWrites>;
-  /**
-   * The texts with which documents for keys that do not exist yet open, by URI. Nothing is written before the first save, which
-   * requires that the key still does not exist.
-   */
-  readonly pendingKeys: LRUCache<string, string>;
   readonly selection: Selection;
 }
 

@@ -2,6 +2,7 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { keyScheme, settings } from '../../manifest/ids';
 import { onDidChangeSettings } from '../shared/settings';
+import { pendingKeys } from '../shared/values/pendingKeys';
 import { type Blame, createBlame } from './blame/createBlame';
 import type { DocumentServices } from './documentServices';
 import { DocumentStates } from './documentStates';
@@ -53,7 +54,7 @@ export function createDocuments(
   services: DocumentServices,
   changes: { fireChanges(changes: vscode.FileChangeEvent[]): void },
 ): Documents {
-  const { atRest, connections, heldValues, log, memory, pendingKeys } = services;
+  const { atRest, connections, log, memory } = services;
   const disposables = new DisposableStore();
   const bases = disposables.add(new DocumentStates());
   const problems = disposables.add(new EditProblems());
@@ -61,9 +62,7 @@ export function createDocuments(
   const notice = new OnceNotice(memory, 'knowsBackups');
   const forms = new ObjectForms();
   const reads = disposables.add(
-    new PairedReads(uri =>
-      loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, heldValues, pendingKeys, forms }),
-    ),
+    new PairedReads(uri => loadDocument(vscode.Uri.parse(uri, true), { connections, atRest, forms })),
   );
   const fileSystem = disposables.add(
     new KeyFileSystem(services, {

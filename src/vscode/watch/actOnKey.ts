@@ -7,21 +7,22 @@ import { numberText } from '../../report/messageText';
 import type { Services } from '../shared/services';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { missingUri, uriFromKey } from '../shared/targets/keyUri';
+import { heldValues } from '../shared/values/heldValues';
 import type { EventEntry } from './listEntry';
 
 /**
  * Shows a key before and after an event in VS Code's diff editor. Both sides are documents of the key at a revision, with the
  * values that the watch received. Values that the watch no longer has are read from etcd, if they have not been compacted.
  */
-export async function compareEvent(services: Services, connectionId: string, entry: EventEntry): Promise<void> {
-  const { before, after } = sidesOf(services, connectionId, entry);
+export async function compareEvent(connectionId: string, entry: EventEntry): Promise<void> {
+  const { before, after } = sidesOf(connectionId, entry);
   const title = l10n.t('{0} · before and after {1}', lastSegment(entry.key), numberText(entry.modRevision));
   await showDiff(before, after, title);
 }
 
 /** Compares a key after an event with its current state, which is its editable document. */
 async function compareWithNow(services: Services, connectionId: string, entry: EventEntry): Promise<void> {
-  const { after } = sidesOf(services, connectionId, entry);
+  const { after } = sidesOf(connectionId, entry);
   const target = { connectionId, key: entry.key };
   const reader = await services.connections.reader(connectionId);
   const { count } = await reader.range({ key: entry.key, countOnly: true });
@@ -34,7 +35,7 @@ async function showDiff(left: vscode.Uri, right: vscode.Uri, title: string): Pro
 }
 
 /** Returns the documents of both sides, and provides the values that the watch still has. */
-function sidesOf({ heldValues }: Services, connectionId: string, entry: EventEntry) {
+function sidesOf(connectionId: string, entry: EventEntry) {
   const target = { connectionId, key: entry.key };
   const { change, key, modRevision, createRevision, version, lease } = entry;
   const sideAt = (revision: bigint, value: Uint8Array | undefined) => {
@@ -70,7 +71,9 @@ export async function actOnKey(
 ): Promise<void> {
   if (action === 'compare' || action === 'compareWithNow') {
     if (entry) {
-      await (action === 'compare' ? compareEvent : compareWithNow)(services, target.connectionId, entry);
+      await (action === 'compare'
+        ? compareEvent(target.connectionId, entry)
+        : compareWithNow(services, target.connectionId, entry));
     }
     return;
   }

@@ -4,7 +4,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { commands } from '../../../src/manifest/commands';
 import { uriFromKey } from '../../../src/vscode/shared/targets/keyUri';
-import { HeldValues } from '../../../src/vscode/shared/values/heldValues';
+import { heldValues } from '../../../src/vscode/shared/values/heldValues';
 import { compareEvent } from '../../../src/vscode/watch/actOnKey';
 import { type EventEntry, entryOfEvent } from '../../../src/vscode/watch/listEntry';
 import { watchersOf } from '../../support/etcd/watchers';
@@ -87,10 +87,9 @@ describe('a watch', function () {
         break;
       }
     }
-    const heldValues = new HeldValues();
     const sidesOf = async (entry: EventEntry | undefined) => {
       assert.ok(entry);
-      await compareEvent({ heldValues } as unknown as Parameters<typeof compareEvent>[0], connectionId, entry);
+      await compareEvent(connectionId, entry);
       assert.ok(heldValues.find({ connectionId, key }, entry.modRevision));
       const input = vscode.window.tabGroups.activeTabGroup.activeTab?.input;
       assert.ok(input instanceof vscode.TabInputTextDiff);

@@ -38,6 +38,7 @@ import { type KeyFilter, pickFilter } from '../../shared/keyPicker/keyPicker';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { isPrefixTarget, type KeysTarget } from '../../shared/targets/keyTarget';
+import { heldValues } from '../../shared/values/heldValues';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
 import { restoreKey } from '../restore/restoreKey';
 import { restoreKeys } from '../restore/restoreKeys';
@@ -102,7 +103,7 @@ export function deletedPage(services: Services): ReportKind<Page> {
     },
     closed: ({ connectionId, content }) => {
       open.delete(connectionId);
-      services.heldValues.release(keyValue => content.held.find(keyValue.key, keyValue.modRevision) === keyValue);
+      heldValues.release(keyValue => content.held.find(keyValue.key, keyValue.modRevision) === keyValue);
     },
   };
 }
@@ -299,7 +300,7 @@ async function actOnKeys(
   page: Page,
   { source: searched, keys }: DeletedRow,
 ): Promise<void> {
-  const { connections, heldValues } = services;
+  const { connections } = services;
   const { connectionId } = searched;
   const connected = await connectedSource(connections, connectionId);
   if (page.clusterId) {

@@ -1,12 +1,9 @@
-import { LRUCache } from 'lru-cache';
 import { Emitter } from '../../../core/base/emitter';
-
-/** The maximum number of connections. */
-const maxKept = 100;
 
 /** How many Secrets the last audit of each connection found in plaintext. */
 export class PlaintextSecrets {
-  private readonly counts = new LRUCache<string, number>({ max: maxKept });
+  /** It has one number for each connection that the user has audited. */
+  private readonly counts = new Map<string, number>();
   private readonly changes = new Emitter<string>();
 
   /** Fires with the id of a connection. */

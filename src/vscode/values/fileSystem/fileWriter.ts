@@ -11,6 +11,7 @@ import { binaryLanguage } from '../../../manifest/ids';
 import { quoted } from '../../../report/keyInput';
 import type { Services } from '../../shared/services';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
+import { pendingKeys } from '../../shared/values/pendingKeys';
 import type { TextOrigin } from '../documentStates';
 import { findOpenDocument, openDocuments } from '../openDocuments';
 import { renderKey } from '../opening/loadDocument';
@@ -158,7 +159,7 @@ export class FileWriter extends DisposableOwner {
     const id = uri.toString();
     const { bases, forms, problems, reads } = this.parts;
     reads.forget(id);
-    this.services.pendingKeys.delete(id);
+    pendingKeys.delete(id);
     problems.clear(uri);
     if (result.kind === 'outdated') {
       // VS Code associates the next stat with its own text. If that stat were the newer one, it would not load the newer text.

@@ -7,6 +7,7 @@ import { keyScheme } from '../../../manifest/ids';
 import type { Connection } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
+import { heldValues } from '../../shared/values/heldValues';
 import type { DocumentStates, KeyNews } from '../documentStates';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { findOpenDocument, isKeyDocument, openDocuments } from '../openDocuments';
@@ -17,7 +18,7 @@ import { watchVisibleKeys } from './visibleKeys';
 /** Updates open documents after writes from this window and, while the documents are visible, after writes from other clients. */
 export function followKeys(services: Services, fileSystem: KeyFileSystem, bases: DocumentStates): Disposable {
   const disposables = new DisposableStore();
-  const { connections, heldValues, keyChanges, log } = services;
+  const { connections, keyChanges, log } = services;
   const generations = new Map<string, number | undefined>();
   const checkDocuments = (
     isMeant: (uri: vscode.Uri) => boolean,

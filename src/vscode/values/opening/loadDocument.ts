@@ -16,7 +16,9 @@ import { type Connections, etcdPrefixesOf } from '../../shared/connections/conne
 import { readWritePermissions } from '../../shared/connections/writePermissions';
 import type { Services } from '../../shared/services';
 import { type DocumentOptions, targetFromUri } from '../../shared/targets/keyUri';
+import { heldValues } from '../../shared/values/heldValues';
 import { loadMessageType } from '../../shared/values/messageTypes';
+import { pendingKeys } from '../../shared/values/pendingKeys';
 import { fromEncoding } from '../../shared/values/textEncoding';
 import { fileReader } from '../fileSystem/fileReader';
 import { findOpenDocument, hasEditor } from '../openDocuments';
@@ -80,13 +82,13 @@ function whyLocked(error: unknown, connections: Connections): string {
   return errorSentence(error, connections);
 }
 
-export interface DocumentSources extends Pick<Services, 'atRest' | 'connections' | 'heldValues' | 'pendingKeys'> {
+export interface DocumentSources extends Pick<Services, 'atRest' | 'connections'> {
   readonly forms: ObjectForms;
 }
 
 /** Reads the document of a URI, and connects first if necessary. Undefined for a key that neither exists nor is being created. */
 export async function loadDocument(uri: vscode.Uri, sources: DocumentSources): Promise<LoadedDocument | undefined> {
-  const { connections, heldValues, pendingKeys, forms } = sources;
+  const { connections, forms } = sources;
   const { connectionId, key, revision, format, entry } = targetFromUri(uri);
   const held = revision === undefined ? undefined : heldValues.find({ connectionId, key }, revision);
   const reader = held ? undefined : await fileReader(connections, uri);

@@ -6,6 +6,7 @@ import { decodeContentInThread } from '../../../core/kubernetes/thread';
 import { etcdPrefixesOf } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
+import { heldValues } from '../../shared/values/heldValues';
 
 export interface DecodedKey {
   readonly keyValue: KeyValue;
@@ -20,7 +21,7 @@ export interface DecodedKey {
  * @throws EtcdscopeError `key.notFound`, or whatever the reader throws.
  */
 export async function readDecoded(
-  { atRest, connections, heldValues }: Pick<Services, 'atRest' | 'connections' | 'heldValues'>,
+  { atRest, connections }: Pick<Services, 'atRest' | 'connections'>,
   target: KeyTarget,
 ): Promise<DecodedKey> {
   const { connectionId, key, revision } = target;
