@@ -8,8 +8,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statS
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, gunzipSync, constants as zlib } from 'node:zlib';
-import { build as buildOnce, context } from 'esbuild';
-import { mergeChunks } from './mergeChunks.mjs';
+import { context } from 'esbuild';
 import { thirdPartyNotices } from './thirdPartyNotices.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -26,39 +25,7 @@ const forNode = {
   logLevel: 'warning',
 };
 
-/**
- * Parts of gRPC that a client of etcd never uses, more than a quarter of its code: servers, load balancing that only a service config turns on
- * (memberChannel.ts disables those), and proto-loader with protobufjs, which gRPC requires only for its own services channelz and
- * ORCA. They would be compiled with the first connection, while the extension host can do nothing else.
- */
-const unusedByClients =
-  /^(@grpc\/proto-loader|\.\/(server|server-credentials|server-interceptors|orca|load-balancer-(outlier-detection|weighted-round-robin)))$/;
-
-/**
- * gRPC asks of every address whether it is IPv6. Node answers with a regular expression that takes 5 ms to compile (measured with Node 20
- * and 24), which an address without a colon does not require.
- */
-const netForGrpc = `
-  const net = require('net');
-  module.exports = { __proto__: net, isIPv6: host => host.includes(':') && net.isIPv6(host) };`;
-
-/** @type {import('esbuild').Plugin} */
-const grpcForClients = {
-  name: 'grpc-for-clients',
-  setup(build) {
-    const replace = (namespace, filter, contents) => {
-      build.onResolve({ filter }, ({ path, importer }) =>
-        /[\\/]@grpc[\\/]grpc-js[\\/]/.test(importer) ? { path, namespace } : undefined,
-      );
-      build.onLoad({ filter: /.*/, namespace }, () => ({ contents }));
-    };
-    // gRPC's index calls `setup` of each kind of load balancing.
-    replace('unused', unusedByClients, 'exports.setup = () => {};');
-    replace('for-grpc', /^net$/, netForGrpc);
-  },
-};
-
-/** SQLite reads its WebAssembly from the file beside its code, which is shipped compressed: see `writeCompressed`. */
+/** SQLite reads its WebAssembly from the file beside its code. That is shipped compressed, to keep the package below 4 MB. */
 const fsForSqlite = `
   const fs = require('node:fs');
   const readFileSync = name => require('node:zlib').brotliDecompressSync(fs.readFileSync(name + '.br'));
@@ -80,19 +47,9 @@ const bundle = {
   ...forNode,
   bundle: true,
   minify: production,
-
-  plugins: [grpcForClients, compressedSqlite],
+  plugins: [compressedSqlite],
   // Its main file is a UMD module, which loads its parts in a way that no bundler can follow.
   alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
-};
-
-/** With the threads and the panels, the package must have at most 100 JavaScript files. The first connection waits for gRPC. */
-const chunkLimits = {
-  maxFiles: 96,
-  lean: ['src/core/etcd/index.ts', 'src/core/etcd/typedClients.ts'],
-  // `etcdscope get` loads these.
-  preferred: ['src/capabilities/browse/index.ts', 'src/capabilities/search/index.ts'],
-  heavy: /schema\.generated|@grpc\/grpc-js/,
 };
 
 const commonJsNames =
@@ -276,11 +233,6 @@ writeCompressed('node_modules/node-sqlite3-wasm/dist/node-sqlite3-wasm.wasm', 'n
 writeCompressed('test/fixtures/kubernetes-a/snapshot.db.gz', 'sample-cluster.db', 11);
 writeCompressed('test/fixtures/incidents/bad-rollout.tar.gz', 'sample-incident.tar', 9);
 cpSync(join(root, 'test/fixtures/trouble/sample.tar.gz'), join(root, 'dist/sample-diagnosis.tar.gz'));
-
-if (production) {
-  const { metafile } = await buildOnce({ ...extension, write: false });
-  extension.plugins = [mergeChunks(metafile, extension, chunkLimits), ...extension.plugins];
-}
 
 const bundled = new Set();
 for (const options of [extension, core, snapshotThread, panels, ...(flags.has('--tests') ? tests() : [])]) {

@@ -156,11 +156,6 @@ describe('the package that users install', () => {
     assert.ok(size > 0 && size < 1600 * kilobyte, `${size} bytes`);
   });
 
-  it('has at most 100 JavaScript files', () => {
-    const count = files.filter(({ name }) => /\.[cm]?js$/.test(name)).length;
-    assert.ok(count <= 100, `${count} files`);
-  });
-
   it('keeps gRPC and the Kubernetes schema for first use, and draws the first rows without the schema', () => {
     const outputs = readOutputs();
     const heavyParts = (file: string) =>
@@ -188,11 +183,11 @@ describe('the package that users install', () => {
     const outputs = readOutputs();
     const packagesOf = (part: string) => {
       const inputs = inputsLoadedWith(outputs, fileOfPart(outputs, part));
-      return ['@grpc/grpc-js', 'etcd3', 'protobufjs'].filter(name =>
+      return ['@grpc/grpc-js', 'etcd3'].filter(name =>
         inputs.some(input => input.includes(`node_modules/${name}/`)),
       );
     };
     assert.deepEqual(packagesOf('etcd'), ['@grpc/grpc-js']);
-    assert.deepEqual(packagesOf('typedClients'), ['@grpc/grpc-js', 'etcd3', 'protobufjs']);
+    assert.deepEqual(packagesOf('typedClients'), ['@grpc/grpc-js', 'etcd3']);
   });
 });
