@@ -20,6 +20,8 @@ interface Write {
   /** What is typed into the first input box that is not the confirmation. */
   readonly text?: string;
   readonly file?: string;
+  /** The file system must report a declined change as an error, or VS Code would take it for done. */
+  readonly rejection?: RegExp;
 }
 
 describe('a production connection', function () {
@@ -28,8 +30,16 @@ describe('a production connection', function () {
   let otherEtcd: RunningEtcd;
   let other: EtcdStore;
   let folder: string;
-  const { showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage } = vscode.window;
-  const original = { showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage };
+  const { showErrorMessage, showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage } =
+    vscode.window;
+  const original = {
+    showErrorMessage,
+    showInformationMessage,
+    showInputBox,
+    showOpenDialog,
+    showQuickPick,
+    showWarningMessage,
+  };
 
   const production = { connectionId: 'production' };
   const key = (name: string) => ({ ...production, key: bytesFromText(name) });
@@ -37,11 +47,16 @@ describe('a production connection', function () {
   const uri = (name: string) => uriOf(name, 'production');
 
   /** Returns what had to be typed, as the input boxes show it. With `accepts`, it is typed. */
-  async function typedIn({ run, choices = [], text, file }: Write, accepts = false): Promise<readonly string[]> {
+  async function typedIn(
+    { run, choices = [], text, file, rejection }: Write,
+    accepts = false,
+  ): Promise<readonly string[]> {
     const typed: string[] = [];
+    const errors: string[] = [];
     const rest = [...choices];
     Object.assign(vscode.window, {
       showWarningMessage: async (_message: string, _options: vscode.MessageOptions, first?: string) => first,
+      showErrorMessage: async (message: string) => void errors.push(message),
       showInformationMessage: async () => undefined,
       showInputBox: async ({ placeHolder }: vscode.InputBoxOptions) => {
         if (placeHolder === undefined) {
@@ -57,8 +72,8 @@ describe('a production connection', function () {
       showOpenDialog: async () => (file === undefined ? undefined : [vscode.Uri.file(join(folder, file))]),
     });
     try {
-      // The Explorer reports what the user declined as an error.
-      await Promise.resolve(run()).catch(() => undefined);
+      await (rejection ? assert.rejects(async () => run(), rejection) : run());
+      assert.deepEqual(errors, []);
     } finally {
       Object.assign(vscode.window, original);
     }
@@ -114,9 +129,15 @@ describe('a production connection', function () {
     'Release a lock': { run: () => call(commands.showLocks, production), choices: [/^\/lock/, /^Release/] },
     Compact: { run: () => call(commands.compact, production), choices: [/^No History/] },
     Defragment: { run: () => call(commands.defragment, production), choices: [/./] },
-    "Delete in VS Code's Explorer": { run: () => vscode.workspace.fs.delete(uri('/a/1')) },
-    "Rename in VS Code's Explorer": { run: () => vscode.workspace.fs.rename(uri('/a/1'), uri('/b')) },
-    "Copy in VS Code's Explorer": { run: () => vscode.workspace.fs.copy(uri('/a/1'), uri('/b')) },
+    "Delete in VS Code's Explorer": { run: () => vscode.workspace.fs.delete(uri('/a/1')), rejection: /Nothing was/ },
+    "Rename in VS Code's Explorer": {
+      run: () => vscode.workspace.fs.rename(uri('/a/1'), uri('/b')),
+      rejection: /Nothing was/,
+    },
+    "Copy in VS Code's Explorer": {
+      run: () => vscode.workspace.fs.copy(uri('/a/1'), uri('/b')),
+      rejection: /Nothing was/,
+    },
   };
   for (const [title, write] of Object.entries(writes)) {
     it(`is changed by ${title} only after its name or the prefix is typed`, async () => {

@@ -203,11 +203,7 @@ describe('damaged snapshot files', () => {
     const sound = await whatIsLeft(files.write(whole));
     for (const page of [...leaves.filter((_, index) => index % 10 === 0), ...branches.slice(0, 5)]) {
       const path = changed(database => database.fill(0xff, page * pageSize, (page + 1) * pageSize));
-      const { count, reasons } = await whatIsLeft(path).catch((error: EtcdscopeError) => {
-        // The page that lists the buckets, or leads to it.
-        assert.equal(error.code, 'snapshot.noKeyBucket');
-        return { count: sound.count, reasons: ['wrongId'] };
-      });
+      const { count, reasons } = await whatIsLeft(path);
       assert.deepEqual(reasons, ['wrongId']);
       // Older revisions of a key stand in for the newest ones that are lost, and lost deletions leave keys that are gone.
       assert.ok(Math.abs(count - sound.count) <= 60, `${count} of ${sound.count}`);
