@@ -42,8 +42,7 @@ describe('a tree that follows what others write', () => {
     await etcd?.stop();
   });
 
-  it('lists its expanded rows again without a watch, which is switched on above the tree', async function () {
-    this.timeout(240_000);
+  it('lists its expanded rows again without a watch, which is switched on above the tree', async () => {
     const { page } = workbench();
     await openViewContainer(page, 'etcd');
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
@@ -58,11 +57,7 @@ describe('a tree that follows what others write', () => {
     await put('/registry/pods/shop/late');
     await treeRow(page, 'late').waitFor();
     await somebodyElse.delete(bytesFromText('/registry/pods/shop/late'));
-    const age = page.locator('.part.sidebar .message').getByText('keys read 1 min');
-    await etcd.kill();
-    await age.waitFor({ timeout: 90_000 });
-    await etcd.restart();
-    await age.waitFor({ state: 'hidden' });
+    await treeRow(page, 'late').waitFor({ state: 'detached' });
     await runCommand(page, 'etcd: Toggle Auto-Refresh');
   });
 

@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import * as vscode from 'vscode';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { DisposableStore } from '../../../src/core/base/disposable';
+import { openEtcd } from '../../../src/core/etcd';
+import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
+import { rereadTree } from '../../../src/vscode/browse/rereadTree';
+import { Log } from '../../../src/vscode/shared/log';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { eventually } from '../../support/eventually';
+import { servicesOver } from '../testServices';
+
+const minute = 60_000;
+
+describe('the age of a tree', function () {
+  this.timeout(2 * minute);
+  const disposables = new DisposableStore();
+  let etcd: RunningEtcd;
+
+  before(async () => {
+    etcd = await startEtcd();
+    // The extension's own tree shares the clock, and reads it only while it is visible.
+    await vscode.commands.executeCommand('workbench.view.explorer');
+  });
+  after(async () => {
+    mock.restoreAll();
+    disposables.dispose();
+    await etcd?.stop();
+  });
+
+  it('is shown above the rows after a minute without an answer, until they are read again', async () => {
+    const { endpoints } = etcd;
+    const store = await openEtcd({ endpoints });
+    disposables.add({ dispose: () => store.close() });
+    await store.put(bytesFromText('key'), bytesFromText('value'));
+    const services = servicesOver(store, disposables.add(new Log()), { id: 'lab', name: 'lab', endpoints });
+    const model = new KeyspaceModel(services.connections, {
+      isVisible: () => true,
+      delimiterOf: () => '/',
+      pageSize: () => 100,
+      showsRowDetails: () => false,
+      logProblem: () => undefined,
+    });
+    disposables.add(model);
+    await model.children(model.roots()[0] ?? assert.fail());
+    const shown = disposables.add(new vscode.EventEmitter<vscode.TreeViewVisibilityChangeEvent>());
+    const tree = { visible: true, onDidChangeVisibility: shown.event, message: undefined as string | undefined };
+    disposables.add(rereadTree({ model, tree, collapsed: new WeakSet() }, services));
+    const realNow = Date.now;
+    let skipped = 0;
+    mock.method(Date, 'now', () => realNow() + skipped);
+    const showAfterMinute = () => {
+      skipped += minute + 1;
+      shown.fire({ visible: true });
+    };
+
+    await etcd.kill();
+    showAfterMinute();
+    await eventually('the age', () => assert.match(tree.message ?? '', /^keys read 1 min/));
+    await etcd.restart();
+    showAfterMinute();
+    await eventually('a current tree', () => assert.equal(tree.message, undefined));
+  });
+});
