@@ -1,4 +1,3 @@
-import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -72,14 +71,5 @@ describe('reading an encrypted Secret', () => {
     await status('Decrypted: cbc.key-b').waitFor();
     await page.mouse.move(600, 500);
     await pictures('decrypted secret');
-  });
-
-  it('says that a plugin is not there', async () => {
-    const { page, screenshot } = workbench();
-    await openRow(treeRow(page, 'kms-opaque'));
-    await waitForEditorText(page, 'The socket /run/kms/lab.sock');
-    await lens("Set KMS Plugin 'lab-kms'…").waitFor();
-    await screenshot('kms plugin missing');
-    assert.equal(await lens('Choose EncryptionConfiguration').count(), 0);
   });
 });

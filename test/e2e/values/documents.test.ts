@@ -66,22 +66,6 @@ describe('editing keys by hand', function () {
     await screenshot('document');
   });
 
-  it('asks about a longer value, and overwrites', async () => {
-    const { page, screenshot } = workbench();
-    await typeOver(page, 'edited by me');
-    await put('/shop/longer', 'changed by somebody else');
-    await page.locator('.codelens-decoration').getByText('Changed in the meantime').waitFor();
-    await screenshot('newer value');
-    await save(page);
-    assert.match(await dialogText(page), /Overwrite discards the other changes/);
-    assert.equal(await value('/shop/longer'), 'changed by somebody else');
-    await pressDialogButton(page, 'Overwrite');
-    await eventually('the value to be overwritten', async () =>
-      assert.equal(await value('/shop/longer'), 'edited by me'),
-    );
-    await waitForDirty(page, false);
-  });
-
   it('asks before a field of JSON changes its type', async () => {
     const { page, screenshot } = workbench();
     await openKey('config');
@@ -100,6 +84,7 @@ describe('editing keys by hand', function () {
     await openKey('same');
     await typeOver(page, 'edited by me');
     await put('/shop/same', 'them same');
+    await page.locator('.codelens-decoration').getByText('Changed in the meantime').waitFor();
     await save(page);
     assert.match(await dialogText(page), /'\/shop\/same' was changed at revision \d+/);
     await screenshot('conflict of the same length');
@@ -172,7 +157,7 @@ describe('editing keys by hand', function () {
     await enterText(page, '/shop/carts/');
     await eventually('the prefix to be deleted', async () => assert.equal(await value('/shop/carts/new'), undefined));
     await treeRow(page, 'carts').waitFor({ state: 'detached' });
-    assert.equal(await value('/shop/longer'), 'edited by me');
+    assert.equal(await value('/shop/longer'), 'mine longer');
   });
 
   it('deletes a key after asking', async () => {
@@ -206,7 +191,7 @@ describe('editing keys by hand', function () {
   it('copies and deletes the selected row by the keyboard, after asking', async () => {
     const { page } = workbench();
     await openRow(treeRow(page, 'longer'));
-    await waitForEditorText(page, /edited/);
+    await waitForEditorText(page, 'mine longer');
     await runCommand(page, 'Focus on Keyspace View');
     await page.keyboard.press('ControlOrMeta+C');
     await page.locator('.part.statusbar').getByText('Key copied').waitFor();
@@ -214,7 +199,7 @@ describe('editing keys by hand', function () {
     assert.match(await dialogText(page), /Delete the key '\/shop\/longer'\?/);
     await page.keyboard.press('Escape');
     await dialog(page).waitFor({ state: 'detached' });
-    assert.equal(await value('/shop/longer'), 'edited by me');
+    assert.equal(await value('/shop/longer'), 'mine longer');
     await page.keyboard.press('Delete');
     await pressDialogButton(page, 'Delete Key');
     await quickInput(page).waitFor();

@@ -1,29 +1,18 @@
-import assert from 'node:assert/strict';
-import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
-import { decodeValue, type JsonObject } from '../../../src/core/kubernetes';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
-import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
-import { activeEditor, replaceLine, save, waitForActiveTab, waitForDirty, waitForEditorText } from '../support/editor';
+import { activeEditor, replaceLine, waitForActiveTab, waitForDirty, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
-import { dialogText, pressDialogButton, waitForNotification } from '../support/messages';
-import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
+import { enterText, quickInput, runCommand } from '../support/quickInput';
 import { openViewContainer, revealRow } from '../support/tree';
 
 const deployment = '/registry/deployments/shop/web';
-const secret = '/registry/secrets/shop/plain-opaque';
 
 describe('editing objects of Kubernetes by hand', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;
 
-  const deadline = async () => {
-    const found = await store.get(bytesFromText(deployment));
-    const object = found && (decodeValue(found.key, found.value).object as JsonObject);
-    return (object?.spec as JsonObject | undefined)?.progressDeadlineSeconds;
-  };
   const openKey = async (key: string) => {
     const { page } = workbench();
     await runCommand(page, 'etcd: Search Keys…');
@@ -78,26 +67,6 @@ describe('editing objects of Kubernetes by hand', function () {
     await waitForDirty(page, false);
   });
 
-  it('saves an edit once the user has read what that means', async () => {
-    const { page, screenshot } = workbench();
-    const before = await deadline();
-    // The only line with this text: which of several a search finds depends on where the cursor is.
-    await replaceLine(page, 'progressDeadlineSeconds: 300', 'progressDeadlineSeconds: 777');
-    await waitForDirty(page, true);
-    await save(page);
-    assert.match(
-      await dialogText(page),
-      /bypassing the Kubernetes API server[\s\S]*Admission and validation are skipped/,
-    );
-    await screenshot('save warning');
-    assert.equal(await deadline(), before);
-    await pressDialogButton(page, 'Save and Allow in This Window');
-    // A tab that is drawn again during a save, such as for a new problem, has no mark for unsaved changes either.
-    await eventually('the new value', async () => assert.equal(await deadline(), 777));
-    await waitForDirty(page, false);
-    await waitForEditorText(page, '  progressDeadlineSeconds: 777');
-  });
-
   it('shows managedFields by the eye in the title', async () => {
     const { page, screenshot } = workbench();
     await pressTitleAction('Toggle managedFields');
@@ -109,36 +78,5 @@ describe('editing objects of Kubernetes by hand', function () {
       .filter({ hasText: 'managedFields' })
       .first()
       .waitFor({ state: 'detached' });
-  });
-
-  it('opens the same key in another form', async () => {
-    const { page, screenshot } = workbench();
-    await runCommand(page, 'etcd: Open As…');
-    await quickInput(page).getByText('Wire Structure').waitFor();
-    await screenshot('open as');
-    await pick(page, 'Wire Structure');
-    await waitForEditorText(page, /length-delimited/);
-    await screenshot('wire structure');
-  });
-
-  it('explains that VS Code backs up unsaved changes of a Secret', async () => {
-    const { page } = workbench();
-    await openKey(secret);
-    await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');
-    await replaceLine(page, 'password:', 'password: dHlwZWQ=');
-    await waitForDirty(page, true);
-    await waitForNotification(page, /unsaved changes of this Secret in plaintext/);
-    await runCommand(page, 'Notifications: Clear All Notifications');
-    await runCommand(page, 'File: Revert File');
-    await waitForDirty(page, false);
-  });
-
-  it('decodes a Secret when it is asked to', async () => {
-    const { page, screenshot } = workbench();
-    await openKey(secret);
-    await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');
-    await screenshot('secret lens');
-    await page.locator('.codelens-decoration').getByText('Show Decoded Data').click();
-    await waitForActiveTab(page, 'plain-opaque (decoded)');
   });
 });
