@@ -9,13 +9,18 @@ import { installDependencies, isInstallationStale, requireNode } from './install
 import { createOutput } from './tests/output.mjs';
 import { failure, runSuite } from './tests/runSuite.mjs';
 import { createQueue, renewFileSeconds } from './tests/schedule.mjs';
-import { chooseSuites, logFolder } from './tests/suites.mjs';
+import { subjectNames } from './tests/subjects.mjs';
+import { chooseSuites, logFolder, partNames } from './tests/suites.mjs';
 
-const usage = `  npm test                     the quick selection
-  npm run test:all             everything, in about an hour on two cores
-  npm test -- unit host        all tests of these suites; a name also selects the suites that begin with it
-  npm test -- integration-3.5  one version only; for the host, that is host-development
+const usage = `  npm test                           the quick selection
+  npm test -- --subject watch        everything about a subject, in all suites
+  npm test -- unit host              all tests of these suites; a name also selects the suites that begin with it
+  npm test -- integration-3.5        one version only; for the host, that is host-development
+  npm run test:all                   everything
+  npm run test:all -- --part host    one part of it
 
+  --subject NAME   can be repeated: ${subjectNames.join(', ')}
+  --part NAME      can be repeated: ${partNames.join(', ')}
   --grep PATTERN   only the tests with such a title
   --verbose        prints each test, instead of only writing it to test-results/
   --update         renews the files that tests compare with (test/support/goldenFile.ts)
@@ -29,6 +34,8 @@ async function main() {
     options: {
       help: flag,
       all: flag,
+      part: { type: 'string', multiple: true },
+      subject: { type: 'string', multiple: true },
       grep: { type: 'string' },
       verbose: flag,
       update: flag,
@@ -43,9 +50,13 @@ async function main() {
   requireNode();
   endCommandsWithProcess();
   const suites = chooseSuites(names, options);
+  const output = createOutput(options);
   if (isInstallationStale()) {
+    const installation = { name: 'npm ci', kind: 'preparation' };
     console.log('Installing dependencies…');
+    output.startSuite(installation);
     await installDependencies();
+    output.endSuite(installation, { failures: [] });
   }
   rmSync(logFolder, { recursive: true, force: true });
   mkdirSync(logFolder, { recursive: true });
@@ -54,7 +65,7 @@ async function main() {
     folder: mkdtempSync(join(tmpdir(), 'tests-')),
     results: new Map(),
     enqueue: createQueue(suites),
-    output: createOutput(options),
+    output,
     environment: {
       ...(options.update && { ETCDSCOPE_UPDATE: '1' }),
       ...(options.pictures && { ETCDSCOPE_PICTURES: '1' }),

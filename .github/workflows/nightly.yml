@@ -12,12 +12,16 @@ jobs:
   test-all:
     # A fork does not need this run each night.
     if: github.repository == 'etcdscope/etcdscope' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [unit, integration, versions, kubernetes, host, journeys, release]
     runs-on: ubuntu-latest
     # etcd 3.4, sshd, kubectl and the test data of Kubernetes come from Debian's archive.
     container:
       image: node:20-bookworm
       options: --init --shm-size=1g
-    timeout-minutes: 90
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -34,11 +38,11 @@ jobs:
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/etcdscope
-          key: all-programs-${{ hashFiles('test/support/servers/*/go.sum', 'test/support/vscode/vscodeInstallation.ts', 'test/support/controlPlane/findKubernetes.ts') }}
-      - run: npm run test:all
+          key: programs-${{ matrix.part }}-${{ hashFiles('test/support/servers/*/go.sum', 'test/support/vscode/vscodeInstallation.ts', 'test/support/controlPlane/findKubernetes.ts') }}
+      - run: npm run test:all -- --part ${{ matrix.part }}
       - name: Keep the logs and the pictures of failures
         if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: test-results
+          name: test-results-${{ matrix.part }}
           path: test-results

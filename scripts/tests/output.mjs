@@ -1,27 +1,51 @@
 /** What a run of the tests prints: a line for each suite, then what was skipped, the failures, and the numbers. */
+
 import { cpus } from 'node:os';
 import { relative } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { logFolder, root } from './suites.mjs';
 
 /** A preparation that took less had everything in the cache, and gets no line. */
 const minPreparationMilliseconds = 10_000;
+/** Without a status line, as in CI, a line at this interval says what is running. */
+const progressMilliseconds = 45_000;
+const maxProgressCharacters = 80;
 const nameWidth = 18;
 const countsWidth = 34;
 
-/** @param {{ verbose?: boolean }} options */
-export function createOutput({ verbose }) {
+/** @param {{ verbose?: boolean, hasStatusLine?: boolean }} options */
+export function createOutput({ verbose, hasStatusLine = process.stdout.isTTY && !verbose }) {
   const start = Date.now();
   const before = processorTimes();
   /** When each suite that is running started. */
   const running = new Map();
-  const hasStatusLine = process.stdout.isTTY && !verbose;
+  /** The last line that each suite has printed. */
+  const lastLines = new Map();
   const showStatus = text =>
     hasStatusLine && process.stdout.write(`\r\x1b[K${text.slice(0, process.stdout.columns - 1)}`);
   const showRunning = () => showStatus(`  ${durationText(Date.now() - start)}  ${[...running.keys()].join(', ')}`);
-  const timer = setInterval(showRunning, 1000).unref();
+  const printRunning = () => {
+    for (const name of running.keys()) {
+      console.log(`  ${durationText(Date.now() - start)}  ${name}: ${lastLines.get(name) ?? 'running'}`);
+    }
+  };
+  const timer = hasStatusLine ? setInterval(showRunning, 1000) : setInterval(printRunning, progressMilliseconds);
+  timer.unref();
   return {
     startSuite: ({ name }) => running.set(name, running.get(name) ?? Date.now()),
-    relay: text => verbose && process.stdout.write(text),
+    relay: ({ name }, text) => {
+      const line = stripVTControlCharacters(text)
+        .trim()
+        .split(/[\r\n]/)
+        .at(-1)
+        .trim();
+      if (line !== '') {
+        lastLines.set(name, line.slice(0, maxProgressCharacters));
+      }
+      if (verbose) {
+        process.stdout.write(text);
+      }
+    },
     /** Prints the line of a suite, and returns its result. */
     endSuite: ({ name, kind }, result) => {
       const milliseconds = Date.now() - (running.get(name) ?? Date.now());

@@ -1,5 +1,5 @@
 /** Runs the processes of one suite, and reads what they report (test/support/suiteReport.ts). */
-import { appendFileSync, chmodSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, chmodSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { runWithOutput } from '../commands.mjs';
 import { divideFiles } from './schedule.mjs';
@@ -52,7 +52,7 @@ export async function runSuite(suite, run) {
       return notRun(suite, unavailable ?? `${need} failed`);
     }
   }
-  const parts = suite.folder ? divideFiles(suite, filesOf(suite)) : [[]];
+  const parts = suite.files ? divideFiles(suite, suite.files) : [[]];
   const results = await Promise.all(
     parts.map((files, index) => {
       const name = parts.length > 1 ? `${suite.name}.${index + 1}` : suite.name;
@@ -77,15 +77,6 @@ function notRun({ name, kind }, reason) {
   return { ...nothing, unavailable: reason, skipped: kind === 'preparation' ? [] : [{ title: name, reason }] };
 }
 
-/** Returns the test files as paths below `test/`, without those that lack the tag of the selection. */
-function filesOf({ folder, selection: { only } = {} }) {
-  return readdirSync(join(compiled, folder), { recursive: true, encoding: 'utf8' })
-    .filter(name => name.endsWith('.test.js'))
-    .map(name => testPath(join(compiled, folder, name)))
-    .filter(file => !only || readFileSync(join(compiled, file), 'utf8').includes(only))
-    .sort();
-}
-
 function testPath(file) {
   return relative(compiled, file).replaceAll(sep, '/');
 }
@@ -94,7 +85,7 @@ function testPath(file) {
 async function runProcess(suite, name, files, { folder, output, environment }) {
   const reportFile = join(folder, `${name}.json`);
   const { only, except, pattern } = suite.selection ?? {};
-  const conditions = [only && `(?=.*${only})`, except && `(?!.*${except})`, pattern && `(?=.*(?:${pattern}))`];
+  const conditions = [only && `(?=.*(?:${only}))`, except && `(?!.*${except})`, pattern && `(?=.*(?:${pattern}))`];
   const selection = [`--grep=^${conditions.filter(Boolean).join('')}`];
   const args = suite.folder ? [...selection, ...files.map(file => relative(root, join(compiled, file)))] : [];
   const options = {
@@ -115,7 +106,7 @@ async function runProcess(suite, name, files, { folder, output, environment }) {
   const { code, isStalled } = await runWithOutput([...suite.command, ...args], options, text => {
     printed = (printed + text).slice(-maxShownCharacters);
     appendFileSync(join(logFolder, `${name}.log`), text);
-    output.relay(text);
+    output.relay(suite, text);
   });
   const ending = isStalled ? `It made no progress for ${maxSilentMinutes} minutes` : `It ended with ${code}`;
   const report = readReport(reportFile);

@@ -5,14 +5,14 @@ import { dirname } from 'node:path/posix';
 
 /** Windows and servers take memory and ports, too. */
 const processors = Math.min(availableParallelism(), 6);
-/** Processes start as long as the sum of their loads stays within this: enough to fill the pauses of the others. */
-const capacity = processors * 125;
+/** Processes start as long as the sum of their loads stays within this. With more, tests fail at their time limits. */
+const capacity = processors * 100;
 
 /**
  * How much of a processor a process of each kind keeps busy, in percent. A window is a browser, a server, an extension host and etcd, which
  * mostly wait for each other: two processors have room for two windows.
  */
-export const loads = { computing: 100, window: 110, servers: 60, waiting: 30, all: capacity };
+export const loads = { computing: 100, window: 100, servers: 50, waiting: 30, all: capacity };
 
 /** How long each test file took, in seconds, by its path below `test/`. */
 const fileSecondsFile = new URL('../../test/fileSeconds.json', import.meta.url);
@@ -21,6 +21,8 @@ const fileSeconds = JSON.parse(readFileSync(fileSecondsFile, 'utf8'));
 const usualSeconds = { e2e: 20, unit: 1, other: 5 };
 /** Less work is not worth another process. */
 const minProcessSeconds = 15;
+/** A suite gets this many times the processes that fit at once, so that no processor waits long for the last one. */
+const rounds = 2;
 
 /**
  * Returns a function that runs a task of a suite when there is capacity for it. Of the tasks that fit, those of earlier suites come first.
@@ -72,7 +74,7 @@ export function divideFiles({ folder, load, maxProcesses = Number.POSITIVE_INFIN
     groups.set(name, group);
   }
   const total = [...groups.values()].reduce((sum, { seconds }) => sum + seconds, 0);
-  const count = Math.max(1, Math.floor(Math.min(maxProcesses, capacity / load, total / minProcessSeconds)));
+  const count = Math.max(1, Math.floor(Math.min(maxProcesses, (rounds * capacity) / load, total / minProcessSeconds)));
   const parts = Array.from({ length: count }, () => ({ files: [], seconds: 0 }));
   for (const group of [...groups.values()].sort((a, b) => b.seconds - a.seconds)) {
     const part = parts.reduce((least, each) => (each.seconds < least.seconds ? each : least));

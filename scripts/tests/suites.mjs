@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { node, npm } from '../commands.mjs';
 import { loads } from './schedule.mjs';
+import { pathsOfSubject, quickPaths } from './subjects.mjs';
+import { findTestFiles } from './testFiles.mjs';
 
 export const root = fileURLToPath(new URL('../..', import.meta.url));
 export const logFolder = join(root, 'test-results/logs');
@@ -15,18 +17,21 @@ export const logFolder = join(root, 'test-results/logs');
  * @property {number} load Of one of its processes, see {@link loads}.
  * @property {string} [folder] Below `test/`. Its test files are appended to the command.
  * @property {Selection} [selection] Which of these tests it runs.
+ * @property {readonly string[]} [files] The files of that selection, which {@link chooseSuites} adds.
  * @property {Selection | true} [quick] What `npm test` runs of it. Without this, only `npm run test:all` runs it.
  * @property {number} [maxProcesses]
  * @property {readonly string[]} [needs] Suites whose results it uses. It is skipped if one of them is not available on this machine.
+ * @property {Readonly<Record<string, string>>} [preparations] What single files need. Their tests skip themselves without it.
  * @property {readonly string[]} [after] Suites that must have ended, if they run at all.
  * @property {NodeJS.ProcessEnv} [environment]
  */
 
 /**
  * @typedef {object} Selection
- * @property {string} [only] A tag that the titles must contain.
+ * @property {string} [only] A tag that the titles must contain, or several alternatives with `|`.
  * @property {string} [pattern] The user's regular expression, which they must match.
  * @property {string} [except] A tag that they must not contain.
+ * @property {readonly string[]} [paths] The folders and files that the tests must be in, see subjects.mjs.
  */
 
 const support = 'dist/tests/test/support';
@@ -48,18 +53,27 @@ const suites = [
   ...compiled.map(name => preparation(name, loads.all)),
   // Windows come first: few of them run at once, so they decide how long a run takes.
   host('host-development', []),
-  mocha('e2e', { quick: { only: '@quick' }, needs: inWindow, load: loads.window }, 120_000),
+  mocha(
+    'e2e',
+    {
+      quick: { only: '@quick' },
+      needs: inWindow,
+      preparations: { 'e2e/browse/kineJourney.test.js': 'kine-0.13' },
+      load: loads.window,
+    },
+    120_000,
+  ),
   mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
   mocha('translations', { quick: { except: 'are complete' }, needs: ['build'], load: loads.waiting }),
   mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
-  integration('3.5', { quick: withoutSlow }),
-  integration('3.4', { selection: { except: '@anyEtcd' } }),
+  integration('3.5', { quick: { ...withoutSlow, paths: quickPaths } }),
+  integration('3.4', { selection: { only: '@oldEtcd|@newEtcd' } }),
   integration('3.7', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
   integration('3.6', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
-  mocha('kine', { needs: ['build'], load: loads.servers }, 120_000),
+  mocha('kine', { needs: ['build', 'kine-0.17', 'kine-0.13'], load: loads.servers }, 120_000),
   mocha('release', { needs: ['package', 'release-files', 'build', 'etcd-3.5'], load: loads.servers }, 300_000),
   // Short suites come last, so that no processor waits long for the other.
-  host('host-packaged', ['--packaged'], { quick: true, selection: { only: '@packaged' } }),
+  host('host-packaged', ['--packaged'], { selection: { only: '@packaged' } }),
   // The same on the oldest VS Code that the manifest allows.
   host('host-minimum', ['--packaged'], {
     selection: { only: '@packaged' },
@@ -67,6 +81,19 @@ const suites = [
     environment: { ETCDSCOPE_VSCODE: 'minimum' },
   }),
 ];
+
+/** The parts of `npm run test:all`, with their suites. Each is a job of .github/workflows/nightly.yml. */
+const parts = {
+  unit: ['types', 'lint', 'unit', 'translations'],
+  integration: ['integration-3.5'],
+  versions: ['integration-3.4', 'integration-3.6', 'integration-3.7', 'kine'],
+  kubernetes: ['control-plane'],
+  host: ['host'],
+  journeys: ['e2e'],
+  release: ['release'],
+};
+
+export const partNames = Object.keys(parts);
 
 /** @returns {Suite} */
 function check(name, command) {
@@ -121,26 +148,60 @@ function host(name, args, options) {
 /**
  * Returns the suites to run, with what they need.
  *
- * @param {readonly string[]} names
- * @param {{ all?: boolean, grep?: string }} options
+ * @param {readonly string[]} names Of suites.
+ * @param {{ all?: boolean, part?: readonly string[], subject?: readonly string[], grep?: string }} options
  * @returns {readonly Suite[]}
- * @throws {Error} if a name matches no suite.
+ * @throws {Error} for an unknown suite, part or subject, and if no test file is left.
  */
-export function chooseSuites(names, { all, grep }) {
-  if (grep && !all && names.length === 0) {
+export function chooseSuites(names, { all, part = [], subject, grep }) {
+  const named = [...names, ...part.flatMap(suitesOfPart)].flatMap(suitesNamed);
+  const isQuick = !all && !subject && named.length === 0;
+  if (grep && isQuick) {
     throw new Error('Name the suite to search, as in: npm test -- unit --grep envelope');
   }
-  const isQuick = !all && names.length === 0;
-  const wanted = names.length > 0 ? names.flatMap(suitesNamed) : suites.filter(({ quick }) => all || quick);
-  const chosen = new Set(wanted.flatMap(({ name, needs = [] }) => [name, ...needs]));
-  return suites
-    .filter(({ name }) => chosen.has(name))
-    .map(suite => {
-      if (grep) {
-        return { ...suite, selection: { ...suite.selection, pattern: grep }, maxProcesses: 1 };
-      }
-      return isQuick && typeof suite.quick === 'object' ? { ...suite, selection: suite.quick } : suite;
-    });
+  const candidates = named.length > 0 ? named : suites.filter(({ kind }) => kind !== 'preparation');
+  if (isQuick) {
+    return withNeeds(candidates.filter(({ quick }) => quick).map(suite => withSelection(suite, suite.quick)));
+  }
+  const selection = { pattern: grep, paths: subject?.flatMap(pathsOfSubject) };
+  const wanted = candidates
+    .map(suite => withSelection(suite, selection))
+    .filter(({ files = [] }) => !subject || files.length > 0);
+  if (wanted.length === 0) {
+    throw new Error(`These suites have no tests about ${subject.join(', ')}.`);
+  }
+  return withNeeds(wanted);
+}
+
+/** Narrows a suite to a selection, and adds its files. */
+function withSelection(suite, narrower) {
+  if (!suite.folder) {
+    return suite;
+  }
+  const selection = { ...suite.selection, ...narrower };
+  // The times of whole files say nothing about the few tests of a pattern.
+  const maxProcesses = selection.pattern ? 1 : suite.maxProcesses;
+  return { ...suite, selection, maxProcesses, files: findTestFiles(suite.folder, selection) };
+}
+
+/** Adds the suites that these need, and returns all in the order in which they start. */
+function withNeeds(wanted) {
+  const needed = new Set(
+    wanted.flatMap(({ needs = [], files = [], preparations = {} }) => [
+      ...needs,
+      ...files.map(file => preparations[file]),
+    ]),
+  );
+  return suites.flatMap(
+    suite => wanted.find(({ name }) => name === suite.name) ?? (needed.has(suite.name) ? suite : []),
+  );
+}
+
+function suitesOfPart(name) {
+  if (!partNames.includes(name)) {
+    throw new Error(`There is no part "${name}". The parts are: ${partNames.join(', ')}.`);
+  }
+  return parts[name];
 }
 
 function suitesNamed(name) {

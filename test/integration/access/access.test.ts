@@ -116,7 +116,7 @@ describe('users, roles and permissions @newEtcd', () => {
     }));
 });
 
-describe('etcdscope access @anyEtcd', () => {
+describe('etcdscope access', () => {
   it('takes a new password from the environment, and changes nothing without one', () =>
     withEtcd({ auth }, async ({ open, etcd }) => {
       const words = ['access', 'add-user', 'ann', '--yes', '--endpoints', etcd.endpoints.join(), '--user', 'root'];

@@ -18,7 +18,7 @@ const run = promisify(execFile);
 /** Older backups, and a snapshot that somebody saved and named. */
 const earlier = ['etcd-20200101T023000Z.db', 'etcd-20210101T023000Z.db', 'etcd-before-upgrade.db'];
 
-describe('scheduled backups of a real etcd', function () {
+describe('scheduled backups of a real etcd @oldEtcd', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let folder: string;

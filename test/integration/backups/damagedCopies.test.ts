@@ -84,7 +84,7 @@ function assertHonest(account: RebuildAccount, found: Keyspace, member: DeadMemb
   return [...last].filter(([key, state]) => state.split(' ')[4] === found.get(key)?.split(' ')[4]).length / last.size;
 }
 
-describe('damaged copies of a member @anyEtcd @slow', function () {
+describe('damaged copies of a member @slow', function () {
   this.timeout(120_000 + copies * 5000);
   let folder: string;
   before(async () => {

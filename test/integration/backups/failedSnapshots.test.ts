@@ -113,7 +113,7 @@ describe('saving a snapshot that fails', () => {
     await rejectsWith(save({}, missing), 'snapshot.notSaved', { reason: 'ENOENT', path: missing });
   });
 
-  describe('on a disk that is full @anyEtcd', () => {
+  describe('on a disk that is full', () => {
     let disk: string;
 
     before(async function () {
@@ -147,7 +147,7 @@ describe('saving a snapshot that fails', () => {
     });
   });
 
-  describe('from a hostile server @anyEtcd', () => {
+  describe('from a hostile server', () => {
     let server: HostileServer;
     let hostile: EtcdStore;
 
@@ -208,7 +208,7 @@ describe('saving a snapshot that fails', () => {
   });
 });
 
-describe('saving a snapshot without a quorum @anyEtcd', () => {
+describe('saving a snapshot without a quorum', () => {
   it('takes what a member has that still answers', () =>
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       const store = await open();
@@ -221,7 +221,7 @@ describe('saving a snapshot without a quorum @anyEtcd', () => {
     }));
 });
 
-describe('saving a snapshot of a cluster with authentication', () => {
+describe('saving a snapshot of a cluster with authentication @oldEtcd', () => {
   it('requires the role root, and signs in again if the token is no longer known', () =>
     withEtcd({ auth: { rootPassword: 'r', users: [{ name: 'u', password: 'u', permissions: [] }] } }, async started => {
       const folder = await mkdtemp(join(tmpdir(), 'etcdscope-save-'));

@@ -52,7 +52,7 @@ class Machines {
   }
 }
 
-describe('a restore plan that is carried out as printed @anyEtcd', function () {
+describe('a restore plan that is carried out as printed', function () {
   this.timeout(120_000);
 
   const other = process.getuid?.() === 0 ? 'nobody' : userInfo().username;

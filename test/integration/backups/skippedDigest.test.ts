@@ -6,7 +6,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd/withEtcd';
 
-describe('the digest of a large snapshot @anyEtcd', () => {
+describe('the digest of a large snapshot', () => {
   it('is not checked for one key, which the answer says, but for an export @slow', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdscope-digest-'));
     const file = join(folder, 'large.db');

@@ -83,7 +83,7 @@ function markedText(row: TreeNode): string {
   return mark ? `${rowText(row)} (${mark})` : rowText(row);
 }
 
-describe('auto-refresh @anyEtcd', function () {
+describe('auto-refresh', function () {
   this.timeout(30_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -48,7 +48,7 @@ class ShownTree {
   }
 }
 
-describe('a connection without rows @anyEtcd', function () {
+describe('a connection without rows', function () {
   this.timeout(20_000);
 
   it('shows the first key that another client writes', () =>

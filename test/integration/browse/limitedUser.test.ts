@@ -60,7 +60,7 @@ async function found(store: EtcdStore, query: string): Promise<readonly string[]
   return texts;
 }
 
-describe('the keyspace of a user with limited permissions', function () {
+describe('the keyspace of a user with limited permissions @oldEtcd', function () {
   this.timeout(120_000);
 
   const withKeys = (test: (started: StartedEtcd, as: (name: string) => Promise<EtcdStore>) => Promise<void>) =>

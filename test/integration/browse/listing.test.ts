@@ -49,7 +49,7 @@ const awkwardKeys: readonly Uint8Array[] = [
     Uint8Array.of(0x2f, 0xff, 0x2f, 0xff),
   ]);
 
-describe('listing a real keyspace @anyEtcd', function () {
+describe('listing a real keyspace', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -14,7 +14,7 @@ import { rowText } from '../../unit/browse/treeText';
 
 const bytes = bytesFromText;
 
-describe('the tree by namespace @anyEtcd', function () {
+describe('the tree by namespace', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -68,7 +68,7 @@ const mistakes: readonly Mistake[] = [
   },
 ];
 
-describe('what is said when a connection cannot be made', function () {
+describe('what is said when a connection cannot be made @oldEtcd', function () {
   this.timeout(60_000);
 
   for (const { title, server, tls = trusted, scheme, sentence } of mistakes) {

@@ -53,7 +53,7 @@ function rejectsWith(promise: Promise<unknown>, code: ErrorCode): Promise<void> 
   });
 }
 
-describe('connections to a real etcd @anyEtcd', () => {
+describe('connections to a real etcd', () => {
   let etcd: RunningEtcd;
   let local: ConnectionConfiguration;
 

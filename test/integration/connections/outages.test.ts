@@ -69,7 +69,7 @@ function outageOf({ condition }: Connection): Pick<EtcdscopeError, 'code' | 'fac
 describe('a connection that is followed', function () {
   this.timeout(90_000);
 
-  it('reports a lost quorum with the members that are missing, and its return @anyEtcd @slow', () =>
+  it('reports a lost quorum with the members that are missing, and its return @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd }) => {
       const { manager, states } = connectTo(etcd.endpoints);
       try {
@@ -121,7 +121,7 @@ describe('a connection that is followed', function () {
       }
     }));
 
-  it('asks members beyond its own endpoints only to name those that are missing @anyEtcd @slow', () =>
+  it('asks members beyond its own endpoints only to name those that are missing @slow', () =>
     withEtcd({ members: 3 }, async ({ etcd }) => {
       const { manager } = connectTo(etcd.endpoints.slice(0, 1));
       try {
@@ -137,7 +137,7 @@ describe('a connection that is followed', function () {
       }
     }));
 
-  it('connects by itself once its member is back, without a sign of the attempts before @anyEtcd', () =>
+  it('connects by itself once its member is back, without a sign of the attempts before', () =>
     withEtcd({}, async ({ etcd }) => {
       await kill(etcd, 0);
       const { manager, states } = connectTo(etcd.endpoints);
@@ -158,7 +158,7 @@ describe('a connection that is followed', function () {
       }
     }));
 
-  it('can be connected after an attempt of its own was given up @anyEtcd', () =>
+  it('can be connected after an attempt of its own was given up', () =>
     withEtcd({}, async ({ etcd }) => {
       await kill(etcd, 0);
       const { manager } = connectTo(etcd.endpoints);
@@ -173,7 +173,7 @@ describe('a connection that is followed', function () {
       }
     }));
 
-  it('asks for no password on its own @anyEtcd', () =>
+  it('asks for no password on its own', () =>
     withEtcd({ auth: { rootPassword: 'secret' } }, async ({ etcd }) => {
       await kill(etcd, 0);
       const { manager, questions, states } = connectTo(etcd.endpoints, { username: 'root' });

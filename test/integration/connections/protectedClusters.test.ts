@@ -7,7 +7,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { withMcpServer } from '../../support/mcpClient';
 import { skip } from '../../support/skip';
 
-describe('the protection of a cluster @anyEtcd', function () {
+describe('the protection of a cluster', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let lab: RunningEtcd;

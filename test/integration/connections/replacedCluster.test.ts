@@ -17,7 +17,7 @@ import { rowText } from '../../unit/browse/treeText';
 const bytes = bytesFromText;
 const id = 'restored';
 
-describe('the connection to a cluster that is restored or replaced @anyEtcd', function () {
+describe('the connection to a cluster that is restored or replaced', function () {
   this.timeout(60_000);
   let etcd: RestorableEtcd;
   let manager: ConnectionManager;

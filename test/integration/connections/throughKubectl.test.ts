@@ -25,7 +25,7 @@ const failureOf = (opening: Promise<unknown>) =>
     ({ facts }: EtcdscopeError) => facts.reason,
   );
 
-describe('a cluster behind kubectl @anyEtcd', function () {
+describe('a cluster behind kubectl', function () {
   this.timeout(180_000);
   let api: KubeApi;
   let etcd: RunningEtcd | undefined;

@@ -44,7 +44,7 @@ const { signal } = new AbortController();
 const patient = { timeoutMilliseconds: 30_000 };
 const key = bytesFromText('/app/a');
 
-describe('a cluster behind ssh @anyEtcd', function () {
+describe('a cluster behind ssh', function () {
   this.timeout(180_000);
   let sshd: SshServer;
   let etcd: RunningEtcd;

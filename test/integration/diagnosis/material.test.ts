@@ -14,7 +14,7 @@ import { placeTroubledNode } from '../../support/reach/troubledNode';
 import { filesOfCase, troubleSample } from '../../support/troubleCases';
 import { zipOf } from '../../support/zipOf';
 
-describe('the material of a diagnosis @anyEtcd', function () {
+describe('the material of a diagnosis', function () {
   this.timeout(120_000);
   let folder: string;
   let log: string;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { diagnoseTexts } from '../../support/troubleCases';
 
-describe('the diagnosis of what a client has logged @slow', () => {
+describe('the diagnosis of what a client has logged @slow @oldEtcd', () => {
   const subjectsOf = async (log: string) => (await diagnoseTexts({ log })).causes.map(({ subject }) => subject).join();
 
   it('knows the refusals of a real member, in the log of any program', () =>

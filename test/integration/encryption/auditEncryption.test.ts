@@ -31,7 +31,7 @@ function countsOf({ resources }: AuditReport): Record<string, number> {
   return counts;
 }
 
-describe('auditing a real etcd @anyEtcd', function () {
+describe('auditing a real etcd', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -32,7 +32,7 @@ function secret(generation: number): Uint8Array {
 }
 
 /** Each verdict is compared with what `grep` finds in the files of the server. */
-describe('plaintext from before a Secret was encrypted', function () {
+describe('plaintext from before a Secret was encrypted @oldEtcd', function () {
   this.timeout(60_000);
   let directory: string;
   let etcd: RunningEtcd;

@@ -66,7 +66,7 @@ class Follower {
 const countsOf = ({ uses }: KeyUseReport) =>
   Object.fromEntries(uses.map(({ provider, keyName = '', count }) => [`${provider} ${keyName}`.trim(), count]));
 
-describe('the rollout of a new encryption key @anyEtcd', function () {
+describe('the rollout of a new encryption key', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

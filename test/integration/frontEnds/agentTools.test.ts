@@ -164,7 +164,7 @@ const questions: readonly (readonly [
   ],
 ];
 
-describe('the tools for agents @anyEtcd', function () {
+describe('the tools for agents', function () {
   this.timeout(600_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

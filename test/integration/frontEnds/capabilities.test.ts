@@ -81,7 +81,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   manifests: [{ namespace: 'shop' }, /Objects to export: 3, Secrets among them: 1/],
 };
 
-describe('the capabilities, without VS Code @anyEtcd', () => {
+describe('the capabilities, without VS Code', () => {
   const sources: Record<string, Source> = {};
   const undo: (() => unknown)[] = [];
 

@@ -22,7 +22,7 @@ import { startEtcd } from '../../support/etcd';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { sourceOver } from '../../support/sources';
 
-describe('the capabilities that change keys, without VS Code @anyEtcd', () => {
+describe('the capabilities that change keys, without VS Code', () => {
   let etcd: Awaited<ReturnType<typeof startEtcd>>;
   let store: EtcdStore;
   let folder: string;

@@ -33,7 +33,7 @@ const incident = (name: string) => join(repositoryRoot, 'test/fixtures/incidents
 const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
 const web = '/registry/deployments/shop/web';
 
-describe('the command line @anyEtcd', function () {
+describe('the command line', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -18,7 +18,7 @@ import { eventually } from '../../support/eventually';
 import { withMcpServer } from '../../support/mcpClient';
 import { skip } from '../../support/skip';
 
-describe('the files of the command line @anyEtcd', function () {
+describe('the files of the command line', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let folder: string;

@@ -44,7 +44,7 @@ function commandsOf(page: string): readonly string[] {
     .filter(line => line !== '' && !marked.some(part => line.includes(part)));
 }
 
-describe('the commands in the documentation @anyEtcd', () => {
+describe('the commands in the documentation', () => {
   const pages = ['README.md', ...readdirSync(join(repositoryRoot, 'docs')).map(name => `docs/${name}`)].filter(name =>
     name.endsWith('.md'),
   );

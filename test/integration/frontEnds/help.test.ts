@@ -11,7 +11,7 @@ import { putStoredKeys } from '../../support/kubernetesA';
 import { repositoryRoot } from '../../support/repositoryRoot';
 import { troubleSample } from '../../support/troubleCases';
 
-describe('the help of the command line @anyEtcd', () => {
+describe('the help of the command line', () => {
   it('fits one screen, and has two examples for each command', async () => {
     const lines = (await runCommandLine(['--help'])).stdout.trimEnd().split('\n');
     assert.ok(lines.length <= 24 && lines.every(line => line.length <= 80), lines.join('\n'));

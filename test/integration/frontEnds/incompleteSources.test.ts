@@ -40,7 +40,7 @@ const calls: Partial<Record<CapabilityName, readonly string[]>> = {
   'snapshot restore-plan': ['--system=kubeadm'],
 };
 
-describe('an answer from an incomplete source @anyEtcd', function () {
+describe('an answer from an incomplete source', function () {
   this.timeout(240_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -27,7 +27,7 @@ function statusOf(facts: HealthFacts, ...ids: readonly HealthCheck['id'][]): Rec
   return Object.fromEntries(ids.map(id => [id, check(facts, id).status]));
 }
 
-describe('facts of a health check', function () {
+describe('facts of a health check @oldEtcd', function () {
   this.timeout(120_000);
 
   it('find three fresh members well, and say the same twice', () =>

@@ -16,7 +16,7 @@ function contextNow(): ViewContext {
   return { connections: { all: [] }, now: Date.now(), thresholds: thresholdsWith({}) };
 }
 
-it('the dashboard keeps names, versions and roles when all members are down @anyEtcd', () =>
+it('the dashboard keeps names, versions and roles when all members are down', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
     const store = await open();
     const watch = new ClusterWatch({
@@ -56,7 +56,7 @@ it('the dashboard keeps names, versions and roles when all members are down @any
     }
   }));
 
-it('the dashboard is not green when certificates expire while its connections are open @anyEtcd', () =>
+it('the dashboard is not green when certificates expire while its connections are open', () =>
   withEtcd({ members: 3, tls: 'mutual' }, async ({ etcd, open }) => {
     const store = await open();
     await Promise.all(etcd.endpoints.map(url => store.memberAccess.status(url, { timeoutMilliseconds: 5000 })));
@@ -84,7 +84,7 @@ it('the dashboard is not green when certificates expire while its connections ar
     await assert.rejects(open(), { code: 'tls.expired' });
   }));
 
-it('a leader that stops for moments is the cause of slow reads, not the followers that wait for it @anyEtcd @slow', () =>
+it('a leader that stops for moments is the cause of slow reads, not the followers that wait for it @slow', () =>
   // The leader keeps its role, however long a busy machine lets it wait.
   withEtcd({ members: 3, arguments: ['--election-timeout=20000'] }, async ({ etcd, open }) => {
     const store = await open();

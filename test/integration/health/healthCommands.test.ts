@@ -11,7 +11,7 @@ import { sampleCheck } from '../../unit/health/samples';
 
 const run = promisify(execFile);
 
-it('the commands against NOSPACE also free what was deleted after the health check @anyEtcd', () =>
+it('the commands against NOSPACE also free what was deleted after the health check', () =>
   withEtcd({}, async ({ etcd, open }) => {
     const store = await open();
     const key = bytesFromText('large');

@@ -5,7 +5,7 @@ import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { runCommandLine } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
 
-describe('a member whose write-ahead log has lost entries @anyEtcd @slow', () => {
+describe('a member whose write-ahead log has lost entries @slow', () => {
   it('is not healthy, although it serves reads', async () => {
     const etcd = await startEtcd();
     try {

@@ -10,7 +10,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
 
-describe('the Overview of a real cluster @anyEtcd', function () {
+describe('the Overview of a real cluster', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -115,7 +115,7 @@ async function freeSpaceOf(store: EtcdStore) {
   return { ...view, text: markdownOfReport(view) };
 }
 
-describe('a situation from a public report @anyEtcd', function () {
+describe('a situation from a public report', function () {
   this.timeout(120_000);
   let folder: string;
 

@@ -14,7 +14,7 @@ import { withEtcd } from '../../support/etcd';
 import { freePorts } from '../../support/etcd/freePorts';
 import { connectedTo } from '../../support/sources';
 
-it('the commands against a lost quorum are those for the cluster that was there before @anyEtcd @slow', () =>
+it('the commands against a lost quorum are those for the cluster that was there before @slow', () =>
   withEtcd({ members: 3 }, async ({ etcd, open }) => {
     const store = await open();
     await store.put(bytesFromText('/registry/namespaces/default'), bytesFromText('{}'));
@@ -43,7 +43,7 @@ it('the commands against a lost quorum are those for the cluster that was there 
     );
   }));
 
-it('members that left or never came are named, and not called unhealthy @anyEtcd', () =>
+it('members that left or never came are named, and not called unhealthy', () =>
   withEtcd({}, async ({ etcd, open }) => {
     const [port = 0] = await freePorts(1);
     const old = `http://127.0.0.1:${port}`;

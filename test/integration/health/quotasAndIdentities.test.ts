@@ -44,7 +44,7 @@ async function factsOnce(store: EtcdStore, isReady: (facts: HealthFacts) => bool
 const isMeasured = ({ members, quorum }: HealthFacts) =>
   quorum?.isProven === true && members.every(({ status, metrics }) => status.value && metrics.value?.quota);
 
-describe('a public report about a quota, a user or a certificate @anyEtcd', function () {
+describe('a public report about a quota, a user or a certificate', function () {
   this.timeout(120_000);
 
   it('kubernetes-retired/etcdadm#383, bitnami/charts#18073: one member has a smaller quota, which is then raised @slow', async () => {

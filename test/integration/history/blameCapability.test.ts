@@ -32,7 +32,7 @@ const created = app(1, 'a', entry('helm', 0, 'replicas', 'image'));
 const scaled = app(2, 'a', entry('helm', 0, 'image'), entry('kubectl-edit', 1, 'replicas'));
 const upgraded = app(2, 'b', entry('helm', 5, 'image'), entry('kubectl-edit', 1, 'replicas'));
 
-describe('blame @anyEtcd', () => {
+describe('blame', () => {
   const undo: (() => unknown)[] = [];
   afterEach(async () => {
     for (const step of undo.splice(0).reverse()) {

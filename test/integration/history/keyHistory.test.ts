@@ -14,7 +14,7 @@ const kubeSystem = bytesFromText('/registry/namespaces/kube-system');
 const namespace = (uid: string) =>
   bytesFromText(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'kube-system', uid } }));
 
-describe('the history of a key in several sources @anyEtcd', function () {
+describe('the history of a key in several sources', function () {
   this.timeout(60_000);
 
   it('says what a compaction has hidden, and names no writer for the sum of the writes since a backup', () =>

@@ -18,7 +18,7 @@ function told({ revisions, end }: KeyHistory): unknown {
   return { revisions: revisions.map(({ type, modRevision }) => `${type} ${modRevision}`), end };
 }
 
-describe('the history of a key in a live cluster @anyEtcd', function () {
+describe('the history of a key in a live cluster', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

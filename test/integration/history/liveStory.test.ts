@@ -7,7 +7,7 @@ import { textOfReport } from '../../../src/report/writers/reportText';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { sourceOver } from '../../support/sources';
 
-describe('the story of a cluster @anyEtcd', () => {
+describe('the story of a cluster', () => {
   let etcd: RunningEtcd;
   before(async () => {
     etcd = await startEtcd();

@@ -14,7 +14,7 @@ import { sourceOver } from '../../support/sources';
 const minute = 60_000;
 const bytes = bytesFromText;
 
-describe('the times of revisions in a cluster without Kubernetes @anyEtcd', function () {
+describe('the times of revisions in a cluster without Kubernetes', function () {
   this.timeout(60_000);
   let etcd: RestorableEtcd;
   let memory: ReturnType<typeof memoryStorage>;

@@ -20,7 +20,7 @@ import type { WorkName } from '../../support/interruptedWork';
 import { endWithThisProcess } from '../../support/processes';
 import { type StartedWork, startWork } from '../../support/startWork';
 
-describe('what a killed process has left @anyEtcd', function () {
+describe('what a killed process has left', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

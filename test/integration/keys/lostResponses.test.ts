@@ -13,7 +13,7 @@ import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
 
 const bytes = bytesFromText;
 
-describe('writes whose response is lost @anyEtcd', function () {
+describe('writes whose response is lost', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let proxy: TcpProxy;

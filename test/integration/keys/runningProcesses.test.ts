@@ -10,7 +10,7 @@ import { undoChanges } from '../../../src/core/writes/undo';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 
-describe('keys of running processes @anyEtcd', function () {
+describe('keys of running processes', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let folder: string;

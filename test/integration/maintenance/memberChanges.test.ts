@@ -86,7 +86,7 @@ async function newPeerUrls(): Promise<readonly string[]> {
   return [`http://127.0.0.1:${(await freePorts(1))[0]}`];
 }
 
-describe('changing the members of a cluster', function () {
+describe('changing the members of a cluster @oldEtcd', function () {
   this.timeout(180_000);
 
   it('removes a dead member before it adds its replacement, with the same name @slow', () =>

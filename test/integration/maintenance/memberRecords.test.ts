@@ -8,7 +8,7 @@ import { collectMembers } from '../../../src/core/health/members/collectMembers'
 import { checkEtcdUpgrade, readMemberRecords } from '../../../src/core/operations';
 import { startEtcd } from '../../support/etcd';
 
-describe('the members in the database of each member', () => {
+describe('the members in the database of each member @oldEtcd', () => {
   it('are read from a snapshot of each, which is deleted, and agree in a healthy cluster', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdscope-records-'));
     const etcd = await startEtcd({ members: 3 });

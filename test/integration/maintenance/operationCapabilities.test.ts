@@ -26,7 +26,7 @@ import { fillQuota, type RunningEtcd, rejectsWith, startEtcd } from '../../suppo
 
 const key = bytesFromText('/key');
 
-describe('operations as capabilities @anyEtcd', function () {
+describe('operations as capabilities', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let source: Awaited<ReturnType<typeof openClusterSource>>;

@@ -3,7 +3,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 
-describe('the findings about a database @anyEtcd @slow', function () {
+describe('the findings about a database @slow', function () {
   this.timeout(240_000);
 
   it('are the same in Health, Space and Free Space if it is never compacted, however little of its quota it uses', () =>

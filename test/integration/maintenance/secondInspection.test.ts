@@ -64,7 +64,7 @@ describe('a second inspection @newEtcd', () => {
       assert.notDeepEqual(second.leftovers.leftovers, first.leftovers.leftovers);
     }));
 
-  it('keeps no value, and nothing that was learned by decrypting @anyEtcd', () =>
+  it('keeps no value, and nothing that was learned by decrypting', () =>
     withEtcd({}, async ({ open }) => {
       const store = await open();
       const secret = {

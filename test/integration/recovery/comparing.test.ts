@@ -27,7 +27,7 @@ async function compare(left: KeyspaceReader, right: KeyspaceReader, options: Com
   }
 }
 
-describe('comparing real stores @anyEtcd', function () {
+describe('comparing real stores', function () {
   this.timeout(180_000);
   let directory: string;
   let etcd: RunningEtcd;

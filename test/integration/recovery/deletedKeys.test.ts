@@ -13,7 +13,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 
 const bytes = bytesFromText;
 
-describe('deleted keys @anyEtcd', function () {
+describe('deleted keys', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

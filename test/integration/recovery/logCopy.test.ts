@@ -3,7 +3,7 @@ import { describeLogCopy } from '../../../src/capabilities/recovery/logActivity/
 import { openEtcd } from '../../../src/core/etcd';
 import { startEtcd } from '../../support/etcd';
 
-describe('how far back a write-ahead log reaches', function () {
+describe('how far back a write-ahead log reaches @oldEtcd', function () {
   this.timeout(60_000);
 
   it('is not estimated from the first minutes of a member', async () => {

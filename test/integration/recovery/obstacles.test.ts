@@ -16,7 +16,7 @@ const objects = [
 ].map(name => bytesFromText(`/registry/${name}`));
 const [claim, , service, namespace] = objects as [Uint8Array, Uint8Array, Uint8Array, Uint8Array];
 
-describe('restoring Kubernetes objects that have obstacles @anyEtcd', function () {
+describe('restoring Kubernetes objects that have obstacles', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

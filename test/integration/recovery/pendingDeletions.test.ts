@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { runCommandLine } from '../../support/commandLine';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
-it('the revision to rebuild is from before a definition was marked for deletion @anyEtcd', async () => {
+it('the revision to rebuild is from before a definition was marked for deletion', async () => {
   const log = join(repositoryRoot, 'test/fixtures/incidents/definition-removed.tar.gz');
   for (const words of [['wal'], ['deleted', 'routes']]) {
     const { stdout } = await runCommandLine([...words, '--wal', log]);

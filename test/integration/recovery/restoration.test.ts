@@ -33,7 +33,7 @@ import { storedKeys } from '../../support/kubernetesA';
 import { ownedObjects } from '../../support/ownedObjects';
 
 /** What garbage collection and controllers do is described in src/core/writes/restoration/planReturn.ts. */
-describe('restoring Kubernetes objects @anyEtcd', function () {
+describe('restoring Kubernetes objects', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -11,7 +11,7 @@ import { ownedObjects } from '../../support/ownedObjects';
 import { sealedValues } from '../../support/sealedValues';
 import { sourceOver } from '../../support/sources';
 
-it('a comparison does not list an encrypted object that was restored for an owner with a new uid @anyEtcd', async function () {
+it('a comparison does not list an encrypted object that was restored for an owner with a new uid', async function () {
   this.timeout(60_000);
   const [etcd, sealed] = [await startEtcd(), await sealedValues()];
   const store = await openEtcd({ endpoints: etcd.endpoints });

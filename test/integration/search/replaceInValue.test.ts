@@ -25,7 +25,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 
 const connectionId = 'test';
 
-describe('replacing a text in values @anyEtcd', () => {
+describe('replacing a text in values', () => {
   let etcd: RunningEtcd;
   let store: EtcdStore;
 

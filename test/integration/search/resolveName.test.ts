@@ -10,7 +10,7 @@ import { openClusterSource } from '../../../src/sources/openCluster';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
 import { putStoredKeys, storedKeys } from '../../support/kubernetesA';
 
-describe('the name of a key or an object @anyEtcd', () => {
+describe('the name of a key or an object', () => {
   let etcd: RunningEtcd;
   let source: Awaited<ReturnType<typeof openClusterSource>>;
   let withoutKubernetes: readonly string[];

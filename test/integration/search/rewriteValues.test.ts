@@ -18,7 +18,7 @@ const rewrite = async ({ value }: Pick<KeyValue, 'value'>): Promise<Uint8Array |
   return text.includes('old') ? bytesFromText(text.replaceAll('old', 'new')) : undefined;
 };
 
-describe('rewriting values @anyEtcd', function () {
+describe('rewriting values', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

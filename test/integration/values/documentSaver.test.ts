@@ -20,7 +20,7 @@ const bytes = bytesFromText;
 const key = bytes('/document');
 const uri = 'etcd://test/document';
 
-describe('saving a document @anyEtcd', function () {
+describe('saving a document', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -11,7 +11,7 @@ import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
-describe('the keys of other programs @anyEtcd @slow', () => {
+describe('the keys of other programs @slow', () => {
   let etcd: RunningEtcd;
   let store: EtcdStore;
   let folder: string;

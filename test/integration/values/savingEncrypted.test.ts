@@ -54,7 +54,7 @@ resources:
 `;
 }
 
-describe('documents of encrypted values @anyEtcd', function () {
+describe('documents of encrypted values', function () {
   this.timeout(60_000);
   let directory: string;
   let file: string;

@@ -12,7 +12,7 @@ const alice = { name: 'alice', password: 'wonder', permissions: [{ prefix: '/ali
 /** Seconds for which the server remembers a token that is not used. */
 const tokenSeconds = 1;
 
-describe('a watch of a cluster with authentication', function () {
+describe('a watch of a cluster with authentication @oldEtcd', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let proxy: TcpProxy;

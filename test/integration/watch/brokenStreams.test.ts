@@ -15,7 +15,7 @@ import { writeSteadily } from './writeSteadily';
 const range = prefixRange(bytesFromText('/broken/'));
 const timeouts = { connect: 1000, call: 2000, watch: 300 };
 
-describe('a watch over streams that break @anyEtcd', function () {
+describe('a watch over streams that break', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   /** Straight to the server. */

@@ -21,7 +21,7 @@ async function endsWith(recorder: WatchRecorder, ...expected: DropFirst<Paramete
 }
 type DropFirst<T extends readonly unknown[]> = T extends [unknown, ...infer Rest] ? Rest : never;
 
-describe('a watch and what is left of history', function () {
+describe('a watch and what is left of history @oldEtcd', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let direct: EtcdStore;
@@ -253,7 +253,7 @@ describe('a watch and what is left of history', function () {
     }
   });
 
-  describe('with many events @anyEtcd @slow', () => {
+  describe('with many events @slow', () => {
     const count = 100_000;
     /** A thousand transactions make one answer of about 1.6 MB (etcd-io/etcd, server/storage/mvcc/watcher_group.go). */
     const inOneTransaction = 25;

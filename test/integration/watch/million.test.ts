@@ -14,7 +14,7 @@ const writersAtOnce = 8;
 /** Bytes that pass before the connection is cut once more: some dozen times in all. */
 const cutAfterBytes = 8_000_000;
 
-describe('a watch over a million events @anyEtcd', function () {
+describe('a watch over a million events', function () {
   // Writing them takes etcd 3.4, which syncs each batch to disk, longest.
   this.timeout(300_000);
   let etcd: RunningEtcd;

@@ -11,7 +11,7 @@ const reader = { name: 'reader', password: 'reader-password', permissions: [{ pr
 const tokenLife = 1;
 const untilTokensRunOut = tokenLife * 1000 + 2500;
 
-describe('authentication', function () {
+describe('authentication @oldEtcd', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   const stores: EtcdStore[] = [];
@@ -102,7 +102,7 @@ describe('authentication', function () {
   });
 });
 
-describe('authentication, in other settings', function () {
+describe('authentication, in other settings @oldEtcd', function () {
   this.timeout(60_000);
 
   it('takes a user although the cluster asks for none, and tells', async () => {

@@ -20,7 +20,7 @@ function refuseBoth(socket: Socket): void {
 
 const options = { timeoutMilliseconds: 3000 };
 
-describe('finding out whether a server speaks TLS @anyEtcd', function () {
+describe('finding out whether a server speaks TLS', function () {
   this.timeout(60_000);
 
   const clusters: readonly (readonly [title: string, options: StartEtcdOptions, expected: boolean])[] = [

@@ -22,7 +22,7 @@ function memberOf(etcd: RunningEtcd) {
   return member;
 }
 
-describe('a member that fails @anyEtcd', function () {
+describe('a member that fails', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let stores: EtcdStore[];
@@ -258,7 +258,7 @@ describe('a cluster of three', function () {
   });
 });
 
-describe('closing @anyEtcd', function () {
+describe('closing', function () {
   this.timeout(60_000);
 
   it('leaves nothing that keeps the process', async () => {

@@ -13,7 +13,7 @@ const timeouts = { connect: 300_000, call: 300_000, range: 300_000 };
 /** Milliseconds for which a connection was idle, as before most saves. */
 const idle = 600;
 
-describe('a cluster of three with a member that hangs @anyEtcd', function () {
+describe('a cluster of three with a member that hangs', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let stores: EtcdStore[];
@@ -69,7 +69,7 @@ describe('a cluster of three with a member that hangs @anyEtcd', function () {
   }
 });
 
-it('a read returns to a member that is only slow, if no other one answers @anyEtcd', () =>
+it('a read returns to a member that is only slow, if no other one answers', () =>
   withEtcd({}, async ({ etcd, open }) => {
     const unused = (await freePorts(2)).map(port => `http://127.0.0.1:${port}`);
     const store = await open({ endpoints: [...etcd.endpoints, ...unused] });

@@ -324,7 +324,7 @@ describe('reading and writing keys @newEtcd', function () {
   });
 });
 
-describe('limits', function () {
+describe('limits @oldEtcd', function () {
   this.timeout(60_000);
 
   it('reads and writes values over gRPC’s 4 MiB, up to its own limit', async () => {

@@ -10,7 +10,7 @@ import { findLocks, isElection } from '../../../../src/core/keyspace/locks';
 import { type RunningEtcd, rejectsWith, startEtcd } from '../../../support/etcd';
 import { eventually } from '../../../support/eventually';
 
-describe('leases and locks @anyEtcd @newEtcd', function () {
+describe('leases and locks @newEtcd', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

@@ -8,7 +8,7 @@ import { startTcpProxy, type TcpProxy } from '../../../support/tcpProxy';
 
 const bytes = bytesFromText;
 
-describe('a write whose outcome stays unknown @anyEtcd', function () {
+describe('a write whose outcome stays unknown', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let proxy: TcpProxy;

@@ -32,7 +32,7 @@ async function listening(server: Server, work: (port: number) => Promise<unknown
   }
 }
 
-describe('endpoints that are no etcd @anyEtcd', function () {
+describe('endpoints that are no etcd', function () {
   this.timeout(30_000);
   const certificates = makeCertificates();
   const tls = { ca: certificates.ca };

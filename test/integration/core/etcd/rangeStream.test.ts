@@ -9,7 +9,7 @@ import { type RunningEtcd, startEtcd } from '../../../support/etcd';
 const keys = 20_000;
 const all = prefixRange(bytesFromText('/registry/'));
 
-describe('streaming a range from a real member @anyEtcd @newEtcd', function () {
+describe('streaming a range from a real member @newEtcd', function () {
   this.timeout(60_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;

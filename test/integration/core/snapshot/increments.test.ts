@@ -15,7 +15,7 @@ function incrementOf(events: readonly object[] | string): Buffer {
   return Buffer.concat([list, createHash('sha256').update(list).digest()]);
 }
 
-describe('incremental backups @anyEtcd', function () {
+describe('incremental backups', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let folder: string;

@@ -15,7 +15,7 @@ const objects = 150;
 const valueNumber = (index: number) =>
   JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: `c${index}`, namespace: 'shop' } });
 
-describe('values in unused parts of a database', function () {
+describe('values in unused parts of a database @oldEtcd', function () {
   this.timeout(120_000);
 
   it('are listed after a compaction, and can be restored', async () => {

@@ -16,7 +16,7 @@ import { compareStart, compareWithTruth, linesOf, RecordedEvents } from './recor
 
 const writers = 4;
 
-describe('a replayed write-ahead log', function () {
+describe('a replayed write-ahead log @oldEtcd', function () {
   this.timeout(180_000);
   let folder: string;
 

@@ -83,7 +83,7 @@ async function assertSame(snapshot: SnapshotStore, live: EtcdStore, compactRevis
   }
 }
 
-describe('snapshot files of a real etcd', function () {
+describe('snapshot files of a real etcd @oldEtcd', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let live: EtcdStore;
@@ -252,7 +252,7 @@ describe('snapshot files of a real etcd', function () {
     assert.equal((await describeSnapshot(path)).digest, 'wrong');
   });
 
-  it('indexes a large file in a thread, with progress, and stops when told @anyEtcd @slow', async () => {
+  it('indexes a large file in a thread, with progress, and stops when told @slow', async () => {
     for (let index = 0; index < 12; index++) {
       await putLarge(etcd, bytesFromText(`/large/${index}`), seededRandom(index).bytes(1_000_000));
     }
@@ -273,7 +273,7 @@ describe('snapshot files of a real etcd', function () {
   });
 });
 
-describe('files of our own writer @anyEtcd', function () {
+describe('files of our own writer', function () {
   this.timeout(60_000);
 
   it('are what bbolt calls sound', async () => {

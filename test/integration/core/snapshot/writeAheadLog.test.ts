@@ -13,7 +13,7 @@ import { withEtcd } from '../../../support/etcd';
 
 const plaintext = bytesFromText('{"kind":"Secret","apiVersion":"v1"}');
 
-describe('a copied write-ahead log @anyEtcd', function () {
+describe('a copied write-ahead log', function () {
   this.timeout(60_000);
   let folder: string;
 
