@@ -57,7 +57,7 @@ const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
   'paused-late.db.gz': ['27T13:11:01', 'keda.sh/scaledobjects/webhooks/delivery-queue', /no ready endpoint/],
 };
 
-describe('the cause of a recorded incident', function () {
+describe('the cause of a recorded incident @slow', function () {
   this.timeout(60_000);
 
   for (const [name, [since, key, expected]] of Object.entries(incidents)) {

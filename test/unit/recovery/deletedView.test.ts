@@ -27,7 +27,7 @@ describe('the page Deleted', () => {
       .join('\n');
   };
 
-  it('has one row for each cause in real incidents, and none for the Pods of a rollout', async function () {
+  it('has one row for each cause in real incidents, and none for the Pods of a rollout @slow', async function () {
     this.timeout(60_000);
     assert.equal(await inIncident('bad-rollout'), '');
     assert.match(await inIncident('namespace-deleted'), /^Namespace payments, \d+ objects$/);

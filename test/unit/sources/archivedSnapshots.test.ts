@@ -56,7 +56,7 @@ describe('backups in archives', () => {
     assert.deepEqual((await readdir(directory)).sort(), ['backup.zip', 'unpacked']);
   });
 
-  it('are refused if they are longer than they claim, or packed in an unknown way', async () => {
+  it('are refused if they are longer than they claim, or packed in an unknown way @slow', async () => {
     const bomb = Buffer.concat([database, Buffer.alloc(50_000_000)]);
     await refused(zipOf('db', deflateRawSync(bomb), { size: database.length, method: 8 }), { reason: 'damaged' });
     await refused(zipOf('db', database).subarray(0, 70_000), { reason: 'damaged' });

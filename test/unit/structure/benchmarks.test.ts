@@ -5,7 +5,7 @@ import { promisify } from 'node:util';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 describe('the benchmarks', () => {
-  it('load without a test runner', async () => {
+  it('load without a test runner @slow', async () => {
     const folder = join(repositoryRoot, 'dist/tests/test/bench');
     const names = readdirSync(folder, { withFileTypes: true }).filter(entry => entry.isDirectory());
     const load = names.map(({ name }) => `require(${JSON.stringify(join(folder, name, 'index.js'))});`).join('');

@@ -850,7 +850,7 @@ describe('the story of an invented incident', () => {
     assert.equal(lines.find(({ cause }) => cause.writer === 'alice')?.role, 'possible');
   });
 
-  it('takes any field of an object that has the wrong type', async () => {
+  it('takes any field of an object that has the wrong type @slow', async () => {
     const sample = await recordedWrites('bad-rollout');
     const keys = [
       'pods/shop/web',

@@ -120,7 +120,7 @@ describe('keyPath', function () {
     assertLossless(keys);
   });
 
-  it('keeps 120,000 random keys, of any bytes and of the awkward ones', () => {
+  it('keeps 120,000 random keys, of any bytes and of the awkward ones @slow', () => {
     const random = seededRandom(7);
     const awkward = [
       '/',

@@ -74,7 +74,7 @@ describe('listLevel', function () {
     }
   });
 
-  it('equals a plain grouping of large levels', async () => {
+  it('equals a plain grouping of large levels @slow', async () => {
     const random = seededRandom(5);
     const wide = Array.from({ length: 30_000 }, (_, index) => `/events/default/pod-${index}.${random.below(1e9)}`);
     const directories = Array.from({ length: 6_000 }, (_, index) => `/pods/ns-${index}/${random.below(1e9)}`);

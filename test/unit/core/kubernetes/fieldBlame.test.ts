@@ -83,7 +83,7 @@ const valuesOf = (objects: Json[], path: FieldPath) =>
   )?.periods.map(({ shown }) => shown);
 
 describe('the blame of fields', () => {
-  it('names the managers that the API server reports, for every field of a real cluster', () => {
+  it('names the managers that the API server reports, for every field of a real cluster @slow', () => {
     const served = new Map<string, Json>();
     for (const [name, list] of truthFiles() as ReadonlyMap<string, Json>) {
       for (const item of name.startsWith('raw/') ? [] : (list.items ?? [])) {
@@ -174,7 +174,7 @@ describe('the blame of fields', () => {
     assert.deepEqual([story?.isSecret, story?.periods.map(({ shown }) => shown)], [true, [undefined]]);
   });
 
-  it('replaces the field of any line with any value, and nothing else', () => {
+  it('replaces the field of any line with any value, and nothing else @slow', () => {
     const stored = storedKeys().find(each => Buffer.from(each.key).toString() === '/registry/deployments/shop/web');
     const decoded = decodeValue(key, stored?.value ?? assert.fail());
     const values: readonly JsonValue[] = ['no', ' two\n\nlines\n', [{ a: [1, { b: 'c\nd' }] }]];

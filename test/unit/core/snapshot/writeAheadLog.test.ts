@@ -281,7 +281,7 @@ describe('the write-ahead log', function () {
     );
   });
 
-  it('is replayed in a thread if its transactions compare too much, however small it is', async () => {
+  it('is replayed in a thread if its transactions compare too much, however small it is @slow', async () => {
     const keys = 1000;
     const writer = new LogWriter();
     for (let index = 1; index <= keys; index++) {

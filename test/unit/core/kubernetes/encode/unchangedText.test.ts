@@ -66,7 +66,7 @@ describe('kubernetes encode: an object written from nothing', function () {
     assert.equal(compared, 629);
   });
 
-  it("has the bytes of Kubernetes' test data", async function () {
+  it("has the bytes of Kubernetes' test data @slow", async function () {
     const releases = await kubernetesTestData(this);
     let compared = 0;
     for (const { name, protobuf } of releases.get('HEAD') ?? []) {

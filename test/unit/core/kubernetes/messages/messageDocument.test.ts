@@ -140,7 +140,7 @@ for (const file of ['shop/v1/order.proto', 'order.binpb']) {
       );
     });
 
-    it('never lose a part if one field is edited', () => {
+    it('never lose a part if one field is edited @slow', () => {
       const random = seededRandom(38);
       let editable = 0;
       for (let round = 0; round < 1500; round++) {

@@ -81,7 +81,7 @@ describe('fields of a text', () => {
     ]);
   });
 
-  it('are found where a real cluster has references, in YAML and in JSON', function () {
+  it('are found where a real cluster has references, in YAML and in JSON @slow', function () {
     this.timeout(30_000);
     let checked = 0;
     for (const { key, value } of storedKeys()) {

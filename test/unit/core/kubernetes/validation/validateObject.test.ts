@@ -120,7 +120,7 @@ describe('validation of built-in kinds', () => {
     assert.deepEqual(await check(objectOf('example.com/v1', 'Thing', {})), [' unchecked definition']);
   });
 
-  it('survives values of any type in any field', async () => {
+  it('survives values of any type in any field @slow', async () => {
     const wrong: readonly JsonValue[] = [null, 'constructor', 1n << 62n, [null, [], 1], { a: {} }];
     let count = 0;
     const pathsIn = (value: JsonValue | undefined): (string | number)[][] =>
