@@ -24,7 +24,7 @@ export async function withResolvedPrefix<Given extends Input>(
   const other = typeof from === 'string' ? await given.openSource?.(from) : undefined;
   const hasScope = namespace !== undefined && /^[a-z]/i.test(prefix);
   const text = hasScope ? `${prefix} -n ${namespace}` : prefix;
-  const { resolveName } = await import('./search');
+  const { resolveName } = await import('./search/resolveName');
   const named = await resolveName(source, text, { other, hasScope, signal: given.signal });
   const { key, kind } = named;
   if (kind !== 'typed' && !hasScope) {
@@ -64,7 +64,7 @@ export async function withResolvedName(
   }
   // A single word is usually part of a name.
   if (use === 'query' && typed !== '' && /[ /]/.test(text) && (input.in ?? 'keys') === 'keys') {
-    const { meaningOfQuery } = await import('./search');
+    const { meaningOfQuery } = await import('./search/resolveName');
     const { full = typed } = await meaningOfQuery(source, typed, { signal: given.signal });
     return [{ ...input, [id]: full }, given];
   }
@@ -79,7 +79,7 @@ export async function withResolvedName(
   const isKeyInScope =
     (describeRegistryKey(prefixFromInput(typed), source.etcdPrefixes) ?? { namespace: '' }).namespace === namespace;
   // This loads the schema, which the help and most checks do not need.
-  const { resolveName } = await import('./search');
+  const { resolveName } = await import('./search/resolveName');
   const options = { use, other, signal: given.signal, hasScope: scope !== '' && !isKeyInScope };
   const result = await resolveName(source, isKeyInScope ? typed : text, options);
   const { key, kind } = result;

@@ -6,7 +6,6 @@ import { errorAbout } from '../capabilities/errorAbout';
 import type { Source } from '../capabilities/source';
 import { emptyBytes } from '../core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../core/base/errors';
-import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';
 import { removeLeftovers } from '../sources/files/temporaryFolder';
 import { OpenedSources } from './openedSources';
@@ -109,6 +108,7 @@ export class Session {
     const connectionId =
       all.length === 1 && /^(revision\.|key\.conflict)/.test(code) ? all[0]?.configuration.id : undefined;
     const named = connectionId === undefined ? error : errorAbout(error, { connectionId, prefix: emptyBytes });
+    const { plainSentence } = await import('../report/errors/plainSentence');
     const sentence = error instanceof UsageError ? error.message : plainSentence(named, { all });
     const message = [sentence, hints[code as ErrorCode]].join(' ').trim();
     this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);

@@ -148,7 +148,7 @@ describe('the package that users install', () => {
 
   it('loads less than 1.6 MB to get a key', () => {
     const outputs = readOutputs();
-    const entries = /^src\/(cli\/program|core\/etcd\/index|capabilities\/(browse|search)\/index)\.ts/;
+    const entries = /^src\/(cli\/program|core\/etcd\/index|capabilities\/(browse\/index|search\/resolveName))\.ts/;
     const loaded = Object.keys(outputs)
       .filter(name => entries.test(outputs[name]?.entryPoint ?? ''))
       .flatMap(name => loadedWith(outputs, name));
@@ -183,9 +183,7 @@ describe('the package that users install', () => {
     const outputs = readOutputs();
     const packagesOf = (part: string) => {
       const inputs = inputsLoadedWith(outputs, fileOfPart(outputs, part));
-      return ['@grpc/grpc-js', 'etcd3'].filter(name =>
-        inputs.some(input => input.includes(`node_modules/${name}/`)),
-      );
+      return ['@grpc/grpc-js', 'etcd3'].filter(name => inputs.some(input => input.includes(`node_modules/${name}/`)));
     };
     assert.deepEqual(packagesOf('etcd'), ['@grpc/grpc-js']);
     assert.deepEqual(packagesOf('typedClients'), ['@grpc/grpc-js', 'etcd3']);

@@ -129,7 +129,12 @@ const loadedOnFirstUse = {
     'src/sources/tunnels',
     'src/vscode/shared/connections/snapshot/openFileConnection',
   ],
-  'the start of a command': ['src/capabilities/laterSubjects', 'src/cli/program'],
+  'the start of a command': [
+    'src/capabilities/laterSubjects',
+    'src/capabilities/search/resolveName',
+    'src/cli/program',
+    'src/report/errors/plainSentence',
+  ],
   'the size of activation': [
     'src/report/errors/errorSentences',
     'src/vscode/browse/levelPages',
