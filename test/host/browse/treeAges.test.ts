@@ -34,7 +34,8 @@ describe('the age of a tree', function () {
     const store = await openEtcd({ endpoints });
     disposables.add({ dispose: () => store.close() });
     await store.put(bytesFromText('key'), bytesFromText('value'));
-    const services = servicesOver(store, disposables.add(new Log()), { id: 'lab', name: 'lab', endpoints });
+    // The log is not disposed, because that would also close the extension's channel of the same name.
+    const services = servicesOver(store, new Log(), { id: 'lab', name: 'lab', endpoints });
     const model = new KeyspaceModel(services.connections, {
       isVisible: () => true,
       delimiterOf: () => '/',
