@@ -15,6 +15,9 @@ updates:
       - dependency-name: '@types/vscode'
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
+      # Version 9 requires Node 22.
+      - dependency-name: string-width
+        update-types: ['version-update:semver-major']
   - package-ecosystem: github-actions
     directory: /
     schedule:
