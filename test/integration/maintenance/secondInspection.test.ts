@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { inspect as printed } from 'node:util';
+import { LRUCache } from 'lru-cache';
 import { bytesFromText, concatBytes, emptyBytes, equalBytes, textFromBytes } from '../../../src/core/base/bytes';
 import { type KeyValue, prefixRange } from '../../../src/core/base/keyValue';
 import type { SummaryOptions } from '../../../src/core/inspection/inspectSummaries';
@@ -29,6 +30,12 @@ async function putAll(endpoint = '', puts: readonly Put[]): Promise<void> {
   for (let from = 0; from < puts.length; from += 40) {
     await putTogether(endpoint, puts.slice(from, from + 40));
   }
+}
+
+/** Returns all that a cache holds. lru-cache keeps its entries in private fields, which Node does not print. */
+function printMemory(cache: KeyCache): string {
+  const fields = Object.values(cache).map(field => (field instanceof LRUCache ? [...field] : field));
+  return printed(fields, { depth: null, maxStringLength: null });
 }
 
 describe('a second inspection @newEtcd', () => {
@@ -77,7 +84,7 @@ describe('a second inspection @newEtcd', () => {
       await store.put(bytesFromText('/registry/secrets/shop/plain'), value);
       const kept = new KeyCache();
       await inspectAll(store, { kept });
-      const memory = printed(kept, { depth: null, maxStringLength: null });
+      const memory = printMemory(kept);
       assert.ok(memory.includes('Secret') && !memory.includes('hunter2'));
 
       await store.put(
