@@ -68,8 +68,8 @@ const suites = [
   mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
   integration('3.5', { quick: { ...withoutSlow, paths: quickPaths } }),
   integration('3.4', { selection: { only: '@oldEtcd|@newEtcd' } }),
-  integration('3.7', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
-  integration('3.6', { selection: { only: '@newEtcd' }, load: loads.waiting, maxProcesses: 1 }),
+  integration('3.7', { selection: { only: '@newEtcd' } }),
+  integration('3.6', { selection: { only: '@newEtcd' } }),
   mocha('kine', { needs: ['build', 'kine-0.17', 'kine-0.13'], load: loads.servers }, 120_000),
   mocha('release', { needs: ['package', 'release-files', 'build', 'etcd-3.5'], load: loads.servers }, 300_000),
   // Short suites come last, so that no processor waits long for the other.
