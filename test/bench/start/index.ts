@@ -19,7 +19,7 @@ export async function run([windows = '7']: readonly string[]): Promise<void> {
   const get = (build: string) =>
     timed(() => promisify(execFile)(process.execPath, [join(build, 'dist/etcdscope.mjs'), ...args]));
   try {
-    await compare({ bench: 'start', rounds: 21, works: [{ name: 'get', run: get }] });
+    await compare({ bench: 'start', rounds: 61, works: [{ name: 'get', run: get }] });
     const activation = { name: 'activation', run: (build: string) => activate(build, directory) };
     await compare({ bench: 'start', rounds: Number(windows), works: [activation] });
   } finally {
