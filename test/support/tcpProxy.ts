@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -31,8 +32,8 @@ export interface TcpProxy {
   close(): Promise<void>;
 }
 
-/** A proxy on a free port of 127.0.0.1 in front of a port there, for tests of bad networks. */
-export async function startTcpProxy(targetPort: number): Promise<TcpProxy> {
+/** A proxy on a free port of a loopback address, in front of a port of 127.0.0.1, for tests of bad networks. */
+export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Promise<TcpProxy> {
   const sockets = new Set<Socket>();
   let port = targetPort;
   let milliseconds = 0;
@@ -83,7 +84,8 @@ export async function startTcpProxy(targetPort: number): Promise<TcpProxy> {
         bytesUntilCut = Number.POSITIVE_INFINITY;
       });
     });
-    from.on('close', () => to.destroy());
+    // The end of a connection must not overtake the bytes that are delayed.
+    from.on('close', () => void previous.then(() => to.destroySoon()));
     from.on('error', () => to.destroy());
   };
 
@@ -91,7 +93,8 @@ export async function startTcpProxy(targetPort: number): Promise<TcpProxy> {
     accepted++;
     const target = connect(port, '127.0.0.1');
     for (const socket of [client, target]) {
-      sockets.add(socket);
+      // Nagle's algorithm would add a delay that no test has asked for.
+      sockets.add(socket.setNoDelay());
       socket.on('close', () => sockets.delete(socket));
     }
     forward(client, target, false);
@@ -101,7 +104,7 @@ export async function startTcpProxy(targetPort: number): Promise<TcpProxy> {
       target.pause();
     }
   });
-  await new Promise<void>(resolve => server.listen(0, '127.0.0.1', resolve));
+  await once(server.listen(0, host), 'listening');
   const address = server.address();
   if (address === null || typeof address === 'string') {
     throw new Error('The proxy has no port');

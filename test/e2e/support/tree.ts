@@ -92,23 +92,8 @@ export function lostRowAlert(page: Page): Locator {
   return page.locator('.monaco-alert', { hasText: 'the row was being updated' });
 }
 
-/**
- * Chooses an entry of a row's context menu or of one of its submenus by its title. If etcdscope asks to try again because the tree was
- * being updated, it does so once, while the test waits for the result.
- */
+/** Chooses an entry of a row's context menu or of one of its submenus by its title. */
 export async function chooseFromContextMenu(row: Locator, title: string): Promise<void> {
-  const page = row.page();
-  const alert = lostRowAlert(page);
-  const chooseAnew = async () => {
-    await alert.evaluateAll(elements => elements.map(element => element.replaceChildren()));
-    await chooseOnce(row, title);
-  };
-  await page.removeLocatorHandler(alert);
-  await chooseAnew();
-  await page.addLocatorHandler(alert, chooseAnew, { times: 1, noWaitAfter: true });
-}
-
-async function chooseOnce(row: Locator, title: string): Promise<void> {
   const page = row.page();
   const submenu = submenus.find(({ titles }) => titles.includes(title));
   await clickRow(row, { button: 'right' });

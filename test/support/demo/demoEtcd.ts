@@ -3,16 +3,17 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
 import { type RunningEtcd, restoreSnapshot, startEtcd } from '../etcd';
+import type { StartEtcdOptions } from '../etcd/startEtcd';
 import { repositoryRoot } from '../repositoryRoot';
 
 /** The version that wrote the snapshot. */
 const version = '3.5';
 
 /** A real etcd with the bundled state of a Kubernetes cluster, fresh in a folder given to it. */
-export async function startDemoEtcd(directory: string): Promise<RunningEtcd> {
+export async function startDemoEtcd(directory: string, options: StartEtcdOptions = {}): Promise<RunningEtcd> {
   const snapshot = await unpackDemoSnapshot(join(directory, 'snapshot.db'));
   const dataDirectory = await restoreSnapshot(snapshot, { version, into: join(directory, 'etcd') });
-  return await startEtcd({ version, dataDirectory });
+  return await startEtcd({ ...options, version, dataDirectory });
 }
 
 /** Writes the bundled state of a Kubernetes cluster as a snapshot file. Returns its path. */

@@ -3,7 +3,7 @@
 export const firstSteps = `# A Kubernetes cluster without Kubernetes
 
 Choose etcd in the activity bar on the left. The view is connected to an etcd that holds the state of a real
-cluster. Nothing you do here can harm anything: all of it is removed when you press Ctrl+C in the terminal.
+cluster, in which Pods of \`shop\` keep starting and ending. Nothing you do here can break anything: all of it is removed when you press Ctrl+C in the terminal.
 
 From the command palette (F1):
 

@@ -2,7 +2,9 @@ import { rmSync } from 'node:fs';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import type { RunningEtcd } from '../etcd';
+import { startWorkload } from '../production/workload';
 import { startDemoEtcd, unpackDemoSnapshot } from './demoEtcd';
 import { type DemoPlace, type DemoWindow, hasDesktop, openDesktop, openServer } from './demoWindow';
 import { firstSteps, firstStepsWithSnapshot } from './firstSteps';
@@ -42,6 +44,15 @@ export async function startDemo(step: Step): Promise<Demo> {
     );
     if ('stop' in etcd) {
       undo.push(() => etcd.stop());
+      const store = await openEtcd({ endpoints: etcd.endpoints });
+      const workload = startWorkload(store);
+      // A newcomer may break the cluster on purpose, so a write that failed is no error here.
+      undo.push(() =>
+        workload
+          .stop()
+          .catch(() => undefined)
+          .finally(() => store.close()),
+      );
     }
     const window = await openWindow(await preparePlace(directory, etcd), step);
     undo.push(() => window.stop());
@@ -60,7 +71,10 @@ export async function startDemo(step: Step): Promise<Demo> {
 async function preparePlace(directory: string, etcd: RunningEtcd | { problem: string }): Promise<DemoPlace> {
   const folder = join(directory, 'etcdscope-demo');
   const extensionsDirectory = join(directory, 'extensions');
-  const settings: Record<string, unknown> = { 'workbench.startupEditor': 'none' };
+  const settings: Record<string, unknown> = {
+    'workbench.startupEditor': 'none',
+    'workbench.secondarySideBar.defaultVisibility': 'hidden',
+  };
   await mkdir(folder, { recursive: true });
   if ('stop' in etcd) {
     const connection = { id: 'demo', name: 'kubernetes-a (demo)', endpoints: etcd.endpoints, connectOnStart: true };

@@ -2,10 +2,11 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { commands } from '../../../src/manifest/commands';
 import { views } from '../../../src/manifest/ids';
+import { busyDeployment, busyPods } from '../production/workload';
 
 /**
- * Installs an extension that shows the Overview of the cluster or of a snapshot once the window is ready. VS Code
- * has no argument that would run a command.
+ * Installs an extension that shows the Overview of a snapshot, or that of the cluster beside an object, once the window is ready.
+ * VS Code has no argument that would run a command.
  */
 export async function showOverviewAtStart(extensionsDirectory: string, snapshot?: string): Promise<void> {
   const folder = join(extensionsDirectory, 'etcdscope.demo-0.0.0');
@@ -23,6 +24,10 @@ exports.activate = async () => {
   const snapshot = ${JSON.stringify(snapshot)};
   await run('${views.keyspace}.focus');
   await (snapshot ? run('${commands.showSnapshotStatus}', vscode.Uri.file(snapshot)) : run('${commands.showOverview}'));
+  if (!snapshot) {
+    await run('${commands.revealInTree}', { connectionId: 'demo', prefix: new TextEncoder().encode('${busyPods}') });
+    await run('vscode.open', vscode.Uri.parse('etcd://demo${busyDeployment}'), vscode.ViewColumn.Two);
+  }
   const text = 'This is a copy of a real cluster, and nothing can break. README.md has things to try.';
   vscode.window
     .showInformationMessage(text, 'See a Recorded Incident')

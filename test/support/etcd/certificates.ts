@@ -55,13 +55,13 @@ const day = 24 * 60 * 60 * 1000;
 const ecdsaWithSha256 = derSequence(derObjectIdentifier('1.2.840.10045.4.3.2'));
 
 /**
- * A fresh authority and everything it signed; keys are on the P-256 curve. Server certificates name localhost, 127.0.0.1
- * and ::1.
+ * A fresh authority and everything it signed; keys are on the P-256 curve. Server certificates name localhost, 127.0.0.1,
+ * 127.0.0.2 and ::1.
  */
 export function makeCertificates(): TestCertificates {
   const authority = makeAuthority('etcdscope test CA');
   const other = makeAuthority('etcdscope other CA');
-  const hosts = ['localhost', '127.0.0.1', '::1'];
+  const hosts = ['localhost', '127.0.0.1', '127.0.0.2', '::1'];
   const long = { notBefore: new Date(Date.now() - 20 * day), notAfter: new Date(Date.now() - 10 * day) };
   const soon = { notBefore: new Date(Date.now() + 10 * day), notAfter: new Date(Date.now() + 20 * day) };
   const five = { notAfter: new Date(Date.now() + 5 * day) };
