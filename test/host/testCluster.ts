@@ -141,6 +141,7 @@ export async function answering<T>(
       return undefined;
     }
     dialogs.push({ message, detail: (typeof first === 'object' && first.detail) || '', choices });
+    assert.ok(choices.length <= 3, `Too many buttons: ${choices.join(', ')}`);
     const chosen = rest.shift();
     assert.ok(chosen === undefined || choices.includes(chosen), `${chosen} is not among ${choices.join(', ')}`);
     return chosen;

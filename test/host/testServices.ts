@@ -32,6 +32,7 @@ export function servicesOver(
     follow: () => nothing,
     check: async () => undefined,
     reader: async () => reader,
+    allowChanges: async () => false,
     writer: () => Promise.reject(new Error('These services only read.')),
     connect: async () => undefined,
     disconnect: async () => undefined,

@@ -1,11 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
+import type { ShownKeyspace } from '../../core/writes/concurrentChanges';
 import { errorSentence } from '../../report/errors/errorSentences';
 import type { KnownConnections } from '../../report/errors/knownConnections';
 import type { RunContext } from '../capability';
 import type { Lines } from '../clusterChange';
 import type { AtRest } from '../encryption/atRest/atRestValues';
+import { valueCodec } from '../encryption/atRest/connectionCodec';
 import { openAtRest } from '../encryption/atRest/openAtRest';
 import { knownRegistries } from '../knownRegistries';
 import type { ClusterSource } from '../source';
@@ -48,6 +50,11 @@ export async function writableCluster(source: ClusterSource, { atRest, signal }:
     isFollowed: false,
     currentStore: async () => store,
   };
+}
+
+/** Returns what reads the objects of a cluster, also encrypted ones. */
+export function objectReader(cluster: ChangedCluster): Omit<ShownKeyspace, 'revision'> {
+  return { reader: cluster.store, codec: valueCodec(cluster, cluster.configuration.id) };
 }
 
 /**

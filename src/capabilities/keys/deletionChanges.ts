@@ -1,15 +1,18 @@
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
+import { EtcdscopeError, throwIfAborted, throwUnless } from '../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, registryPrefixes } from '../../core/kubernetes/registryPath';
 import { applyChanges } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
+import { type Rebase, withCurrentStates } from '../../core/writes/changePlan';
+import { isAsShown, writeIgnoringStatus } from '../../core/writes/concurrentChanges';
 import { holdsWatchedObjects } from '../../core/writes/distinctRevisions';
 import { knownStatesOf } from '../../core/writes/knownStates';
 import { planDeletion } from '../../core/writes/planDeletion';
 import { sparedKeys } from '../../core/writes/sparedKeys';
+import { expectedState } from '../../core/writes/writeAttempts';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
 import { keysText, numberText, shortened } from '../../report/messageText';
@@ -18,7 +21,7 @@ import { type ChangeOutcome, type ChangeQuestion, type ClusterChange, noChange, 
 import { zeroDelimitedText } from '../keyContent';
 import { knownRegistries } from '../knownRegistries';
 import { singleOutcome, writeOf } from './applyPlan';
-import { type ChangedCluster, undoLine, withReason } from './changedCluster';
+import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
 import {
   connectionLine,
   deletedList,
@@ -69,21 +72,29 @@ export async function keyDeletionQuestion(
   });
 }
 
-/** Returns the deletion of a key. Its `apply` throws `key.conflict` if the key is no longer in this state. */
+/** Returns the deletion of a key. Its `apply` throws `key.conflict` if more than a status has changed. */
 export async function keyDeletion(
   cluster: ChangedCluster,
   current: KeyValue,
   isAskedAgain = false,
 ): Promise<ClusterChange> {
-  const { key, modRevision: expectedModRevision, value: expectedValue } = current;
+  const { key } = current;
   return {
     effects: [{ action: 'delete', key: current.key }],
     ...(await keyDeletionQuestion(cluster, current, undoLine(cluster, 'memory'), isAskedAgain)),
-    apply: async () => {
-      const { revision } = await cluster.store.delete(key, { expectedModRevision, expectedValue });
-      return singleOutcome(cluster, key, { before: current, revision }, l10n.t('Deleted {0}.', quoted(key)));
-    },
+    apply: async () =>
+      singleOutcome(cluster, key, await deleteShown(cluster, current), l10n.t('Deleted {0}.', quoted(key))),
   };
+}
+
+/** Deletes a key, and returns its last state. @throws EtcdscopeError `key.conflict` if more than its status has changed. */
+export function deleteShown(
+  cluster: ChangedCluster,
+  shown: KeyValue,
+): Promise<{ readonly before: KeyValue; readonly revision: bigint }> {
+  return writeIgnoringStatus(objectReader(cluster), shown, state =>
+    cluster.store.delete(state.key, expectedState(state)),
+  );
 }
 
 /** Returns the deletion of all keys with a prefix. Its `apply` throws `key.conflict`, and deletes nothing, if keys were written since. */
@@ -165,21 +176,36 @@ async function deleteObjects(
   { signal, progress }: RunContext,
 ): Promise<ChangeOutcome> {
   const { configuration, store } = cluster;
-  await checkSample(store, prefix, sample);
+  // The earlier revision shows whether this is the same cluster, although statuses have changed since.
+  await checkSample(store, prefix, sample, { revision: sample.revision }).catch(error => {
+    throwUnless(error, 'revision.compacted', 'revision.future');
+    return checkSample(store, prefix, sample);
+  });
   const plan = await planDeletion(store, [prefix], { maxKeys: maxObjects, maxValueBytes: 0 }, { signal });
   if (!plan) {
     return { level: 'warning', sentence: tooManyText(maxObjects) };
   }
   const keys = plan.changes.flatMap(({ before }) => before ?? []);
-  if (keys.some(({ modRevision }) => modRevision > sample.revision)) {
-    throw new EtcdscopeError('key.conflict');
+  const shown = { ...objectReader(cluster), revision: sample.revision };
+  const changed = keys.filter(({ modRevision }) => modRevision > sample.revision);
+  for await (const [, current] of withCurrentStates(store, changed, { signal })) {
+    if (current && !(await isAsShown(shown, current))) {
+      throw new EtcdscopeError('key.conflict');
+    }
   }
+  const rebase: Rebase = async (change, before) =>
+    (await isAsShown(shown, before)) ? { ...change, before } : undefined;
   // Undo starts at this revision, so that it does not restore keys that other clients have deleted before.
   const revision = (store.history.known?.revision ?? sample.revision) + 1n;
   const { changes, reason } = await journaled(
     store,
     { connectionId: configuration.id, task, keys, isRepeatable: true },
-    () => applyChanges(store, plan, { signal, onProgress: done => progress?.(done / Math.max(1, keys.length)) }),
+    () =>
+      applyChanges(
+        store,
+        { ...plan, rebase },
+        { signal, onProgress: done => progress?.(done / Math.max(1, keys.length)) },
+      ),
   );
   const deleted = changes.filter(({ outcome }) => outcome === 'done').length;
   const all = selectionText(prefix, changes.length, configuration);

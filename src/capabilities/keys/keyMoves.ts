@@ -16,7 +16,7 @@ import {
 import { quoted } from '../../report/keyInput';
 import { firstTexts, keysText } from '../../report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
-import { type ChangedCluster, undoLine, withReason } from './changedCluster';
+import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';
 
 /** The maximum number of keys that a question names. */
@@ -42,7 +42,9 @@ export async function keyMove(
 ): Promise<ClusterChange<MoveOutcome>> {
   const { from, to, isPrefix, isCopy } = request;
   const { configuration, store } = cluster;
-  const { keys, count } = isPrefix ? await sampleKeys(store, from, maxNamed) : { keys: [from], count: 1 };
+  const { keys, count, revision } = isPrefix
+    ? await sampleKeys(store, from, maxNamed)
+    : { ...(await store.range({ key: from, countOnly: true })), keys: [from], count: 1 };
   if (count === 0) {
     return noChange(l10n.t('There are no keys with the prefix {0}.', quoted(from)));
   }
@@ -88,7 +90,7 @@ export async function keyMove(
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
       const options = { signal, onProgress: (moved: number) => progress?.(moved / free), rewrite: changed?.rewrite };
       const report = await journaled(current, { connectionId: configuration.id, task, ...places }, () =>
-        moveKeys(current, request, options),
+        moveKeys(current, request, { ...options, shown: { ...objectReader(cluster), reader: current, revision } }),
       );
       return outcomeOf(cluster, request, report, free);
     },

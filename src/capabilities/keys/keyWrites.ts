@@ -5,6 +5,7 @@ import { isEncryptedAtRest } from '../../core/kubernetes/atRest/atRestNames';
 import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '../../core/writes/changePlan';
+import { ignoringStatus } from '../../core/writes/concurrentChanges';
 import { hasApiServer } from '../../core/writes/restoration/apiServers';
 import { withIdentities } from '../../core/writes/restoration/identities';
 import { type ReturningChanges, returningChanges } from '../../core/writes/restoration/returningChanges';
@@ -128,7 +129,7 @@ export async function keyWrites(
     ...(await formatNotes(store, written, { signal })),
     ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
-  const applying = applyingPlan(cluster, { ...returning, changes, unchanged }, texts);
+  const applying = applyingPlan(cluster, { ...returning, changes, unchanged, rebase: ignoringStatus(codec) }, texts);
   return {
     effects: changes.map(({ key, before }) => ({ action: before ? 'overwrite' : 'create', key })),
     ...questionOf(configuration, {

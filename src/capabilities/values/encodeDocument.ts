@@ -6,12 +6,11 @@ import { EtcdscopeError } from '../../core/base/errors';
 import { startsOfLines } from '../../core/base/lines';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DecodedValue, LayerKind } from '../../core/kubernetes';
-import { withManager } from '../../core/kubernetes/blame/withManager';
+import { kubernetesTime, withManager } from '../../core/kubernetes/blame/withManager';
 import { entriesOf, type ShownEntry, withEntry } from '../../core/kubernetes/dataEntries';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { type MergedChanges, mergeChanges } from '../../core/kubernetes/diff/mergeChanges';
 import { bytesFromNotation } from '../../core/kubernetes/encode/notation';
-import { isJsonObject } from '../../core/kubernetes/json';
 import { packValue, unpackValue } from '../../core/kubernetes/layers/unpackValue';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { renderJson } from '../../core/kubernetes/render/renderValue';
@@ -23,6 +22,7 @@ import {
   encodeNewInThread,
   findBrokenTextInThread,
 } from '../../core/kubernetes/thread';
+import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../core/writes/concurrentChanges';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { editModeOf, isObjectKey, type ObjectForm } from './documentFormat';
 import { keepLineEndings } from './lineEndings';
@@ -92,7 +92,7 @@ export async function recordEdit(
   }
   const decoded = decodeValue(key, edited);
   const [before, after] = [wholeObject(decodeValue(key, stored)), wholeObject(decoded)];
-  const object = before && after && withManager(before, after, newCreation().time);
+  const object = before && after && withManager(before, after, kubernetesTime());
   return !object || object === after
     ? edited
     : encodeEditInThread(decoded, renderJson({ ...decoded, object }), 'json', { key, etcdPrefixes });
@@ -213,42 +213,51 @@ async function encodeText(
 }
 
 function newCreation(): { readonly uid: string; readonly time: string } {
-  return { uid: randomUUID(), time: new Date().toISOString().replace(/\.\d+/, '') };
+  return { uid: randomUUID(), time: kubernetesTime() };
+}
+
+/** An edit as two decrypted values. */
+export interface ValueEdit {
+  readonly base: Uint8Array;
+  readonly edited: Uint8Array;
 }
 
 export interface MergedDocument extends Omit<MergedChanges, 'object'> {
-  /** The current value with the changes of the user; absent if there are conflicts, or if the user changed nothing. */
-  readonly value?: Uint8Array;
+  /** The current value with the changes of the user, also in the fields that both have changed. */
+  readonly value: Uint8Array;
+  readonly lifecycle: LifecycleChange | undefined;
+  /** True if other clients have changed nothing but the status. */
+  readonly isStatusUpdate: boolean;
 }
 
 /**
- * Applies the changes that the user made to an object to its current value. Returns undefined if one of the values is not an
- * object.
- * @param base The value that the text was rendered from.
- * @param current The value that a different client wrote since.
+ * Applies an edit of a Kubernetes object to its current value. Returns undefined unless all are objects of the same version and kind.
+ * @param current Decrypted.
+ * @throws EditError if the result cannot be stored.
  */
 export async function mergeDocument(
-  text: DocumentText,
-  { base, current }: { readonly base: Uint8Array; readonly current: Uint8Array },
+  { layers, target: { key } }: Pick<DocumentText, 'layers' | 'target'>,
+  { base, edited }: ValueEdit,
+  current: Uint8Array,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<MergedDocument | undefined> {
-  const { layers, target } = text;
-  const { key } = target;
   const decode = (value: Uint8Array) => decodeValue(key, layers ? unpackValue(value).content : value);
-  const [before, theirs] = [decode(base), decode(current)];
-  if (editModeOf(key, before, etcdPrefixes) !== 'object' || editModeOf(key, theirs, etcdPrefixes) !== 'object') {
+  const stored = decode(current);
+  const isSameType = ({ apiVersion, kind }: DecodedValue) => apiVersion === stored.apiVersion && kind === stored.kind;
+  const [before, mine, theirs] = [decode(base), decode(edited), stored].map(decoded =>
+    editModeOf(key, decoded, etcdPrefixes) === 'object' && isSameType(decoded) ? wholeObject(decoded) : undefined,
+  );
+  if (!before || !mine || !theirs) {
     return undefined;
   }
-  const mine = decode(await encodeUnrecorded(text, base, etcdPrefixes));
-  if (!isJsonObject(before.object) || !isJsonObject(mine.object) || !isJsonObject(theirs.object)) {
-    return undefined;
-  }
-  const { object, ...changes } = mergeChanges(before.object, mine.object, theirs.object);
-  if (changes.conflicts.length > 0 || changes.mine.length === 0) {
-    return changes;
-  }
-  const value = await encodeEditInThread(theirs, renderJson({ ...theirs, object }), 'json', { key, etcdPrefixes });
-  return { ...changes, value: layers ? await packValue(value, layers, current) : value };
+  const { object, ...changes } = mergeChanges(before, mine, theirs);
+  const value = await encodeEditInThread(stored, renderJson({ ...stored, object }), 'json', { key, etcdPrefixes });
+  return {
+    ...changes,
+    value: layers ? await packValue(value, layers, current) : value,
+    lifecycle: findLifecycleChange(before, theirs),
+    isStatusUpdate: isSameExceptStatus(before, theirs),
+  };
 }
 
 /** Returns the language of a text that was typed or pasted, and not rendered from an object. */

@@ -10,8 +10,10 @@ import { textAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { layersText } from '../../core/kubernetes/layers/layer';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { writeIgnoringStatus } from '../../core/writes/concurrentChanges';
 import { withIdentities } from '../../core/writes/restoration/identities';
 import { plainCodec } from '../../core/writes/restoration/valueCodec';
+import { expectedState } from '../../core/writes/writeAttempts';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
@@ -22,7 +24,13 @@ import { decrypted } from '../encryption/atRest/connectionCodec';
 import { isEncryptionInUse, unusedKeyText } from '../encryption/atRest/encryptionInUse';
 import { describeWrite } from '../keyContent';
 import { singleOutcome } from '../keys/applyPlan';
-import { type ChangedCluster, maxValueFileBytes, undoLine, writableCluster } from '../keys/changedCluster';
+import {
+  type ChangedCluster,
+  maxValueFileBytes,
+  objectReader,
+  undoLine,
+  writableCluster,
+} from '../keys/changedCluster';
 import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
 import { namespaceFields, objectField } from '../nameFields';
 import { brokenSentence } from './brokenSentence';
@@ -188,12 +196,11 @@ async function checkedWrite(
       extent: { existingKeys: before ? 1 : 0 },
     }),
     apply: async () => {
-      const { revision } = await store.put(key, value, {
-        expectedModRevision: before?.modRevision ?? 0n,
-        expectedValue: before?.value,
-      });
-      const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(revision));
-      return singleOutcome(cluster, key, { before, value, revision }, sentence);
+      const written = await writeIgnoringStatus(objectReader(cluster), before, state =>
+        store.put(key, value, expectedState(state)),
+      );
+      const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(written.revision));
+      return singleOutcome(cluster, key, { ...written, value }, sentence);
     },
   };
 }

@@ -85,9 +85,14 @@ export async function deleteSampled(
  * Compares the first keys below a prefix with an earlier sample of them.
  * @throws {EtcdscopeError} `key.conflict` if there are new or changed ones, and whatever the reader throws.
  */
-export async function checkSample(reader: KeyspaceReader, prefix: Uint8Array, sample: KeySample): Promise<void> {
+export async function checkSample(
+  reader: KeyspaceReader,
+  prefix: Uint8Array,
+  sample: KeySample,
+  options: ReadAtOptions = {},
+): Promise<void> {
   const withValues = sample.values !== undefined;
-  if (hasNewKeys(sample, await sampleKeys(reader, prefix, sample.keys.length, { withValues }))) {
+  if (hasNewKeys(sample, await sampleKeys(reader, prefix, sample.keys.length, { ...options, withValues }))) {
     throw new EtcdscopeError('key.conflict');
   }
 }

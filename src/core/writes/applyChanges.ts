@@ -1,11 +1,12 @@
 import { equalBytes } from '../base/bytes';
 import { type BatchLimits, batchesOf, runsOf } from '../base/collections';
 import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../base/errors';
-import type { KeyValue } from '../base/keyValue';
 import type { EtcdStore, GuardedWrite } from '../etcd';
+import { readKey } from '../keyspace/readKey';
 import type { EtcdPrefixes } from '../kubernetes/registryPath';
-import type { ChangePlan, PlannedChange } from './changePlan';
+import type { ChangePlan, PlannedChange, Rebase } from './changePlan';
 import { sharingRevisions, watchedBy, withDistinctRevisions } from './distinctRevisions';
+import { expectedState, maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
 
 export interface ApplyOptions {
   /** Cancels between two transactions. */
@@ -16,6 +17,8 @@ export interface ApplyOptions {
 
 export interface AppliedChange {
   readonly change: PlannedChange;
+  /** The change in the plan, if `change` is the result of its `rebase`. */
+  readonly planned?: PlannedChange | undefined;
   /**
    * `conflict`: somebody else has written the key since the plan was made. `leaseGone`: its lease has expired, and with it the key
    * would have been deleted. `tooLarge`: the server refuses a value of this size. `unknown`: the server did not confirm it. All but
@@ -66,11 +69,64 @@ export function transactionLimits(changes: readonly PlannedChange[]): BatchLimit
 const maxAtOnce = 32;
 
 /**
- * Carries out a plan in transactions of many keys. A key that somebody else has written in the meantime is left alone, and the
- * others are still written. Reports for each key what has happened.
+ * Carries out a plan in transactions of many keys. A key that somebody else has written in the meantime is left alone, unless the
+ * `rebase` of the plan accepts its new state. The others are still written. Reports for each key what has happened.
  * @throws {EtcdscopeError} `store.readOnly` before anything is written. All other errors are in the report.
  */
 export async function applyChanges(
+  store: EtcdStore,
+  plan: ChangePlan,
+  options: ApplyOptions = {},
+): Promise<ChangeReport> {
+  const { rebase } = plan;
+  const report = await applyOnce(store, plan, options);
+  if (!rebase || report.outcome !== 'done') {
+    return report;
+  }
+  const changes = [...report.changes];
+  // One at a time: the time between reading a key and writing it must be shorter than that between two writes of its controller.
+  for (const [index, applied] of report.changes.entries()) {
+    if (applied.outcome === 'conflict' && applied.change.before && !applied.isGone) {
+      const retried = await retryConflict(store, applied, rebase, options);
+      changes[index] = retried.changes[0] ?? applied;
+      if (retried.outcome !== 'done') {
+        return { ...retried, changes };
+      }
+    }
+  }
+  return { ...report, changes };
+}
+
+/** Applies one change to the newest state of its key. The report has no change if it remains a conflict. */
+async function retryConflict(
+  store: EtcdStore,
+  { change: planned }: AppliedChange,
+  rebase: Rebase,
+  { signal }: ApplyOptions,
+): Promise<ChangeReport> {
+  try {
+    for (let attempt = 1; attempt < maxWriteAttempts; attempt++) {
+      await pauseAfterConflict(attempt);
+      const current = await readKey(store, planned.key, { signal });
+      const change = current && (await rebase(planned, current));
+      if (!change) {
+        break;
+      }
+      const report = await applyOnce(store, { changes: [change], unchanged: 0 }, { signal });
+      if (report.changes[0]?.outcome !== 'conflict') {
+        return { ...report, changes: report.changes.map(applied => ({ ...applied, planned })) };
+      }
+    }
+    return { outcome: 'done', changes: [] };
+  } catch (error) {
+    throwIfUnexpected(error);
+    return error.code === 'cancelled'
+      ? { outcome: 'cancelled', changes: [] }
+      : { outcome: 'stopped', reason: error, changes: [] };
+  }
+}
+
+async function applyOnce(
   store: EtcdStore,
   { changes, groupOf, isUnordered = false }: ChangePlan,
   { signal, onProgress }: ApplyOptions = {},
@@ -174,13 +230,6 @@ function independentBatches(waiting: readonly (readonly PlannedChange[])[], etcd
 function writesOf({ key, before, value, lease, movedFrom }: PlannedChange): readonly GuardedWrite[] {
   const write = { key, ...expectedState(before), lease, ...(value && { value }) };
   return movedFrom ? [{ key: movedFrom.key, ...expectedState(movedFrom) }, write] : [write];
-}
-
-function expectedState(state: KeyValue | undefined): Pick<GuardedWrite, 'expectedModRevision' | 'expectedValue'> {
-  return {
-    expectedModRevision: state?.modRevision ?? 0n,
-    expectedValue: state?.isValueMissing ? undefined : state?.value,
-  };
 }
 
 /**

@@ -28,6 +28,9 @@ export interface PlannedChange {
   readonly movedFrom?: KeyValue;
 }
 
+/** Returns a planned change as it applies to a newer state of its key; undefined if that state is a conflict. */
+export type Rebase = (change: PlannedChange, current: KeyValue) => Promise<PlannedChange | undefined>;
+
 export interface ChangePlan {
   /** Each key at most once. */
   readonly changes: readonly PlannedChange[];
@@ -37,6 +40,8 @@ export interface ChangePlan {
   readonly groupOf?: (change: PlannedChange) => unknown;
   /** True if the changes do not depend on each other: several transactions are then sent at the same time. */
   readonly isUnordered?: boolean;
+  /** Without it, every write of another client is a conflict. */
+  readonly rebase?: Rebase;
 }
 
 /** The keys that are read in one transaction. Together their values can have 24 MiB. */

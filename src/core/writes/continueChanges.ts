@@ -16,7 +16,7 @@ export async function continueChanges(
 ): Promise<ChangeReport> {
   const settled = await settleChanges(store, earlier, { signal });
   const decided = settled.filter(({ outcome }) => outcome !== 'unknown');
-  const isDecided = new Set(decided.map(({ change }) => change));
+  const isDecided = new Set(decided.map(({ change, planned }) => planned ?? change));
   const report = await applyChanges(
     store,
     { ...plan, changes: plan.changes.filter(change => !isDecided.has(change)) },

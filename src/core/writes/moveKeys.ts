@@ -15,6 +15,7 @@ import {
   pagesOf,
 } from './changePages';
 import type { PlannedChange } from './changePlan';
+import { isAsShown, type ShownKeyspace } from './concurrentChanges';
 import { FormerStates } from './formerStates';
 import { checkHistory, type KnownState } from './knownStates';
 import { settleChanges } from './settleChanges';
@@ -55,6 +56,8 @@ export type CopyRewrite = (keyValue: KeyValue) => Promise<Uint8Array | 'unreview
 export interface MoveOptions extends PagesOptions {
   /** Changes the values of copies. */
   readonly rewrite?: CopyRewrite;
+  /** What the user has confirmed. Keys that are new since then, or have changed in more than their status, are not moved. */
+  readonly shown?: ShownKeyspace;
 }
 
 const maxMovedKeys = 10_000;
@@ -71,7 +74,7 @@ const maxRounds = 3;
 export async function moveKeys(
   store: EtcdStore,
   { from, to, isPrefix, isCopy }: MoveRequest,
-  { rewrite, ...options }: MoveOptions = {},
+  { rewrite, shown, ...options }: MoveOptions = {},
 ): Promise<MoveReport> {
   const plan = async (keyValue: KeyValue): Promise<PlannedChange | LeftReason> => {
     const { key, lease } = keyValue;
@@ -79,6 +82,9 @@ export async function moveKeys(
     const obstacle = obstacleTo(keyValue, newKey, store.etcdPrefixes);
     if (obstacle) {
       return obstacle;
+    }
+    if (!isCopy && shown && !(await isAsShown(shown, keyValue))) {
+      return 'changed';
     }
     const value = isCopy ? await rewrite?.(keyValue) : undefined;
     return value === 'unreviewed'

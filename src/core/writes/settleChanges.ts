@@ -25,6 +25,8 @@ export async function settleChanges(
   }
   return changes.map(applied => {
     const revision = revisions.get(applied.change);
-    return revision === undefined ? applied : { change: applied.change, outcome: 'done', revision };
+    return revision === undefined
+      ? applied
+      : { change: applied.change, ...(applied.planned && { planned: applied.planned }), outcome: 'done', revision };
   });
 }

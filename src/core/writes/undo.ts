@@ -18,6 +18,7 @@ import { ownsClaims, takenClaims } from './restoration/takenClaims';
 import { plainCodec, type ValueCodec } from './restoration/valueCodec';
 import { settleChanges } from './settleChanges';
 import { isSpared, type SparedKeys } from './sparedKeys';
+import { undoingFields } from './undoFields';
 
 /**
  * Returns the plan that takes back what was done, except for keys whose former value was not kept. It overwrites nothing that somebody else has
@@ -123,7 +124,7 @@ export async function undoChanges(
   const returning = await returningChanges(store, [...pending, ...claims], options);
   states.addUids(returning.uids);
   const changesNow = returning.changes.map(({ change }) => change);
-  const plan = { ...returning, changes: changesNow, unchanged: 0 };
+  const plan = { ...returning, changes: changesNow, unchanged: 0, rebase: undoingFields(options.codec ?? plainCodec) };
   const applied = await applyReturning(store, plan, { codec: plainCodec, ...options });
   const left = returning.changes
     .filter((_, index) => applied.changes[index]?.outcome !== 'done' || applied.changes[index].lacksOwner)
@@ -145,6 +146,10 @@ export async function undoChanges(
 
 /** Records that a write has brought back the state of a former revision, or may have. */
 function remember(states: FormerStates, applied: AppliedChange, former: bigint | undefined): void {
+  if (applied.planned) {
+    // The key also has the changes of other clients.
+    return;
+  }
   if (former !== undefined && applied.revision !== undefined) {
     states.add(applied.change.key, applied.revision, former);
   } else if (former !== undefined && applied.outcome === 'unknown') {

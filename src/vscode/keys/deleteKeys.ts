@@ -3,11 +3,12 @@ import * as vscode from 'vscode';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../../capabilities/clusterChange';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { applyingPlan, lockLine } from '../../capabilities/keys';
-import { type ChangedCluster, undoLine } from '../../capabilities/keys/changedCluster';
+import { type ChangedCluster, objectReader, undoLine } from '../../capabilities/keys/changedCluster';
 import { connectionLine, deletedList, deleteLabel, kubernetesLine } from '../../capabilities/keys/changeLines';
 import { tooManyText } from '../../capabilities/keys/deletionChanges';
 import { canUndo, maxUndoBytes } from '../../capabilities/keys/undoableWrite';
 import type { ChangePlan } from '../../core/writes/changePlan';
+import { ignoringStatus } from '../../core/writes/concurrentChanges';
 import { planDeletion } from '../../core/writes/planDeletion';
 import { commands } from '../../manifest/commands';
 import { quoted } from '../../report/keyInput';
@@ -76,10 +77,14 @@ async function deletionOf(cluster: ChangedCluster, plan: ChangePlan): Promise<Cl
       list: deletedList(keys),
       extent: { existingKeys: keys.length },
     }),
-    ...applyingPlan(cluster, plan, {
-      task: l10n.t('Deleting keys'),
-      done: (count, all) => l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(first)),
-    }),
+    ...applyingPlan(
+      cluster,
+      { ...plan, rebase: ignoringStatus(objectReader(cluster).codec) },
+      {
+        task: l10n.t('Deleting keys'),
+        done: (count, all) => l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(first)),
+      },
+    ),
   };
 }
 

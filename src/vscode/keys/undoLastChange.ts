@@ -115,7 +115,6 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     result.restored > 0 ? await recoveryNote(replaced, etcdPrefixesOf(connections, connectionId)) : undefined;
   const sentences = sentencesOf(result, write, isWhole);
   void services.journal().then(journal => journal.did(connectionId, sentences.filter(Boolean).join(' ')));
-  // After most edits of a workload, its controller writes the status.
   const key = result.conflicts === 1 && !result.gone ? result.firstConflict : undefined;
   const isObject = key !== undefined && isObjectKey(key, etcdPrefixesOf(connections, connectionId));
   const advice = isObject ? await conflictAdvice(services, write, key) : [];
@@ -130,7 +129,6 @@ async function conflictAdvice({ connections }: Services, write: RecentWrite, key
     .then(store => readPast(store, key, { revision: write.revision - 1n, keysOnly: true }))
     .catch(throwIfUnexpected);
   return [
-    l10n.t('This also happens when Kubernetes updates a status.'),
     typeof former === 'object' && l10n.t('You can restore the former revision from the history.'),
     former === 'compacted' &&
       l10n.t('Earlier revisions were compacted. A snapshot or a write-ahead log can have them.'),

@@ -12,7 +12,9 @@ import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
+import { isStatusUpdate, writeIgnoringStatus } from '../../core/writes/concurrentChanges';
 import { withIdentities } from '../../core/writes/restoration/identities';
+import { expectedState } from '../../core/writes/writeAttempts';
 import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
@@ -112,8 +114,9 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
     });
     if (await confirmed(question)) {
       const bytes = await vscode.workspace.fs.readFile(file);
-      const now = await readKey(reader, target.key, { keysOnly: true });
-      if (now?.modRevision !== before.modRevision) {
+      const now = await readKey(reader, target.key);
+      const hasNewStatus = now && (await isStatusUpdate(valueCodec(services, connectionId), before, now));
+      if (now?.modRevision !== before.modRevision && !hasNewStatus) {
         void showInformationMessage(
           l10n.t('Nothing was written: {0} was changed in the meantime.', quoted(target.key)),
         );
@@ -146,7 +149,7 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
     return;
   }
   const before = await existingKey(await connections.reader(connectionId), target);
-  const { lease, modRevision: expectedModRevision, value: expectedValue } = before;
+  const { lease, value: expectedValue } = before;
   const options = { codec: valueCodec(services, connectionId), keepsUids: true };
   const [change] = await withIdentities(
     [{ key, value: bytes, lease, before }],
@@ -175,12 +178,9 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
   }
   const value = sealed?.value ?? loaded;
   const writer = await connections.writer(connectionId);
-  const { revision } = await writer.put(key, value, { expectedModRevision, expectedValue });
+  const written = await writeIgnoringStatus({ reader, codec: options.codec }, before, state =>
+    writer.put(key, value, expectedState(state)),
+  );
   keyChanges.fire({ connectionId, key });
-  (await recentWrites()).add({
-    connectionId,
-    generation,
-    sentence: '',
-    ...singleWrite(key, { before, value, revision }),
-  });
+  (await recentWrites()).add({ connectionId, generation, sentence: '', ...singleWrite(key, { ...written, value }) });
 }

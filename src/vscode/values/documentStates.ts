@@ -58,6 +58,8 @@ interface DocumentState {
 const maxAnswers = 3;
 /** Maximum number of documents. One that is evicted has no known base, and the user is asked before anything is overwritten. */
 const maxDocuments = 500;
+/** Maximum size of the values of all documents, in bytes. */
+const maxValueBytes = 128 * 1024 * 1024;
 
 /**
  * Maximum number of reads per document. A comparison and one or two reloads can occur before a text that was read becomes the
@@ -67,7 +69,11 @@ const maxReads = 4;
 
 export class DocumentStates extends DisposableOwner {
   /** By URI, least recently used first. */
-  private readonly states = new LRUCache<string, DocumentState>({ max: maxDocuments });
+  private readonly states = new LRUCache<string, DocumentState>({
+    max: maxDocuments,
+    maxSize: maxValueBytes,
+    sizeCalculation: valueBytes,
+  });
   private readonly changes = this.disposables.add(new Emitter<string>());
 
   /** Fires with the URI of a document that shows a different edition, or whose {@link KeyNews} changed. */
@@ -77,6 +83,9 @@ export class DocumentStates extends DisposableOwner {
   wasRead(uri: string, edition: Edition): void {
     const state = this.state(uri);
     state.reads = [edition, ...state.reads].slice(0, maxReads);
+    // The cache measures an entry only when it is added.
+    this.states.delete(uri);
+    this.states.set(uri, state);
   }
 
   /**
@@ -181,6 +190,11 @@ export class DocumentStates extends DisposableOwner {
     this.states.set(uri, state);
     return state;
   }
+}
+
+/** At least 1, as the cache requires. */
+function valueBytes({ base, reads }: DocumentState): number {
+  return [...new Set([base, ...reads])].reduce((sum, edition) => sum + (edition?.value?.length ?? 0), 1);
 }
 
 function setBase(state: DocumentState, base: Edition): void {

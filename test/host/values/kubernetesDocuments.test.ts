@@ -159,7 +159,7 @@ describe('documents of Kubernetes', function () {
       const refused = await answering(this, [undefined], async () => document.save());
       assert.equal(refused.result, false);
       assert.equal((await specOf(deployment)).replicas, 9);
-      const { result } = await answering(this, ['Overwrite'], async () => document.save());
+      const { result } = await answering(this, ['Apply My Changes'], async () => document.save());
       assert.equal(result, true);
       assert.equal((await specOf(deployment)).replicas, 8);
       assert.match(JSON.stringify((await objectOf(deployment)).metadata), /"manager":"somebody"/);
@@ -171,12 +171,9 @@ describe('documents of Kubernetes', function () {
       const theirs = decodeValue(bytes(deployment), storedValue(deployment));
       const theirText = renderYaml(theirs).replace(/^ {2}annotations:\n/m, '  annotations:\n    note: theirs\n');
       await cluster.store.put(bytes(deployment), encodeEdit(theirs, theirText, 'yaml'));
-      const { result, dialogs } = await answering(this, ['Apply My Changes'], async () => document.save());
+      const { result, dialogs } = await answering(this, [], async () => document.save());
       assert.equal(result, true);
-      assert.match(
-        dialogs[0]?.detail ?? '',
-        /You changed: spec\.replicas\nChanged in the meantime: metadata\.annotations\.note/,
-      );
+      assert.deepEqual(dialogs, []);
       assert.equal((await specOf(deployment)).replicas, 8);
       await eventually("the other client's annotation", () => {
         assert.match(document.getText(), /^ {4}note: theirs$/m);

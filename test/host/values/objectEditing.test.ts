@@ -67,7 +67,7 @@ describe('editing objects like code', function () {
       await eventually('the language of values', () => assert.equal(document.languageId, 'etcd-value'));
       await edit(document, 'new');
       await put('secrets', 'db', { kind: 'Secret', data: { password: 'b2xk', key: 'AP4=' } });
-      await answering(this, ['Apply My Changes'], async () => assert.equal(await document.save(), true));
+      await answering(this, [], async () => assert.equal(await document.save(), true));
       assert.deepEqual((await objectOf(key)).data, { password: 'bmV3', key: 'AP4=' });
 
       const bytes = await openEntry(key, 'key');

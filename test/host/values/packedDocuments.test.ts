@@ -72,7 +72,7 @@ describe('documents of packed and encoded values', function () {
 
   it('are saved in their form also if their text is from an earlier window', async () => {
     const saver = new DocumentSaver({
-      askToReplace: async () => 'overwrite',
+      askToReplace: async () => true,
       presumeForm,
       atRest: { open: async (_, value) => ({ plaintext: value }), seal: async (_, value) => ({ value }) },
       chooseEncryption: () => assert.fail(),

@@ -6,15 +6,17 @@ import type { KeyValue } from '../../../src/core/base/keyValue';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import * as kubernetes from '../../../src/core/kubernetes';
 import { decodeValue, isEditError, type JsonObject, renderYaml } from '../../../src/core/kubernetes';
-import { listAt, objectAt } from '../../../src/core/kubernetes/json';
+import { type JsonValue, listAt, objectAt } from '../../../src/core/kubernetes/json';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
 import { DocumentStates } from '../../../src/vscode/values/documentStates';
-import { DocumentSaver, type SaveConflict, type SaveRequest } from '../../../src/vscode/values/saving/documentSaver';
+import { DocumentSaver } from '../../../src/vscode/values/saving/documentSaver';
 import { digestOfContent, digestOfText, stateOf } from '../../../src/vscode/values/saving/edition';
+import type { SaveConflict, SaveRequest } from '../../../src/vscode/values/saving/saveRequest';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
+import { readField, updateField } from '../../support/production/workload';
 
 const bytes = bytesFromText;
 const key = bytes('/document');
@@ -28,7 +30,7 @@ describe('saving a document', function () {
   /** What was stored, by revision. */
   let values: Map<bigint, KeyValue>;
   let conflicts: SaveConflict[];
-  let answer: (conflict: SaveConflict) => boolean | 'merge' | Promise<boolean | 'merge'>;
+  let answer: (conflict: SaveConflict) => boolean | Promise<boolean>;
   let confirm: (target: KeyTarget) => void | Promise<void>;
   let confirmBroken: (error: EtcdscopeError) => void;
 
@@ -57,8 +59,7 @@ describe('saving a document', function () {
       presumeForm: async () => ({}),
       askToReplace: async conflict => {
         conflicts.push(conflict);
-        const chosen = await answer(conflict);
-        return chosen === true ? 'overwrite' : chosen || undefined;
+        return answer(conflict);
       },
       confirmBrokenText: async (_, error) => confirmBroken(error),
       // Nothing here is encrypted: see savingEncrypted.test.ts.
@@ -161,33 +162,33 @@ describe('saving a document', function () {
     assert.equal(conflicts[0]?.isClusterReplaced, true);
   });
 
-  it('asks again when somebody wrote while the user was asked', async () => {
+  it('asks once about a value that changes again while the user is asked', async () => {
     loaded(await stored('before'), 'before');
     await stored('theirs');
-    answer = async () => {
-      if (conflicts.length === 1) {
-        await stored('theirs again');
-      } else {
-        assert.equal(await value(), 'theirs again', 'nothing was replaced unseen');
-      }
-      return true;
-    };
-    assert.equal((await save('after')).kind, 'written');
-    assert.equal(conflicts.length, 2);
-    assert.equal(await value(), 'after');
+    answer = () => stored('theirs again').then(() => true);
+    const result = await save('after');
+    assert.deepEqual([conflicts.length, await value()], [1, 'after']);
+    assert.deepEqual(result.kind === 'written' && result.before?.value, bytes('theirs again'));
   });
 
-  it('gives up on a key that changes whenever it is looked at', async () => {
+  it('asks again about a key that was created again while the user was asked', async () => {
     loaded(await stored('before'), 'before');
     await stored('theirs');
-    let round = 0;
     answer = async () => {
-      await stored(`theirs ${round++}`);
-      return true;
+      await store.delete(key);
+      await stored('new');
+      return conflicts.length === 1;
     };
-    await assert.rejects(save('after'), error => hasCode(error, 'key.conflict'));
-    assert.ok(round < 10);
-    assert.match((await value()) ?? '', /^theirs/);
+    await assert.rejects(save('after'));
+    assert.deepEqual([conflicts.length, await value()], [2, 'new']);
+  });
+
+  it('gives up on a key that changes during every attempt', async () => {
+    loaded(await stored('before'), 'before');
+    answer = () => true;
+    confirm = async () => void (await stored('theirs'));
+    await assert.rejects(save('after'), error => hasCode(error, 'key.conflict') && error.facts.reason === 'busy');
+    assert.equal(await value(), 'theirs');
   });
 
   it('asks where it is not known what the text began from, and claims no conflict', async () => {
@@ -315,7 +316,13 @@ describe('saving a document', function () {
       const revision = await put(bytes(name), of);
       const text = renderYaml(decodeValue(bytes(name), of), form);
       const facts = { format: 'kubernetes-protobuf', isEditable: true, form, size: of.length } as const;
-      bases.wasSaved(uri, { ...stateAt(revision), size: text.length, digest: digestOfContent(bytes(text)), facts });
+      bases.wasSaved(uri, {
+        ...stateAt(revision),
+        size: text.length,
+        digest: digestOfContent(bytes(text)),
+        facts,
+        value: of,
+      });
       return text;
     };
     const saveObject = (name: string, text: string, request: Partial<SaveRequest> = {}) =>
@@ -387,13 +394,7 @@ describe('saving a document', function () {
       const theirs = decodeValue(bytes(deployment), storedValue(deployment));
       const theirText = renderYaml(theirs).replace(/^ {2}annotations:\n/m, '  annotations:\n    note: theirs\n');
       await store.put(bytes(deployment), withUnknownField(kubernetes.encodeEdit(theirs, theirText, 'yaml')));
-      answer = () => 'merge';
       await saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 4'));
-      const [merged] = conflicts.map(conflict => conflict.merged);
-      assert.deepEqual(
-        [merged?.mine, merged?.theirs, merged?.conflicts],
-        [['spec.replicas'], ['metadata.annotations.note'], []],
-      );
       const after = await objectOf(deployment);
       const metadata = withEntriesOf(after, before).metadata as JsonObject;
       assert.deepEqual(after, {
@@ -412,11 +413,11 @@ describe('saving a document', function () {
       await store.put(bytes(deployment), kubernetes.encodeEdit(theirs, theirText, 'yaml'));
       answer = () => true;
       await saveObject(deployment, text, { origin: { ...bases.takeOrigin(uri), isEdited: true } });
-      assert.deepEqual([conflicts[0]?.merged?.mine, conflicts[0]?.merged?.value], [[], undefined]);
+      assert.deepEqual([conflicts.length, conflicts[0]?.merged], [1, undefined]);
       assert.equal(((await objectOf(deployment)).spec as JsonObject).replicas, 3);
     });
 
-    it('names the fields that both changed, and cannot apply them', async () => {
+    it('names the fields that both changed', async () => {
       const text = await open(deployment);
       const theirs = decodeValue(bytes(deployment), storedValue(deployment));
       const theirText = renderYaml(theirs).replace(/^ {2}replicas: 3$/m, '  replicas: 9');
@@ -424,7 +425,7 @@ describe('saving a document', function () {
       answer = () => false;
       await assert.rejects(saveObject(deployment, text.replace(/^ {2}replicas: 3$/m, '  replicas: 4')));
       const merged = conflicts[0]?.merged;
-      assert.deepEqual([merged?.conflicts, merged?.value], [['spec.replicas'], undefined]);
+      assert.deepEqual(merged?.conflicts, ['spec.replicas']);
     });
 
     it('overwrites with the text, and keeps the hidden and nameless parts of what is there now', async () => {
@@ -501,6 +502,61 @@ describe('saving a document', function () {
       assert.equal(conflicts.length, 1);
       assert.equal((await metadataOf(deployment)).uid, 'anew');
       assert.equal(((await objectOf(deployment)).spec as JsonObject).replicas, 4);
+    });
+
+    const scaled = (text: string, replicas: number) => text.replace(/^ {2}replicas: 3$/m, `  replicas: ${replicas}`);
+    const set = (path: string, to: JsonValue) => updateField(store, deployment, path.split('.'), () => to);
+    const fields = (...paths: string[]) =>
+      Promise.all(paths.map(path => readField(store, deployment, ...path.split('.'))));
+
+    it('is merged and reviewed again while its status keeps changing, also after a compaction', async () => {
+      const text = await open(deployment);
+      await set('spec.paused', true);
+      await etcd.etcdctl(['compact', String(await stored(''))]);
+      let reviews = 0;
+      confirm = () => (++reviews <= 7 ? set('status.collisionCount', reviews) : undefined);
+      await saveObject(deployment, scaled(text, 4));
+      assert.deepEqual(
+        [reviews, ...(await fields('spec.replicas', 'spec.paused', 'status.collisionCount'))],
+        [8, 4, true, 7],
+      );
+    });
+
+    it('is asked about once for each field that both changed, and keeps all other changes', async () => {
+      const text = await open(deployment);
+      await set('spec.replicas', 9);
+      answer = async () => {
+        await set('spec.replicas', 10 + conflicts.length);
+        await set('spec.progressDeadlineSeconds', 400);
+        await set('spec.paused', true);
+        return true;
+      };
+      await saveObject(deployment, scaled(text, 4).replace('DeadlineSeconds: 300', 'DeadlineSeconds: 500'));
+      assert.deepEqual(
+        conflicts.map(({ merged }) => merged?.conflicts.length),
+        [1, 2],
+      );
+      assert.deepEqual(await fields('spec.replicas', 'spec.progressDeadlineSeconds', 'spec.paused'), [4, 500, true]);
+    });
+
+    it('is asked about if its deletion has begun', async () => {
+      const text = await open(deployment);
+      await set('metadata.deletionTimestamp', '2027-01-01T00:00:00Z');
+      answer = () => false;
+      await assert.rejects(saveObject(deployment, scaled(text, 4)));
+      assert.equal(conflicts[0]?.merged?.lifecycle, 'deleting');
+    });
+
+    it('keeps merged changes if the user saves again before the document shows them', async () => {
+      const text = await open(deployment);
+      await set('spec.paused', true);
+      const result = await saveObject(deployment, scaled(text, 4));
+      const base = bases.baseOf(uri);
+      assert.ok(base && result.kind === 'written');
+      const { keyValue, textValue } = result;
+      bases.wasSaved(uri, { ...base, ...stateOf(keyValue, undefined), value: keyValue.value, textValue, digest: '' });
+      await saveObject(deployment, text);
+      assert.deepEqual(await fields('spec.replicas', 'spec.paused'), [3, true]);
     });
 
     it('stays text elsewhere', async () => {

@@ -6,6 +6,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue, encodeEdit, encodeNew, renderJson } from '../../../src/core/kubernetes';
+import { kubernetesTime } from '../../../src/core/kubernetes/blame/withManager';
 import {
   type FieldPath,
   fieldAt,
@@ -92,7 +93,7 @@ function copyObject(original: StoredKey, key: Uint8Array, name: string): Uint8Ar
     name,
     namespace: textAt(decoded.object, 'metadata', 'namespace') ?? '',
     uid: randomUUID(),
-    creationTimestamp: new Date().toISOString().replace(/\.\d+/, ''),
+    creationTimestamp: kubernetesTime(),
   };
   const object = { ...objectAt(decoded.object), metadata };
   return encodeNew(key, renderJson({ ...decoded, object }), 'json', registryPrefixes);

@@ -39,6 +39,10 @@ export class FakeConnections implements Connections {
     return this.keys;
   }
 
+  async allowChanges(): Promise<boolean> {
+    return false;
+  }
+
   writer(): never {
     throw new EtcdscopeError('store.readOnly');
   }

@@ -8,9 +8,11 @@ import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { beforeDeletion } from '../../../core/writes/beforeDeletion';
+import { writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
 import { findObstacles } from '../../../core/writes/restoration/obstacles';
 import { planRestoration } from '../../../core/writes/restoration/restoration';
 import { valueToWrite, withLaterGeneration } from '../../../core/writes/restoration/valueToWrite';
+import { expectedState } from '../../../core/writes/writeAttempts';
 import { quoted } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import { type ClusterChange, noChange, questionOf, refusedChange } from '../../clusterChange';
@@ -70,7 +72,7 @@ export interface KeyRestorationOptions {
   readonly valueLine?: (value: Uint8Array) => string | Promise<string>;
 }
 
-/** Returns the restoration of one key. Its `apply` throws `key.conflict` if the key is no longer in the state `current`. */
+/** Returns the restoration of one key. Its `apply` throws `key.conflict` if more than a status has changed since `current`. */
 export async function keyRestoration(
   cluster: ChangedCluster,
   source: Source,
@@ -144,14 +146,16 @@ export async function keyRestoration(
       },
     }),
     apply: async () => {
-      const { revision } = await store.put(key, value, { expectedModRevision, expectedValue: current?.value, lease });
+      const { revision, before } = await writeIgnoringStatus(to, current, state =>
+        store.put(key, value, { ...expectedState(state), lease }),
+      );
       const sentence = l10n.t(
         'Restored {0} on {1}, at revision {2}.',
         quoted(key),
         shortened(configuration.name),
         numberText(revision),
       );
-      const outcome = await singleOutcome(cluster, key, { before: current, value, revision }, sentence);
+      const outcome = await singleOutcome(cluster, key, { before, value, revision }, sentence);
       const restored = { applied: outcome.undo?.applied ?? [], uids: plan.uids, withoutOwner: [], rest: undefined };
       return withWarnings({ ...outcome, restored }, corruption);
     },

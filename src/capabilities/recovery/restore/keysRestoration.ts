@@ -363,11 +363,12 @@ async function restOf(
   });
 }
 
-function formerKeyOf({ kind, key, left, leftRevision, right }: ListedDifference): FormerKey {
+function formerKeyOf({ kind, key, left, leftRevision, right, rightRevision }: ListedDifference): FormerKey {
   return {
     key,
     revision: leftRevision,
     expectedModRevision: BigInt(right?.modRevision ?? 0),
+    shownAt: rightRevision,
     // A key that exists keeps its current lease.
     ...(kind === 'deleted' && { lease: left?.lease ?? 0n }),
   };

@@ -29,6 +29,11 @@ const maxDepth = 30;
 
 type Fields = Record<string, JsonValue>;
 
+/** Returns the current time as Kubernetes writes it: RFC 3339 in UTC, with whole seconds. */
+export function kubernetesTime(): string {
+  return new Date().toISOString().replace(/\.\d+/, '');
+}
+
 /**
  * Returns the edited object with an Update entry `etcdscope`, or the object itself if it has no entries or nothing has changed.
  * @param time RFC 3339 in UTC, with whole seconds.

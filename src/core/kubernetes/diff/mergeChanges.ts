@@ -5,24 +5,23 @@ import { compareObjects, nameOfElement } from './fieldChanges';
 
 /** The changes that a user and a different client made to the same object. Fields are named as in `spec.replicas`. */
 export interface MergedChanges {
-  /** Has the changes of both, and the values of `theirs` for the conflicts. */
+  /** Has the changes of both, and the values of `mine` for the conflicts. */
   readonly object: JsonObject;
   /** The fields that both changed, to different values. */
   readonly conflicts: readonly string[];
   readonly mine: readonly string[];
-  readonly theirs: readonly string[];
 }
 
 type Value = JsonValue | undefined;
 
-/** Maximum number of changed fields to name for each side. */
+/** Maximum number of changed fields to name. */
 const maxNamed = 100;
 
 /** Applies the changes from `before` to `mine` to `theirs`. */
 export function mergeChanges(before: JsonObject, mine: JsonObject, theirs: JsonObject): MergedChanges {
   const conflicts: string[] = [];
   const object = mergeMembers(conflicts, [], before, mine, theirs);
-  return { object, conflicts, mine: changedFields(before, mine), theirs: changedFields(before, theirs) };
+  return { object, conflicts, mine: changedFields(before, mine) };
 }
 
 function changedFields(before: JsonObject, after: JsonObject): readonly string[] {
@@ -40,11 +39,22 @@ function merge(conflicts: string[], path: ChangePath, before: Value, mine: Value
   if (isJsonObject(mine) && isJsonObject(theirs)) {
     return mergeMembers(conflicts, path, objectAt(before), mine, theirs);
   }
+  if (isMapOfEntries(path) && [mine, theirs].every(map => map === undefined || isJsonObject(map))) {
+    const entries = mergeMembers(conflicts, path, objectAt(before), objectAt(mine), objectAt(theirs));
+    return Object.keys(entries).length > 0 ? entries : undefined;
+  }
   const merged = mergeElements(conflicts, path, before, mine, theirs);
   if (merged === undefined) {
     conflicts.push(pathText(path));
   }
-  return merged ?? theirs;
+  return merged ?? mine;
+}
+
+const mapsOfEntries: ReadonlySet<unknown> = new Set(['labels', 'annotations', 'data', 'binaryData']);
+
+/** Such a map disappears with its last entry, so its absence does not contradict an entry that the other side has added. */
+function isMapOfEntries(path: ChangePath): boolean {
+  return mapsOfEntries.has(path.at(-1));
 }
 
 function mergeMembers(
@@ -77,7 +87,7 @@ function mergeElements(
   theirs: Value,
 ): JsonValue | undefined {
   const [old, own, other] = [before, mine, theirs].map(elementsOf);
-  if (!old || !own || !other || !isSameOrder(old, own)) {
+  if (!old || !own || !other || !isSameOrder(old, own) || isRenamedByBoth(old, own, other)) {
     return undefined;
   }
   return namesInOrder([...own.keys()], other)
@@ -89,8 +99,17 @@ function mergeElements(
     .filter(element => element !== undefined);
 }
 
+type Elements = ReadonlyMap<string, JsonValue>;
+
+/** Returns true if both sides removed an element, and one has a new one in its place. A changed port or name looks like that. */
+function isRenamedByBoth(old: Elements, own: Elements, other: Elements): boolean {
+  const isRemovedByBoth = [...old.keys()].some(name => !own.has(name) && !other.has(name));
+  const isAddedByOne = (name: string) => !old.has(name) && own.has(name) !== other.has(name);
+  return isRemovedByBoth && [...own.keys(), ...other.keys()].some(isAddedByOne);
+}
+
 /** Returns the elements by their identity; undefined if one has none, or the same as a different one. */
-function elementsOf(list: Value): ReadonlyMap<string, JsonValue> | undefined {
+function elementsOf(list: Value): Elements | undefined {
   if (!Array.isArray(list)) {
     return undefined;
   }
@@ -105,7 +124,7 @@ function elementsOf(list: Value): ReadonlyMap<string, JsonValue> | undefined {
 }
 
 /** Returns the names of both lists. Those that only `own` has follow the name that precedes them there. */
-function namesInOrder(own: readonly string[], other: ReadonlyMap<string, JsonValue>): readonly string[] {
+function namesInOrder(own: readonly string[], other: Elements): readonly string[] {
   const first: string[] = [];
   const following = new Map([...other.keys()].map(name => [name, [name]]));
   let names = first;
@@ -120,7 +139,7 @@ function namesInOrder(own: readonly string[], other: ReadonlyMap<string, JsonVal
   return [first, ...following.values()].flat();
 }
 
-function isSameOrder(before: ReadonlyMap<string, JsonValue>, after: ReadonlyMap<string, JsonValue>): boolean {
+function isSameOrder(before: Elements, after: Elements): boolean {
   const kept = [...after.keys()].filter(name => before.has(name));
   return [...before.keys()].filter(name => after.has(name)).every((name, index) => name === kept[index]);
 }

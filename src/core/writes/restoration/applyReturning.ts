@@ -117,7 +117,7 @@ async function applyLarge(
   }
   const second = await applyChanges(store, { ...plan, changes: together }, { onProgress });
   for (const applied of second.changes) {
-    results.set(applied.change, applied);
+    results.set(applied.planned ?? applied.change, applied);
   }
   if (second.outcome !== 'done') {
     return reportOf(second);

@@ -1,4 +1,5 @@
 /** Writes many keys with former values, in the order and with the uids that Kubernetes requires. */
+
 import { type BatchLimits, batchesOf } from '../../base/collections';
 import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
@@ -8,6 +9,7 @@ import { keyText } from '../../keyspace/keyText';
 import { placeOfStoredKey } from '../../kubernetes/registryObjects';
 import type { AppliedChange, ApplyOptions } from '../applyChanges';
 import { type DesiredKey, type PlannedChange, planChanges } from '../changePlan';
+import { ignoringStatus, isAsShown } from '../concurrentChanges';
 import { applyReturning } from './applyReturning';
 import type { ClaimedVolumes } from './claimedVolumes';
 import { linksOf, type ObjectLinks } from './objectLinks';
@@ -23,6 +25,8 @@ export interface FormerKey {
   readonly revision: bigint;
   /** The mod revision that it must have in the cluster; 0n if it must not exist. */
   readonly expectedModRevision: bigint;
+  /** The revision of the cluster that was shown. With it, a key whose status alone has changed since is restored as well. */
+  readonly shownAt?: bigint;
   /** The lease to attach, 0n for none. If omitted, an existing key keeps its lease. */
   readonly lease?: bigint;
 }
@@ -126,7 +130,7 @@ export async function carryOutRestoration(
       const done = applied.length;
       const { changes, reason } = await applyReturning(
         store,
-        { changes: next.changes, unchanged: 0, groupOf },
+        { changes: next.changes, unchanged: 0, groupOf, rebase: ignoringStatus(source.codec) },
         { codec: source.codec, signal, onProgress: count => onProgress?.(done + count) },
       );
       applied = [...applied, ...changes];
@@ -170,11 +174,12 @@ async function changesOf(
   );
   const changes: PlannedChange[] = [];
   const conflicts: AppliedChange[] = [];
-  for (const [{ key, exists, expectedModRevision }, desired] of wanted) {
+  for (const [planned, desired] of wanted) {
+    const { key, exists } = planned;
     const change: PlannedChange | undefined = exists
       ? overwritten.get(keyText(key))
       : { ...desired, lease: desired.lease ?? 0n };
-    if (change && (change.before?.modRevision ?? 0n) === expectedModRevision) {
+    if (change && (await isExpected({ reader: store, codec }, planned, change.before))) {
       const { value, before } = change;
       changes.push(
         value && before ? { ...change, value: await withLaterGeneration(codec, { key, value }, before.value) } : change,
@@ -184,4 +189,15 @@ async function changesOf(
     }
   }
   return { changes, conflicts, compacted: batch.filter(planned => !wanted.has(planned)).map(({ key }) => key) };
+}
+
+async function isExpected(
+  target: RestorationSource,
+  { expectedModRevision, shownAt: revision }: FormerKey,
+  current: KeyValue | undefined,
+): Promise<boolean> {
+  if (current && revision !== undefined && expectedModRevision <= revision && current.modRevision > revision) {
+    return isAsShown({ ...target, revision }, current);
+  }
+  return (current?.modRevision ?? 0n) === expectedModRevision;
 }

@@ -1,11 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
 import { errorAbout } from '../../../capabilities/errorAbout';
-import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
+import { type ChangedCluster, objectReader } from '../../../capabilities/keys/changedCluster';
 import { connectionLine, kubernetesLine } from '../../../capabilities/keys/changeLines';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
 import type { KeyValue } from '../../../core/base/keyValue';
 import { parseDuration } from '../../../core/kubernetes/encode/readTime';
+import { writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
+import { expectedState } from '../../../core/writes/writeAttempts';
 import { quoted } from '../../../report/keyInput';
 import { durationText } from '../../../report/messageText';
 import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
@@ -57,9 +59,9 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
   });
 }
 
-function expiry(cluster: ChangedCluster, before: KeyValue, seconds: number | undefined): ClusterChange {
+function expiry(cluster: ChangedCluster, shown: KeyValue, seconds: number | undefined): ClusterChange {
   const { configuration, store } = cluster;
-  const { key, value, modRevision: expectedModRevision } = before;
+  const { key } = shown;
   const time = seconds === undefined ? undefined : durationText(seconds * 1000);
   return {
     ...questionOf(configuration, {
@@ -72,13 +74,14 @@ function expiry(cluster: ChangedCluster, before: KeyValue, seconds: number | und
     }),
     apply: async () => {
       const lease = seconds === undefined ? 0n : await store.leases.grant(seconds);
-      const { revision } = await store
-        .put(key, value, { expectedModRevision, expectedValue: value, lease })
-        .catch(async error => {
+      const attach = (state: KeyValue) => store.put(key, state.value, { ...expectedState(state), lease });
+      const { revision, before } = await writeIgnoringStatus(objectReader(cluster), shown, attach).catch(
+        async error => {
           // Nothing else uses the new lease. If this fails as well, it expires.
           await (lease === 0n ? undefined : store.leases.revoke(lease).catch(() => undefined));
           throw error;
-        });
+        },
+      );
       return {
         level: 'good',
         sentence: time
@@ -86,7 +89,7 @@ function expiry(cluster: ChangedCluster, before: KeyValue, seconds: number | und
           : l10n.t('{0} no longer expires.', quoted(key)),
         logLine: `Set the time to live of a key on ${configuration.id}: ${seconds ?? 'none'}, revision ${revision}`,
         changed: [{ key }],
-        undo: singleWrite(key, { before, value, revision }),
+        undo: singleWrite(key, { before, value: before.value, revision }),
       };
     },
   };

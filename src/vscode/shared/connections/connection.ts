@@ -55,9 +55,14 @@ export interface Connections {
   reader(id: string): Promise<KeyspaceReader>;
   /**
    * Returns the writer of a connection, like {@link Connections.reader}. Throws `store.readOnly` if the connection is
-   * marked as read-only or cannot write.
+   * marked as read-only or cannot write. With `isAskedLater`, the caller must call {@link allowChanges} before it writes.
    */
-  writer(id: string): Promise<KeyWriter>;
+  writer(id: string, options?: { readonly isAskedLater: boolean }): Promise<KeyWriter>;
+  /**
+   * Asks before the first change on a new connection. Returns true if it has asked, and throws `cancelled` if the user declines.
+   * @param saveLines Describe a save that the same question confirms.
+   */
+  allowChanges(id: string, saveLines?: readonly string[]): Promise<boolean>;
 
   /** @param options without `mayAsk`, throws `cancelled` instead of asking the user for a secret. */
   connect(id: string, options?: ConnectOptions): Promise<void>;

@@ -43,7 +43,11 @@ export class ConnectionManager implements Connections, Disposable {
     /** What the user last did with a connection, in earlier windows of the workspace. */
     private readonly intentOf: (id: string) => ConnectionIntent | undefined = () => undefined,
     /** Rejects unless the user allows changes on a connection with `askBeforeFirstChange`. */
-    private readonly allow?: (configuration: ConnectionConfiguration, reader: KeyspaceReader) => Promise<void>,
+    private readonly allow?: (
+      configuration: ConnectionConfiguration,
+      reader: KeyspaceReader,
+      saveLines?: readonly string[],
+    ) => Promise<boolean>,
     private readonly protectionOf?: typeof findProtection,
   ) {}
 
@@ -137,7 +141,7 @@ export class ConnectionManager implements Connections, Disposable {
     return (await this.session(id).connect()).wholeReader;
   }
 
-  async writer(id: string): Promise<KeyWriter> {
+  async writer(id: string, { isAskedLater = false } = {}): Promise<KeyWriter> {
     this.requireWritable(id);
     await this.session(id).connect();
     await this.searches.get(id);
@@ -149,11 +153,18 @@ export class ConnectionManager implements Connections, Disposable {
     // The warnings of a write require the prefixes of the API servers.
     const { knownRegistries } = await import('../../../capabilities/knownRegistries');
     await knownRegistries(reader).catch(error => this.log.error('Looking for Kubernetes', error));
-    const { configuration } = this.session(id);
-    if (configuration.askBeforeFirstChange) {
-      await this.allow?.(configuration, reader);
+    if (!isAskedLater) {
+      await this.allowChanges(id);
     }
     return store;
+  }
+
+  async allowChanges(id: string, saveLines?: readonly string[]): Promise<boolean> {
+    const session = this.session(id);
+    if (!session.configuration.askBeforeFirstChange || !this.allow) {
+      return false;
+    }
+    return this.allow(session.configuration, (await session.connect()).reader, saveLines);
   }
 
   async connect(id: string, options?: ConnectOptions): Promise<void> {

@@ -15,7 +15,7 @@ import { connectedCluster, liveStore } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
 import { requireWritable, writerOf } from '../connections/writePermissions';
 import { confirmByTyping } from '../dialogs/confirmation';
-import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
+import { showInformationMessage, showQuickPick, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import type { RecentWrite } from './recentWrites';
 
@@ -82,13 +82,32 @@ export async function confirmed<Question extends ChangeQuestion & { readonly alt
   const options = { modal: true, detail: [...intro, ...lines].join('\n') };
   let answer = skipsDialog
     ? change.confirmLabel
-    : await showWarningMessage(change.question, options, ...labels, ...(preview ? [show] : []));
+    : await askWithFewButtons(change, options, [...labels, ...(preview ? [show] : [])]);
   if (preview && answer === show) {
     answer = await showInformationMessage(await preview(change), ...labels);
   }
   const chosen = choices.find(({ confirmLabel }) => confirmLabel === answer);
   const { question: title = '', mustType: expected, typingPrompt: prompt = '' } = chosen ?? {};
   return expected === undefined || (await confirmByTyping({ title, prompt, expected })) ? chosen : undefined;
+}
+
+/** Beside Cancel. A native dialog with more buttons is hard to read. */
+const maxButtons = 3;
+
+/** Shows a dialog. If it has too many choices, only the default and the main one get a button, and a list has the others. */
+async function askWithFewButtons(
+  { question, confirmLabel }: ChangeQuestion,
+  options: { readonly modal: boolean; readonly detail: string },
+  labels: readonly string[],
+): Promise<string | undefined> {
+  if (labels.length <= maxButtons) {
+    return showWarningMessage(question, options, ...labels);
+  }
+  const buttons = labels.filter((label, index) => index === 0 || label === confirmLabel);
+  const more = l10n.t('Show More Choices…');
+  const answer = await showWarningMessage(question, options, ...buttons, more);
+  const others = labels.filter(label => !buttons.includes(label)).map(label => ({ label }));
+  return answer === more ? (await showQuickPick(others, { title: question }))?.label : answer;
 }
 
 export interface ChangeOptions extends AskOptions {

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { undoLine } from '../../../capabilities/keys/changedCluster';
-import { keyDeletionQuestion } from '../../../capabilities/keys/deletionChanges';
+import { deleteShown, keyDeletionQuestion } from '../../../capabilities/keys/deletionChanges';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../../core/base/keyValue';
 import { prefixFromFolder } from '../../../core/keyspace/keyPath';
@@ -72,9 +72,9 @@ export async function deleteFile(
   if (!(await confirmed(await keyDeletionQuestion(cluster, current, undo), { intro: exactKey(current.key) }))) {
     throw vscode.FileSystemError.Unavailable(l10n.t('Nothing was deleted.'));
   }
-  await cluster.store.delete(target.key, { expectedModRevision: current.modRevision, expectedValue: current.value });
+  const { before } = await deleteShown(cluster, current);
   keyChanges.fire({ connectionId: target.connectionId, key: target.key });
-  return current;
+  return before;
 }
 
 /**

@@ -34,6 +34,7 @@ export function fileSystemError(
       ? objectSentence(error)
       : (hasCode(error, 'edit.invalid') && editSentence(error)) ||
           (hasCode(error, 'key.conflict') && error.facts.reason === 'notReplaced' && conflictSentence(error)) ||
+          (hasCode(error, 'key.conflict') && error.facts.reason === 'busy' && busySentence()) ||
           errorSentence(error, connections),
   );
   const isRefused =
@@ -68,6 +69,12 @@ function conflictSentence({ facts }: EtcdscopeError): string {
         "Your changes are not saved: '{0}' was changed since you opened it. To compare, reload or overwrite, save again.",
         key,
       );
+}
+
+function busySentence(): string {
+  return l10n.t(
+    'Nothing was written: other clients changed the key during every attempt. Your text is still in the editor; save again.',
+  );
 }
 
 function editSentence({ facts }: EtcdscopeError): string | undefined {

@@ -17,8 +17,8 @@ import { findOpenDocument, openDocuments } from '../openDocuments';
 import { renderKey } from '../opening/loadDocument';
 import { editDiagnostics } from '../problems/editCheck';
 import { AutomaticSaves } from '../saving/automaticSaves';
-import type { SaveRequest, SaveResult } from '../saving/documentSaver';
 import { digestOfContent, digestOfText, editionOf } from '../saving/edition';
+import type { SaveRequest, SaveResult } from '../saving/saveRequest';
 import { explainUnfinishedDeletion } from '../saving/unfinishedDeletion';
 import { presentTarget, statOf } from './fileOfKey';
 import type { KeyFileSystemParts } from './fileSystemParts';
@@ -113,7 +113,7 @@ export class FileWriter extends DisposableOwner {
     const { connectionId } = request.target;
     const { saver } = this.parts;
     for (let attempt = 1; ; attempt++) {
-      const writer = await connections.writer(connectionId);
+      const writer = await connections.writer(connectionId, { isAskedLater: true });
       const reader = await connections.reader(connectionId);
       // If the cluster is replaced after this point, the writer fails.
       const generation = connections.find(connectionId)?.generation;
@@ -178,6 +178,8 @@ export class FileWriter extends DisposableOwner {
       const shown = form && isOtherwise ? { ...rendered, form: { ...form, isTyped: true } } : rendered;
       const edition = {
         ...editionOf({ ...document, rendered: shown, generation }),
+        // The user can continue to type before the document is reloaded. The next save must not revert what was merged.
+        textValue: isOtherwise ? result.textValue : undefined,
         size: written.length,
         digest: digestOfContent(written),
       };

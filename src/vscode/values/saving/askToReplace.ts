@@ -6,8 +6,8 @@ import type { Connection, Connections } from '../../shared/connections/connectio
 import { showWarningMessage } from '../../shared/dialogs/dialogs';
 import { uriFromKey } from '../../shared/targets/keyUri';
 import { findOpenDocument } from '../openDocuments';
-import type { AskToReplace, SaveConflict } from './documentSaver';
 import { connectionLineOf } from './saveLines';
+import type { AskToReplace, SaveConflict } from './saveRequest';
 
 /**
  * Creates the question that a save asks if the key is not in the state that the text is based on. Only "Apply My Changes",
@@ -25,29 +25,27 @@ export function createAskToReplace(
     if (current === undefined) {
       const create = l10n.t('Create Again');
       const message = [sentenceOfMissing(conflict), await sentenceOfLease(conflict, connection)].join(' ').trim();
-      return (await showWarningMessage(message, { modal: true, detail }, create)) === create ? 'overwrite' : undefined;
+      return (await showWarningMessage(message, { modal: true, detail }, create)) === create;
     }
-    const apply = l10n.t('Apply My Changes');
     const compare = l10n.t('Compare');
-    const overwrite = l10n.t('Overwrite');
+    const write = conflict.merged ? l10n.t('Apply My Changes') : l10n.t('Overwrite');
     const reload = l10n.t('Reload');
-    const choices = [...(conflict.merged?.value ? [apply] : []), compare, overwrite, reload];
     const options = { modal: true, detail: [detail, ...changesOf(conflict)].join('\n') };
-    switch (await showWarningMessage(sentenceOfChanged(conflict, current.modRevision), options, ...choices)) {
-      case apply:
-        return 'merge';
-      case overwrite:
-        return 'overwrite';
+    switch (
+      await showWarningMessage(sentenceOfChanged(conflict, current.modRevision), options, compare, write, reload)
+    ) {
+      case write:
+        return true;
       case compare:
         // VS Code reports every failed save. This waits for the report, to hide it from the diff.
         setImmediate(() => compareTexts(conflict).catch(onFailed));
-        return undefined;
+        return false;
       case reload:
         // VS Code reloads the document only after the save has failed.
         setImmediate(() => reloadDocument(conflict).catch(onFailed));
-        return undefined;
+        return false;
       default:
-        return undefined;
+        return false;
     }
   };
 }
@@ -79,7 +77,7 @@ async function sentenceOfLease(
 }
 
 function sentenceOfChanged(
-  { target, expectedRevision, isClusterReplaced }: SaveConflict,
+  { target, expectedRevision, isClusterReplaced, merged }: SaveConflict,
   currentRevision: bigint,
 ): string {
   const key = shortenedKey(target.key);
@@ -90,6 +88,15 @@ function sentenceOfChanged(
       key,
       current,
     );
+  }
+  if (merged?.lifecycle === 'replaced') {
+    return l10n.t("'{0}' was deleted and created again since you opened it. Nothing was written.", key);
+  }
+  if (merged?.lifecycle === 'deleting') {
+    return l10n.t("'{0}' is being deleted. Nothing was written.", key);
+  }
+  if (merged) {
+    return l10n.t("Another client changed the same fields of '{0}' as you. Nothing was written.", key);
   }
   switch (expectedRevision) {
     case undefined:
@@ -110,25 +117,23 @@ function sentenceOfChanged(
   }
 }
 
-/** Returns what each side changed, and what the user loses with each answer. */
+/** Returns the fields in question, and what the user loses with each answer. */
 function changesOf({ entry, merged, isClusterReplaced, expectedRevision }: SaveConflict): readonly string[] {
-  const both = merged?.conflicts ?? [];
-  const ofValue =
-    isClusterReplaced || expectedRevision === undefined
-      ? l10n.t('Overwrite replaces the current value. Reload discards your changes.')
-      : l10n.t('Overwrite discards the other changes. Reload discards yours.');
-  return [
-    ...(merged
-      ? [
-          l10n.t('You changed: {0}', namesOf(merged.mine)),
-          l10n.t('Changed in the meantime: {0}', namesOf(merged.theirs)),
-        ]
-      : []),
-    ...(both.length > 0
-      ? [l10n.t('Your changes cannot be applied automatically, because both changed: {0}', namesOf(both))]
-      : []),
-    entry ? l10n.t("Overwrite replaces only the entry '{0}'. Reload discards your changes.", entry.name) : ofValue,
-  ];
+  if (merged) {
+    const { conflicts, mine } = merged;
+    return [
+      conflicts.length > 0
+        ? l10n.t('Changed by both: {0}', namesOf(conflicts))
+        : l10n.t('You changed: {0}', namesOf(mine)),
+      l10n.t('Apply My Changes overwrites only the fields that you changed. Reload discards your changes.'),
+    ];
+  }
+  if (entry) {
+    return [l10n.t("Overwrite replaces only the entry '{0}'. Reload discards your changes.", entry.name)];
+  }
+  return isClusterReplaced || expectedRevision === undefined
+    ? [l10n.t('Overwrite replaces the current value. Reload discards your changes.')]
+    : [l10n.t('Overwrite discards the other changes. Reload discards yours.')];
 }
 
 /** Maximum number of fields to name in the dialog. */

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { brokenSentence } from '../../../capabilities/values';
 import type { DocumentText } from '../../../capabilities/values/encodeDocument';
-import { reviewWrite } from '../../../capabilities/values/reviewWrite';
+import { reviewWrite, type WriteReview } from '../../../capabilities/values/reviewWrite';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import { decodeContent } from '../../../core/kubernetes/layers/decodeContent';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
@@ -18,7 +18,7 @@ import { confirmObjection } from '../../shared/writes/confirmObjection';
 import { createAskToReplace } from './askToReplace';
 import { EncryptionChooser } from './chooseEncryption';
 import { DocumentSaver } from './documentSaver';
-import { connectionLineOf } from './saveLines';
+import { bypassLines, connectionLineOf } from './saveLines';
 import { SaveWarning } from './saveWarning';
 
 /** Creates the saver of this window with its questions to the user. */
@@ -32,16 +32,34 @@ export function createSaver({ atRest, connections, log }: Services, memory: Memo
     presumeForm,
     chooseEncryption: (target, change) => chooser.choose(target, change),
     confirmBrokenText: (target, error) => confirmBrokenText(connections, target, error),
-    confirmWrite: async (target, values) => {
-      const { configuration, wholeReader: reader } = await connectedSource(connections, target.connectionId);
+    confirmWrite: async (target, values, accepted) => {
+      const { connectionId, key } = target;
+      const { configuration, wholeReader: reader } = await connectedSource(connections, connectionId);
       const review = await reviewWrite({ atRest, reader }, target, values, reader.etcdPrefixes);
-      if (review.objection) {
-        await confirmObjection(configuration, target.key, review, reader.etcdPrefixes);
-      } else if (review.isKubernetes && warning.isNeeded(target)) {
+      const needsWarning = review.isKubernetes && !review.objection && warning.isNeeded(target);
+      // One question covers the first change and the warning, except in production.
+      const lines =
+        needsWarning && !configuration.production ? bypassLines(key, review.remarks, reader.etcdPrefixes) : undefined;
+      const wasAsked = await connections.allowChanges(connectionId, lines);
+      if (wasAsked && lines) {
+        warning.skip(target);
+      } else if (needsWarning) {
         await warning.ask(target, review.remarks);
+      }
+      const objections = listObjections(review).filter(objection => !accepted.has(objection));
+      if (objections.length > 0) {
+        await confirmObjection(configuration, key, review, reader.etcdPrefixes);
+      }
+      for (const objection of objections) {
+        accepted.add(objection);
       }
     },
   });
+}
+
+function listObjections({ objection, remarks }: WriteReview): readonly string[] {
+  const reasons = remarks.filter(({ level }) => level === objection).map(({ sentence }) => sentence);
+  return objection ? [objection, ...reasons] : [];
 }
 
 /** Asks before a configuration file is written that was valid and no longer is. Throws the error unless the user insists. */

@@ -24,13 +24,13 @@ export interface Edition extends KeyState {
   readonly digest: string;
   /**
    * The value as it is stored, encrypted or not. Kept because etcd may compact the revision while the user edits: the API server
-   * requests a compaction every five minutes. Absent for values of more than {@link maxKeptValue} bytes.
+   * requests a compaction every five minutes.
    */
   readonly value?: Uint8Array;
+  /** What the text alone would store, if a save has merged it with changes that it does not show. Encrypted as `value` is. */
+  readonly textValue?: Uint8Array | undefined;
   readonly facts?: DocumentFacts;
 }
-
-const maxKeptValue = 32 * 1024;
 
 /**
  * Returns the same digest for texts that look the same in an editor. An editor removes a byte order mark and normalizes line
@@ -72,7 +72,7 @@ export function editionOf({ keyValue, generation, rendered }: LoadedDocument): E
     ...stateOf(keyValue, generation),
     size: content.length,
     digest: digestOfContent(content),
-    ...(keyValue && keyValue.value.length <= maxKeptValue && { value: keyValue.value }),
+    ...(keyValue && { value: keyValue.value }),
     facts: { ...about, size: keyValue?.value.length ?? 0, ...(keyValue && { keyValue: withoutBytes(keyValue) }) },
   };
 }

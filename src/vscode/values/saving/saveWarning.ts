@@ -31,6 +31,11 @@ export class SaveWarning {
     return !this.warned.has(name) && !this.remembered().includes(name);
   }
 
+  /** Records that a different question has included the warning. */
+  skip({ connectionId }: KeyTarget): void {
+    this.warned.add(this.nameOf(connectionId));
+  }
+
   /** @throws EtcdscopeError `cancelled` if the user declines. */
   ask(target: KeyTarget, remarks: readonly Remark[] = []): Promise<void> {
     const name = this.nameOf(target.connectionId);

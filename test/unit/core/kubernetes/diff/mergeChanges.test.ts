@@ -11,20 +11,22 @@ const merged = (before: JsonValue, mine: JsonValue, theirs: JsonValue) => {
 describe('merging the changes of two clients', () => {
   it('keeps the fields that one of them added, changed or removed', () => {
     const before = { a: 1, b: { c: 1, d: 1 }, e: 1 };
-    const { object, conflicts, mine, theirs } = mergeChanges(
+    const { object, conflicts, mine } = mergeChanges(
       before,
       { a: 2, b: { c: 1, d: 1, mine: 1 }, e: 1 },
       { a: 1, b: { c: 3, d: 1, theirs: 1 } },
     );
     assert.deepEqual(object, { a: 2, b: { c: 3, d: 1, theirs: 1, mine: 1 } });
     assert.deepEqual(conflicts, []);
-    assert.deepEqual(
-      [mine, theirs],
-      [
-        ['a', 'b.mine'],
-        ['b.c', 'b.theirs', 'e'],
-      ],
-    );
+    assert.deepEqual(mine, ['a', 'b.mine']);
+  });
+
+  it('keeps a new label if the other side removed the last one', () => {
+    assert.deepEqual(merged({ labels: { a: '' } }, {}, { labels: { a: '', b: '' } }), { labels: { b: '' } });
+  });
+
+  it('finds a conflict if both changed what identifies an element', () => {
+    assert.deepEqual(merged([{ port: 80 }], [{ port: 81 }], [{ port: 82 }]), ['list']);
   });
 
   it('names the fields that both changed, but not those that they changed alike', () => {

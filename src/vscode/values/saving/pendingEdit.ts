@@ -1,0 +1,200 @@
+import type { OpenedValue } from '../../../capabilities/encryption/atRest/atRestValues';
+import {
+  type DocumentText,
+  encodeUnrecorded,
+  type MergedDocument,
+  mergeDocument,
+  type ValueEdit,
+} from '../../../capabilities/values/encodeDocument';
+import { equalBytes } from '../../../core/base/bytes';
+import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { isEditError } from '../../../core/kubernetes/encode/editError';
+import { digestOfContent, isSameState, type KeyState, stateOf } from './edition';
+import { type DocumentSaverOptions, keyFacts, type SaveConflict, type SaveRequest } from './saveRequest';
+
+/** A key as one attempt of a save has read it. */
+interface StoredValue extends Pick<SaveConflict, 'current' | 'readAt'> {
+  readonly opened: OpenedValue | undefined;
+}
+
+/** Decrypted values. */
+interface AppliedEdit {
+  /** What to write. */
+  readonly plaintext: Uint8Array;
+  /** What the text alone would store, if `plaintext` also has the changes of others. */
+  readonly unmerged?: Uint8Array | undefined;
+}
+
+/**
+ * The text of one save, and what the user has decided about it. A key can change several times while a question is open. So an answer is
+ * about fields and not about a revision: the edit continues from the state that was asked about, and only a new conflict is a new question.
+ */
+export class PendingEdit {
+  private text: DocumentText;
+  /** The last state that the user knows; undefined if the origin of the text is unknown. */
+  private known: KeyState | undefined;
+  /** The edit, based on that state. It is encoded once, so that later attempts are short. */
+  private edit: Promise<ValueEdit | undefined> | undefined;
+  private unmerged: Uint8Array | undefined;
+  private readonly overwrittenFields = new Set<string>();
+  /** The key whose whole value the user chose to overwrite. */
+  private overwrittenKey: KeyValue | undefined;
+
+  constructor(
+    private readonly request: SaveRequest,
+    private readonly reader: KeyspaceReader,
+    private readonly options: DocumentSaverOptions,
+  ) {
+    const { target, content, entry, origin } = request;
+    const { form, layers } = origin?.base?.facts ?? {};
+    this.text = { target, content, entry, form, layers, isFromEditor: origin !== undefined };
+    this.known = origin?.base;
+  }
+
+  /**
+   * Returns the value that replaces a stored one, after a question if the two conflict; `outdated` if only others have changed something.
+   * @throws EtcdscopeError `key.conflict` or `cancelled` if the user chose not to write, and whatever encoding throws.
+   */
+  async applyTo(stored: StoredValue): Promise<AppliedEdit | 'outdated'> {
+    const { current, opened } = stored;
+    const { content, entry, origin, generation } = this.request;
+    if (opened && !entry && equalBytes(opened.plaintext, content)) {
+      return { plaintext: content };
+    }
+    const isKnown = this.known && isSameState(this.known, stateOf(current, generation)) && !this.edit;
+    const isConflict = origin !== undefined && !(isKnown && !origin.base?.textValue);
+    if (isConflict && !origin.isEdited && current && digestOfContent(content) === origin.base?.digest) {
+      return 'outdated';
+    }
+    throwIfLocked(opened);
+    if (!isConflict) {
+      return { plaintext: await this.encode(opened?.plaintext, false) };
+    }
+    const merged = opened && !this.isClusterReplaced(current) ? await this.merge(opened.plaintext) : undefined;
+    if (merged && !(await this.isUnchanged())) {
+      return this.applyFields(stored, merged);
+    }
+    return merged?.isStatusUpdate ? 'outdated' : this.replaceValue(stored);
+  }
+
+  private async applyFields(stored: StoredValue, merged: MergedDocument): Promise<AppliedEdit> {
+    const { conflicts, lifecycle, value } = merged;
+    const isNewConflict = !this.overwrittenKey && conflicts.some(field => !this.overwrittenFields.has(field));
+    if (lifecycle || isNewConflict) {
+      await this.ask(stored, value, merged);
+      // A name that is shortened or hidden can stand for a different field next time.
+      for (const field of conflicts.filter(name => !name.includes('…'))) {
+        this.overwrittenFields.add(field);
+      }
+    }
+    return { plaintext: value, unmerged: this.unmerged };
+  }
+
+  private async replaceValue(stored: StoredValue): Promise<AppliedEdit> {
+    const { current, opened } = stored;
+    const plaintext = await this.encode(opened?.plaintext, true);
+    const { createRevision, lease } = this.overwrittenKey ?? {};
+    const isAnswered = current && current.createRevision === createRevision && current.lease === lease;
+    if (!isAnswered || this.isClusterReplaced(current)) {
+      await this.ask(stored, plaintext, undefined);
+      this.overwrittenKey = current;
+      this.unmerged = plaintext;
+    }
+    return { plaintext };
+  }
+
+  /** Asks whether a value may replace the stored one. The edit is then based on that. */
+  private async ask(
+    { current, opened, readAt }: StoredValue,
+    edited: Uint8Array,
+    merged: MergedDocument | undefined,
+  ): Promise<void> {
+    if (opened && equalBytes(opened.plaintext, edited)) {
+      return;
+    }
+    const { target, entry, origin, generation } = this.request;
+    const expectedRevision = this.known?.revision;
+    const isClusterReplaced = this.isClusterReplaced(current);
+    const lease = origin?.base?.facts?.keyValue?.lease ?? 0n;
+    const conflict = { target, entry, expectedRevision, isClusterReplaced, current, lease, readAt, merged };
+    if (!(await this.options.askToReplace(conflict))) {
+      const facts = isClusterReplaced
+        ? { reason: 'clusterReplaced' }
+        : { expected: expectedRevision, actual: current?.modRevision ?? 0n, reason: 'notReplaced' };
+      // Without a base, nothing shows that the key has changed.
+      throw new EtcdscopeError(this.known ? 'key.conflict' : 'cancelled', { ...keyFacts(target), ...facts });
+    }
+    this.known = stateOf(current, generation);
+    this.edit = Promise.resolve(opened && { base: opened.plaintext, edited });
+  }
+
+  /** Within one history, a revision has a single value. */
+  private isClusterReplaced(current: KeyValue | undefined): boolean {
+    const { known } = this;
+    const state = stateOf(current, this.request.generation);
+    if (!known || isSameState(known, state)) {
+      return false;
+    }
+    return known.generation !== state.generation || known.revision === state.revision;
+  }
+
+  private async isUnchanged(): Promise<boolean> {
+    const edit = await this.edit;
+    return edit !== undefined && equalBytes(edit.base, edit.edited);
+  }
+
+  /** Returns undefined if the edit cannot be expressed as fields of the current value. */
+  private async merge(current: Uint8Array): Promise<MergedDocument | undefined> {
+    try {
+      this.edit ??= this.readEdit();
+      const edit = await this.edit;
+      return edit && (await mergeDocument(this.text, edit, current, this.reader.etcdPrefixes));
+    } catch (error) {
+      // The text can be valid for the current value alone. If it is not, encoding it for that value reports why.
+      if (isEditError(error)) {
+        return undefined;
+      }
+      throw error;
+    }
+  }
+
+  /** Returns undefined unless the text is from an object whose value is known. */
+  private async readEdit(): Promise<ValueEdit | undefined> {
+    const { target, entry, origin } = this.request;
+    const value = origin?.base?.textValue ?? origin?.base?.value;
+    const opened = value && (entry || this.text.form) && (await this.options.atRest.open(target, value));
+    if (!opened || opened.protection?.kind === 'locked') {
+      return undefined;
+    }
+    this.unmerged = await this.encode(opened.plaintext, false);
+    return { base: opened.plaintext, edited: this.unmerged };
+  }
+
+  private async encode(stored: Uint8Array | undefined, isConflict: boolean): Promise<Uint8Array> {
+    const { target, entry, origin } = this.request;
+    const { etcdPrefixes } = this.reader;
+    const presumed =
+      origin && !origin.base && !entry ? await this.options.presumeForm(this.text, stored, etcdPrefixes) : {};
+    const encode = () =>
+      encodeUnrecorded({ ...this.text, ...presumed, isConflict }, stored, etcdPrefixes, this.options);
+    try {
+      return await encode();
+    } catch (error) {
+      if (!hasCode(error, 'edit.invalid') || error.facts.reason !== 'brokenText') {
+        throw error;
+      }
+      await this.options.confirmBrokenText(target, error);
+      this.text = { ...this.text, mayBeBroken: true };
+      return encode();
+    }
+  }
+}
+
+/** Throws the reason why a value was not decrypted, which is more helpful than the error that it cannot be edited. */
+function throwIfLocked(opened: OpenedValue | undefined): void {
+  if (opened?.protection?.kind === 'locked' && opened.protection.error !== undefined) {
+    throw opened.protection.error;
+  }
+}

@@ -1,0 +1,89 @@
+import type { AtRestValues } from '../../../capabilities/encryption/atRest/atRestValues';
+import type { DocumentText, EncodeTools, MergedDocument } from '../../../capabilities/values/encodeDocument';
+import type { EtcdscopeError } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
+import { keyText } from '../../../core/keyspace/keyText';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
+import type { TextOrigin } from '../documentStates';
+import type { EncryptionChange } from './chooseEncryption';
+import type { Edition } from './edition';
+
+export interface SaveRequest extends Omit<DocumentText, 'form'> {
+  /** The origin of the text of an open document; absent if an extension writes to the file system directly. */
+  readonly origin?: TextOrigin;
+  /** The generation of the connection that the reader and the writer belong to, see `Connection.generation`. */
+  readonly generation?: number | undefined;
+  readonly mayCreate: boolean;
+  readonly mayReplace: boolean;
+}
+
+export interface SaveConflict extends Pick<DocumentText, 'entry'> {
+  readonly target: KeyTarget;
+  /** The revision that the text was loaded from, 0n for a new key; undefined if it is no longer known. */
+  readonly expectedRevision: bigint | undefined;
+  /** True if the cluster was restored from a backup, or replaced by a different one, since the text was loaded. */
+  readonly isClusterReplaced: boolean;
+  /** The current state of the key; undefined if the key does not exist. */
+  readonly current: KeyValue | undefined;
+  /** The lease of the key when the text was loaded; 0n if it had none or if that is unknown. */
+  readonly lease: bigint;
+  /** The store's revision when `current` was read. The key can be read at this revision until it is compacted. */
+  readonly readAt: bigint;
+  /** What the user and the other client changed; undefined if that is unknown, or if the value is not an object. */
+  readonly merged: MergedDocument | undefined;
+}
+
+/** Asks the user whether to write: `merged.value` if there is one, otherwise the text as it is. */
+export type AskToReplace = (conflict: SaveConflict) => Promise<boolean>;
+
+export type SaveResult =
+  | {
+      /** `same`: the store already has this value, and nothing was written. */
+      readonly kind: 'written' | 'same';
+      readonly keyValue: KeyValue;
+      /** What was replaced; absent for a new key. */
+      readonly before?: KeyValue | undefined;
+      readonly textValue?: Edition['textValue'];
+    }
+  /** The user changed nothing, and the store has a newer value. Nothing was written. */
+  | { readonly kind: 'outdated' };
+
+export interface DocumentSaverOptions {
+  readonly askToReplace: AskToReplace;
+  readonly toEncoding?: EncodeTools['toEncoding'];
+  readonly atRest: Pick<AtRestValues, 'open' | 'seal'>;
+  /** Returns the form of a document's text whose base is unknown. */
+  presumeForm(
+    text: DocumentText,
+    stored: Uint8Array | undefined,
+    etcdPrefixes: EtcdPrefixes,
+  ): Promise<Pick<DocumentText, 'form' | 'layers'>>;
+  /**
+   * Asks the user before a write changes the encryption key of a value, or stores it as plaintext.
+   * @throws EtcdscopeError `cancelled` if the user dismisses the question.
+   */
+  chooseEncryption(target: KeyTarget, change: EncryptionChange): Promise<'current' | 'next'>;
+  /**
+   * Asks the user before a configuration file is written that was valid and no longer is.
+   * @param error `edit.invalid`, with the place.
+   * @throws the error if the user corrects the text instead.
+   */
+  confirmBrokenText(target: KeyTarget, error: EtcdscopeError): Promise<void>;
+  /**
+   * Asks the user before a write that the API server would refuse, and before the first one that bypasses it.
+   * @param values Decrypted.
+   * @param accepted The objections that the user has accepted during this save. The function adds to them.
+   * @throws EtcdscopeError `cancelled` if they decline.
+   */
+  confirmWrite(
+    target: KeyTarget,
+    values: { readonly edited: Uint8Array; readonly stored: Uint8Array | undefined },
+    accepted: Set<string>,
+  ): Promise<void>;
+}
+
+/** Returns the facts by which an error names a key. */
+export function keyFacts({ connectionId, key }: KeyTarget): { readonly connectionId: string; readonly key: string } {
+  return { connectionId, key: keyText(key) };
+}

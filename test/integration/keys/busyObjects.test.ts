@@ -1,0 +1,131 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import type { ClusterChange } from '../../../src/capabilities/clusterChange';
+import { type ChangedCluster, objectReader, writableCluster } from '../../../src/capabilities/keys/changedCluster';
+import { keyDeletion, prefixDeletion } from '../../../src/capabilities/keys/deletionChanges';
+import { keyMove } from '../../../src/capabilities/keys/keyMoves';
+import { singleWrite } from '../../../src/capabilities/keys/undoableWrite';
+import { clusterSource } from '../../../src/capabilities/source';
+import { bytesFromText, emptyBytes, equalBytes } from '../../../src/core/base/bytes';
+import { throwUnless } from '../../../src/core/base/errors';
+import type { KeyValue } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { type FieldPath, type JsonValue, listAt } from '../../../src/core/kubernetes/json';
+import { replaceUids } from '../../../src/core/writes/restoration/replaceUids';
+import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration/restoration';
+import { undoChanges } from '../../../src/core/writes/undo';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
+import { storedKeys } from '../../support/kubernetesA';
+import { busyDeployment, readField, updateField } from '../../support/production/workload';
+
+const key = bytesFromText(busyDeployment);
+const prefix = bytesFromText('/registry/deployments/shop/');
+
+describe('changes of an object that others write while the question is open', function () {
+  this.timeout(60_000);
+  let etcd: RunningEtcd;
+  let store: EtcdStore;
+  let cluster: ChangedCluster;
+  let shown: KeyValue;
+
+  before(async () => {
+    etcd = await startEtcd();
+    store = await openEtcd({ endpoints: etcd.endpoints });
+    const configuration = { id: 'test', name: 'test', endpoints: etcd.endpoints };
+    cluster = await writableCluster(clusterSource(configuration, store), {});
+  });
+  after(async () => {
+    store?.close();
+    await etcd?.stop();
+  });
+  beforeEach(async () => {
+    await store.deletePrefix(emptyBytes);
+    await store.put(key, storedKeys().find(each => equalBytes(each.key, key))?.value ?? assert.fail());
+    shown = await read();
+  });
+
+  const read = async () => (await store.get(key)) ?? assert.fail('The key does not exist.');
+  const set = (path: string, to: JsonValue) => updateField(store, busyDeployment, path.split('.'), () => to);
+  const field = (path: string) => readField(store, busyDeployment, ...path.split('.'));
+  const apply = (change: ClusterChange) => change.apply?.({}).catch(error => throwUnless(error, 'key.conflict'));
+
+  const removals: Record<string, () => Promise<ClusterChange>> = {
+    'deleting the key': () => keyDeletion(cluster, shown),
+    'deleting its prefix': () => prefixDeletion(cluster, prefix),
+    'renaming its prefix': () =>
+      keyMove(cluster, { from: prefix, to: bytesFromText('/aside/'), isPrefix: true, isCopy: false }, {}),
+  };
+  for (const [name, plan] of Object.entries(removals)) {
+    it(`${name} ignores a new status`, async () => {
+      const change = await plan();
+      await set('status.collisionCount', 1);
+      assert.equal((await apply(change))?.level, 'good');
+      assert.equal(await store.get(key), undefined);
+    });
+
+    it(`${name} leaves an object with a new label or uid, and keys that were not shown`, async () => {
+      const uid = String(await field('metadata.uid'));
+      const replace = () => store.put(key, replaceUids(shown.value, new Map([[uid, randomUUID()]])));
+      for (const write of [() => set('metadata.labels.keep', 'yes'), replace]) {
+        shown = await read();
+        const change = await plan();
+        await write();
+        await apply(change);
+        await read();
+      }
+      const change = await plan();
+      const added = bytesFromText(`${busyDeployment}-new`);
+      await store.put(added, shown.value);
+      await apply(change);
+      assert.ok(await store.get(added));
+    });
+  }
+
+  it('restoring ignores a new status, and nothing else', async () => {
+    const source = objectReader(cluster);
+    for (const [path, replicas] of [
+      ['status.collisionCount', 3],
+      ['spec.minReadySeconds', 9],
+    ] as const) {
+      await set('spec.replicas', 9);
+      const { modRevision } = await read();
+      const former = { key, revision: shown.modRevision, expectedModRevision: modRevision, shownAt: modRevision };
+      const plan = await planRestoration(source, store, [former]);
+      await set(path, 17);
+      await carryOutRestoration(source, store, plan);
+      assert.equal(await field('spec.replicas'), replicas);
+    }
+  });
+
+  /** Returns a function that undoes everything since the start of the test. */
+  async function recordWrite() {
+    const { value, modRevision: revision } = await read();
+    return () => undoChanges(store, { changes: singleWrite(key, { before: shown, value, revision }).applied ?? [] });
+  }
+
+  it('Undo takes back its own fields only', async () => {
+    await set('metadata.labels.mine', 'yes');
+    const undo = await recordWrite();
+    await set('metadata.labels.theirs', 'yes');
+    await set('status.collisionCount', 1);
+    assert.equal((await undo()).restored, 1);
+    const paths = ['metadata.labels.mine', 'metadata.labels.theirs', 'status.collisionCount'];
+    assert.deepEqual(await Promise.all(paths.map(field)), [undefined, 'yes', 1]);
+  });
+
+  it('Undo leaves a field that was changed again', async () => {
+    await set('spec.replicas', 4);
+    const undo = await recordWrite();
+    await set('spec.replicas', 5);
+    assert.deepEqual([(await undo()).conflicts, await field('spec.replicas')], [1, 5]);
+  });
+
+  it('Undo leaves a field on which a later change depends', async () => {
+    const append = (path: FieldPath, element: JsonValue) =>
+      updateField(store, busyDeployment, ['spec', 'template', 'spec', ...path], list => [...listAt(list), element]);
+    await append(['volumes'], { name: 'added', emptyDir: {} });
+    const undo = await recordWrite();
+    await append(['containers', 0, 'volumeMounts'], { name: 'added', mountPath: '/added' });
+    assert.equal((await undo()).conflicts, 1);
+  });
+});
