@@ -9,7 +9,9 @@ import { buildSync } from 'esbuild';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const entryPoints = [join(root, 'src/manifest/generateManifest.ts')];
 const outfile = join(root, 'dist/manifest.cjs');
-buildSync({ entryPoints, outfile, bundle: true, platform: 'node', logLevel: 'error' });
+// The main file of jsonc-parser cannot be bundled, see build.mjs.
+const alias = { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' };
+buildSync({ entryPoints, outfile, alias, bundle: true, platform: 'node', logLevel: 'error' });
 const { generateManifest, generateTexts } = createRequire(import.meta.url)(outfile);
 const generators = { 'package.json': generateManifest, 'package.nls.json': generateTexts };
 for (const [name, generate] of Object.entries(generators)) {
