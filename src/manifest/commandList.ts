@@ -133,7 +133,7 @@ export const commandList = {
     title: 'Open Key',
     icon: 'go-to-file',
     palette: false,
-    menus: [watchedEvent('1_open@1'), keyspace.row('1_open@1', is('key'), one)],
+    menus: [watchedEvent('1_open@1'), keyspace.row('1_open@1', is('key', 'gone'), one)],
   },
   searchKeys: {
     title: 'Search Keys…',
@@ -548,7 +548,7 @@ export const commandList = {
     icon: 'history',
     menus: [
       watchedEvent('1_open@3'),
-      keyspace.row('1_open@5', is('key'), one),
+      keyspace.row('1_open@5', is('key', 'gone'), one),
       editorTitle('1_open@5', isKeyDocument),
       editorTab('2_files@3', isKeyDocument),
     ],

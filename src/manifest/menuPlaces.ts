@@ -39,6 +39,7 @@ type RowToken =
   | 'disconnected'
   | 'failed'
   | 'former'
+  | 'gone'
   | 'group'
   | 'key'
   | 'kine'

@@ -1,8 +1,9 @@
 import { hasCode } from '../../core/base/errors';
 import { type KeyRange, nextKey, prefixEnd } from '../../core/base/keyValue';
 import { reaches } from '../../core/keyspace/partition';
+import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
-import { type KeyNode, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';
+import { exists, type KeyNode, type ParentNode, type PrefixNode, rowOfKey } from './treeNode';
 
 /** Maximum number of pending changes per connection. Beyond it, all levels are listed again instead. */
 const maxWaiting = 32;
@@ -21,13 +22,13 @@ export interface ChangeFollowerOptions {
 export class ChangeFollower {
   private readonly waiting = new WeakMap<
     ConnectionTree,
-    { readonly changes: KeyRange[]; readonly done: Promise<void> }
+    { readonly changes: KeyChange[]; readonly done: Promise<void> }
   >();
 
   constructor(private readonly options: ChangeFollowerOptions) {}
 
   /** Resolves when the change was applied. Never rejects. */
-  follow(tree: ConnectionTree, change: KeyRange): Promise<void> {
+  follow(tree: ConnectionTree, change: KeyChange): Promise<void> {
     const waiting = this.waiting.get(tree);
     if (waiting) {
       waiting.changes.push(change);
@@ -39,7 +40,7 @@ export class ChangeFollower {
     return done;
   }
 
-  private async work(tree: ConnectionTree, changes: KeyRange[]): Promise<void> {
+  private async work(tree: ConnectionTree, changes: KeyChange[]): Promise<void> {
     try {
       for (let change = changes[0]; change && !tree.signal.aborted; change = changes[0]) {
         if (changes.length > maxWaiting) {
@@ -56,7 +57,7 @@ export class ChangeFollower {
     }
   }
 
-  private async take(tree: ConnectionTree, change: KeyRange): Promise<void> {
+  private async take(tree: ConnectionTree, change: KeyChange): Promise<void> {
     const path = directoriesAround(tree, change);
     const directory = path.at(-1) ?? tree.root;
     try {
@@ -64,6 +65,9 @@ export class ChangeFollower {
       if (row) {
         this.options.valueChanged(tree, directory, row);
       } else {
+        if (!change.isByOtherClient) {
+          tree.dismiss(change);
+        }
         tree.invalidateLevel(directory);
         if (change.rangeEnd) {
           tree.invalidateRange({ key: change.key, rangeEnd: change.rangeEnd });
@@ -103,7 +107,7 @@ async function updatedRow(
   { key, rangeEnd }: KeyRange,
 ): Promise<KeyNode | undefined> {
   const row = rangeEnd ? undefined : rowOfKey(tree.loadedLevel(directory)?.rows ?? [], key);
-  if (row?.kind !== 'key') {
+  if (row?.kind !== 'key' || !exists(row)) {
     return undefined;
   }
   const { count } = await tree.reader.range({ key, countOnly: true }, { signal: tree.signal });

@@ -6,7 +6,7 @@
  * as often as necessary. A stale level keeps its rows, so that the same row remains the same object when it is loaded again.
  */
 
-import { startsWithBytes } from '../../core/base/bytes';
+import { emptyBytes, startsWithBytes } from '../../core/base/bytes';
 import type { Disposable } from '../../core/base/disposable';
 import { throwIfAborted } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
@@ -16,7 +16,9 @@ import { isInRange } from '../../core/keyspace/partition';
 import { type AdjacentPage, hasPage } from './adjacentPages';
 import type { PageSource } from './levelPages';
 import {
+  bytesOfNode,
   type ConnectionNode,
+  exists,
   type LevelNode,
   type LoadedLevel,
   nodeId,
@@ -48,6 +50,9 @@ export class ConnectionTree implements Disposable {
   private readonly controller = new AbortController();
   private readonly levels = new Map<string, LoadedLevel>();
   private readonly parents = new WeakMap<LevelNode, ParentNode>();
+  /** Rows that leave at once if the next listing lacks them, instead of being marked as deleted. */
+  private readonly dismissed = new WeakSet<LevelNode>();
+  private readonly rereading = new Set<LoadedLevel>();
   readonly reader: KeyspaceReader;
   /** Set if the rows are grouped by namespace. */
   layout: TreeLayout | undefined;
@@ -113,7 +118,8 @@ export class ConnectionTree implements Disposable {
   async level(parent: ParentNode): Promise<LoadedLevel> {
     throwIfAborted(this.signal);
     const level = this.touch(parent);
-    while (level.isStale || level.loading !== undefined) {
+    // VS Code has no handles for the rows until it gets them, so it does not wait for a listing in the background.
+    while (level.isStale || (level.loading !== undefined && !this.rereading.has(level))) {
       level.loading ??= this.whileLoading(level, () => this.reload(level));
       await level.loading;
       throwIfAborted(this.signal);
@@ -127,10 +133,11 @@ export class ConnectionTree implements Disposable {
    */
   async loadMore(level: LoadedLevel, page: AdjacentPage = 'next'): Promise<LevelNode | undefined> {
     const { rows } = level;
+    const isRereading = this.rereading.has(level);
     while (level.loading !== undefined) {
       await level.loading;
     }
-    if (level.isStale || level.rows !== rows || !hasPage(level, page)) {
+    if (level.isStale || (level.rows !== rows && !isRereading) || !hasPage(level, page)) {
       return undefined;
     }
     let fresh: LevelNode[] = [];
@@ -150,11 +157,15 @@ export class ConnectionTree implements Disposable {
     return page === 'next' ? fresh[0] : fresh.at(-1);
   }
 
-  /** Lists the keys of a level again, and reads the details only of new rows. If that fails, the level stays as it is. */
-  async reread(level: LoadedLevel): Promise<void> {
+  /**
+   * Lists the keys of a level again, and reads the details only of new rows. If that fails, the level stays as it is.
+   * @param reader Wraps that of the tree.
+   */
+  async reread(level: LoadedLevel, reader = this.reader): Promise<void> {
     if (!level.isStale && level.loading === undefined) {
-      const attempt = this.whileLoading(level, () => this.reload(level, true));
+      const attempt = this.whileLoading(level, () => this.reload(level, true, reader));
       level.loading = attempt.catch(() => undefined);
+      this.rereading.add(level);
       await attempt;
     }
   }
@@ -171,10 +182,28 @@ export class ConnectionTree implements Disposable {
 
   /** Marks a row's level and all levels below it as stale, so that they are listed again on the next request. */
   invalidate(parent: ParentNode): void {
+    this.dismiss(prefixRange(parent.kind === 'prefix' ? parent.prefix : emptyBytes));
     this.invalidateWhere(
       ({ parent: own }) =>
         parent.kind === 'connection' || (own.kind === 'prefix' && startsWithBytes(own.prefix, parent.prefix)),
     );
+  }
+
+  /** Lets the rows of some keys, and the directories above them, leave without a mark: the user has deleted or refreshed them. */
+  dismiss(range: KeyRange): void {
+    for (const row of [...this.levels.values()].flatMap(({ rows }) => rows)) {
+      if (isInRange(bytesOfNode(row), range) || (row.kind === 'prefix' && startsWithBytes(range.key, row.prefix))) {
+        this.dismissed.add(row);
+      }
+    }
+  }
+
+  /** Records that the rows of a level are current. A later deletion is that of another client. */
+  confirm(level: LoadedLevel): void {
+    level.readAt = Date.now();
+    for (const row of level.isStale ? [] : level.rows) {
+      this.dismissed.delete(row);
+    }
   }
 
   /** Marks the levels as stale that were listed before a revision. Returns true if there are any. */
@@ -216,6 +245,7 @@ export class ConnectionTree implements Disposable {
     );
     throwIfAborted(this.signal);
     return asked.filter((node, index) => {
+      node.deletedAt = results[index]?.count ? undefined : node.deletedAt;
       node.countedAt = results[index]?.revision;
       return setCount(node, results[index]?.count ?? 0);
     });
@@ -243,31 +273,34 @@ export class ConnectionTree implements Disposable {
       await load();
     } finally {
       level.loading = undefined;
+      this.rereading.delete(level);
     }
   }
 
-  private async reload(level: LoadedLevel, isKeysOnly = false): Promise<void> {
-    const known = new Set(level.rows);
-    const wanted = level.rows.length;
+  private async reload(level: LoadedLevel, isKeysOnly = false, reader = this.reader): Promise<void> {
+    const known = new Set(level.rows.filter(exists));
+    const wanted = known.size;
     // Before the first call, so that a refresh in the meantime marks the level as stale again.
     level.isStale = false;
     level.hasChangedBeyond = false;
     try {
-      const { listPage, rowsOfChildren } = await import('./levelPages');
+      const { listPage, rowsOfChildren, withDeletedRows } = await import('./levelPages');
       const children: LevelChild[] = [];
       let next: LevelCursor | undefined;
       let revision = 0n;
       for (let pages = 0; pages === 0 || (next && children.length < wanted && pages < maxPagesRefreshed); pages++) {
-        const page = await listPage(this.pageSource(), { ...level, next });
+        const page = await listPage({ ...this.pageSource(), reader }, { ...level, next });
         children.push(...page.children);
         next = page.next;
         revision = page.revision;
       }
       throwIfAborted(this.signal);
+      const earlier = level.rows.filter(row => this.mayStay(row));
       level.rows = this.adopt(level, rowsOfChildren(level.parent, children, level.rows, this.delimiter, revision));
       level.revision = revision;
-      level.readAt = Date.now();
       level.next = next;
+      level.rows = withDeletedRows(level, earlier);
+      this.confirm(level);
     } catch (error) {
       level.isStale ||= !isKeysOnly;
       throw error;
@@ -276,11 +309,16 @@ export class ConnectionTree implements Disposable {
     if (isKeysOnly) {
       this.options.listedMore?.(
         level.parent,
-        level.rows.filter(row => !known.has(row)),
+        level.rows.filter(row => exists(row) && !known.has(row)),
       );
     } else {
       this.options.listed?.(level.parent, level.rows);
     }
+  }
+
+  /** Returns true if a row stays after its deletion. A directory stays only for the deleted rows in it. */
+  private mayStay(row: LevelNode): boolean {
+    return !this.dismissed.has(row) && (row.kind === 'key' || this.loadedLevel(row) !== undefined);
   }
 
   private pageSource(): PageSource {

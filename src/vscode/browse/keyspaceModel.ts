@@ -1,6 +1,6 @@
 /**
  * The tree of all connections: determines its rows, and which rows changed. Does not depend on VS Code, which requests children
- * when rows are expanded, and is notified of changes row by row.
+ * when rows are expanded, and learns of changes from the `TreePublisher`.
  */
 
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
@@ -14,7 +14,16 @@ import type { NamespaceLayout } from './byNamespace/namespaceLayout';
 import { ChangeFollower, recountPath } from './changeFollower';
 import { ConnectionTree, setCount } from './connectionTree';
 import { RowDetails, type RowDetailsOptions } from './rowDetails';
-import type { ConnectionNode, KeyNode, LevelNode, LoadedLevel, LoadMoreNode, ParentNode, TreeNode } from './treeNode';
+import {
+  type ConnectionNode,
+  exists,
+  type KeyNode,
+  type LevelNode,
+  type LoadedLevel,
+  type LoadMoreNode,
+  type ParentNode,
+  type TreeNode,
+} from './treeNode';
 
 export interface KeyspaceModelOptions extends RowDetailsOptions {
   delimiterOf(configuration: ConnectionConfiguration): string;
@@ -36,9 +45,9 @@ export class KeyspaceModel implements Disposable {
   private readonly follower: ChangeFollower;
   private Layout: typeof NamespaceLayout | undefined;
 
-  /** Fires with a row that must be updated, including everything below it; undefined for all rows. */
+  /** Fires with a row in or below which something may have changed; undefined for all rows. */
   readonly onDidChange = this.changes.event;
-  /** Fires with rows that must be updated, without anything below or beside them. */
+  /** Fires with rows that may have changed, while their children have not. */
   readonly onDidChangeRows = this.rowChanges.event;
 
   constructor(
@@ -249,12 +258,12 @@ export class KeyspaceModel implements Disposable {
     this.details.followMore(tree, parent, rows);
   }
 
-  /** Updates these rows, but nothing below them. */
+  /** See {@link onDidChangeRows}. */
   showRows(rows: readonly LevelNode[]): void {
     this.rowChanges.fire(rows);
   }
 
-  /** Updates a row after rows were added below it that VS Code did not request. */
+  /** See {@link onDidChange}. */
   show(node: ParentNode): void {
     this.changes.fire(node);
   }
@@ -284,7 +293,7 @@ export class KeyspaceModel implements Disposable {
 
   /** Corrects the count of a directory if its level is loaded completely, and the count was read earlier. */
   private correctCount({ parent, rows, revision }: LoadedLevel): void {
-    const count = rows.reduce((sum, row) => sum + (row.kind === 'prefix' ? row.count : 1), 0);
+    const count = rows.filter(exists).reduce((sum, row) => sum + (row.kind === 'prefix' ? row.count : 1), 0);
     if (parent.kind === 'prefix' && revision >= (parent.countedAt ?? 0n) && setCount(parent, count)) {
       this.changes.fire(parent);
     }

@@ -10,7 +10,9 @@ import type { KeyspaceModel } from './keyspaceModel';
 import type { RowTraits } from './levelItem';
 import { LevelRequests } from './levelRequests';
 import type { PlainKeyspaces } from './plainKeyspaces';
-import { type GroupNode, isParentNode, nodeId, type TreeNode } from './treeNode';
+import type { RowDecorations } from './rowDecorations';
+import { type GroupNode, isParentNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
+import { TreePublisher } from './treePublisher';
 
 const load = () => import('./rows');
 
@@ -24,7 +26,7 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   private readonly changes = this.disposables.add(new vscode.EventEmitter<TreeNode | TreeNode[] | undefined>());
   /** VS Code identifies a row by its object. */
   private readonly groups = new Map<string, GroupNode>();
-  private readonly requests = new LevelRequests<TreeNode>(node => this.changes.fire(node));
+  private readonly requests = new LevelRequests<TreeNode>(node => this.redraw(node));
   /** The connections that were disconnected since VS Code last requested the top rows. It still takes their rows for expanded. */
   private readonly justDisconnected = new Set<string>();
   private allClustersRow: Promise<AllClustersRow> | undefined;
@@ -32,18 +34,32 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   /** It is loaded before the first directory is drawn. */
   private rows: Awaited<ReturnType<typeof load>> | undefined;
 
+  private decorations: RowDecorations | undefined;
+
   readonly onDidChangeTreeData = this.changes.event;
+  readonly publisher = new TreePublisher({
+    rowsOf: row => this.rowsOf(row),
+    itemOf: row => this.completeItem(row),
+    canShowChildren: row => this.canShowChildren(row),
+    redraw: rows => this.changes.fire(rows),
+    decorate: row => this.decorate(row),
+  });
 
   constructor(
     private readonly model: KeyspaceModel,
     private readonly services: Pick<Services, 'connections' | 'log' | 'plaintextSecrets' | 'clusterStatus'>,
     private readonly plain: Pick<PlainKeyspaces, 'isPlain'>,
+    /** Returns false for a collapsed row, and while the view is hidden. */
+    private readonly isOpen: (row: TreeNode) => boolean,
   ) {
     super();
-    const { plaintextSecrets } = services;
-    this.disposables.add(model.onDidChange(node => this.changes.fire(node)));
-    this.disposables.add(model.onDidChangeRows(rows => this.changes.fire([...rows])));
-    this.disposables.add(plaintextSecrets.onDidChange(id => this.refresh(id)));
+    const { publisher } = this;
+    const logProblem = (error: unknown) => services.log.error('Updating the tree', error);
+    this.disposables.addAll(
+      model.onDidChange(node => (node ? void publisher.publishTree(node).catch(logProblem) : this.redraw())),
+      model.onDidChangeRows(rows => void publisher.publishRows(rows).catch(logProblem)),
+      services.plaintextSecrets.onDidChange(id => model.show(model.connectionNode(id))),
+    );
     this.disposables.add(
       this.connections.onDidChangeState(({ configuration, state }) =>
         state.kind === 'disconnected'
@@ -53,9 +69,22 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     );
   }
 
-  /** Renders the rows of a connection again, or all rows. */
-  refresh(connectionId?: string): void {
-    this.changes.fire(connectionId === undefined ? undefined : this.model.connectionNode(connectionId));
+  /** Draws a row and everything below it again, or all rows. Only for what the user does: changes of a cluster go through the publisher. */
+  redraw(node?: TreeNode): void {
+    this.changes.fire(node);
+  }
+
+  private canShowChildren(row: TreeNode): boolean {
+    const parent = this.getParent(row);
+    // Listing would connect.
+    const isConnected = row.kind === 'group' || this.connections.find(row.connectionId)?.state.kind === 'connected';
+    return isConnected && this.isOpen(row) && (!parent || this.canShowChildren(parent));
+  }
+
+  private decorate(row: PrefixNode): void {
+    const { rows, connections } = this;
+    const isSecrets = rows?.isDirectoryOfSecrets(row, etcdPrefixesOf(connections, row.connectionId));
+    this.decorations?.update(row, Boolean(isSecrets && this.traitsOf(row.connectionId).plaintextSecrets));
   }
 
   /** Remembers that a row was expanded or collapsed. */
@@ -72,7 +101,11 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   }
 
   getChildren(node?: TreeNode): Promise<TreeNode[]> {
-    return this.requests.rows(node, this.rowsOf(node));
+    const rows = this.rowsOf(node);
+    if (node) {
+      this.publisher.didRequestChildren(node, rows);
+    }
+    return this.requests.rows(node, rows);
   }
 
   private async rowsOf(node?: TreeNode): Promise<TreeNode[]> {
@@ -114,7 +147,13 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
   }
 
   async getTreeItem(node: TreeNode): Promise<vscode.TreeItem> {
-    const item = await this.requests.item(node, () => this.itemOf(node));
+    const item = await this.requests.item(node, () => this.completeItem(node));
+    this.publisher.didDrawItem(node, item);
+    return item;
+  }
+
+  private async completeItem(node: TreeNode): Promise<vscode.TreeItem> {
+    const item = await this.itemOf(node);
     const connection = this.connections.find(node.connectionId);
     if (connection && this.plain.isPlain(connection)) {
       item.contextValue &&= `${item.contextValue} plain`;
@@ -132,8 +171,9 @@ export class KeyspaceTreeProvider extends DisposableOwner implements vscode.Tree
     if (node.kind === 'connection' && !connection?.configuration.file && !connection?.condition) {
       return connection ? connectionItem(node, connection) : new vscode.TreeItem(node.connectionId);
     }
-    const rows = await load();
+    const rows = this.rows ?? (await load());
     this.rows = rows;
+    this.decorations ??= this.disposables.add(new rows.RowDecorations());
     switch (node.kind) {
       case 'connection':
         return connection?.configuration.file

@@ -18,6 +18,7 @@ import {
   isParentNode,
   isTreeNode,
   type LoadMoreNode,
+  type ParentNode,
   rowMimeType,
   type TreeNode,
 } from './treeNode';
@@ -77,11 +78,13 @@ export class KeyspaceView extends DisposableOwner {
     const plain = this.disposables.add(
       new PlainKeyspaces(connections, {
         changed: areAll => setContext(contextKeys.onlyPlainKeyspaces, areAll),
-        changedOne: id => this.provider.refresh(id),
+        changedOne: id => model.show(model.connectionNode(id)),
         logProblem: error => services.log.error('Looking for Kubernetes', error),
       }),
     );
-    this.provider = this.disposables.add(new KeyspaceTreeProvider(model, services, plain));
+    this.provider = this.disposables.add(
+      new KeyspaceTreeProvider(model, services, plain, row => this.view.visible && !this.collapsed.has(row)),
+    );
     this.view = this.disposables.add(
       vscode.window.createTreeView(views.keyspace, {
         treeDataProvider: this.provider,
@@ -100,6 +103,8 @@ export class KeyspaceView extends DisposableOwner {
       this.view.onDidCollapseElement(({ element }) => {
         this.collapsed.add(element);
         this.provider.setExpanded(element, false);
+        // Its count may have changed while it was expanded.
+        model.showRows(element.kind === 'prefix' ? [element] : []);
       }),
       this.view.onDidExpandElement(({ element }) => {
         this.collapsed.delete(element);
@@ -127,7 +132,7 @@ export class KeyspaceView extends DisposableOwner {
   /** The parts of the tree view that auto-refresh and the commands use. */
   get tree(): Pick<
     vscode.TreeView<TreeNode>,
-    'selection' | 'onDidChangeSelection' | 'visible' | 'onDidChangeVisibility' | 'description' | 'message'
+    'selection' | 'onDidChangeSelection' | 'visible' | 'onDidChangeVisibility'
   > {
     return this.view;
   }
@@ -184,6 +189,13 @@ export class KeyspaceView extends DisposableOwner {
     }
   }
 
+  /** Lists a row again. The user has asked for it, so the counts of expanded rows are updated as well. */
+  async refresh(node: ParentNode): Promise<void> {
+    await this.model.refresh(node);
+    await this.provider.publisher.whenPublished(node.connectionId);
+    this.provider.redraw(this.model.connectionNode(node.connectionId));
+  }
+
   /** Loads a page and selects its row next to the existing ones, because the row that was clicked is gone. */
   async loadMore(node: LoadMoreNode): Promise<void> {
     const beside = await this.model.loadMore(node);
@@ -213,12 +225,13 @@ export class KeyspaceView extends DisposableOwner {
 
   /** Selects a row, and gives it the focus unless the focus must be preserved. */
   async select(node: TreeNode, { expand = false, preserveFocus = false } = {}): Promise<void> {
+    await this.provider.publisher.whenPublished(node.connectionId);
     // While rows are being updated, for example after connecting, VS Code loses a selection, or rejects because it lacks the row.
     for (let attempts = 0; attempts < maxRevealAttempts; attempts++) {
       const isLast = attempts === maxRevealAttempts - 1;
       if (isLast) {
         // VS Code drops an update that fails with "Tree element not found", and then lacks the row until it requests it again.
-        this.provider.refresh();
+        this.provider.redraw();
       }
       try {
         await this.show(node, { select: true, focus: !preserveFocus, expand });

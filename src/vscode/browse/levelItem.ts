@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
 import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { commands } from '../../manifest/commands';
 import { shortenedKey } from '../../report/keyInput';
 import { atRevision, keysText, numberText, shortened } from '../../report/messageText';
 import { withoutLinks } from '../shared/dialogs/inertText';
@@ -13,8 +14,8 @@ import {
   showsPlaintextSecret,
 } from '../shared/targets/keyAppearance';
 import { uriFromKey } from '../shared/targets/keyUri';
-import { decorationUri } from './rowDecorations';
-import { type KeyNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
+import { directoryUri, keyDecorationUri } from './rowDecorations';
+import { exists, type KeyNode, nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
 /** What the connection of a row supports. */
 export interface RowTraits {
@@ -46,13 +47,13 @@ export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: Et
   const sentences = [keysText(node.count), ...(plaintext > 0 ? [plaintextText(plaintext)] : [])];
   item.tooltip = tooltipOf(node.prefix, ...sentences);
   item.contextValue = tokens('prefix', traits);
-  item.resourceUri = decorationUri(node, plaintext > 0);
+  item.resourceUri = directoryUri(node);
   item.accessibilityInformation = { label: [label, l10n.t('directory'), ...sentences].join(', ') };
   return item;
 }
 
 /** Returns true for the row that contains all Secrets. It also shows the namespace if there is only one. */
-function isDirectoryOfSecrets({ prefix, name, isResource }: PrefixNode, etcdPrefixes: EtcdPrefixes): boolean {
+export function isDirectoryOfSecrets({ prefix, name, isResource }: PrefixNode, etcdPrefixes: EtcdPrefixes): boolean {
   return (
     !isResource && describeRegistryKey(prefix, etcdPrefixes)?.what === 'secret' && name.split('/').includes('secrets')
   );
@@ -66,6 +67,9 @@ function plaintextText(count: number): string {
 
 /** Returns the row of a key. Clicking it opens the key. */
 export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
+  if (!exists(node)) {
+    return deletedItem(node);
+  }
   const { note, icon, color } = appearanceOfKey(node.key, etcdPrefixes, node.details);
   const item = new vscode.TreeItem(shortened(node.name), vscode.TreeItemCollapsibleState.None);
   item.id = nodeId(node);
@@ -78,7 +82,7 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
     item.tooltip = keyTooltip(node, etcdPrefixes);
   }
   item.contextValue = tokens('key', traits);
-  item.resourceUri = decorationUri(node);
+  item.resourceUri = keyDecorationUri(node);
   // VS Code's own command opens the key as the Explorer does, including to the side or permanently, and does not depend on this
   // item. The arguments of any other command are discarded when the row is created again, and a click in between fails.
   if (hasDocument) {
@@ -94,6 +98,20 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
     };
   }
   item.accessibilityInformation = { label: [shortened(node.name), note ?? l10n.t('key'), ...sentences].join(', ') };
+  return item;
+}
+
+function deletedItem(node: KeyNode): vscode.TreeItem {
+  const name = shortened(node.name);
+  const item = new vscode.TreeItem(name, vscode.TreeItemCollapsibleState.None);
+  item.id = nodeId(node);
+  item.iconPath = new vscode.ThemeIcon('trash', new vscode.ThemeColor('disabledForeground'));
+  item.description = l10n.t('deleted');
+  item.tooltip = tooltipOf(node.key, l10n.t('Click to open its last value, which you can restore'));
+  item.contextValue = 'gone';
+  item.resourceUri = keyDecorationUri(node);
+  item.command = { command: commands.openKey, title: l10n.t('Open Key'), arguments: [node, { preserveFocus: true }] };
+  item.accessibilityInformation = { label: `${name}, ${item.description}` };
   return item;
 }
 

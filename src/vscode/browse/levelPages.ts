@@ -13,7 +13,7 @@ import type { AdjacentPage } from './adjacentPages';
 import { listTopLevel } from './topLevel';
 import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, type TreeLayout } from './treeNode';
 
-export { rowsOfChildren } from './levelRows';
+export { rowsOfChildren, withDeletedRows } from './levelRows';
 
 /**
  * Maximum number of rows in one level that are shown at once. Whenever one is added, VS Code sends all children of the row to the
@@ -66,7 +66,7 @@ async function listChildren(
   if (parent.kind === 'prefix') {
     return listLevel(reader, parent.prefix, { ...options, expectedKeys: parent.count });
   }
-  const grouped = next || from ? undefined : await source.layout?.listTop();
+  const grouped = next || from ? undefined : await source.layout?.listTop(reader);
   if (grouped) {
     return grouped;
   }

@@ -1,8 +1,9 @@
-import { emptyBytes, hexFromBytes } from '../../core/base/bytes';
+import { compareBytes, emptyBytes, hexFromBytes, startsWithBytes } from '../../core/base/bytes';
 import { type Delimiters, delimiterAtEnd, delimitersFrom } from '../../core/keyspace/delimiters';
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild } from '../../core/keyspace/level';
-import { bytesOfNode, type LevelNode, type ParentNode } from './treeNode';
+import { pageTowards } from './adjacentPages';
+import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, rowOfKey } from './treeNode';
 
 /**
  * Returns the rows for the children of a level. If there already is a row for the same child, its object is used again.
@@ -22,6 +23,7 @@ export function rowsOfChildren(
   const delimiters = delimitersFrom(delimiter);
   return children.map(child => {
     const row = known.get(identity(child.isLeaf ? 'key' : 'prefix', child.key)) ?? newRow(parent, child, delimiters);
+    row.deletedAt = undefined;
     if (row.kind === 'prefix') {
       row.count = child.count;
       row.countedAt = revision;
@@ -29,6 +31,30 @@ export function rowsOfChildren(
     }
     return row;
   });
+}
+
+/** The maximum number of deleted rows in a level. */
+const maxDeletedRows = 500;
+
+/**
+ * Returns the rows of a level that was listed again, together with those that it has lost, which are marked as deleted.
+ * @param earlier The former rows that may stay.
+ */
+export function withDeletedRows(level: LoadedLevel, earlier: readonly LevelNode[]): readonly LevelNode[] {
+  const { rows } = level;
+  // At the top, `/registry/` and `/` replace each other although nothing is deleted.
+  const isListed = (row: LevelNode) =>
+    rowOfKey(rows, bytesOfNode(row)) !== undefined ||
+    (row.kind === 'prefix' && rows.some(other => startsWithBytes(bytesOfNode(other), row.prefix)));
+  const deleted = earlier.filter(row => !isListed(row) && !pageTowards(level, bytesOfNode(row)));
+  for (const row of deleted) {
+    row.deletedAt ??= Date.now();
+    if (row.kind === 'prefix') {
+      row.count = 0;
+    }
+  }
+  const newest = deleted.sort((a, b) => (b.deletedAt ?? 0) - (a.deletedAt ?? 0)).slice(0, maxDeletedRows);
+  return newest.length === 0 ? rows : [...rows, ...newest].sort((a, b) => compareBytes(bytesOfNode(a), bytesOfNode(b)));
 }
 
 function identity(kind: LevelNode['kind'], bytes: Uint8Array): string {

@@ -3,7 +3,7 @@ import { equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { shortenedKey } from '../../report/keyInput';
 import { pageTowards } from './adjacentPages';
 import type { ConnectionTree } from './connectionTree';
-import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode } from './treeNode';
+import { bytesOfNode, exists, type LevelNode, type LoadedLevel, type ParentNode } from './treeNode';
 
 /** The position of a key or directory in the tree, or where it would be. */
 export interface RowLocation {
@@ -60,7 +60,8 @@ export async function locateRow(tree: ConnectionTree, target: RowTarget): Promis
 
 /** Returns the row of a level that is the target, or that leads to it. */
 function findInLevel({ rows }: LoadedLevel, target: RowTarget): LevelNode | undefined {
-  return rows.find(row => isTarget(row, target)) ?? rows.find(row => leadsTo(row, target));
+  const existing = rows.filter(exists);
+  return existing.find(row => isTarget(row, target)) ?? existing.find(row => leadsTo(row, target));
 }
 
 /** Returns the same row from the part of the level that is not loaded. */

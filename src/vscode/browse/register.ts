@@ -19,7 +19,6 @@ import { type ConnectionTarget, isConnectionTarget, rowsOf } from '../shared/tar
 import { targetFromUri } from '../shared/targets/keyUri';
 import { KeyspaceModel } from './keyspaceModel';
 import { KeyspaceView } from './keyspaceView';
-import { registerRowDecorations } from './rowDecorations';
 import { isParentNode, isTreeNode } from './treeNode';
 
 const load = () => import('.');
@@ -39,7 +38,6 @@ export function register(services: Services): Disposable {
     }),
   );
   const view = disposables.add(new KeyspaceView(model, services));
-  disposables.add(registerRowDecorations());
   services.selection.targets = () => (view.tree.visible ? view.selection : []);
   services.selection.focused = async () => (await load()).rowsInFocus(view);
   const add = (id: CommandId, handler: (target: unknown, others: unknown) => unknown) =>
@@ -95,7 +93,7 @@ export function register(services: Services): Disposable {
   add(commands.refreshAll, () => model.refreshAll());
   add(commands.refresh, target => {
     const node = isTreeNode(target) ? target : view.selection[0];
-    return node && model.refresh(isParentNode(node) ? node : model.parentOrConnection(node));
+    return node && view.refresh(isParentNode(node) ? node : model.parentOrConnection(node));
   });
   add(commands.loadMore, node => (isTreeNode(node) && node.kind === 'loadMore' ? view.loadMore(node) : undefined));
   add(commands.revealInTree, (target, options) => {

@@ -9,6 +9,7 @@ import { compareBytes, equalBytes, hexFromBytes, startsWithBytes } from '../../c
 import { firstNotBefore } from '../../core/base/collections';
 import type { EtcdscopeError } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { LevelCursor } from '../../core/keyspace/level';
 import type { LevelPage } from '../../core/keyspace/listLevel';
 import type { ConnectionTarget } from '../shared/targets/keyTarget';
@@ -52,6 +53,12 @@ export interface PrefixNode extends ConnectionTarget {
   count: number;
   /** The revision at which they were counted, if it is known. */
   countedAt?: bigint | undefined;
+  /** The count that VS Code shows. */
+  drawnCount?: number;
+  /** When its rows were read, if that is too long ago to take them for current. Milliseconds since 1970. */
+  outdatedSince?: number | undefined;
+  /** See {@link KeyNode.deletedAt}. */
+  deletedAt?: number | undefined;
   mark?: RowMark | undefined;
   /** True for the only row of a connection that matters, which is expanded automatically. */
   isAlone: boolean;
@@ -66,6 +73,8 @@ export interface KeyNode extends ConnectionTarget {
   /** The revision that the tree shows; absent for the current revision. */
   revision?: bigint | undefined;
   mark?: RowMark | undefined;
+  /** When the key was found to be deleted, in milliseconds since 1970. Its row stays for a while, so that the others do not move. */
+  deletedAt?: number | undefined;
   /** Details about the object of the key, if they have been read. */
   details?: ObjectDetails | undefined;
   /** The details as they were last drawn. They include an age. */
@@ -177,6 +186,11 @@ export function isTreeNode(value: unknown): value is TreeNode {
   return typeof value === 'object' && value !== null && 'kind' in value && nodeKinds.has(value.kind);
 }
 
+/** Returns false for the row of a key or a directory that was deleted. */
+export function exists(row: LevelNode): boolean {
+  return row.deletedAt === undefined;
+}
+
 /** Returns true if a row can have children. */
 export function isParentNode(node: TreeNode): node is ParentNode {
   return node.kind === 'connection' || node.kind === 'prefix';
@@ -192,7 +206,7 @@ export function rowOfKey(rows: readonly LevelNode[], key: Uint8Array): LevelNode
 
 /** Groups the rows of the first level for display. `NamespaceLayout` implements and documents it. */
 export interface TreeLayout {
-  listTop(): Promise<LevelPage | undefined>;
+  listTop(reader: KeyspaceReader): Promise<LevelPage | undefined>;
   topRows(): readonly TreeNode[] | undefined;
   groupOf(row: TreeNode): GroupNode | undefined;
   prepareFor(kind: LevelNode['kind'], bytes: Uint8Array): Promise<boolean>;

@@ -4,10 +4,11 @@ import type { Services } from '../shared/services';
 import { titleOfDocument } from '../shared/targets/documentTitle';
 import { isKeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
+import { openLastValue } from '../shared/values/openLastValue';
 
 /**
  * Opens the document of a key, in a preview tab unless the caller specifies otherwise. If the key cannot be read, the editor
- * shows why and offers to try again.
+ * shows why and offers to try again. For the row of a deleted key, opens its last value.
  */
 export async function openKey(
   { connections }: Pick<Services, 'connections'>,
@@ -22,10 +23,14 @@ export async function openKey(
   if (connections.find(connectionId)?.state.kind !== 'connected') {
     await connections.connect(connectionId);
   }
+  const showOptions = { preview: true, ...(isShowOptions(options) && options) };
+  if ('deletedAt' in target && target.deletedAt !== undefined) {
+    return openLastValue(connections, target, showOptions);
+  }
   await vscode.commands.executeCommand(
     'vscode.open',
     uriFromKey(target, { revision: target.revision }),
-    { preview: true, ...(isShowOptions(options) && options) } satisfies vscode.TextDocumentShowOptions,
+    showOptions,
     titleOfDocument(target),
   );
 }

@@ -57,6 +57,8 @@ describe('a tree that follows what others write', () => {
     await put('/registry/pods/shop/late');
     await treeRow(page, 'late').waitFor();
     await somebodyElse.delete(bytesFromText('/registry/pods/shop/late'));
+    await treeRow(page, 'late').getByText('deleted').waitFor();
+    await chooseFromContextMenu(treeRow(page, 'pods'), 'Refresh');
     await treeRow(page, 'late').waitFor({ state: 'detached' });
     await runCommand(page, 'etcd: Toggle Auto-Refresh');
   });
@@ -67,12 +69,23 @@ describe('a tree that follows what others write', () => {
     await treeRow(page, 'web-1').waitFor();
     await put('/registry/pods/shop/api-0');
     await put('/registry/pods/shop/web-2');
-    await put('/registry/secrets/shop/token');
     await somebodyElse.delete(bytesFromText('/registry/pods/shop/worker-0'));
     await treeRow(page, 'web-2').waitFor();
-    await treeRow(page, 'worker-0').waitFor({ state: 'detached' });
+    await treeRow(page, 'worker-0').getByText('deleted').waitFor();
+    await put('/registry/secrets/shop/token');
     await treeRow(page, 'secrets').waitFor();
-    const texts = ['/registry 8', 'deployments 3', 'pods 4', 'shop 4', 'api-0', 'web-0', 'web-1', 'web-2', 'secrets 1'];
+    const texts = [
+      '/registry 8',
+      'deployments 3',
+      'pods 4',
+      'shop 4',
+      'api-0',
+      'web-0',
+      'web-1',
+      'web-2',
+      'worker-0 deleted',
+      'secrets 1',
+    ];
     await eventually('the counts', async () => assert.deepEqual(await rowTexts(page), texts));
     await pictures('auto refresh');
   });
@@ -112,10 +125,10 @@ describe('a tree that follows what others write', () => {
   it('does not turn to the open key if the row of a context menu disappears', async () => {
     const { page } = workbench();
     await waitForActiveTab(page, /^api-0/);
-    await clickRow(treeRow(page, 'web-1'), { button: 'right' });
-    await somebodyElse.delete(bytesFromText('/registry/pods/shop/web-1'));
-    await treeRow(page, 'web-1').waitFor({ state: 'detached' });
-    await chooseFromMenu(page, 'Delete Key…');
+    await clickRow(treeRow(page, 'secrets'), { button: 'right' });
+    await somebodyElse.delete(bytesFromText('/registry/secrets/shop/token'));
+    await treeRow(page, 'secrets').waitFor({ state: 'detached' });
+    await chooseFromMenu(page, 'Duplicate…');
     await lostRowAlert(page).or(dialog(page)).waitFor();
     assert.deepEqual(await dialog(page).allInnerTexts(), []);
   });

@@ -6,6 +6,8 @@ import { DisposableStore } from '../../../src/core/base/disposable';
 import { openEtcd } from '../../../src/core/etcd';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
 import { rereadTree } from '../../../src/vscode/browse/rereadTree';
+import { directoryDecoration } from '../../../src/vscode/browse/rowDecorations';
+import { exists } from '../../../src/vscode/browse/treeNode';
 import { Log } from '../../../src/vscode/shared/log';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
@@ -29,11 +31,13 @@ describe('the age of a tree', function () {
     await etcd?.stop();
   });
 
-  it('is shown above the rows after a minute without an answer, until they are read again', async () => {
+  it('is shown by a badge without an answer, and ends the row of a deleted key after a minute', async () => {
     const { endpoints } = etcd;
     const store = await openEtcd({ endpoints });
     disposables.add({ dispose: () => store.close() });
-    await store.put(bytesFromText('key'), bytesFromText('value'));
+    for (const key of ['app/kept', 'app/deleted']) {
+      await store.put(bytesFromText(key), bytesFromText('value'));
+    }
     // The log is not disposed, because that would also close the extension's channel of the same name.
     const services = servicesOver(store, new Log(), { id: 'lab', name: 'lab', endpoints });
     const model = new KeyspaceModel(services.connections, {
@@ -44,9 +48,12 @@ describe('the age of a tree', function () {
       logProblem: () => undefined,
     });
     disposables.add(model);
-    await model.children(model.roots()[0] ?? assert.fail());
+    const [directory] = await model.children(model.roots()[0] ?? assert.fail());
+    assert.ok(directory?.kind === 'prefix');
+    const [deleted, kept] = await model.children(directory);
+    const badge = () => directoryDecoration(directory, false)?.tooltip;
     const shown = disposables.add(new vscode.EventEmitter<vscode.TreeViewVisibilityChangeEvent>());
-    const tree = { visible: true, onDidChangeVisibility: shown.event, message: undefined as string | undefined };
+    const tree = { visible: true, onDidChangeVisibility: shown.event };
     disposables.add(rereadTree({ model, tree, collapsed: new WeakSet() }, services));
     const realNow = Date.now;
     let skipped = 0;
@@ -58,9 +65,15 @@ describe('the age of a tree', function () {
 
     await etcd.kill();
     showAfterMinute();
-    await eventually('the age', () => assert.match(tree.message ?? '', /^keys read 1 min/));
+    await eventually('the age', () => assert.match(badge() ?? '', /^keys read 1 min/));
     await etcd.restart();
     showAfterMinute();
-    await eventually('a current tree', () => assert.equal(tree.message, undefined));
+    await eventually('a current tree', () => assert.equal(badge(), undefined));
+
+    await store.delete(bytesFromText('app/deleted'));
+    await eventually('the mark', () => deleted?.kind === 'key' && !exists(deleted));
+    assert.deepEqual(await model.children(directory), [deleted, kept]);
+    showAfterMinute();
+    await eventually('the row to leave', async () => assert.deepEqual(await model.children(directory), [kept]));
   });
 });

@@ -79,7 +79,7 @@ class ShownTree {
 }
 
 function markedText(row: TreeNode): string {
-  const mark = row.kind === 'key' || row.kind === 'prefix' ? row.mark : undefined;
+  const mark = row.kind === 'key' || row.kind === 'prefix' ? (row.deletedAt ? 'deleted' : row.mark) : undefined;
   return mark ? `${rowText(row)} (${mark})` : rowText(row);
 }
 
@@ -120,7 +120,7 @@ describe('auto-refresh', function () {
     await shown.until(pods, ['default ▸ 3']);
     await store.delete(bytes('/registry/pods/default/a'));
     await put('/registry/pods/other/x');
-    await shown.until(level, ['aa', 'b']);
+    await shown.until(level, ['a (deleted)', 'aa', 'b']);
     await shown.until(pods, ['default ▸ 2 (changed)', 'other ▸ 1']);
     await shown.until(shown.model.connectionNode('a'), ['/registry ▸ 4 (changed)']);
   });

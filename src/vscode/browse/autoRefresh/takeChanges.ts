@@ -2,7 +2,7 @@ import { hexFromBytes } from '../../../core/base/bytes';
 import { getOrCreate } from '../../../core/base/collections';
 import { pageTowards } from '../adjacentPages';
 import type { ConnectionTree } from '../connectionTree';
-import { type KeyNode, type LoadedLevel, type ParentNode, type PrefixNode, rowOfKey } from '../treeNode';
+import { exists, type KeyNode, type LoadedLevel, type ParentNode, type PrefixNode, rowOfKey } from '../treeNode';
 
 /** A change to a single key, without its value. */
 export interface TreeChange {
@@ -59,14 +59,14 @@ export function takeChanges(tree: ConnectionTree, changes: readonly TreeChange[]
       const row = rowOfKey(level.rows, change.key);
       if (row?.kind === 'prefix') {
         count(row, change, counted);
-        if (row.count === 0) {
+        if (row.count === 0 || !exists(row)) {
           outdate(parent);
         }
         parent = row;
         continue;
       }
       if (change.revision > level.revision) {
-        takeInto(level, row, change);
+        takeInto(level, row && exists(row) ? row : undefined, change);
       }
       break;
     }

@@ -9,7 +9,7 @@ import { knownRegistries } from '../../../capabilities/knownRegistries';
 import { bytesFromText, compareBytes, concatBytes, startsWithBytes } from '../../../core/base/bytes';
 import { throwUnless } from '../../../core/base/errors';
 import { type KeyRange, nextKey, prefixRange } from '../../../core/base/keyValue';
-import { readerAtRevision } from '../../../core/keyspace/keyspaceReader';
+import { type KeyspaceReader, readerAtRevision } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { LevelChild } from '../../../core/keyspace/level';
 import { readTogether } from '../../../core/keyspace/limitedReader';
@@ -18,7 +18,15 @@ import { isInRange } from '../../../core/keyspace/partition';
 import { describeRegistryKey, registryPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionTree } from '../connectionTree';
 import { maxRowsOfLevel, rowsOfChildren } from '../levelPages';
-import { bytesOfNode, type GroupNode, type LevelNode, type Scope, type TreeLayout, type TreeNode } from '../treeNode';
+import {
+  bytesOfNode,
+  type GroupNode,
+  type LevelNode,
+  type LoadedLevel,
+  type Scope,
+  type TreeLayout,
+  type TreeNode,
+} from '../treeNode';
 import { namespaceIn, type RegistryOutline, readOutline } from './registryOutline';
 
 /** The resources that are listed first, because people look for them most often. The others follow by name. */
@@ -44,7 +52,7 @@ export class NamespaceLayout implements TreeLayout {
   constructor(private readonly tree: ConnectionTree) {}
 
   /** Lists the first level. Returns undefined if there are no namespaces that the user can read. */
-  async listTop(): Promise<LevelPage | undefined> {
+  async listTop(reader: KeyspaceReader): Promise<LevelPage | undefined> {
     const { tree } = this;
     const { signal } = tree;
     const found = await this.readNamespaces().catch(error => {
@@ -55,7 +63,7 @@ export class NamespaceLayout implements TreeLayout {
       return undefined;
     }
     const { registries, revision, ...namespaces } = found;
-    const outline = await readOutline(readerAtRevision(tree.reader, revision), registries, { signal });
+    const outline = await readOutline(readerAtRevision(reader, revision), registries, { signal });
     const listing = { ...outline, ...namespaces, listed: new Set(this.opened) };
     const inNamespaces = await this.directoriesOf([...listing.listed], listing, revision);
     this.listing = listing;
@@ -186,17 +194,28 @@ export class NamespaceLayout implements TreeLayout {
     // This comes first, so that every listing that starts from now on includes the namespace.
     this.opened.add(namespace);
     await tree.level(tree.root);
+    if (this.listing?.listed.has(namespace)) {
+      return;
+    }
+    await this.settledTop();
     const { listing } = this;
     if (!listing || listing.listed.has(namespace)) {
       return;
     }
     const { children, revision } = await this.directoriesOf([namespace], listing);
-    const level = await tree.level(tree.root);
+    const level = await this.settledTop();
     if (this.listing === listing && !listing.listed.has(namespace)) {
       listing.listed.add(namespace);
       const rows = tree.adopt(level, rowsOfChildren(tree.root, children, [], tree.delimiter, revision));
       level.rows = [...level.rows, ...rows].sort((a, b) => compareBytes(bytesOfNode(a), bytesOfNode(b)));
     }
+  }
+
+  /** Also waits for a listing in the background, which would replace the rows that are added now. */
+  private async settledTop(): Promise<LoadedLevel> {
+    const level = await this.tree.level(this.tree.root);
+    await level.loading;
+    return level;
   }
 
   private group(kind: Scope['kind'], name = ''): GroupNode {

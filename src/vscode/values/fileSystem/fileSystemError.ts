@@ -5,11 +5,12 @@ import { type EtcdscopeError, hasCode } from '../../../core/base/errors';
 import { type EditError, isEditError } from '../../../core/kubernetes/encode/editError';
 import { commands } from '../../../manifest/commands';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
+import { showError } from '../../shared/commandRegistry';
 import type { Connections } from '../../shared/connections/connection';
-import { offerCommands, showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';
+import { showErrorMessage, showInformationMessage } from '../../shared/dialogs/dialogs';
 import { withoutLinks } from '../../shared/dialogs/inertText';
+import { openLastValue } from '../../shared/values/openLastValue';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import { findTarget } from './fileOfKey';
 
@@ -123,7 +124,9 @@ export async function explainUnreadable(
     return;
   }
   if (code === 'FileNotFound') {
-    return offerHistory(uri, connections.find(uri.authority)?.configuration.name ?? uri.authority);
+    return replaceWithLastValue(connections, uri).catch(error =>
+      hasCode(error, 'cancelled') ? undefined : showError({ connections }, error),
+    );
   }
   const connectionId = uri.authority;
   const state = connections.find(connectionId)?.state.kind;
@@ -142,13 +145,14 @@ export async function explainUnreadable(
 }
 
 /** A key can be deleted while a list still shows it. VS Code's editor then only offers to create a file. */
-async function offerHistory(uri: vscode.Uri, name: string): Promise<void> {
+async function replaceWithLastValue(connections: Connections, uri: vscode.Uri): Promise<void> {
   const target = uri.query === '' && findTarget(uri);
-  if (target) {
-    const message = l10n.t("'{key}' does not exist in '{name}'", {
-      key: shortenedKey(target.key),
-      name: shortened(name),
-    });
-    await offerCommands(showInformationMessage, message, [l10n.t('Show History'), commands.showHistory, target]);
+  const isFailed = ({ input, isDirty }: vscode.Tab) =>
+    !isDirty && input instanceof vscode.TabInputText && input.uri.toString() === uri.toString();
+  const tab = vscode.window.tabGroups.all.flatMap(({ tabs }) => tabs).find(isFailed);
+  if (target && tab) {
+    const options = { viewColumn: tab.group.viewColumn, preview: tab.isPreview, preserveFocus: true };
+    await vscode.window.tabGroups.close(tab, true);
+    await openLastValue(connections, target, options);
   }
 }

@@ -1,4 +1,5 @@
 /** Code lenses of documents: what happened to the key or the cluster, and a command that shows the data of a Secret. */
+
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { hasEncodedData } from '../../../capabilities/values/documentFormat';
@@ -8,10 +9,11 @@ import { hasEntries } from '../../../core/kubernetes/dataEntries';
 import { commands } from '../../../manifest/commands';
 import { keyScheme } from '../../../manifest/ids';
 import { numberText } from '../../../report/messageText';
-import type { Connection, Connections } from '../../shared/connections/connection';
+import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import { targetFromUri } from '../../shared/targets/keyUri';
 import type { DocumentStates, KeyNews } from '../documentStates';
+import { findTarget } from '../fileSystem/fileOfKey';
 import { urisOf } from '../openDocuments';
 import { registerLenses } from './registerLenses';
 
@@ -46,6 +48,7 @@ export function showLenses(connections: Connections, bases: DocumentStates): Dis
         ...(news ? [new vscode.CodeLens(firstLine, commandForNews(document.uri, news))] : []),
         ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
         ...lensesOfFile(connections, document.uri),
+        ...lensesOfRevision(connections, document.uri),
         ...lensesOfData(bases, document),
       ];
     }),
@@ -119,6 +122,17 @@ function lensesOfFile(connections: Connections, uri: vscode.Uri): readonly vscod
   return connections.find(uri.authority)?.configuration.file && connections.all.some(({ source }) => source?.store)
     ? [new vscode.CodeLens(firstLine, { title, command: commands.revealInTree, arguments: [uri] })]
     : [];
+}
+
+/** Offers to restore an earlier value of a cluster, such as the last one of a deleted key. */
+function lensesOfRevision(connections: Connections, uri: vscode.Uri): readonly vscode.CodeLens[] {
+  const { revision, entry } = findTarget(uri) ?? {};
+  const connection = connections.find(uri.authority);
+  if (revision === undefined || entry || !connection || !isLive(connection) || isReadOnly(connection)) {
+    return [];
+  }
+  const title = l10n.t('$(history)\u00a0Revision {0}, read-only · Restore…', numberText(revision));
+  return [new vscode.CodeLens(firstLine, { title, command: commands.restoreRevision, arguments: [uri] })];
 }
 
 /** Returns the code lenses above the data of a Secret or a ConfigMap, which show it decoded and open one entry. */

@@ -1,0 +1,118 @@
+/**
+ * Decides which rows VS Code draws again. Polling, watches and writes only update the model, and say where it may have changed.
+ *
+ * Drawing a row again makes VS Code forget every row below it until the window has requested them anew, and a menu then passes no row
+ * (microsoft/vscode#144250). So an expanded row is drawn again only if its children are different, and only after they are loaded. Its count
+ * can lag, which a decoration shows.
+ */
+
+import { nodeId, type PrefixNode, type TreeNode } from './treeNode';
+
+/** A `TreeItem`. */
+type Item = object & { readonly resourceUri?: { readonly path: string } };
+
+export interface PublishedTree {
+  /** Loads the rows if necessary. Never rejects. */
+  rowsOf(parent: TreeNode): Promise<readonly TreeNode[]>;
+  itemOf(row: TreeNode): Promise<Item>;
+  /** Returns true if the view is visible, the row's connection is open, and neither the row nor one above it is collapsed. */
+  canShowChildren(row: TreeNode): boolean;
+  /** Makes VS Code request the rows, and everything below them. */
+  redraw(rows: TreeNode[]): void;
+  /** Updates the badge of a directory, which costs no row its handle. */
+  decorate(row: PrefixNode): void;
+}
+
+export class TreePublisher {
+  private readonly drawnItems = new WeakMap<TreeNode, Item>();
+  private readonly drawnChildren = new WeakMap<TreeNode, Promise<readonly TreeNode[]>>();
+  private readonly pending = new Map<Promise<unknown>, TreeNode>();
+
+  constructor(private readonly tree: PublishedTree) {}
+
+  /** Records what VS Code has received for a row. */
+  didDrawItem(row: TreeNode, item: Item): void {
+    // A tooltip is added to the item itself later.
+    this.drawnItems.set(row, { ...item });
+    if (row.kind === 'prefix') {
+      row.drawnCount = row.count;
+      this.tree.decorate(row);
+    }
+  }
+
+  /** Records what VS Code receives for the children of a row. */
+  didRequestChildren(parent: TreeNode, rows: Promise<readonly TreeNode[]>): void {
+    this.drawnChildren.set(parent, rows);
+  }
+
+  /** Publishes what has changed in a row and below it. */
+  publishTree(row: TreeNode): Promise<void> {
+    const work = this.findOutdated(row).then(rows => this.redraw(rows));
+    this.pending.set(work, row);
+    return work.finally(() => this.pending.delete(work));
+  }
+
+  /** Publishes what has changed in these rows themselves. */
+  async publishRows(rows: readonly TreeNode[]): Promise<void> {
+    const areOutdated = await Promise.all(rows.map(row => this.isItemOutdated(row)));
+    this.redraw(rows.filter((_, index) => areOutdated[index]));
+  }
+
+  /** Resolves when the changes of a connection are published. VS Code cannot reveal a row before that. */
+  async whenPublished(connectionId: string): Promise<void> {
+    await Promise.allSettled(
+      [...this.pending].flatMap(([work, row]) => (row.connectionId === connectionId ? [work] : [])),
+    );
+  }
+
+  private redraw(rows: TreeNode[]): void {
+    if (rows.length > 0) {
+      this.tree.redraw(rows);
+    }
+  }
+
+  private isExpanded(row: TreeNode): boolean {
+    return this.drawnChildren.has(row) && this.tree.canShowChildren(row);
+  }
+
+  /** Returns the outermost rows that differ from what is drawn. */
+  private async findOutdated(row: TreeNode): Promise<TreeNode[]> {
+    const isOutdated = await this.isItemOutdated(row);
+    if (!this.isExpanded(row)) {
+      // VS Code keeps the children of a collapsed row. They are dropped, so that nothing is loaded for them now.
+      return this.drawnChildren.delete(row) || isOutdated ? [row] : [];
+    }
+    if (isOutdated && row.kind === 'connection') {
+      // An outage must not wait for the listings that it delays.
+      return [row];
+    }
+    const rows = await this.tree.rowsOf(row);
+    const below = await Promise.all(rows.map(child => this.findOutdated(child)));
+    const drawn = (await this.drawnChildren.get(row)) ?? [];
+    const isSame = rows.length === drawn.length && rows.every((child, index) => isSameRow(child, drawn[index]));
+    return isSame && !isOutdated ? below.flat() : [row];
+  }
+
+  private async isItemOutdated(row: TreeNode): Promise<boolean> {
+    const item = await this.tree.itemOf(row);
+    const drawn = this.drawnItems.get(row);
+    if (row.kind === 'prefix') {
+      this.tree.decorate(row);
+    }
+    const ignored = row.kind === 'prefix' && this.isExpanded(row) ? countProperties : {};
+    // The JSON of a URI changes when it is first formatted.
+    const textOf = (each: Item) =>
+      JSON.stringify({ ...each, ...ignored, ...neverCompared, resourceUri: each.resourceUri?.path });
+    return drawn !== undefined && textOf(item) !== textOf(drawn);
+  }
+}
+
+/** The properties of a directory's item that contain its count. */
+const countProperties = { description: undefined, tooltip: undefined, accessibilityInformation: undefined };
+/** The user decides what is expanded. The arguments of a command are no JSON, and change only together with other properties. */
+const neverCompared = { collapsibleState: undefined, command: undefined };
+
+/** VS Code identifies a row by its object. A notice is created for each request. */
+function isSameRow(row: TreeNode, drawn: TreeNode | undefined): boolean {
+  return row === drawn || (row.kind === 'notice' && drawn !== undefined && nodeId(row) === nodeId(drawn));
+}

@@ -1,0 +1,46 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import { liveHistory } from '../../../core/keyspace/history/liveHistory';
+import { commands } from '../../../manifest/commands';
+import { quoted, shortenedKey } from '../../../report/keyInput';
+import { shortened } from '../../../report/messageText';
+import { connectedSource } from '../connections/connectedSource';
+import type { Connections } from '../connections/connection';
+import { offerCommands, showInformationMessage, withCancellableProgress } from '../dialogs/dialogs';
+import { nameOfDocument } from '../targets/documentTitle';
+import type { KeyTarget } from '../targets/keyTarget';
+import { uriFromKey } from '../targets/keyUri';
+
+/**
+ * Opens the last value of a deleted key, read-only. Says why if there is none.
+ * @throws EtcdscopeError whatever connecting and reading throw.
+ */
+export async function openLastValue(
+  connections: Connections,
+  { connectionId, key }: KeyTarget,
+  options: vscode.TextDocumentShowOptions,
+): Promise<void> {
+  const { store, configuration } = await connectedSource(connections, connectionId);
+  const title = l10n.t('Looking for the last value of {0}', quoted(key));
+  const history =
+    store && (await withCancellableProgress(title, (_report, signal) => liveHistory(store, key, { signal })));
+  const last = history?.revisions.findLast(({ type }) => type === 'put');
+  const target = { connectionId, key };
+  if (!last) {
+    const names = { key: shortenedKey(key), name: shortened(configuration.name) };
+    const message =
+      history?.end === 'compacted'
+        ? l10n.t(
+            "'{key}' does not exist in '{name}', and its history is compacted. A backup can have its last value.",
+            names,
+          )
+        : l10n.t("'{key}' does not exist in '{name}'", names);
+    void offerCommands(showInformationMessage, message, [l10n.t('Show History'), commands.showHistory, target]);
+    return;
+  }
+  // The key can have been created again since it was found to be deleted.
+  const isDeleted = last !== history?.revisions.at(-1);
+  const uri = uriFromKey(target, isDeleted ? { revision: last.readRevision } : {});
+  const label = isDeleted ? l10n.t('{0} (deleted)', nameOfDocument(target)) : undefined;
+  await vscode.commands.executeCommand('vscode.open', uri, options, label);
+}

@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { mock } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
+import type { RangeRequest } from '../../../src/core/base/keyValue';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
+import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
+import { LevelPoller, pollInterval } from '../../../src/vscode/browse/levelPoller';
+import type { ParentNode, TreeNode } from '../../../src/vscode/browse/treeNode';
+import { TreePublisher } from '../../../src/vscode/browse/treePublisher';
+import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
+import { startTcpProxy, type TcpProxy } from '../../support/tcpProxy';
+import { FakeConnections } from '../../unit/browse/fakeConnections';
+import { directoryAt, rowText } from '../../unit/browse/treeText';
+
+describe('a polled tree, far from its cluster', function () {
+  this.timeout(60_000);
+  let etcd: RunningEtcd;
+  let link: TcpProxy;
+  let near: EtcdStore;
+  let far: EtcdStore;
+  let model: KeyspaceModel;
+  let requests: (readonly RangeRequest[])[] = [];
+  let pods: ParentNode;
+  /** Polls once, and returns the rows that are drawn again. */
+  let poll: () => Promise<readonly string[]>;
+
+  const put = (name: string) => near.put(bytesFromText(`/registry/${name}`), emptyBytes);
+  const remove = (name: string) => near.delete(bytesFromText(`/registry/${name}`));
+  const textOf = (row: TreeNode) => rowText(row) + ('deletedAt' in row && row.deletedAt ? ' (deleted)' : '');
+
+  before(async () => {
+    etcd = await startEtcd();
+    link = await startTcpProxy(etcd.members[0]?.port ?? 0);
+    near = await openEtcd({ endpoints: etcd.endpoints });
+    far = await openEtcd({ endpoints: [`http://127.0.0.1:${link.port}`] });
+  });
+  after(async () => {
+    near?.close();
+    far?.close();
+    await link?.close();
+    await etcd?.stop();
+  });
+  afterEach(() => {
+    mock.restoreAll();
+    model.dispose();
+  });
+
+  beforeEach(async () => {
+    link.delay(0);
+    await near.deletePrefix(emptyBytes);
+    await Promise.all(['events/shop/e', 'pods/ci/x', 'pods/shop/a', 'pods/shop/c'].map(put));
+    const ranges: KeyspaceReader['ranges'] = some => {
+      requests.push(some);
+      return far.ranges(some);
+    };
+    const reader: KeyspaceReader = { ranges, range: async request => (await ranges([request]))[0] ?? assert.fail() };
+    model = new KeyspaceModel(new FakeConnections(reader), {
+      isVisible: () => true,
+      delimiterOf: () => '/',
+      pageSize: () => 100,
+      showsRowDetails: () => false,
+      logProblem: (_, error) => assert.ifError(error),
+    });
+    pods = await directoryAt(model, '/registry', 'pods', 'shop');
+    const tree = await model.tree('a');
+    const expanded: readonly TreeNode[] = [tree.root, ...tree.pathTo(pods)];
+    const redrawn = new Set<TreeNode>();
+    const itemOf = async (row: TreeNode): Promise<object> => ({ description: textOf(row) });
+    const rowsOf = (row: TreeNode) => model.children(row as ParentNode);
+    const publisher = new TreePublisher({
+      rowsOf,
+      itemOf,
+      canShowChildren: () => true,
+      redraw: rows => rows.map(row => redrawn.add(row)),
+      decorate: () => undefined,
+    });
+    const draw = async (row: TreeNode): Promise<void> => {
+      publisher.didDrawItem(row, await itemOf(row));
+      if (expanded.includes(row)) {
+        publisher.didRequestChildren(row, rowsOf(row));
+        await Promise.all((await rowsOf(row)).map(draw));
+      }
+    };
+    await draw(tree.root);
+    model.onDidChange(row => row && void publisher.publishTree(row));
+    model.onDidChangeRows(rows => void publisher.publishRows(rows));
+    const poller = new LevelPoller(model, tree, far, assert.ifError);
+    let now = Date.now();
+    mock.method(Date, 'now', () => now);
+    poll = async () => {
+      now += pollInterval;
+      requests = [];
+      redrawn.clear();
+      await poller.poll(expanded.flatMap(row => tree.loadedLevel(row as ParentNode) ?? []));
+      await setImmediate();
+      await Promise.all([...redrawn].map(draw));
+      return [...redrawn].map(textOf);
+    };
+  });
+
+  it('costs one request without values for each level, and does not take distance for load', async () => {
+    link.delay(125);
+    for (let round = 0; round < 5; round++) {
+      assert.deepEqual(await poll(), []);
+      assert.equal(requests.length, 4);
+      assert.ok(requests.flat().every(({ keysOnly, countOnly }) => keysOnly || countOnly));
+    }
+  });
+
+  it('draws a count only in a collapsed row, and only the parent of a new row', async () => {
+    await put('events/shop/f');
+    assert.deepEqual(await poll(), ['events ▸ 2']);
+    await put('pods/shop/b');
+    assert.deepEqual(await poll(), ['shop ▸ 3']);
+  });
+
+  it('marks a deleted key in its place, until it is created again', async () => {
+    await remove('pods/shop/a');
+    assert.deepEqual(await poll(), ['a (deleted)']);
+    assert.deepEqual(await poll(), []);
+    await put('pods/shop/a');
+    assert.deepEqual(await poll(), ['a']);
+  });
+
+  it('notices a key that replaces another one', async () => {
+    await Promise.all([remove('pods/shop/a'), put('pods/shop/b')]);
+    await poll();
+    assert.deepEqual((await model.children(pods)).map(textOf), ['a (deleted)', 'b', 'c']);
+  });
+
+  it('keeps a directory for its deleted rows', async () => {
+    await Promise.all(['pods/shop/a', 'pods/shop/c'].map(remove));
+    assert.deepEqual(await poll(), ['a (deleted)', 'c (deleted)']);
+  });
+});
