@@ -33,7 +33,7 @@ export interface EventEntry {
   readonly leaseBefore: bigint;
   /** The size of the value in bytes. */
   readonly size: number;
-  /** True if the event happened before the watch began. */
+  /** True if the event happened before the watch began or during a gap, so that `time` is only that of its arrival. */
   readonly isEarlier: boolean;
   /** True if a Lease of Kubernetes was extended, which happens all the time and changes nothing else. */
   readonly isRenewal: boolean;

@@ -49,6 +49,10 @@ const firstRevision = 1n;
  * connects again.
  */
 const minReplacementInterval = 5000;
+/** Milliseconds. A quiet watch asks for progress after 5 s, so a longer silence than this is a stalled link or a machine that slept. */
+const maxSilence = 8000;
+/** Milliseconds within which the events arrive that were held up. */
+const catchUpTime = 1000;
 /** The maximum number of new attempts if the oldest revision is compacted before the watch starts. */
 const maxMoves = 5;
 
@@ -61,8 +65,12 @@ export class WatchRun implements Disposable {
   private source: WatchSource | undefined;
   /** All events up to this revision are in the model, or are marked as missing. */
   private lastRevision: bigint | undefined;
-  /** Events up to this revision happened before the watch began. */
+  /** Events up to this revision happened before the watch began, or while it was interrupted. */
   private earlierUntil = 0n;
+  /** When the member last confirmed that the watch is current; undefined if it does not do so regularly. */
+  private heardAt: number | undefined;
+  /** Events that arrive before this time were held up by a link that stalled without breaking. */
+  private lateUntil = 0;
   private brokenSince: number | undefined;
   private replacedAt = Number.NEGATIVE_INFINITY;
   /**
@@ -94,6 +102,7 @@ export class WatchRun implements Disposable {
     const controller = new AbortController();
     this.controller = controller;
     this.brokenSince = undefined;
+    this.heardAt = undefined;
     this.opening = undefined;
     this.set({ kind: 'starting' });
     try {
@@ -188,7 +197,11 @@ export class WatchRun implements Disposable {
   private take(updates: readonly WatchUpdate[], start: WatchStart): void {
     const now = this.options.clock();
     const { model } = this.options;
+    if (now - (this.heardAt ?? now) > maxSilence) {
+      this.lateUntil = now + catchUpTime;
+    }
     for (const update of updates) {
+      this.heardAt = update.type === 'reconnecting' || (update.type === 'progress' && update.isBusy) ? undefined : now;
       switch (update.type) {
         case 'live':
           this.becomeLive(update, start, now);
@@ -203,7 +216,7 @@ export class WatchRun implements Disposable {
           break;
         default:
           this.markOpening(now);
-          model.addEvent(update, now, update.modRevision <= this.earlierUntil);
+          model.addEvent(update, now, update.modRevision <= this.earlierUntil || now < this.lateUntil);
           this.lastRevision = update.modRevision;
       }
     }
@@ -219,6 +232,7 @@ export class WatchRun implements Disposable {
     if (this.brokenSince !== undefined) {
       this.opening = { what: 'reconnected', milliseconds: now - this.brokenSince, endpoint };
       this.brokenSince = undefined;
+      this.earlierUntil = revision;
     } else {
       const from = (start.from === 'now' ? revision : (this.lastRevision ?? revision)) + 1n;
       this.earlierUntil = start.from === 'now' ? this.earlierUntil : revision;

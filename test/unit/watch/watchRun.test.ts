@@ -24,7 +24,7 @@ const live = (revision: bigint): WatchUpdate => ({ type: 'live', revision, endpo
 const known = { clusterId: 1n, revision: 20n, raftTerm: 2n, otherEntries: 3n };
 
 /** A run over a source that says what a script says, and the texts of what it kept. */
-function watching(script: Script) {
+function watching(script: Script, pauses: number[] = []) {
   const model = new WatchModel({ entries: 100, bytes: 1_000_000 }, registryPrefixes);
   const asked: (bigint | undefined)[] = [];
   let now = 0;
@@ -42,7 +42,7 @@ function watching(script: Script) {
             throw update;
           }
           yield [update];
-          now += 1500;
+          now += pauses.shift() ?? 1500;
         }
       },
     }),
@@ -66,6 +66,12 @@ describe('the run of a watch', () => {
     assert.deepEqual(texts(), ['Watching from revision 11 on http://a:2379', '11 earlier', '12 earlier', '13']);
   });
 
+  it('does not take events for current that a stalled link has held up', async () => {
+    const { run, texts } = watching(() => [live(5n), event(6n), event(7n), event(8n), event(9n)], [0, 12_000, 5]);
+    await run.start({ from: 'now' });
+    assert.deepEqual(texts().slice(1), ['6', '7 earlier', '8 earlier', '9']);
+  });
+
   it('says how long it was cut off', async () => {
     const lost: WatchUpdate = {
       type: 'reconnecting',
@@ -79,7 +85,7 @@ describe('the run of a watch', () => {
       'Watching from revision 6 on http://a:2379',
       '6',
       'Reconnected to http://a:2379 after 3 s. No events were missed',
-      '7',
+      '7 earlier',
     ]);
   });
 
