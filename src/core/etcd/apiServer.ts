@@ -1,4 +1,5 @@
-import { request } from 'node:https';
+import { Agent } from 'node:https';
+import { directRequest } from './members/httpGet';
 import { requestAddressOf, type Target } from './transport';
 
 export interface ReachOptions {
@@ -21,10 +22,10 @@ export function isApiServer(target: Target, { timeoutMilliseconds, signal }: Rea
       resolve(answer);
     };
     // Nothing secret is sent or trusted.
-    const call = request({
+    const call = directRequest({
       ...requestAddressOf(target),
       path: '/version',
-      agent: false,
+      agent: new Agent(),
       rejectUnauthorized: false,
       signal,
     });

@@ -245,7 +245,6 @@ function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOption
       ? `unix:${dialed.path}`
       : `dns:///${dialed.host.includes(':') ? `[${dialed.host}]` : dialed.host}:${dialed.port}`;
   const name = tls.serverName ?? endpoint.host;
-  // Without `ca`, gRPC trusts the same authorities as Node.
   const security = endpoint.isSecure
     ? credentials.createSsl(tls.ca, tls.key, tls.certificate, {
         checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),

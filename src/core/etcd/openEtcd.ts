@@ -13,6 +13,7 @@ import { KineStore } from './kineStore';
 import { type ChannelOptions, MemberChannel } from './memberChannel';
 import { MemberAccess } from './members/memberAccess';
 import { versionOverHttp } from './members/versionOverHttp';
+import { readSystemAuthorities } from './systemAuthorities';
 import { checkTlsMaterial, type TlsOptions } from './tlsMaterial';
 import type { Transport } from './transport';
 
@@ -58,7 +59,9 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const metricsEndpoints = (options.metricsEndpoints ?? [])
     .slice(0, maxMetricsEndpoints)
     .flatMap(url => parseEndpoints([url], false));
-  const tls = checkTlsMaterial(options.tls ?? {});
+  const given = checkTlsMaterial(options.tls ?? {});
+  const isSystemCa = !given.ca && [...endpoints, ...metricsEndpoints].some(({ isSecure }) => isSecure);
+  const tls = isSystemCa ? { ...given, ca: await readSystemAuthorities(), isSystemCa } : given;
   const timeouts = checkTimeouts(options.timeouts);
   const channelOptions = {
     tls,

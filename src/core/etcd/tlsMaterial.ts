@@ -3,7 +3,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { EtcdscopeError } from '../base/errors';
 
 export interface TlsOptions {
-  /** The certificates of the trusted authorities, in PEM format. Defaults to those that Node trusts. */
+  /** The certificates of the trusted authorities, in PEM format. Defaults to those of the system. */
   readonly ca?: Uint8Array | string;
   /** The client certificate, followed by intermediate certificates if any, in PEM format. */
   readonly certificate?: Uint8Array | string;
@@ -17,13 +17,15 @@ export interface TlsOptions {
 /** TLS material for gRPC and node:tls, with a decrypted key. */
 export interface TlsMaterial {
   readonly ca?: Buffer;
+  /** True if `ca` has the authorities of the system, which also certify servers outside the cluster. */
+  readonly isSystemCa?: boolean;
   readonly certificate?: Buffer;
   readonly key?: Buffer;
   readonly serverName?: string;
 }
 
 /** In bytes. A bundle of all public authorities has about 250 KB. */
-const maxPemBytes = 4 * 1024 * 1024;
+export const maxPemBytes = 4 * 1024 * 1024;
 
 /**
  * Checks TLS options and decrypts the key.
@@ -62,10 +64,15 @@ function pem(given: Uint8Array | string, field: string): Buffer {
   return bytes;
 }
 
+/** Returns each certificate of a PEM text. */
+export function certificateBlocks(text: string): readonly string[] {
+  return text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+}
+
 /** Checks all certificates of a PEM file and returns the first. */
 function readCertificates(bytes: Buffer, field: string): X509Certificate {
-  const blocks = bytes.toString('latin1').match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-  if (!blocks) {
+  const blocks = certificateBlocks(bytes.toString('latin1'));
+  if (blocks.length === 0) {
     throw new EtcdscopeError('tls.badCertificateFile', { field, reason: 'noCertificate' });
   }
   try {

@@ -14,7 +14,7 @@ import {
 import { factOf, type HealthFacts, known, notAsked } from './healthFacts';
 import { type SampledKeyspace, sampleKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
-import { Deadline, type DeadlineOptions } from './members/deadline';
+import { Deadline, type DeadlineOptions, sleep } from './members/deadline';
 import { MemberProbing } from './members/probeMember';
 import { withOtherPorts } from './members/probePorts';
 import { alarmType } from './members/statusAlarms';
@@ -22,7 +22,7 @@ import { alarmType } from './members/statusAlarms';
 export interface CollectFactsOptions {
   readonly signal?: AbortSignal;
   /**
-   * The deadline for all requests together, 6000 by default. Requests that are unanswered by then are recorded as facts
+   * The deadline for all requests together, 6000 by default, plus the time on the link. Requests that are unanswered by then are recorded as facts
    * with a problem.
    */
   readonly deadlineMilliseconds?: number;
@@ -31,6 +31,8 @@ export interface CollectFactsOptions {
 }
 
 const defaultDeadline = 6000;
+/** A check takes about 50 round trips in sequence, and its samples must end in half of the time. */
+const roundTripsOfCheck = 120;
 /** The share of the total time for asking the members. The rest is for requests that depend on the answers of all members. */
 const shareForMembers = 0.6;
 const maxForMembers = 3000;
@@ -51,12 +53,17 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   store.requireEtcd();
   throwIfAborted(signal);
   const started = performance.now();
-  const deadline = new Deadline(deadlineMilliseconds);
+  const deadline = new Deadline(deadlineMilliseconds, {
+    link: store.memberAccess.roundTrips,
+    roundTrips: roundTripsOfCheck,
+  });
   const chosen = firstOne<ReachedMember>();
   const standings = firstOne<readonly MemberStanding[]>();
   const asking = { access: store.memberAccess, deadline, signal };
   const probing = new MemberProbing(asking);
-  const sample = (endpoint: string) => {
+  const sample = async (endpoint: string) => {
+    // The samples would delay the reads of the members that are still being timed.
+    await Promise.race([standings.wait, sleep(deadline.atMost(0))]);
     const reader = store.memberAccess.reader(endpoint, () => ({ timeoutMilliseconds: deadline.left, signal }));
     return sampleKeyspace(reader, deadline, signal, isLight ? maxLightBytes : undefined);
   };
@@ -90,7 +97,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
     isLight || cluster.quorum?.isProven === false
       ? undefined
       : factOf(
-          withinDeadline('', { timeoutMilliseconds: Math.min(maxForLeases, deadline.left), signal }, limited =>
+          withinDeadline('', { timeoutMilliseconds: deadline.atMost(maxForLeases), signal }, limited =>
             store.leases.list({ signal: limited }),
           ),
         );
@@ -135,11 +142,16 @@ export async function collectKineFacts(
   const [takenAt, started] = [Date.now(), performance.now()];
   const key = bytesFromText('/registry/health');
   const { revision: currentRevision } = await store.range({ key }, { signal });
-  const readMilliseconds = performance.now() - started;
+  const elapsed = performance.now() - started;
+  const { memberAccess: access } = store;
+  // kine answers this without its database.
+  await factOf(access.members(access.endpoints[0] ?? '', { timeoutMilliseconds: maxForMembers, signal }));
+  const readMilliseconds = Math.max(0, elapsed - access.roundTrips.shortest);
+  const deadline = new Deadline(defaultDeadline, { link: access.roundTrips, roundTrips: roundTripsOfCheck });
   const [status, oldest, sampled] = await Promise.all([
     factOf(store.status({ signal })),
     factOf(oldestRevision(store, key, currentRevision, { signal })),
-    sampleKeyspace(store, new Deadline(defaultDeadline), signal, isLight ? maxLightBytes : undefined),
+    sampleKeyspace(store, deadline, signal, isLight ? maxLightBytes : undefined),
   ]);
   const absent = notAsked('notWanted');
   const facts: HealthFacts = {

@@ -42,6 +42,7 @@ import { compaction, databaseSize, largeObjects, quotaUse, reclaimableSpace } fr
 import { versionKnownBad, versionSupported, versionsEqual } from './checks/versions';
 import type { HealthFacts } from './healthFacts';
 import type { CheckId, CheckStatus, HealthArea, HealthCheck, HealthReport } from './healthReport';
+import { keepFindings } from './keepFindings';
 import { type ThresholdChanges, thresholdsWith } from './thresholds';
 
 const keyspaceChecks: readonly Check[] = [
@@ -142,13 +143,20 @@ export function areaOfCheck(id: CheckId): HealthArea {
  * Evaluates the facts. The same facts always produce the same report. The report is plain data that can be serialized as
  * JSON.
  * @param only Omits the checks of the other area.
+ * @param earlier The last report of this cluster. Its findings stay until the facts disprove them.
  */
-export function evaluateHealth(facts: HealthFacts, changes: ThresholdChanges = {}, only?: HealthArea): HealthReport {
+export function evaluateHealth(
+  facts: HealthFacts,
+  changes: ThresholdChanges = {},
+  only?: HealthArea,
+  earlier?: HealthReport,
+): HealthReport {
   const thresholds = thresholdsWith(changes);
   // Each check returns a result with its own id, so every result is a member of the union.
-  const all = (facts.kine ? kineChecks : checks).flatMap(
+  const current = (facts.kine ? kineChecks : checks).flatMap(
     check => check(facts, thresholds) ?? [],
   ) as readonly HealthCheck[];
+  const all = keepFindings(current, facts, earlier);
   const ofArea = (area: HealthArea) => all.filter(({ id }) => areaOfCheck(id) === area);
   const results = only ? ofArea(only) : all;
   const areas = only ? [only] : (['operation', 'security'] as const);

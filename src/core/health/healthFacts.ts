@@ -75,6 +75,8 @@ export interface MemberFacts {
   readonly status: Fact<MemberStatus>;
   /** Derived from the member's own status; absent without one. */
   readonly role?: MemberRole;
+  /** Milliseconds from this machine to the member and back. The two reads below do not include them. Absent if it is unreachable. */
+  readonly linkRoundTrip?: number;
   /** Milliseconds for a read that requires a quorum; also known if the user has no permission to read the key. */
   readonly linearizableRead: Fact<number>;
   /** Milliseconds for a read that the member answers from its local data. */
@@ -238,7 +240,13 @@ export interface KubernetesFacts {
   readonly resources: readonly ResourceFacts[];
   /** Whether every resource was counted and sampled; false if a limit was reached before. */
   readonly isComplete: boolean;
-  readonly secrets: { readonly count: number; readonly sampled: number; readonly plaintext: number };
+  readonly secrets: {
+    readonly count: number;
+    readonly sampled: number;
+    readonly plaintext: number;
+    /** Set if the time ended before as many were read as usual. */
+    readonly isCutShort?: true;
+  };
   /** Whether any sampled object is encrypted, of whichever resource. Then the API servers have an EncryptionConfiguration. */
   readonly hasEncrypted: boolean;
   /** Set if the search for API servers ended early, so that there can be objects of further ones. */

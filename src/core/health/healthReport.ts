@@ -255,6 +255,8 @@ export interface CheckOf<Id extends CheckId> {
   readonly members?: readonly MemberFinding[];
   /** Why the status is unknown. */
   readonly problem?: ReportedProblem;
+  /** Set for a finding of an earlier check that could not be repeated: the time of that check, in milliseconds since 1970. */
+  readonly foundAt?: number;
 }
 
 /** A union that is discriminated by `id`. */

@@ -14,7 +14,7 @@ export const defaultThresholds = {
    * maxGapBetweenApplyAndCommitIndex).
    */
   appliedLag: { unit: 'count', bad: 'above', warning: 1000, critical: 5000 },
-  /** Includes the network latency from this machine. */
+  /** Without the round trip from this machine. */
   readLatency: { unit: 'milliseconds', bad: 'above', warning: 100, critical: 500 },
   /** p99. etcd's default heartbeat interval is 100 ms; its tuning guide recommends a value close to the round-trip time. */
   peerRoundTrip: { unit: 'milliseconds', bad: 'above', warning: 10, critical: 50 },

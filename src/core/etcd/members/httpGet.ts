@@ -1,6 +1,6 @@
 /** Reads the HTTP endpoints on the client port of a member: /metrics, /livez, /version. */
-import { type ClientRequest, Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
-import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { ClientRequest, Agent as HttpAgent, type IncomingMessage } from 'node:http';
+import { Agent as HttpsAgent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import { EtcdscopeError } from '../../base/errors';
@@ -152,12 +152,12 @@ export class HttpReader {
   private open(endpoint: Target, path: string, { signal, isFresh, method }: HttpGetOptions): ClientRequest {
     const target = { ...requestAddressOf(endpoint), path, method, signal };
     if (!endpoint.isSecure) {
-      return httpRequest({ ...target, agent: !isFresh && this.plain });
+      return directRequest({ ...target, agent: isFresh ? new HttpAgent() : this.plain });
     }
     const { ca, certificate, key, serverName } = this.tls;
-    return httpsRequest({
+    return directRequest({
       ...target,
-      agent: !isFresh && this.secure,
+      agent: isFresh ? new HttpsAgent() : this.secure,
       ca,
       cert: certificate,
       key,
@@ -165,6 +165,14 @@ export class HttpReader {
       ...identityCheckOf(endpoint, serverName),
     });
   }
+}
+
+/**
+ * Starts a request on the route that gRPC takes. VS Code replaces `http.request` and `https.request` with functions that discard the agent
+ * and use its proxy (microsoft/vscode-proxy-agent, createHttpPatch). The status of that proxy would pass for the answer of a member.
+ */
+export function directRequest(options: RequestOptions & { readonly agent: HttpAgent }): ClientRequest {
+  return new ClientRequest({ ...options, protocol: options.agent instanceof HttpsAgent ? 'https:' : 'http:' });
 }
 
 /** The error for a kept connection that was closed before it was reused. */

@@ -31,6 +31,7 @@ import {
   type KeyspaceHash,
   type MemberAlarm,
 } from './memberMessages';
+import { RoundTrips } from './roundTrips';
 import { type SnapshotChunk, type SnapshotStreamOptions, streamSnapshot } from './snapshotStream';
 
 export interface HttpOptions extends MemberCallOptions {
@@ -71,6 +72,7 @@ export class MemberAccess {
   private readonly forMetrics = new Map<string, Endpoint>();
   private readonly http: HttpReader;
   private readonly intermediaries: Intermediaries;
+  readonly roundTrips = new RoundTrips();
   private prepared: Promise<unknown> | undefined;
 
   constructor(
@@ -147,12 +149,12 @@ export class MemberAccess {
   }
 
   status(endpoint: string, options: MemberCallOptions): Promise<MemberStatus> {
-    return this.call(endpoint, statusMethod, undefined, options);
+    return this.roundTrips.time(endpoint, () => this.call(endpoint, statusMethod, undefined, options));
   }
 
   /** Returns the member list, as known to this member. */
   members(endpoint: string, options: MemberCallOptions): Promise<Members> {
-    return this.call(endpoint, memberListMethod, undefined, options);
+    return this.roundTrips.time(endpoint, () => this.call(endpoint, memberListMethod, undefined, options));
   }
 
   /** Returns the alarms of all members, agreed on by a quorum. */
@@ -377,7 +379,7 @@ export class MemberAccess {
    * authority proves nothing, because anyone can get one.
    */
   private isVerified({ isSecure }: Endpoint): boolean {
-    const { ca, serverName } = this.channelOptions.tls;
-    return isSecure && (ca !== undefined || serverName !== undefined);
+    const { ca, isSystemCa, serverName } = this.channelOptions.tls;
+    return isSecure && ((ca !== undefined && !isSystemCa) || serverName !== undefined);
   }
 }

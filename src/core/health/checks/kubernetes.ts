@@ -13,8 +13,8 @@ type KubernetesId = 'secretsEncryption' | 'eventsShare' | 'largestResource';
 
 export const secretsEncryption: Check<'secretsEncryption'> = ({ kubernetes }) =>
   check('secretsEncryption', 'security', kubernetes, undefined, ({ secrets, hasEncrypted, hasOtherRegistries }) => {
-    const { count, sampled, plaintext } = secrets;
-    const isUnknown = hasOtherRegistries || (sampled === 0 && count > 0);
+    const { count, sampled, plaintext, isCutShort } = secrets;
+    const isUnknown = hasOtherRegistries || isCutShort || (sampled === 0 && count > 0);
     return {
       status: plaintext > 0 ? 'critical' : isUnknown ? 'unknown' : 'ok',
       measured: { count, sampled, plaintext, hasEncrypted, ...(hasOtherRegistries && { hasOtherRegistries }) },

@@ -63,7 +63,7 @@ function p99(metric: string, first: Histogram | undefined, whole: Histogram | un
 }
 
 /**
- * The latency of a linearizable read from this machine. Learners do not serve such reads. If the leader delays the reads of all
+ * The latency of a linearizable read, without the link. Learners do not serve such reads. If the leader delays the reads of all
  * others, the finding is about the leader. Not in a light check: it has one reading, taken while this machine is busy opening a tab.
  */
 export const readLatency: Check<'readLatency'> = ({ members, leader, isLight }, thresholds) => {

@@ -50,8 +50,8 @@ export async function sampleKeyspace(
   signal?: AbortSignal,
   maxBytes?: number,
 ): Promise<SampledKeyspace> {
-  const enough = deadline.left * (1 - shareForSampling);
-  const isOver = () => deadline.left < enough;
+  const enough = deadline.usedShare + (1 - deadline.usedShare) * shareForSampling;
+  const isOver = () => deadline.usedShare > enough;
   const measuring = factOf(kubernetesFacts(reader, { signal, isOver }));
   const registries = measuring.then(({ value }) => value?.prefixes ?? []);
   const [kubernetes, others, sizes] = await Promise.all([

@@ -48,8 +48,11 @@ async function factsBelow(
   if (prefixes.length === 0) {
     return undefined;
   }
-  const { directories, isComplete } = await listRegistries(reader, prefixes, options);
   const sampling = new Sampling(reader, options);
+  const [{ directories, isComplete }] = await Promise.all([
+    listRegistries(reader, prefixes, options),
+    sampling.checkSecrets(prefixes.map(prefix => bytesFromText(`${prefix}secrets/`))),
+  ]);
   const resources = await sampling.weighAll(directories);
   return {
     prefixes,

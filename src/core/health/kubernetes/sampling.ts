@@ -1,8 +1,10 @@
+import { latin1FromBytes } from '../../base/bytes';
 import { batchesOf } from '../../base/collections';
 import { hasCode, throwUnless } from '../../base/errors';
 import { type KeyRange, type KeyValue, prefixRange } from '../../base/keyValue';
 import { Limiter } from '../../base/limiter';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
+import { walkValues } from '../../keyspace/walkValues';
 import { isReadableAtRest } from '../../kubernetes/atRest/atRestLabel';
 import type { KubernetesFacts, LargeObject, ResourceFacts } from '../healthFacts';
 import { estimateBytes } from './estimateBytes';
@@ -40,6 +42,8 @@ const fewPlaces = 4;
 const maxSpread = 12;
 /** The limit for all values together. */
 const maxBytes = 32 * 1024 ** 2;
+/** All Secrets are checked up to this size of their keys and values. Beyond it, the first ones and a sample are. */
+const maxSecretBytes = 4 * 1024 ** 2;
 const maxLargeObjects = 10;
 
 interface Sample {
@@ -69,8 +73,9 @@ export class Sampling {
   hasEncrypted = false;
   largest: readonly LargeObject[] = [];
   private bytes = 0;
-  private sampledSecrets = 0;
-  private plaintextSecrets = 0;
+  /** Whether each Secret that was read is plaintext, by its key. */
+  private readonly checkedSecrets = new Map<string, boolean>();
+  private secretsEnd: 'complete' | 'size' | 'time' = 'time';
 
   constructor(
     private readonly reader: KeyspaceReader,
@@ -79,7 +84,47 @@ export class Sampling {
 
   secrets(directories: readonly Directory[]): KubernetesFacts['secrets'] {
     const count = directories.filter(isSecrets).reduce((sum, directory) => sum + directory.count, 0);
-    return { count, sampled: this.sampledSecrets, plaintext: this.plaintextSecrets };
+    const sampled = this.checkedSecrets.size;
+    const plaintext = [...this.checkedSecrets.values()].filter(Boolean).length;
+    // The directories were counted at a different revision.
+    const isWhole = this.secretsEnd === 'complete' || sampled >= count;
+    return {
+      count: isWhole ? sampled : count,
+      sampled,
+      plaintext,
+      ...(!isWhole && this.secretsEnd === 'time' && { isCutShort: true }),
+    };
+  }
+
+  /** Reads all Secrets, up to a limit. A sample of thirty would miss the one in plaintext. */
+  async checkSecrets(prefixes: readonly Uint8Array[]): Promise<void> {
+    const { signal, isOver } = this.options;
+    let bytes = 0;
+    try {
+      for await (const { keyValues } of walkValues(this.reader, prefixes, {
+        signal,
+        sharesMemory: true,
+        wholePages: true,
+      })) {
+        for (const keyValue of keyValues) {
+          bytes += keyValue.key.length + keyValue.value.length;
+          this.checkSecret(keyValue);
+        }
+        if (bytes > maxSecretBytes || (bytes > 0 && isOver?.())) {
+          this.secretsEnd = bytes > maxSecretBytes ? 'size' : 'time';
+          return;
+        }
+      }
+      this.secretsEnd = 'complete';
+    } catch (error) {
+      throwUnless(error, 'call.timeout');
+    }
+  }
+
+  private checkSecret({ key, value }: KeyValue): void {
+    const isPlaintext = isReadableAtRest(value);
+    this.hasEncrypted ||= !isPlaintext;
+    this.checkedSecrets.set(latin1FromBytes(key), isPlaintext);
   }
 
   /** Estimates the size of each directory. */
@@ -105,15 +150,14 @@ export class Sampling {
     return { resource, count, ...estimateBytes(keyValues, count) };
   }
 
-  private look(directory: Directory, { key, value }: KeyValue): void {
+  private look(directory: Directory, keyValue: KeyValue): void {
+    const { key, value } = keyValue;
     this.largest = [...this.largest, { key, resource: directory.resource, size: value.length }]
       .sort((a, b) => b.size - a.size)
       .slice(0, maxLargeObjects);
-    const isPlaintext = isReadableAtRest(value);
-    this.hasEncrypted ||= !isPlaintext;
+    this.hasEncrypted ||= !isReadableAtRest(value);
     if (isSecrets(directory)) {
-      this.sampledSecrets++;
-      this.plaintextSecrets += isPlaintext ? 1 : 0;
+      this.checkSecret(keyValue);
     }
   }
 

@@ -21,7 +21,7 @@ import { statusAlarms } from './statusAlarms';
 
 export interface CollectMembersOptions {
   readonly signal?: AbortSignal;
-  /** The deadline for all requests to all members together, 3000 by default. */
+  /** The deadline for all requests to all members together, 3000 by default. The time on the link is added. */
   readonly deadlineMilliseconds?: number;
   /**
    * Requests only what changes every second: the status and a linearizable read. The other measurements are then
@@ -44,6 +44,8 @@ export interface CollectMembersOptions {
 }
 
 const defaultDeadlineMilliseconds = 3000;
+/** Finding a member, connecting to it, timing its reads and fetching its metrics. */
+const roundTripsOfSurvey = 24;
 /** In addition to the deadline, which a silent member uses up. */
 const comparisonMilliseconds = 1000;
 
@@ -64,7 +66,11 @@ export async function collectMembers(store: EtcdStore, options: CollectMembersOp
   }
   const revisionGap = await findRevisionGap(
     facts.members.filter(({ linearizableRead }) => linearizableRead.value !== undefined),
-    { access: store.memberAccess, deadline: new Deadline(comparisonMilliseconds), signal: options.signal },
+    {
+      access: store.memberAccess,
+      deadline: new Deadline(comparisonMilliseconds, { link: store.memberAccess.roundTrips, roundTrips: 1 }),
+      signal: options.signal,
+    },
   );
   return { ...facts, ...(revisionGap && { revisionGap }) };
 }
@@ -89,7 +95,11 @@ export async function surveyMembers(store: EtcdStore, options: SurveyOptions): P
   const { signal, deadlineMilliseconds = defaultDeadlineMilliseconds } = options;
   throwIfAborted(signal);
   await store.memberAccess.prepare(signal);
-  return new Survey(store, new Deadline(deadlineMilliseconds), options).run();
+  const deadline = new Deadline(deadlineMilliseconds, {
+    link: store.memberAccess.roundTrips,
+    roundTrips: roundTripsOfSurvey,
+  });
+  return new Survey(store, deadline, options).run();
 }
 
 class Survey {
@@ -188,7 +198,10 @@ class Survey {
     const shared = this.firstAnswer(
       this.configured,
       ({ intermediary, memberId }) => intermediary !== undefined && memberId.value === member.id,
-    ).then(async answer => answer && ((await Promise.race([direct, sleep(ownAddressMilliseconds)])) ?? answer));
+    ).then(
+      async answer =>
+        answer && ((await Promise.race([direct, sleep(this.deadline.atMost(ownAddressMilliseconds))])) ?? answer),
+    );
     return firstThat([direct, shared], answer => answer !== undefined);
   }
 
@@ -202,7 +215,7 @@ class Survey {
     const isIt = ({ memberId, isRefusal, url, intermediary }: EndpointAnswer) =>
       !intermediary && (memberId.value === member.id || (isRefusal && advertised.includes(url)));
     const own = this.firstAnswer(this.configured, isIt);
-    await Promise.race([own, ownAnswers, sleep(headStart)]);
+    await Promise.race([own, ownAnswers, sleep(this.deadline.atMost(headStart))]);
     const known = this.configured.map(url => this.answers.at(url)).find(answer => answer && isIt(answer));
     if (known) {
       return known;

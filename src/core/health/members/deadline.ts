@@ -1,23 +1,61 @@
 import type { MemberAccess } from '../../etcd';
+import type { RoundTrips } from '../../etcd/members/roundTrips';
 
 /** The minimum timeout of a request in milliseconds, so that no request is sent with a timeout of zero. */
 const minMilliseconds = 1;
 
-/** A point in time by which a series of requests must be complete. */
+/** A request on a new connection takes this many round trips: for a check of the port, TCP, TLS, a token, and the request itself. */
+const roundTripsOfRequest = 10;
+/** Milliseconds. A slower link extends no deadline any further. */
+const maxRoundTrip = 600;
+
+/** The time that a series of requests spends on the link. */
+export interface LinkAllowance {
+  /** Read at each use, because the first answers measure it. */
+  readonly link: Pick<RoundTrips, 'shortest'>;
+  /** The number of round trips in sequence. */
+  readonly roundTrips: number;
+}
+
+/** The time that the cluster has for a series of requests. The time on the link is added, so that distance does not change a result. */
 export class Deadline {
-  private readonly end: number;
+  private readonly started = performance.now();
 
-  constructor(milliseconds: number) {
-    this.end = performance.now() + milliseconds;
-  }
+  constructor(
+    private readonly milliseconds: number,
+    private readonly allowance?: LinkAllowance,
+  ) {}
 
-  /** The remaining time in whole milliseconds, because the timeout of a call appears in the facts of its error. */
+  /** The timeout of the next request in whole milliseconds, because it appears in the facts of its error. */
   get left(): number {
-    return Math.max(minMilliseconds, Math.round(this.end - performance.now()));
+    return this.atMost(this.milliseconds);
   }
 
   get hasPassed(): boolean {
-    return performance.now() >= this.end;
+    return this.usedShare >= 1;
+  }
+
+  /** 0 at the start, 1 at the end. */
+  get usedShare(): number {
+    return (performance.now() - this.started) / this.total;
+  }
+
+  /** Returns the timeout of a request for which the cluster has at most this many milliseconds. */
+  atMost(milliseconds: number): number {
+    const remaining = this.started + this.total - performance.now();
+    return Math.max(
+      minMilliseconds,
+      Math.round(Math.min(remaining, milliseconds + roundTripsOfRequest * this.roundTrip)),
+    );
+  }
+
+  /** Milliseconds from the start to the end. */
+  get total(): number {
+    return this.milliseconds + (this.allowance?.roundTrips ?? 0) * this.roundTrip;
+  }
+
+  private get roundTrip(): number {
+    return Math.min(maxRoundTrip, this.allowance?.link.shortest ?? 0);
   }
 }
 

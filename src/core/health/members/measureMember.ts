@@ -1,3 +1,4 @@
+import { performance } from 'node:perf_hooks';
 import { bytesFromText } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
 import type { CertificateDetails, HttpAnswer, MemberStatus } from '../../etcd';
@@ -20,11 +21,17 @@ export interface MeasureOptions extends DeadlineOptions {
 
 type Measures = Pick<
   MemberFacts,
-  'linearizableRead' | 'serializableRead' | 'metrics' | 'metricsUrl' | 'certificate' | 'clock'
+  'linkRoundTrip' | 'linearizableRead' | 'serializableRead' | 'metrics' | 'metricsUrl' | 'certificate' | 'clock'
 >;
 
 /** How long no other requests are sent, so that they do not distort the timing of the reads. */
 const maxQuietMilliseconds = 250;
+
+/** A read that takes longer than this, without the link, is repeated before it counts. */
+const slowMilliseconds = 50;
+
+/** What this process needs to send a request and to decode its answer. */
+const ownMilliseconds = 5;
 
 /** The key that `etcdctl endpoint health` reads (etcdctl/ctlv3/command/ep_command.go). */
 const healthKey = bytesFromText('health');
@@ -36,22 +43,43 @@ const healthKey = bytesFromText('health');
 export async function measureMember(options: MeasureOptions): Promise<Measures> {
   if (options.isBrief) {
     const problem = notAsked('notWanted');
-    const linearizableRead = await linearizable(options);
+    const reads = await timeReads(options);
     options.onRead();
-    return { linearizableRead, serializableRead: problem, metrics: problem, clock: problem };
+    return { ...reads, metrics: problem, clock: problem };
   }
   const reads = timeReads(options);
   reads.catch(() => undefined);
   // Parallel requests would distort the timing. But a read that hangs must not block the other requests.
-  await Promise.race([reads, sleep(maxQuietMilliseconds)]);
+  await Promise.race([reads, sleep(options.deadline.atMost(maxQuietMilliseconds))]);
   options.onRead();
   const http = await readMetrics(options);
   return { ...(await reads), ...http };
 }
 
-async function timeReads(options: MeasureOptions): Promise<Pick<MemberFacts, 'linearizableRead' | 'serializableRead'>> {
-  const serializableRead = options.isLinearizableEnough ? notAsked('notWanted') : await timeRead(options, true);
-  return { serializableRead, linearizableRead: await linearizable(options) };
+type Reads = Pick<MemberFacts, 'linkRoundTrip' | 'linearizableRead' | 'serializableRead'>;
+
+/** Times the reads, and subtracts the round trip of the link. */
+async function timeReads(options: MeasureOptions): Promise<Reads> {
+  const { access, endpoint, isBrief, isLinearizableEnough } = options;
+  const serializable = isBrief || isLinearizableEnough ? notAsked('notWanted') : await timeRead(options, true);
+  const first = await linearizable(options);
+  const isSlow = first.value !== undefined && first.value - access.roundTrips.to(endpoint) > slowMilliseconds;
+  const typical = isSlow && !isBrief ? known(await repeatRead(options, first.value)) : first;
+  const linkRoundTrip = access.roundTrips.to(endpoint);
+  const withoutLink = (read: Fact<number>) => (read.problem ? read : known(Math.max(0, read.value - linkRoundTrip)));
+  return { linkRoundTrip, serializableRead: withoutLink(serializable), linearizableRead: withoutLink(typical) };
+}
+
+/** Returns the median of three reads, and measures the link again. One slow read can be a lost packet, or have waited behind our own. */
+async function repeatRead(options: MeasureOptions, first: number): Promise<number> {
+  const { access, endpoint, deadline, signal } = options;
+  const repeat = async () => {
+    const probe = factOf(access.members(endpoint, { timeoutMilliseconds: deadline.left, signal }));
+    const [read] = await Promise.all([linearizable(options), probe]);
+    return read.value ?? first;
+  };
+  const [, median = first] = [first, await repeat(), await repeat()].sort((a, b) => a - b);
+  return median;
 }
 
 /** Returns the placeholders for an unreachable member, to which no requests were sent. */
@@ -78,7 +106,7 @@ async function timeRead(
   { access, endpoint, deadline, signal }: MeasureOptions,
   isSerializable: boolean,
 ): Promise<Fact<number>> {
-  const started = performance.now();
+  const started = performance.eventLoopUtilization();
   try {
     await access.look(endpoint, { key: healthKey, isSerializable }, { timeoutMilliseconds: deadline.left, signal });
   } catch (error) {
@@ -87,7 +115,9 @@ async function timeRead(
       return factOf(Promise.reject(error));
     }
   }
-  return known(performance.now() - started);
+  const { idle, active } = performance.eventLoopUtilization(started);
+  // While this process was busy with other work, the answer may have been waiting for it.
+  return known(idle + Math.min(active, ownMilliseconds));
 }
 
 type FromHttp = Pick<MemberFacts, 'metrics' | 'metricsUrl' | 'certificate' | 'clock'>;

@@ -17,7 +17,7 @@ export async function withOtherPorts(
 ): Promise<MemberFacts> {
   const { endpoint, isEndpointShared, isStarted } = member;
   const [peerUrl] = member.peerUrls;
-  const options = { timeoutMilliseconds: Math.min(maxMilliseconds, deadline.left), signal };
+  const options = { timeoutMilliseconds: deadline.atMost(maxMilliseconds), signal };
   // With --listen-client-http-urls, this port serves no HTTP at all.
   const hasHttp =
     endpoint !== undefined && !isEndpointShared && member.metricsUrl === undefined && member.metrics.value;

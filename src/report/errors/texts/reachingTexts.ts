@@ -37,7 +37,7 @@ export function reachingTexts(): ErrorTexts<'connection' | 'tls' | 'auth'> {
       sentence: ({ cluster, fact }) =>
         fact('isAccepted') === 'true'
           ? l10n.t(
-              '{cluster} accepted the connection but did not answer in time. After its start, a member does not answer until it has joined a quorum. It may also be hung or overloaded, or behind a proxy that cannot reach it.',
+              '{cluster} accepted the connection but did not answer in time. Check the network, and any VPN, tunnel or proxy in between. The member may also be hung or overloaded. After its start, it does not answer until it has joined a quorum.',
               { cluster },
             )
           : l10n.t('Connecting to {cluster} timed out. Check the endpoint, the firewall and the load of the member.', {

@@ -28,22 +28,7 @@ export const kubernetesTexts: TextsOf<
 > = () => ({
   secretsEncryption: {
     name: l10n.t('Encryption at rest'),
-    found: ({ count, sampled, plaintext, hasOtherRegistries }) =>
-      hasOtherRegistries && plaintext === 0
-        ? l10n.t('There can be Secrets of API servers that were not found')
-        : count === 0
-          ? l10n.t('There are no Secrets')
-          : plaintext === 0
-            ? sampled === count
-              ? l10n.t('All {count} Secrets are encrypted', { count: numberText(count) })
-              : l10n.t(
-                  'All {sampled} checked Secrets are encrypted, of {count} in total',
-                  numberTexts({ sampled, count }),
-                )
-            : l10n.t(
-                '{plaintext} of {sampled} checked Secrets are stored in plaintext',
-                numberTexts({ plaintext, sampled }),
-              ),
+    found: secretsText,
     why: l10n.t('Anyone with access to the data directory, a snapshot or a backup can read them.'),
     advice: ({ measured }) => ({
       text: measured?.hasEncrypted
@@ -186,6 +171,24 @@ export const kubernetesTexts: TextsOf<
     }),
   },
 });
+
+function secretsText({ count, sampled, plaintext, hasOtherRegistries }: CheckMeasures['secretsEncryption']): string {
+  const counts = numberTexts({ count, sampled, plaintext });
+  if (plaintext > 0) {
+    return sampled === count && !hasOtherRegistries
+      ? l10n.t('{plaintext} of {count} Secrets are stored in plaintext', counts)
+      : l10n.t('At least {plaintext} of {count} Secrets are stored in plaintext ({sampled} were checked)', counts);
+  }
+  if (hasOtherRegistries) {
+    return l10n.t('There can be Secrets of API servers that were not found');
+  }
+  if (sampled === count) {
+    return count === 0 ? l10n.t('There are no Secrets') : l10n.t('All {count} Secrets are encrypted', counts);
+  }
+  return sampled === 0
+    ? l10n.t('None of the {count} Secrets could be read in time', counts)
+    : l10n.t('At least {sampled} of {count} Secrets are encrypted. The others were not checked', counts);
+}
 
 function noProblemText(isWhole: boolean): string {
   return isWhole

@@ -35,7 +35,7 @@ export const latencyTexts: TextsOf<
           }
         : {
             text: l10n.t(
-              'If only this machine is far away, nothing is wrong with the cluster. Compare with the result on a control-plane machine. If it is slow there too, check the leader first:',
+              'The round trip from this machine is not included, but an unsteady link can add to it. Compare with the result on a control-plane machine. If it is slow there too, check the leader first:',
             ),
             commands: [etcdctl(['endpoint', 'health', '--cluster', '-w', 'table'])],
           },

@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { bytesFromText } from '../../../src/core/base/bytes';
+import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { collectFacts } from '../../../src/core/health/collectFacts';
+import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
+import type { HealthReport } from '../../../src/core/health/healthReport';
+import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import { type Production, startProduction } from '../../support/production/startProduction';
+
+describe('the health of a busy cluster that is far away', function () {
+  this.timeout(180_000);
+  let production: Production;
+  let store: EtcdStore;
+  const secret = (index: number) => bytesFromText(`/registry/secrets/many/${index}`);
+  const secretsOf = ({ checks }: HealthReport) =>
+    checks.find(check => check.id === 'secretsEncryption') ?? assert.fail();
+
+  before(async () => {
+    production = await startProduction(0);
+    await production.store.deletePrefix(bytesFromText('/registry/secrets/'));
+    for (let index = 0; index < 300; index++) {
+      await production.store.put(secret(index), bytesFromText(index === 177 ? '{}' : 'k8s:enc:aescbc:v1:key:text'));
+    }
+    store = await openEtcd({ endpoints: [production.endpoint], tls: { ca: await readFile(production.caFile) } });
+  });
+  after(async () => {
+    store?.close();
+    await production?.stop();
+  });
+  afterEach(() => production.link.delay(0));
+
+  it('is the same at each distance, which is measured @slow', async () => {
+    const results: (readonly string[])[] = [];
+    for (const roundTrip of [0, 80, 250]) {
+      production.link.delay(roundTrip / 2);
+      const facts = await collectFacts(store);
+      // The percentiles of the disk become known while the workload runs.
+      const checks = evaluateHealth(facts).checks.filter(({ theme }) => theme !== 'disk');
+      results.push(checks.map(({ id, status }) => `${id} ${status}`));
+      assert.ok((facts.members[0]?.linkRoundTrip ?? -1) >= roundTrip * 0.9);
+    }
+    assert.deepEqual(results.slice(1), [results[0], results[0]]);
+  });
+
+  it('finds one plaintext Secret among 300, and keeps that until it is disproved', async () => {
+    const first = evaluateHealth(await collectFacts(store));
+    assert.deepEqual(secretsOf(first).measured, { count: 300, sampled: 300, plaintext: 1, hasEncrypted: true });
+    production.link.stall();
+    const stalled = await collectFacts(store, { deadlineMilliseconds: 200 }).finally(() => production.link.resume());
+    const second = evaluateHealth(stalled, {}, undefined, first);
+    assert.deepEqual([secretsOf(second).status, secretsOf(second).foundAt], ['critical', first.takenAt]);
+    await production.store.delete(secret(177));
+    assert.equal(secretsOf(evaluateHealth(await collectFacts(store), {}, undefined, second)).status, 'ok');
+  });
+
+  it('trusts SSL_CERT_FILE only without a CA, for gRPC and for HTTP', async () => {
+    const endpoints = [production.endpoint];
+    await assert.rejects(openEtcd({ endpoints }), /tls\./);
+    const before = process.env.SSL_CERT_FILE;
+    process.env.SSL_CERT_FILE = production.caFile;
+    try {
+      await assert.rejects(openEtcd({ endpoints, tls: { ca: production.etcd.certificates?.otherCa } }), /tls\./);
+      const trusting = await openEtcd({ endpoints });
+      const { members } = await collectMembers(trusting).finally(() => trusting.close());
+      assert.ok(members[0]?.metrics.value);
+    } finally {
+      process.env.SSL_CERT_FILE = before ?? '';
+    }
+  });
+});
