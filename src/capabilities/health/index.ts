@@ -8,6 +8,7 @@ export {
   takenAtOf,
   verdictOf,
 } from './checks/healthOutcome';
+export { healthPage } from './checks/healthReportView';
 export { healthSummary } from './checks/healthSummary';
 export { verdictReason, verdictWord } from './checks/healthVerdict';
 export { type CheckView, checkViews, securityChecks, threatsToService, type Wording } from './checks/healthView';

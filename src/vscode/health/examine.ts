@@ -1,6 +1,7 @@
 import { type HealthOutcome, healthCapability, storesKubernetes } from '../../capabilities/health';
 import type { ClusterSource } from '../../capabilities/source';
 import { isOutage } from '../../core/base/errors';
+import type { HealthReport } from '../../core/health/healthReport';
 import type { ThresholdChanges } from '../../core/health/thresholds';
 import { connectedServer } from '../shared/connections/connectedSource';
 import type { Connections } from '../shared/connections/connection';
@@ -12,6 +13,8 @@ export interface ExamineOptions {
   readonly isLight?: boolean;
   /** The outcome of the last check of the connection. */
   readonly previous: HealthOutcome | undefined;
+  /** The last report of the same cluster, which can be older than that outcome. */
+  readonly earlier?: HealthReport | undefined;
 }
 
 /**
@@ -22,7 +25,7 @@ export interface ExamineOptions {
 export async function examine(
   connections: Connections,
   connectionId: string,
-  { changes, signal, isLight = false, previous }: ExamineOptions,
+  { changes, signal, isLight = false, previous, earlier }: ExamineOptions,
 ): Promise<HealthOutcome> {
   const storedKubernetes = previous && storesKubernetes(previous);
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
@@ -36,5 +39,5 @@ export async function examine(
     }
     return { kind: 'unreached', configuration: connection.configuration, error, takenAt: Date.now(), ...known };
   }
-  return { ...(await healthCapability.run(source, { thresholds: changes, isLight }, { signal })), ...known };
+  return { ...(await healthCapability.run(source, { thresholds: changes, isLight, earlier }, { signal })), ...known };
 }

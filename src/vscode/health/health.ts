@@ -16,6 +16,7 @@ import {
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { hasCode, isOutage } from '../../core/base/errors';
+import type { HealthReport } from '../../core/health/healthReport';
 import { shortened } from '../../report/messageText';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isLive } from '../shared/connections/connection';
@@ -51,6 +52,11 @@ export class Health extends DisposableOwner {
   private readonly outdated: OutdatedReports;
   /** The connections that the user has had checked. All their checks are full ones: a light one would forget that the data differs. */
   private readonly fullyChecked = new Set<string>();
+  /** The last report of each connection. It outlasts an outage, but says nothing about a cluster that was restored since. */
+  private readonly reports = new Map<
+    string,
+    { readonly report: HealthReport; readonly generation: number | undefined }
+  >();
   private readonly changes = this.disposables.add(new Emitter<string>());
 
   /** Fires with the id of a connection when {@link latest} may have changed. */
@@ -70,6 +76,7 @@ export class Health extends DisposableOwner {
           signal,
           isLight: !this.fullyChecked.has(connectionId),
           previous: this.checks.last(connectionId),
+          earlier: this.lastReport(connectionId),
         }),
       ),
     );
@@ -147,6 +154,11 @@ export class Health extends DisposableOwner {
     }
   }
 
+  private lastReport(connectionId: string): HealthReport | undefined {
+    const last = this.reports.get(connectionId);
+    return last?.generation === this.services.connections.find(connectionId)?.generation ? last?.report : undefined;
+  }
+
   private async lastOrNew(connectionId: string): Promise<HealthOutcome> {
     return this.checks.last(connectionId) ?? this.examine(connectionId);
   }
@@ -210,6 +222,10 @@ export class Health extends DisposableOwner {
   private finish({ connectionId, outcome }: FinishedCheck): void {
     const views = outcome.kind === 'examined' ? checkViews(outcome, this.wording) : [];
     this.problems.learn(connectionId, outcome);
+    if (outcome.kind === 'examined') {
+      const { generation } = this.services.connections.find(connectionId) ?? {};
+      this.reports.set(connectionId, { report: outcome.report, generation });
+    }
     const recounted = recountedAudit(this.status.kept(outcome.configuration), outcome);
     if (recounted) {
       this.status.keep(outcome.configuration, 'encryption', recounted, recounted.at);
@@ -234,6 +250,7 @@ export class Health extends DisposableOwner {
       const now = connections.find(configuration.id)?.configuration.endpoints;
       if (now === undefined || now.join(' ') !== configuration.endpoints.join(' ')) {
         this.checks.forget(configuration.id);
+        this.reports.delete(configuration.id);
         this.fullyChecked.delete(configuration.id);
         this.status.delete(configuration.id, healthSubject());
         this.rechecks.forget(configuration.id);

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterKnowledge, isHealthOvertaken, overviewView } from '../../capabilities/health';
+import { type ClusterKnowledge, healthPage, isHealthOvertaken, overviewView } from '../../capabilities/health';
 import { type Disposable, DisposableOwner } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
@@ -13,7 +13,7 @@ import { type Connection, isKine } from '../shared/connections/connection';
 import { FollowedConnections } from '../shared/connections/followedConnections';
 import { resumeConnection } from '../shared/connections/resumeConnection';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { type ReportTab, ReportTabs } from '../shared/panels/reportTabs';
+import { type ReportKind, type ReportTab, ReportTabs } from '../shared/panels/reportTabs';
 import { runTask } from '../shared/panels/runTask';
 import type { Services } from '../shared/services';
 import type { RecentWrites } from '../shared/writes/recentWrites';
@@ -28,6 +28,8 @@ const undoPrefix = 'undo:';
 /** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
 export class Overviews extends DisposableOwner {
   readonly tabs: ReportTabs<undefined>;
+  /** The answers to Run Health Check. They share the tab of the Overview. */
+  readonly healthTabs: ReportTabs<undefined>;
   private readonly live: LiveMembers;
   readonly health: Health;
 
@@ -40,34 +42,48 @@ export class Overviews extends DisposableOwner {
     const { connections } = services;
     const own = <T extends Disposable>(item: T) => this.disposables.add(item);
     this.health = own(new Health(services, status));
+    const both: Pick<ReportKind<undefined>, 'restore' | 'act' | 'closesWithConnection'> = {
+      restore: connectionId => {
+        // A failure is not reported here, because the page shows it.
+        resumeConnection(connections, connectionId).catch(() => undefined);
+        return undefined;
+      },
+      act: (action, tab) => this.act(action, tab),
+      closesWithConnection: true,
+    };
     this.tabs = own(
       new ReportTabs<undefined>(services, 'health', {
-        restore: connectionId => {
-          // A failure is not reported here, because the Overview shows it.
-          resumeConnection(connections, connectionId).catch(() => undefined);
-          return undefined;
-        },
+        ...both,
         icon: 'home',
         tabTitle: name => l10n.t('Overview: {0}', name),
         view: tab => overviewView(this.knowledgeOf(tab)),
-        act: (action, tab) => this.act(action, tab),
         shown: connectionId => this.read(connectionId),
-        closesWithConnection: true,
+      }),
+    );
+    this.healthTabs = own(
+      new ReportTabs<undefined>(services, 'healthCheck', {
+        ...both,
+        icon: 'home',
+        tabTitle: name => l10n.t('Health: {0}', name),
+        view: tab => this.healthView(tab),
+        shown: connectionId => void this.health.glance(connectionId),
       }),
     );
     const { tabs } = this;
     this.live = own(
       new LiveMembers(services, { isShown: id => tabs.isVisible(id), changed: id => this.showReading(id) }),
     );
-    // Connections with an open Overview are followed, so that changes of their condition are noticed.
-    const followed = own(new FollowedConnections(connections));
-    own(tabs.onDidChangeTabs(ids => followed.set(ids)));
-    const updateAll = () => connections.all.map(({ configuration }) => tabs.update(configuration.id));
-    own(status.onDidChange(updateAll));
-    own(writes.onDidChange(updateAll));
-    own(this.health.onDidChange(id => tabs.update(id)));
+    for (const pages of [tabs, this.healthTabs]) {
+      // Connections with an open page are followed, so that changes of their condition are noticed.
+      const followed = own(new FollowedConnections(connections));
+      own(pages.onDidChangeTabs(ids => followed.set(ids)));
+      const updateAll = () => connections.all.map(({ configuration }) => pages.update(configuration.id));
+      own(status.onDidChange(updateAll));
+      own(writes.onDidChange(updateAll));
+      own(this.health.onDidChange(id => pages.update(id)));
+      own(connections.onDidChangeState(({ configuration: { id } }) => pages.isVisible(id) && this.read(id)));
+    }
     own(connections.onDidChangeCondition(({ configuration: { id } }) => this.live.readNow(id)));
-    own(connections.onDidChangeState(({ configuration: { id } }) => tabs.isVisible(id) && this.read(id)));
   }
 
   /**
@@ -95,7 +111,7 @@ export class Overviews extends DisposableOwner {
     }
   }
 
-  /** Runs a full health check, and shows the Overview. Returns what it shows. */
+  /** Runs a full health check, and shows its result. Returns what it shows. */
   async check(target: unknown): Promise<ReportView | undefined> {
     const question = { title: l10n.t('Run Health Check'), applies: isCluster };
     const configuration = (await chooseConnection(this.services, target, question))?.configuration;
@@ -103,7 +119,13 @@ export class Overviews extends DisposableOwner {
       return undefined;
     }
     await this.health.examine(configuration.id);
-    return overviewView(this.knowledgeOf(this.tabs.show(configuration, undefined)));
+    return this.healthView(this.healthTabs.show(configuration, undefined));
+  }
+
+  private healthView(tab: ReportTab<undefined>): ReportView {
+    const known = this.knowledgeOf(tab);
+    // Without a result, as after a reload, the headline of the Overview says why.
+    return known.health ? healthPage(known.health, known) : { ...overviewView(known), sections: [] };
   }
 
   /** Lists all clusters, and shows the Overview of the one that the user picks. */
@@ -162,6 +184,9 @@ export class Overviews extends DisposableOwner {
     if (action.startsWith(undoPrefix)) {
       const change = this.changesOf(connection).find(({ id }) => action === undoPrefix + id);
       return change && vscode.commands.executeCommand(commands.undoLastChange, change.write);
+    }
+    if (action === 'showHealth') {
+      return connection && this.healthTabs.show(connection.configuration, undefined);
     }
     if (action === 'exportHealthReport') {
       return this.health.export(connectionId);

@@ -25,6 +25,7 @@ export function register(services: Services): Disposable {
       runHealthCheck: (overviews, target) => overviews.check(target),
     }),
   );
+  disposables.add(registerTabs(services, 'healthCheck', async () => (await tabs.load()).healthTabs, {}));
   const createDashboards = async () => new (await load()).Dashboards(services);
   disposables.add(
     registerTabs(services, 'dashboard', createDashboards, {

@@ -45,8 +45,8 @@ describe('checking the health of a cluster', () => {
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');
     await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).waitFor();
-    assert.match((await report().locator('.verdict').textContent()) ?? '', /^Warning.*quorum is lost/);
-    assert.equal(await page.locator('.tab', { hasText: 'Overview: production' }).count(), 1);
+    assert.match((await report().locator('.verdict').textContent()) ?? '', /^Warning\s*\d warnings, \d+ passed/);
+    assert.equal(await page.locator('.tab', { hasText: 'Health: production' }).count(), 1);
     await checkPage('health report');
     await report().locator('.folded > summary').getByText('Members', { exact: true }).click();
     await report().getByRole('table').first().scrollIntoViewIfNeeded();
@@ -76,7 +76,7 @@ describe('checking the health of a cluster', () => {
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');
     await unhealthy.waitFor();
-    assert.deepEqual(await page.locator('.tab').allTextContents(), ['Overview: production']);
+    assert.deepEqual(await page.locator('.tab').allTextContents(), ['Health: production']);
   });
 
   it('checks the cluster again in a tab that was open when the window was loaded again', async () => {
@@ -91,6 +91,7 @@ describe('checking the health of a cluster', () => {
 
   it('leads from a lost quorum to a restore plan, with a button of the headline', async () => {
     const { page } = workbench();
+    await runCommand(page, 'etcdscope: Open Overview');
     await etcd.members[1]?.kill();
     await report().locator('.verdict').getByRole('button', { name: 'Restore Plan…' }).click();
     await waitForNotification(page, /^No snapshot is open\.$/);

@@ -39,7 +39,7 @@ describe('the Overview of one of several clusters', () => {
     await quickInput(page).getByPlaceholder('Choose a cluster').waitFor();
     await pick(page, 'production');
     await tile('Members').getByText('3 of 3 reachable').waitFor();
-    await overview().getByRole('heading', { name: 'Needs Attention' }).waitFor();
+    await overview().getByRole('button', { name: 'Show Details' }).waitFor();
     await treeRow(page, 'All Clusters').getByText('2 not connected').waitFor();
   });
 

@@ -190,7 +190,7 @@ describe('the member dashboard', function () {
 });
 
 function reports(): readonly vscode.Tab[] {
-  return tabsOf('Overview: ');
+  return tabsOf('Health: ');
 }
 
 function dashboards(): readonly vscode.Tab[] {

@@ -90,22 +90,22 @@ describe('health checks', function () {
   });
   afterEach(closeEditors);
 
-  /** Runs a check, and returns the Overview once it is open. */
+  /** Runs a check, and returns its page once it is open. */
   const run = async (id: string) => {
     const view = await vscode.commands.executeCommand<ReportView>(commands.runHealthCheck, { connectionId: id });
     await eventually('the report', () => reports().length > 0);
     return view;
   };
   const findingsOf = ({ sections }: ReportView) =>
-    sections.find(({ title }) => title === 'Needs Attention')?.findings?.map(({ title }) => title) ?? [];
+    sections.find(({ title }) => title === 'What Needs Attention')?.findings?.map(({ title }) => title) ?? [];
 
-  it('go from the command to the Overview, always in the same tab @packaged', async () => {
+  it('go from the command to their own page, in the tab of the Overview @packaged', async () => {
     assert.equal((await run(connectionId)).verdict.level, 'warning');
     await vscode.commands.executeCommand(commands.showOverview, { connectionId });
     await run(connectionId);
     assert.deepEqual(
       reports().map(({ label }) => label),
-      ['Overview: Examined'],
+      ['Health: Examined'],
     );
   });
 

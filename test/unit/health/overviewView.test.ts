@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { checkViews } from '../../../src/capabilities/health/checks/healthView';
 import { allClustersText, summaryOfCluster } from '../../../src/capabilities/health/overview/clusterSummary';
 import { taskSection } from '../../../src/capabilities/health/overview/overviewTasks';
 import {
@@ -58,7 +59,7 @@ describe('the Overview', () => {
     assert.equal(tileOf('Members', { live, thresholds: { memberCount: { warning: 1 } } })?.level, 'good');
   });
 
-  it('begins with a missing member, although plaintext Secrets are more severe, and names an old backup', () => {
+  it('begins with a missing member, although plaintext Secrets are more severe, and leaves an old backup to its tile', () => {
     const health = sampleResult([sampleCheck('secretsEncryption', 'critical')], { quorum });
     const kept = { backup: result('good', 9) };
     assert.match(viewOf({ health, kept }).verdict.sentence, /plaintext/);
@@ -67,7 +68,19 @@ describe('the Overview', () => {
     assert.equal(level, 'warning');
     assert.match(sentence, /^2 of 3 voting members reachable/);
     assert.match(viewOf({ health, live, kept }).secondVerdict?.sentence ?? '', /plaintext/);
-    assert.match(detail, /^Also: The last backup .* is 9 days old$/);
+    assert.deepEqual([detail, tileOf('Backup', { health, live, kept })?.level], ['', 'warning']);
+  });
+
+  it('states each finding once', () => {
+    const ids = ['secretsEncryption', 'authentication', 'memberCount', 'walFsync'] as const;
+    const health = sampleResult(
+      ids.map(id => sampleCheck(id, 'warning')),
+      { quorum },
+    );
+    const text = JSON.stringify(viewOf({ health }));
+    for (const { found } of checkViews(health, knowledge({}).wording)) {
+      assert.equal(text.split(found).length - 1, 1, found);
+    }
   });
 
   it('prefers a later count of all Secrets to an audit, but not a sample', () => {
@@ -102,14 +115,6 @@ describe('the Overview', () => {
         assert.equal(tileOf(title, { health, kept })?.level, level === 'good' ? 'unknown' : level);
       }
     }
-  });
-
-  it('counts no passed checks once the members show an outage', () => {
-    const members = [sampleMember({ linearizableRead: { problem: { code: 'cluster.noLeader', facts: {} } } })];
-    const live = { ...healthy.facts, takenAt: takenAt + 1, members };
-    const countsPassed = (known: Partial<ClusterKnowledge>) =>
-      viewOf(known).sections.some(({ title }) => /passed/.test(title));
-    assert.deepEqual([countsPassed({}), countsPassed({ live })], [true, false]);
   });
 
   it('warns of a blocked upgrade, but not below an outage, which it has checked at once', () => {

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import { evaluateHealth } from '../../../core/health/evaluateHealth';
+import type { HealthReport } from '../../../core/health/healthReport';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { type Capability, field, inputOf } from '../../capability';
 import { type HealthOutcome, healthExport } from './healthOutcome';
@@ -31,7 +32,7 @@ const input = inputOf({
 
 export const healthCapability: Capability<
   'cluster',
-  ShapeType<typeof input> & { readonly isLight?: boolean },
+  ShapeType<typeof input> & { readonly isLight?: boolean; readonly earlier?: HealthReport | undefined },
   HealthOutcome
 > = {
   title: l10n.t('Run Health Check'),
@@ -39,7 +40,7 @@ export const healthCapability: Capability<
   needs: 'cluster',
   effect: 'reads',
   input,
-  run: async (source, { thresholds, only, isLight = false }, context) => {
+  run: async (source, { thresholds, only, isLight = false, earlier }, context) => {
     const { configuration, store } = source;
     const collected = await (store.isKine ? collectKineFacts : collectFacts)(store, {
       signal: context.signal,
@@ -50,7 +51,7 @@ export const healthCapability: Capability<
     const facts = objectProblems
       ? { ...collected, objectProblems, durationMilliseconds: Date.now() - collected.takenAt }
       : collected;
-    return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, thresholds, only) };
+    return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, thresholds, only, earlier) };
   },
   report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),
   formats: [{ ending: 'json', description: l10n.t('all facts and the result of each check'), write: healthExport }],

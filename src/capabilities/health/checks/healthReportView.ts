@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
 import type { CheckId } from '../../../core/health/healthReport';
+import { conditionOf } from '../../../core/health/members/quorum';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { levelOfStatus } from '../../../report/levels';
@@ -16,7 +17,7 @@ import {
 } from '../../../report/reportView';
 import { sentencesOf, withoutPeriod } from '../../../report/sentences';
 import { dateTimeText } from '../../../report/timeText';
-import type { Verdict } from '../../../report/verdict';
+import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import { healthHeadlines } from './healthHeadlines';
 import {
   type HealthOutcome,
@@ -25,7 +26,7 @@ import {
   storesKubernetes,
   type Unreached,
 } from './healthOutcome';
-import { clusterText, outdatedText } from './healthVerdict';
+import { clusterText, countsText, linkText, outdatedText } from './healthVerdict';
 import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
 import { absentMembers, codes, memberSection } from './memberTable';
 import type { CheckItem, Remedy } from './texts/checkText';
@@ -76,6 +77,34 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
   };
 }
 
+/** Returns the answer to Run Health Check: how many checks have which result, then the list. The Overview names the worst problem instead. */
+export function healthPage(outcome: HealthOutcome, options: ReportOptions): ReportView {
+  const { secondVerdict: _, ...view } = healthReport(outcome, options);
+  if (outcome.kind === 'unreached') {
+    return { ...view, verdictActions: [{ id: 'diagnose', label: l10n.t('Diagnose'), isPrimary: true }] };
+  }
+  const { counts, notChecked, verdict } = outcome.report;
+  const names = checkViews(outcome, options.wording).flatMap(({ id, name }) => (notChecked.includes(id) ? [name] : []));
+  const results = countsText({ counts: { ...counts, unknown: 0 } }, ', ');
+  const texts =
+    names.length === 0
+      ? { sentence: results, detail: '' }
+      : {
+          sentence: l10n.t('{0} (incomplete)', results),
+          detail: l10n.t('Not checked: {names}.', { names: names.join(', ') }),
+        };
+  const levels = { critical: 'bad', warning: 'warning', unknown: 'information', ok: 'information' } as const;
+  // During an outage, the findings are expanded, so that the remedy is visible without a click.
+  const isBrief = !conditionOf(outcome.facts).outage;
+  return {
+    ...view,
+    verdict: goodIfSeen(verdict === 'ok' && !options.outdated, texts, { ...texts, level: levels[verdict] }),
+    sections: view.sections.map(section =>
+      section.findings && !section.isFolded ? { ...section, isBrief } : { ...section, isFolded: true },
+    ),
+  };
+}
+
 type Content = Pick<ReportView, 'facts' | 'takenAt' | 'verdict' | 'secondVerdict' | 'sections'>;
 
 function examined(result: HealthResult, { wording }: ReportOptions): Content {
@@ -86,6 +115,7 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
     facts: [
       configuration.name,
       ...(facts.kine ? ['kine'] : clusterText(facts)),
+      ...linkText(facts),
       dateTimeText(report.takenAt, textLanguage),
       l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
     ],

@@ -3,7 +3,7 @@ import type { ClusterFacts } from '../../../core/health/healthFacts';
 import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
 import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelSymbols } from '../../../report/levels';
-import { nameText, numberText } from '../../../report/messageText';
+import { millisecondsText, nameText, numberText } from '../../../report/messageText';
 import { withoutPeriod } from '../../../report/sentences';
 import type { OutdatedReason } from './healthOutcome';
 import type { CheckView } from './healthView';
@@ -11,7 +11,7 @@ import type { CheckView } from './healthView';
 const maxVersions = 10;
 
 /** Returns the number of checks of each status, the most severe first. */
-export function countsText({ counts }: Pick<HealthReport, 'counts'>): string {
+export function countsText({ counts }: Pick<HealthReport, 'counts'>, separator = ' · '): string {
   const { critical, warning, unknown, ok } = counts;
   return [
     ...(critical > 0 ? [l10n.t('{critical} critical', { critical: numberText(critical) })] : []),
@@ -22,7 +22,7 @@ export function countsText({ counts }: Pick<HealthReport, 'counts'>): string {
         : []),
     ...(unknown > 0 ? [l10n.t('{unknown} unknown', { unknown: numberText(unknown) })] : []),
     ...(ok > 0 ? [l10n.t('{ok} passed', { ok: numberText(ok) })] : []),
-  ].join(' · ');
+  ].join(separator);
 }
 
 export const statusSymbols: Readonly<Record<CheckStatus, string>> = {
@@ -68,6 +68,12 @@ export function clusterText({ members, memberList, intermediaries }: ClusterFact
     ...(versions.length === 0 ? [] : [`etcd ${versions.slice(0, maxVersions).map(nameText).join(', ')}`]),
     ...intermediaryTexts(intermediaries),
   ];
+}
+
+/** Returns the round trip to the nearest member, if one has answered. */
+export function linkText({ members }: ClusterFacts): readonly string[] {
+  const times = members.flatMap(({ linkRoundTrip }) => linkRoundTrip ?? []);
+  return times.length === 0 ? [] : [l10n.t('round trip {0}', millisecondsText(Math.min(...times)))];
 }
 
 /**

@@ -15,7 +15,9 @@ import type { KnownConnections } from '../../../report/errors/knownConnections';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { levelOfStatus, levelRanks } from '../../../report/levels';
+import { ageText } from '../../../report/messageText';
 import { rootOnlyText } from '../../../report/rootOnlyText';
+import { withoutPeriod } from '../../../report/sentences';
 import { type HealthResult, storesKubernetes } from './healthOutcome';
 import type { Advice, CheckItem, CheckText, CheckTexts, Cluster } from './texts/checkText';
 import { checkTexts } from './texts/checkTexts';
@@ -66,7 +68,7 @@ function viewOf<Id extends CheckId>(
   text: CheckText<Id>,
   { cluster, facts, wording }: { readonly cluster: Cluster } & MemberContext,
 ): CheckView {
-  const { id, status, measured, members = [], problem, threshold } = check;
+  const { id, status, measured, members = [], problem, threshold, foundAt } = check;
   const found = measured === undefined ? undefined : text.found(measured, check);
   // Prefers the problem of a member that is reachable: unreachable members are reported by another check.
   const cause = members.find(finding => finding.endpoint !== undefined && finding.problem)?.problem ?? problem;
@@ -78,11 +80,15 @@ function viewOf<Id extends CheckId>(
     : cause || !isAnyReachable
       ? problemText(cause ?? notAsked('memberUnreachable').problem, wording).sentence
       : undefined;
+  const sentence = (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? l10n.t('This is unknown.');
   return {
     id,
     status,
     name: text.name,
-    found: (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? l10n.t('This is unknown.'),
+    found:
+      foundAt === undefined
+        ? sentence
+        : l10n.t('{0} (found {1}, could not be checked again)', withoutPeriod(sentence), ageText(foundAt)),
     items: measured === undefined ? [] : (text.items?.(measured) ?? []),
     members: members.map(member => memberView(member, text, check, { facts, wording })).sort(byName),
     ...(threshold && hasNumber(threshold) && { limit: limitOf(threshold, check.allowance, text) }),

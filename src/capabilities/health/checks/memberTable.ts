@@ -89,6 +89,10 @@ function figures(wording: Wording): readonly (readonly [string, Figure])[] {
     [l10n.t('Version'), status(({ version }) => version)],
     [l10n.t('Address'), ({ endpoint, clientUrls }) => code(endpoint ?? clientUrls[0])],
     [l10n.t('Member ID'), ({ id }) => ({ code: id.toString(16) })],
+    [
+      l10n.t('Round trip from here'),
+      ({ linkRoundTrip }) => (linkRoundTrip === undefined ? undefined : millisecondsText(linkRoundTrip)),
+    ],
     [l10n.t('Linearizable read'), ({ linearizableRead }) => time(linearizableRead)],
     [l10n.t('Serializable read'), ({ serializableRead }) => time(serializableRead)],
     [l10n.t('Raft term'), status(({ raftTerm }) => numberText(raftTerm))],

@@ -11,6 +11,7 @@ import {
   notAsked,
   type ObjectProblems,
 } from '../../../core/health/healthFacts';
+import { Deadline } from '../../../core/health/members/deadline';
 import { findLeftovers } from '../../../core/inspection/leftovers/findLeftovers';
 import type { LeftoverReason } from '../../../core/inspection/leftovers/leftoverReport';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -21,6 +22,8 @@ import { isPartlyReadable } from '../../sourceGaps';
 /** Reading and decoding this takes about five seconds. A health check must not be what overloads a cluster in trouble. */
 const maxBytes = 100 * 1024 * 1024;
 const maxMilliseconds = 15_000;
+/** The pages of that many bytes, one after the other. */
+const maxRoundTrips = 100;
 
 /**
  * Returns the objects that Kubernetes cannot list or delete. Undefined without Kubernetes, and without a quorum.
@@ -39,8 +42,12 @@ export async function findObjectProblems(
     return notAsked('tooManyObjects');
   }
   const options = { registries: prefixes.map(prefix => prefix.slice(0, -1)), time: Date.now(), decrypt };
+  const { total } = new Deadline(maxMilliseconds, {
+    link: source.store.memberAccess.roundTrips,
+    roundTrips: maxRoundTrips,
+  });
   const found = await factOf(
-    withinDeadline(source.store.endpoints[0] ?? '', { timeoutMilliseconds: maxMilliseconds, signal }, limited =>
+    withinDeadline(source.store.endpoints[0] ?? '', { timeoutMilliseconds: Math.round(total), signal }, limited =>
       findLeftovers(source.reader, { ...options, signal: limited }),
     ),
   );

@@ -4,7 +4,7 @@ import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { HealthThresholds } from '../../../core/health/thresholds';
 import { problemText } from '../../../report/errors/problemText';
 import { type FactName, type FactView, factNames, type MemberView } from '../../../report/membersView';
-import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
+import { bytesText, millisecondsText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import type { Level } from '../../../report/verdict';
 import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
@@ -151,7 +151,10 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
       }
     : {
         text: quantityText(read.value, 'milliseconds', textLanguage),
-        detail: l10n.t('A linearizable read, on which a quorum agrees'),
+        detail: l10n.t(
+          'A linearizable read, without the round trip of {0} from this machine',
+          millisecondsText(member.linkRoundTrip ?? 0),
+        ),
         ...concernOf(read.value, context.thresholds.readLatency),
       };
 }

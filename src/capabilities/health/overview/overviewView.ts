@@ -2,20 +2,20 @@ import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../core/health/checks/checkTools';
 import { areaOfCheck } from '../../../core/health/evaluateHealth';
 import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
-import type { HealthArea } from '../../../core/health/healthReport';
+import type { CheckId, HealthArea } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
-import { ageText, andMore, keysText } from '../../../report/messageText';
+import { ageText, keysText } from '../../../report/messageText';
 import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import { healthHeadlines } from '../checks/healthHeadlines';
 import { type HealthOutcome, type OutdatedReason, storesKubernetes, takenAtOf } from '../checks/healthOutcome';
 import { healthReport } from '../checks/healthReportView';
-import { clusterText } from '../checks/healthVerdict';
+import { clusterText, linkText } from '../checks/healthVerdict';
 import { checkViews, threatsToService, type Wording } from '../checks/healthView';
 import { type JudgedTile, membersTile, spaceTile } from './liveTiles';
 import { finderField, taskSection } from './overviewTasks';
@@ -55,48 +55,91 @@ export interface ClusterKnowledge {
 
 /** Milliseconds for which a reading of the members counts as live. */
 const liveAge = 30_000;
-/** The number of further problems that the headline names. */
-const maxAlso = 2;
 
-/** Returns the Overview of a cluster. */
+/**
+ * Returns the Overview of a cluster. It states each problem once: the worst in the headline, the others in a list or in their tile. The checks
+ * that have passed are on the page Health.
+ */
 export function overviewView(known: ClusterKnowledge): ReportView {
   const { name, state, health, wording, outdated, now } = known;
   const report = health && healthReport(health, { wording, outdated });
   const facts = state === 'kine' ? undefined : newestFacts(known);
   const isBlocked = health?.kind === 'unreached' ? !facts : facts !== undefined && !!conditionOf(facts).outage;
   const tiles = tilesOf(known, facts, isBlocked);
-  const [first, ...rest] = report?.sections ?? [];
-  const findings = (!first?.isFolded && first?.findings) || [];
+  const findings = readFindings(known, report, tiles);
+  const head = headline(known, report, findings, tiles);
   const subject = state === 'kine' ? 'kine' : 'etcd';
   const steppingBack = [taskSection(subject), changeSection(known)].map(each => ({ ...each, isDimmed: isBlocked }));
-  // During an outage, the findings are expanded, so that the remedy is visible without a click.
-  const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
-  const attention: readonly ReportSection[] =
-    findings.length > 0 ? [{ title: l10n.t('Needs Attention'), findings, isBrief }] : [];
-  // The members can show an outage seconds before the next check ends. Until then, the passed checks are from before it.
-  const isOvertaken = isBlocked && health?.kind === 'examined' && isBrief;
-  const details = (isOvertaken ? [] : findings.length > 0 ? rest : (report?.sections ?? [])).map(section => ({
-    ...section,
-    // If no member is reachable, these sections contain the remedy and stay expanded.
-    isFolded: health?.kind === 'examined',
-  }));
-  const main = [...attention, ...steppingBack];
+  // If no member is reachable, the sections of the report contain the remedy.
+  const attention = health?.kind === 'unreached' ? (report?.sections ?? []) : attentionSection(known, findings, head);
   return {
     title: name,
     facts: [
       ...(state === 'kine' ? ['kine'] : facts ? clusterText(facts) : []),
       ...keyCount(health),
+      ...(health?.kind === 'examined' ? linkText(health.facts) : []),
       ...(health ? [l10n.t('checked {0}', ageText(takenAtOf(health), now))] : []),
     ],
     ...(report?.notice && { notice: report.notice }),
     finder: finderField(),
-    ...headline(known, report, findings, tiles),
+    ...head,
     sections: [
-      { title: l10n.t('At a Glance'), tiles },
-      ...(health?.kind === 'unreached' ? [...details, ...main] : [...main, ...details]),
+      { title: l10n.t('At a Glance'), tiles: tiles.map(tile => withoutRepetition(tile, findings, head)) },
+      ...attention,
+      ...steppingBack,
     ],
-    actions: report?.actions ?? [],
+    actions: (report?.actions ?? []).map(action =>
+      action.isRefresh ? { ...action, label: l10n.t('Run Health Check') } : action,
+    ),
   };
+}
+
+interface CheckFinding extends ReportFinding {
+  readonly check: CheckId;
+}
+
+/** Returns the findings of the health check. An audit that has counted all plaintext Secrets replaces the count of a sample. */
+function readFindings(
+  { health, wording }: ClusterKnowledge,
+  report: ReportView | undefined,
+  tiles: readonly JudgedTile[],
+): readonly CheckFinding[] {
+  const [first] = report?.sections ?? [];
+  if (health?.kind !== 'examined' || !first?.findings || first.isFolded) {
+    return [];
+  }
+  const views = checkViews(health, wording);
+  const { sampled = 0, count = 0 } = health.facts.kubernetes?.value?.secrets ?? {};
+  const audit = tiles.find(
+    ({ checks, level }) => sampled < count && level === 'bad' && checks?.includes('secretsEncryption'),
+  );
+  return first.findings.map((finding, index) => {
+    const check = views[index]?.id ?? 'quorum';
+    return { ...finding, check, ...(check === 'secretsEncryption' && audit?.problem && { title: audit.problem }) };
+  });
+}
+
+function isHeadline(sentence: string, { verdict, secondVerdict }: Headline): boolean {
+  return [verdict, secondVerdict].some(each => each && withoutPeriod(each.sentence) === withoutPeriod(sentence));
+}
+
+function attentionSection(
+  { health }: ClusterKnowledge,
+  findings: readonly CheckFinding[],
+  head: Headline,
+): readonly ReportSection[] {
+  // During an outage, all findings are expanded, so that the remedy is visible without a click.
+  const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
+  const listed = isBrief ? findings.filter(({ title }) => !isHeadline(title, head)) : findings;
+  return listed.length > 0 ? [{ title: l10n.t('Needs Attention'), findings: listed, isBrief }] : [];
+}
+
+/** Leaves only the figure of a tile whose problem is stated elsewhere. */
+function withoutRepetition(tile: JudgedTile, findings: readonly CheckFinding[], head: Headline): JudgedTile {
+  const { problem, checks = [], level } = tile;
+  const own: readonly CheckId[] = problem === undefined && checks.includes('quorum') ? ['memberCount'] : checks;
+  const isFound = findings.some(finding => finding.level === level && own.includes(finding.check));
+  return isFound || (problem !== undefined && isHeadline(problem, head)) ? { ...tile, detail: '' } : tile;
 }
 
 /** Returns true if this window has written since the health check, or if a tile has an outage or a newer result for one of its problems. */
@@ -170,7 +213,7 @@ type Headline = Pick<ReportView, 'secondVerdict' | 'verdict' | 'verdictActions'>
 function headline(
   known: ClusterKnowledge,
   report: ReportView | undefined,
-  findings: readonly ReportFinding[],
+  findings: readonly CheckFinding[],
   tiles: readonly JudgedTile[],
 ): Headline {
   const { state, failure, health } = known;
@@ -191,7 +234,7 @@ function headline(
       verdictActions: [diagnose, edit, { ...connect, isPrimary: false }],
     };
   }
-  const problems = problemsOf(known, findings, tiles);
+  const problems = problemsOf(findings, tiles);
   const [worst] = problems;
   // Until the health check has ended, only a threat that the members report can become the headline.
   if (!health && state !== 'kine' && !tiles.some(({ problem, isThreat }) => problem && isThreat)) {
@@ -211,15 +254,8 @@ function headline(
   };
 }
 
-function problemVerdict([worst, ...others]: readonly Problem[]): Verdict | undefined {
-  const also = [...others.slice(0, maxAlso).map(({ sentence }) => sentence), ...andMore(others.length - maxAlso)];
-  return (
-    worst && {
-      level: worst.level,
-      sentence: worst.sentence,
-      detail: also.length > 0 ? l10n.t('Also: {0}', also.join(' · ')) : '',
-    }
-  );
+function problemVerdict([worst]: readonly Problem[]): Verdict | undefined {
+  return worst && { level: worst.level, sentence: worst.sentence, detail: '' };
 }
 
 /** Returns whether etcd works, for a cluster that has problems only with its security or its versions. */
@@ -234,20 +270,17 @@ function workingVerdict({ health, wording, outdated }: ClusterKnowledge): Verdic
 }
 
 /** Returns the problems: what threatens the service first, then by severity. */
-function problemsOf(
-  { health, wording }: ClusterKnowledge,
-  findings: readonly ReportFinding[],
-  tiles: readonly JudgedTile[],
-): readonly Problem[] {
-  // `ids[index]` is the check of `findings[index]`.
-  const ids = health?.kind === 'examined' ? checkViews(health, wording).map(({ id }) => id) : [];
-  const found = findings.map(({ level, title, action, nextActions = [] }, index): Problem => {
-    const audit = ids[index] === 'secretsEncryption' && { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
+function problemsOf(findings: readonly CheckFinding[], tiles: readonly JudgedTile[]): readonly Problem[] {
+  const ids = findings.map(({ check }) => check);
+  const found = findings.map(({ check, level, title, action, nextActions = [] }): Problem => {
+    const audit = check === 'secretsEncryption' && { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
     return {
       level: level === 'bad' ? level : 'warning',
       sentence: withoutPeriod(title),
-      area: areaOfCheck(ids[index] ?? 'quorum'),
-      actions: [action, ...nextActions, audit].flatMap(each => each || []),
+      area: areaOfCheck(check),
+      actions: [action, ...nextActions, audit, { id: 'showHealth', label: l10n.t('Show Details') }].flatMap(
+        each => each || [],
+      ),
     };
   });
   // The members are read more often than the health check runs, so their tiles can know of a problem first.
@@ -260,7 +293,7 @@ function problemsOf(
   });
   // The health check lists threats to the service first, regardless of their severity. This counts them.
   const threats = Math.max(
-    ids.slice(0, found.length).findLastIndex(id => threatsToService.has(id)) + 1,
+    ids.findLastIndex(id => threatsToService.has(id)) + 1,
     found.findIndex(({ level }) => level === 'bad'),
   );
   const bySeverity = (problems: readonly Problem[]) =>

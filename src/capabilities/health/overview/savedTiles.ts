@@ -1,6 +1,8 @@
 /** The tiles that show what an earlier check has found, and how long ago. */
+
 import * as l10n from '@vscode/l10n';
 import { isProblem } from '../../../core/health/checks/checkTools';
+import type { KubernetesFacts } from '../../../core/health/healthFacts';
 import { levelRanks } from '../../../report/levels';
 import { ageText, durationText, numberTexts } from '../../../report/messageText';
 import type { ReportTile } from '../../../report/reportView';
@@ -56,6 +58,11 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   // The check that follows each audit usually knows nothing new.
   const isRecounted = sampled === count && lag > 60_000;
   const isAuditBetter = encryption && (plaintext === 0 || (encryption.level === 'bad' && !isRecounted) || lag < 0);
+  const earlier =
+    health?.kind === 'examined' ? health.report.checks.find(check => check.id === 'secretsEncryption') : undefined;
+  if (earlier?.measured && earlier.foundAt !== undefined && earlier.foundAt > (encryption?.at ?? 0)) {
+    return { ...tile, ...countedSecrets(earlier.measured), age: ageText(earlier.foundAt, now) };
+  }
   if (!facts || sampled === 0 || isAuditBetter) {
     const saved = savedTile(tile, encryption, now, {}, l10n.t('Are the Secrets encrypted at rest?'));
     // The sentence about plaintext only repeats the figure.
@@ -63,15 +70,23 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
       ? { ...saved, detail: '' }
       : saved;
   }
+  return { ...tile, ...countedSecrets({ count, sampled, plaintext }), age: ageText(facts.takenAt, now) };
+}
+
+/** It has no `problem`, because the health check already reports plaintext. */
+function countedSecrets({
+  count,
+  sampled,
+  plaintext,
+}: KubernetesFacts['secrets']): Pick<JudgedTile, 'level' | 'figure' | 'detail'> {
   const counts = numberTexts({ count, sampled, plaintext });
-  return {
-    ...tile,
-    age: ageText(facts.takenAt, now),
-    // This tile has no `problem`, because the health check already reports plaintext.
-    level: plaintext > 0 ? 'bad' : 'information',
-    figure: plaintext > 0 ? l10n.t('{plaintext} in plaintext', counts) : l10n.t('No plaintext found'),
-    detail: l10n.t('{sampled} of {count} Secrets were checked', counts),
-  };
+  const detail = l10n.t('{sampled} of {count} Secrets were checked', counts);
+  if (plaintext === 0) {
+    return { level: 'information', figure: l10n.t('No plaintext found'), detail };
+  }
+  const figure =
+    sampled < count ? l10n.t('At least {plaintext} in plaintext', counts) : l10n.t('{plaintext} in plaintext', counts);
+  return { level: 'bad', figure, detail: '' };
 }
 
 /** Returns the result that replaces a saved audit if a later health check has read all Secrets, and found a different number in plaintext. */

@@ -24,6 +24,7 @@ const isSnapshot = (connection: Connection) => sourceKind(connection) === 'snaps
 /** The pages, in the order of their links. The breadcrumb leads to the first one that applies. */
 const pages = {
   health: { kind: 'overview', label: () => l10n.t('Overview'), command: 'showOverview', applies: isCluster },
+  healthCheck: { kind: 'overview', label: () => l10n.t('Health'), command: 'runHealthCheck', applies: isCluster },
   snapshotStatus: {
     kind: 'overview',
     label: () => l10n.t('Overview'),
