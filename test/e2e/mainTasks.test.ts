@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { bytesFromText } from '../../src/core/base/bytes';
-import { type EtcdStore, openEtcd } from '../../src/core/etcd';
-import { decodeValue } from '../../src/core/kubernetes';
-import { fieldAt } from '../../src/core/kubernetes/json';
-import { startDemoEtcd } from '../support/demo/demoEtcd';
-import type { RunningEtcd } from '../support/etcd';
 import { eventually } from '../support/eventually';
+import { type Production, startProduction } from '../support/production/startProduction';
+import { busyDeployment, readField, updateField } from '../support/production/workload';
 import { replaceLine, save, waitForActiveTab, waitForDirty, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
 import { dialogText, pressDialogButton } from './support/messages';
@@ -25,38 +19,22 @@ import {
   treeTexts,
 } from './support/tree';
 
-const deployment = bytesFromText('/registry/deployments/shop/web');
-
-describe('the main tasks on the etcd of Kubernetes, from an empty window @quick', () => {
-  const workbench = useWorkbench({
-    hasChat: true,
-    // Rows that stick to the top would cover those that the pointer is meant for.
-    settings: { 'workbench.tree.enableStickyScroll': false },
-  });
-  let directory: string;
-  let etcd: RunningEtcd;
-  let store: EtcdStore;
-  const panel = () => panelPage(workbench().page);
-  const storedDeadline = async () => {
-    const found = await store.get(deployment);
-    return found && fieldAt(decodeValue(found.key, found.value).object, ['spec', 'progressDeadlineSeconds']);
-  };
+describe('the main tasks on a Kubernetes that is busy and far away, from an empty window @quick', () => {
+  let production: Production;
 
   before(async function () {
     this.timeout(120_000);
-    directory = await mkdtemp(join(tmpdir(), 'etcdscope-journey-'));
-    etcd = await startDemoEtcd(directory);
-    store = await openEtcd({ endpoints: etcd.endpoints });
-    // Two leases would expire during some task. While the tree updates its counts, Watch… gets no row, and asks for a key.
-    const { leases } = await store.leases.readAll(await store.leases.list());
-    await Promise.all(leases.filter(({ granted }) => granted < 600).map(({ id }) => store.leases.revoke(id)));
+    production = await startProduction();
   });
+  after(() => production?.stop());
 
-  after(async () => {
-    store?.close();
-    await etcd?.stop();
-    await rm(directory, { recursive: true, force: true });
-  });
+  const workbench = useWorkbench(() => ({
+    hasChat: true,
+    // Rows that stick to the top would cover those that the pointer is meant for.
+    settings: { 'workbench.tree.enableStickyScroll': false, 'http.proxy': production.proxyUrl },
+  }));
+  const panel = () => panelPage(workbench().page);
+  const storedDeadline = () => readField(production.store, busyDeployment, 'spec', 'progressDeadlineSeconds');
 
   it('offers to add a connection where there is none', async () => {
     const { page, screenshot } = workbench();
@@ -65,19 +43,20 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     await screenshot('welcome');
   });
 
-  it('adds one by its endpoint and shows the keyspace', async () => {
+  it('adds one from an etcdctl command and shows the keyspace', async () => {
     const { page, pictures } = workbench();
     await page.getByRole('button', { name: 'Add Connection', exact: true }).click();
     await quickInput(page).getByText('Add Connection', { exact: true }).waitFor();
-    await enterText(page, etcd.endpoints[0] ?? '');
+    await enterText(page, `etcdctl --endpoints=${production.endpoint} --cacert=${production.caFile}`);
     await quickInput(page).getByText('Add Connection (2/').waitFor();
     await enterText(page, 'kubernetes-a');
+    await pick(page, 'Continue');
     await quickInput(page).getByText('Save and Connect').waitFor();
     await pictures('add connection');
     await pick(page, 'Save and Connect');
     await treeRow(page, 'configmaps').waitFor();
     const rows = await treeTexts(page);
-    assert.deepEqual(rows[0], { label: 'kubernetes-a', description: `etcd ${etcd.binaries.version}` });
+    assert.deepEqual(rows[0], { label: 'kubernetes-a', description: `etcd ${production.etcd.binaries.version}` });
     assert.equal(rows[1]?.label, '/registry');
     await waitForActiveTab(page, 'Overview: kubernetes-a');
     await panel().locator('.verdict-sentence').waitFor();
@@ -104,7 +83,11 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
   it('checks the health from the palette, and shows the members', async () => {
     const { page } = workbench();
     await runCommand(page, 'etcd: Run Health Check');
-    await panel().getByRole('heading', { name: 'Needs Attention' }).waitFor();
+    await panel()
+      .locator('.verdict-sentence', { hasText: /^\d critical, \d+ warnings, \d+ passed$/ })
+      .waitFor();
+    await panel().getByText('9 of 25 Secrets are stored in plaintext').waitFor();
+    assert.equal(production.proxiedRequests, 0);
     await runCommand(page, 'etcd: Show Members');
     await panel().locator('.member[data-reach="reachable"]', { hasText: 'member1' }).waitFor();
   });
@@ -119,9 +102,11 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     await replaceLine(page, 'progressDeadlineSeconds: 300', 'progressDeadlineSeconds: 777');
     await waitForDirty(page, true);
     await save(page);
-    await pressDialogButton(page, 'Allow Changes');
-    await pressDialogButton(page, 'Save and Allow in This Window');
+    await dialogText(page);
+    await updateField(production.store, busyDeployment, ['spec', 'paused'], () => true);
+    await pressDialogButton(page, 'Allow Changes and Save');
     await eventually('the new value', async () => assert.equal(await storedDeadline(), 777));
+    assert.equal(await readField(production.store, busyDeployment, 'spec', 'paused'), true);
     await page.getByRole('tab', { name: /^Watch/ }).click();
     await panel().getByRole('row').filter({ hasText: 'progressDeadlineSeconds 300 → 777' }).waitFor();
   });
@@ -131,12 +116,29 @@ describe('the main tasks on the etcd of Kubernetes, from an empty window @quick'
     await chooseFromContextMenu(treeRow(page, 'web'), 'Delete Key…');
     assert.match(await dialogText(page), /\/registry\/deployments\/shop\/web/);
     assert.equal(await storedDeadline(), 777);
+    await updateField(production.store, busyDeployment, ['status', 'readyReplicas'], () => 1);
     await pressDialogButton(page, 'Delete Key');
     await panel().getByRole('row').filter({ hasText: 'Deleted' }).waitFor();
     await treeRow(page, 'web').waitFor({ state: 'detached' });
     // The last step of a deletion selects a neighbor. It would open this view again if the next test had just left it.
     await treeRows(page).and(page.locator('.selected')).waitFor();
-    assert.equal(await store.get(deployment), undefined);
+    assert.equal(await storedDeadline(), undefined);
+  });
+
+  it('marks a Secret that another client deletes, and restores it from its row', async () => {
+    const { page, screenshot } = workbench();
+    const key = bytesFromText('/registry/secrets/shop/plain-opaque');
+    await goToDirectory(page, '/registry/secrets/shop/');
+    const row = treeRow(page, 'plain-opaque');
+    await production.store.delete(key);
+    await row.getByText('deleted').waitFor();
+    await openRow(row);
+    await waitForActiveTab(page, /^plain-opaque \(deleted\)/);
+    await screenshot('deleted row');
+    await page.getByRole('button', { name: /read-only.·.Restore/ }).click();
+    await pressDialogButton(page, 'Restore Key');
+    await row.getByText('deleted').waitFor({ state: 'detached' });
+    assert.ok(await production.store.get(key));
   });
 
   it('is listed among the installed extensions', async () => {
