@@ -114,7 +114,9 @@ const panels = {
   platform: 'browser',
   // What the oldest VS Code that is supported runs on (Electron 34).
   target: 'chrome132',
-  format: 'iife',
+  // The panels share the toolkit. A module passes its nonce on to what it imports.
+  format: 'esm',
+  splitting: true,
   loader: { '.svg': 'text' },
   outdir: 'dist/media',
   metafile: production,

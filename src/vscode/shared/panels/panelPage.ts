@@ -43,7 +43,7 @@ export function panelPage(page: PanelPage): string {
 <body>
 <main id="root"></main>
 <script type="application/json" id="${startDataId}">${serializeStartData(page.startData)}</script>
-<script nonce="${escapedHtml(page.nonce)}" src="${escapedHtml(page.script)}"></script>
+<script type="module" nonce="${escapedHtml(page.nonce)}" src="${escapedHtml(page.script)}"></script>
 </body>
 </html>
 `;
