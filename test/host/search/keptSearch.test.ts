@@ -175,6 +175,29 @@ describe('the keys that a search has kept', function () {
     await closeEditors();
   });
 
+  it('can be gone when they are opened, which shows their last value until it is compacted', async () => {
+    const target = { connectionId: 'writable', key: bytesFromText('/short-lived') };
+    await cluster.put(target.key, 'last value');
+    await cluster.store.delete(target.key);
+    await vscode.commands.executeCommand(commands.openKey, target);
+    await eventually('the last value', () =>
+      assert.equal(vscode.window.activeTextEditor?.document.getText(), 'last value'),
+    );
+    await closeEditors();
+    const { revision } = await cluster.put('/later', '');
+    await cluster.etcd.etcdctl(['compact', String(revision)]);
+    const { showInformationMessage } = vscode.window;
+    try {
+      const shown = await new Promise<string>(resolve => {
+        Object.assign(vscode.window, { showInformationMessage: async (message: string) => resolve(message) });
+        void vscode.commands.executeCommand(commands.openKey, target);
+      });
+      assert.match(shown, /history is compacted/);
+    } finally {
+      Object.assign(vscode.window, { showInformationMessage });
+    }
+  });
+
   it('can be gone when they are opened, which offers their history', async () => {
     const { showInformationMessage } = vscode.window;
     try {
@@ -185,7 +208,7 @@ describe('the keys that a search has kept', function () {
           key: bytesFromText('/gone'),
         });
       });
-      assert.deepEqual(shown, ["'/gone' does not exist in 'Writable'", 'Show History']);
+      assert.match(String(shown), /^'\/gone' does not exist in 'Writable'.*,Show History$/);
     } finally {
       Object.assign(vscode.window, { showInformationMessage });
       await closeEditors();

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { liveHistory } from '../../../core/keyspace/history/liveHistory';
+import { readPast } from '../../../core/keyspace/readKey';
 import { commands } from '../../../manifest/commands';
 import { quoted, shortenedKey } from '../../../report/keyInput';
 import { shortened } from '../../../report/messageText';
@@ -28,13 +29,13 @@ export async function openLastValue(
   const target = { connectionId, key };
   if (!last) {
     const names = { key: shortenedKey(key), name: shortened(configuration.name) };
-    const message =
-      history?.end === 'compacted'
-        ? l10n.t(
-            "'{key}' does not exist in '{name}', and its history is compacted. A backup can have its last value.",
-            names,
-          )
-        : l10n.t("'{key}' does not exist in '{name}'", names);
+    const isCompacted = store && (await readPast(store, key, { revision: 1n, keysOnly: true })) === 'compacted';
+    const message = isCompacted
+      ? l10n.t(
+          "'{key}' does not exist in '{name}'. The recent history has no value, and the older history is compacted. A backup can have one.",
+          names,
+        )
+      : l10n.t("'{key}' does not exist in '{name}'", names);
     void offerCommands(showInformationMessage, message, [l10n.t('Show History'), commands.showHistory, target]);
     return;
   }
