@@ -14,6 +14,7 @@ import type { Services } from '../../../src/vscode/shared/services';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { exportedReport } from '../shared/exportedReport';
+import { shownReport } from '../shownParts';
 import { closeEditors } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
@@ -146,7 +147,7 @@ describe('the member dashboard', function () {
     await untilConnected(single.id);
     const reportOf = async () => {
       await vscode.commands.executeCommand(commands.runHealthCheck, { connectionId: single.id });
-      await eventually('the report', () => reports().length > 0);
+      await eventually('the report', () => shownReport()?.title === 'Health');
       return exportedReport(single.id, 'Markdown');
     };
     try {
@@ -188,10 +189,6 @@ describe('the member dashboard', function () {
     assert.equal(document?.isDirty, false);
   });
 });
-
-function reports(): readonly vscode.Tab[] {
-  return tabsOf('Health: ');
-}
 
 function dashboards(): readonly vscode.Tab[] {
   return tabsOf('Members: ');

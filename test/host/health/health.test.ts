@@ -278,10 +278,7 @@ describe('health checks', function () {
       assert.equal(messages.length, 0, 'warnings of the first report interrupt nobody');
       await store.put(secret, bytesFromText('{"apiVersion":"v1","kind":"Secret","metadata":{"name":"token"}}'));
       await eventually('a message', () => messages.length > 0);
-      assert.deepEqual(messages[0]?.slice(0, 2), [
-        'warning',
-        'Examined: 1 of 1 checked Secrets are stored in plaintext.',
-      ]);
+      assert.deepEqual(messages[0]?.slice(0, 2), ['warning', 'Examined: 1 of 1 Secrets are stored in plaintext.']);
       assert.match(textOf(health), /^\*\*✕ /m);
       await etcd.kill();
       const outcomes = new Set<unknown>();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
 import { eventually } from '../../support/eventually';
-import { pressButton } from '../shownParts';
+import { pressButton, shownReport } from '../shownParts';
 
 /**
  * Exports the last health report of a connection, and returns the content of the file. Dialogs can only be answered for an
@@ -21,6 +21,7 @@ export async function exportedReport(connectionId: string, format: 'Markdown' | 
   });
   try {
     await vscode.commands.executeCommand(commands.showOverview, { connectionId });
+    await eventually('the Overview to replace the result of a check', () => shownReport()?.title !== 'Health');
     await pressButton('Export…');
     await eventually('the exported file to open', () =>
       vscode.workspace.textDocuments.some(({ uri }) => uri.fsPath === file),

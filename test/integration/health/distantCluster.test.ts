@@ -7,6 +7,7 @@ import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import type { HealthReport } from '../../../src/core/health/healthReport';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { type Production, startProduction } from '../../support/production/startProduction';
+import { startTcpProxy } from '../../support/tcpProxy';
 
 describe('the health of a busy cluster that is far away', function () {
   this.timeout(180_000);
@@ -52,6 +53,19 @@ describe('the health of a busy cluster that is far away', function () {
     assert.deepEqual([secretsOf(second).status, secretsOf(second).foundAt], ['critical', first.takenAt]);
     await production.store.delete(secret(177));
     assert.equal(secretsOf(evaluateHealth(await collectFacts(store), {}, undefined, second)).status, 'ok');
+  });
+
+  it('does not call an endpoint unused because its member answers sooner at a different one', async () => {
+    const slow = await startTcpProxy(production.etcd.members[0]?.port ?? 0);
+    const endpoints = [production.endpoint, `https://127.0.0.1:${slow.port}`];
+    const both = await openEtcd({ endpoints, tls: { ca: await readFile(production.caFile) } });
+    try {
+      slow.delay(200);
+      assert.deepEqual((await collectMembers(both, { deadlineMilliseconds: 30_000 })).unmatchedEndpoints, []);
+    } finally {
+      both.close();
+      await slow.close();
+    }
   });
 
   it('trusts SSL_CERT_FILE only without a CA, for gRPC and for HTTP', async () => {

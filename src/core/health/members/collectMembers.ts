@@ -130,7 +130,12 @@ class Survey {
     if (memberList.value) {
       memberLists.set(this.store, memberList.value);
     }
-    const facts = this.summary(memberList, await this.ask(memberList, ownAnswers));
+    const members = await this.ask(memberList, ownAnswers);
+    if (!this.options.isBrief) {
+      // An endpoint that is only slower than a different address of its member must not be reported as silent.
+      await ownAnswers;
+    }
+    const facts = this.summary(memberList, members);
     noticeReplacement(this.store, facts);
     return facts;
   }

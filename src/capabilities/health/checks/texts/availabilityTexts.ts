@@ -274,7 +274,7 @@ export const availabilityTexts: TextsOf<
         : l10n.t('This connection has {count} endpoints that no member uses', { count: numberText(endpoints.length) }),
     said: ({ memberId }) => (memberId === '' ? '' : l10n.t('a member of a different cluster answers')),
     why: l10n.t(
-      'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed.',
+      'All started members were found at other addresses. Such an endpoint is usually that of a member that was replaced or removed. If it gave no answer in time, check your network first.',
     ),
     advice: ({ measured }) => ({
       text: measured?.hasUnstarted
