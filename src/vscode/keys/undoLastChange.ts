@@ -180,7 +180,7 @@ async function isConfirmed(
       connectionLine(configuration),
       write.sentence,
       deleted > 0 && l10n.t('This deletes {0}.', keysText(deleted)),
-      overwritten > 0 && l10n.t('This overwrites {0} with the former value.', keysText(overwritten)),
+      overwritten > 0 && l10n.t('This reverts your change of {0}.', keysText(overwritten)),
     ],
     extent: { existingKeys },
   });

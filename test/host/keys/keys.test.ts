@@ -354,7 +354,7 @@ describe('creating and deleting keys', function () {
       }
     });
 
-    it('leads to the history of an object that was written since, as its controller does', async function () {
+    it('leads to the history of an object that was written since', async function () {
       const name = '/registry/configmaps/shop/undone';
       const metadata = { name: 'undone', namespace: 'shop' };
       const object = JSON.stringify({ kind: 'ConfigMap', apiVersion: 'v1', metadata });
@@ -375,8 +375,8 @@ describe('creating and deleting keys', function () {
       } finally {
         Object.assign(vscode.window, { showWarningMessage });
       }
-      assert.match(String(shown[0]), /^Nothing was undone.*updates a status\. You can restore.*,Show History$/);
-      assert.match(String(shown[1]), /^Nothing was undone.*updates a status\. Earlier revisions were compacted/);
+      assert.match(String(shown[0]), /^Nothing was undone.*left as it is\. You can restore.*,Show History$/);
+      assert.match(String(shown[1]), /^Nothing was undone.*left as it is\. Earlier revisions were compacted/);
     });
 
     it('keeps the time of a write for what is left of it', async () => {

@@ -166,6 +166,39 @@ describe('editing objects like code', function () {
       await answering(this, [], async () => assert.equal(await document.save(), true));
     });
 
+    it('is not merged without a question if the API server would refuse the result', async function () {
+      const putTemplate = (spec: object) => put('podtemplates', 'a', { kind: 'PodTemplate', template: { spec } });
+      const volumes = [{ name: 'cache', emptyDir: {} }];
+      const key = await putTemplate({ containers, volumes });
+      const document = await openEditor(uriOf(key));
+      await edit(document, document.getText().replace('name: cache', 'name: renamed'));
+      const volumeMounts = [{ name: 'cache', mountPath: '/cache' }];
+      await putTemplate({ containers: [{ ...containers[0], volumeMounts }], volumes });
+      const theirs = await objectOf(key);
+      const kept = await answering(this, ['Keep Editing'], async () => assert.equal(await document.save(), false));
+      assert.match(kept.dialogs[0]?.detail ?? '', /would refuse '.*volumeMounts/);
+      assert.deepEqual(await objectOf(key), theirs);
+      assertIncludes(document.getText(), 'name: renamed');
+    });
+
+    it('shows a merged change that leaves its text equally long', async function () {
+      const key = await put('configmaps', 'merged', { kind: 'ConfigMap', data: { a: 'old', b: 'old' } });
+      const document = await openEditor(uriOf(key));
+      await edit(document, document.getText().replace('a: old', 'a: own'));
+      await put('configmaps', 'merged', { kind: 'ConfigMap', data: { a: 'old', b: 'new' } });
+      await answering(this, [], async () => assert.equal(await document.save(), true));
+      await eventually('both changes', () => assert.match(document.getText(), /a: own\s+b: new/));
+    });
+
+    it('says that applying an edit brings back what another client removed', async function () {
+      const key = await put('pods', 'renamed', { kind: 'Pod', spec: { containers } });
+      const document = await openEditor(uriOf(key));
+      await edit(document, document.getText().replace('image: a', 'image: b'));
+      await put('pods', 'renamed', { kind: 'Pod', spec: { containers: [{ name: 'z', image: 'a' }] } });
+      const asked = await answering(this, [undefined], async () => assert.equal(await document.save(), false));
+      assertIncludes(asked.dialogs[0]?.detail ?? '', 'removed or renamed spec.containers[a]');
+    });
+
     it('shows who uses it, and which objects are missing', async () => {
       const used = await put('configmaps', 'used', { kind: 'ConfigMap' });
       const volumes = ['used', 'lost'].map(name => ({ name: `of-${name}`, configMap: { name } }));

@@ -9,7 +9,14 @@ export interface MergedChanges {
   readonly object: JsonObject;
   /** The fields that both changed, to different values. */
   readonly conflicts: readonly string[];
+  /** Those of the conflicts that the other client removed. They return as a whole. */
+  readonly removed: readonly string[];
   readonly mine: readonly string[];
+}
+
+interface Conflict {
+  readonly field: string;
+  readonly isRemoved: boolean;
 }
 
 type Value = JsonValue | undefined;
@@ -19,9 +26,14 @@ const maxNamed = 100;
 
 /** Applies the changes from `before` to `mine` to `theirs`. */
 export function mergeChanges(before: JsonObject, mine: JsonObject, theirs: JsonObject): MergedChanges {
-  const conflicts: string[] = [];
+  const conflicts: Conflict[] = [];
   const object = mergeMembers(conflicts, [], before, mine, theirs);
-  return { object, conflicts, mine: changedFields(before, mine) };
+  return {
+    object,
+    conflicts: conflicts.map(({ field }) => field),
+    removed: conflicts.filter(({ isRemoved }) => isRemoved).map(({ field }) => field),
+    mine: changedFields(before, mine),
+  };
 }
 
 function changedFields(before: JsonObject, after: JsonObject): readonly string[] {
@@ -29,7 +41,7 @@ function changedFields(before: JsonObject, after: JsonObject): readonly string[]
   return [...new Set(fields.map(({ path }) => path))];
 }
 
-function merge(conflicts: string[], path: ChangePath, before: Value, mine: Value, theirs: Value): Value {
+function merge(conflicts: Conflict[], path: ChangePath, before: Value, mine: Value, theirs: Value): Value {
   if (equalJson(mine, before) || equalJson(mine, theirs)) {
     return theirs;
   }
@@ -45,7 +57,7 @@ function merge(conflicts: string[], path: ChangePath, before: Value, mine: Value
   }
   const merged = mergeElements(conflicts, path, before, mine, theirs);
   if (merged === undefined) {
-    conflicts.push(pathText(path));
+    conflicts.push({ field: pathText(path), isRemoved: theirs === undefined });
   }
   return merged ?? mine;
 }
@@ -58,7 +70,7 @@ function isMapOfEntries(path: ChangePath): boolean {
 }
 
 function mergeMembers(
-  conflicts: string[],
+  conflicts: Conflict[],
   path: ChangePath,
   before: JsonObject,
   mine: JsonObject,
@@ -80,7 +92,7 @@ function mergeMembers(
  * the user moved elements: in lists of environment variables and init containers, the order has a meaning.
  */
 function mergeElements(
-  conflicts: string[],
+  conflicts: Conflict[],
   path: ChangePath,
   before: Value,
   mine: Value,

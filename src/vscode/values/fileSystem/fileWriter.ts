@@ -180,7 +180,8 @@ export class FileWriter extends DisposableOwner {
         ...editionOf({ ...document, rendered: shown, generation }),
         // The user can continue to type before the document is reloaded. The next save must not revert what was merged.
         textValue: isOtherwise ? result.textValue : undefined,
-        size: written.length,
+        // At the same revision, VS Code reloads only if the size differs. A merged `replicas: 3` is as long as `replicas: 2`.
+        size: rendered.content.length + Number(isOtherwise),
         digest: digestOfContent(written),
       };
       bases.wasSaved(id, edition);

@@ -120,12 +120,17 @@ function sentenceOfChanged(
 /** Returns the fields in question, and what the user loses with each answer. */
 function changesOf({ entry, merged, isClusterReplaced, expectedRevision }: SaveConflict): readonly string[] {
   if (merged) {
-    const { conflicts, mine } = merged;
+    const { conflicts, removed, mine } = merged;
     return [
       conflicts.length > 0
         ? l10n.t('Changed by both: {0}', namesOf(conflicts))
         : l10n.t('You changed: {0}', namesOf(mine)),
-      l10n.t('Apply My Changes overwrites only the fields that you changed. Reload discards your changes.'),
+      removed.length > 0
+        ? l10n.t(
+            'The other client removed or renamed {0}. Apply My Changes adds that again. Reload discards your changes.',
+            namesOf(removed),
+          )
+        : l10n.t('Apply My Changes overwrites only the fields that you changed. Reload discards your changes.'),
     ];
   }
   if (entry) {

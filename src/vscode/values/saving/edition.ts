@@ -18,7 +18,7 @@ export interface KeyState {
 
 /** A text of a key, identified by its digest so that the text itself does not have to be kept. */
 export interface Edition extends KeyState {
-  /** Size of the rendered text in bytes. */
+  /** The size in bytes that VS Code receives, and by which it distinguishes texts of the same revision. */
   readonly size: number;
   /** See {@link digestOfText}. */
   readonly digest: string;
