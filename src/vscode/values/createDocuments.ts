@@ -9,6 +9,7 @@ import { DocumentStates } from './documentStates';
 import { assistEditing } from './editing/assistEditing';
 import { KeyFileSystem } from './fileSystem/keyFileSystem';
 import { PairedReads } from './fileSystem/pairedReads';
+import { followReloads } from './followReloads';
 import { certificateHover } from './marks/certificateHover';
 import { explainChat } from './marks/chatNotice';
 import { keepDocumentContexts } from './marks/documentContexts';
@@ -79,6 +80,7 @@ export function createDocuments(
   );
 
   disposables.addAll(
+    followReloads(bases),
     trackDocumentStates(bases),
     onDidCloseEditors(uri => {
       pendingKeys.delete(uri.toString());

@@ -5,7 +5,7 @@
  * `validateWriteFile`), so it would silently overwrite a change of the same length. It also does not report which read became the
  * text of the editor: a comparison reads the same URI while the document is being edited. So every text that was read is
  * remembered by its digest, and becomes the base when a document without unsaved changes shows exactly this text. Earlier reads
- * are then discarded: a user who types or undoes to an earlier text still edits the latest one.
+ * are then discarded: a user who types or undoes to an earlier text still edits the latest one. Only undoing a reload returns to an earlier base.
  *
  * If VS Code refuses a save, it offers only to overwrite everything that a different client changed. DocumentSaver can also apply
  * the user's changes to the newest value. So the stat of a save returns the base, and VS Code always leaves the decision to the
@@ -42,7 +42,7 @@ interface SaveAttempt {
 }
 
 interface DocumentState {
-  base?: Edition;
+  base?: Edition | undefined;
   /** The latest texts that were read, newest first. None is older than the base. */
   reads: readonly Edition[];
   attempt?: SaveAttempt | undefined;
@@ -102,6 +102,12 @@ export class DocumentStates extends DisposableOwner {
       state.attempt = undefined;
       this.changes.fire(uri);
     }
+  }
+
+  /** Records that the user has undone or redone a reload. @param base Undefined if it is no longer known. */
+  returnTo(uri: string, base: Edition | undefined): void {
+    this.state(uri).base = base;
+    this.changes.fire(uri);
   }
 
   /** Records that the user saves. VS Code requests a stat next, and then writes. */

@@ -190,6 +190,23 @@ describe('editing objects like code', function () {
       await eventually('both changes', () => assert.match(document.getText(), /a: own\s+b: new/));
     });
 
+    it('keeps the cursor when it is reloaded, and the changes of others when that is undone', async function () {
+      const key = await put('configmaps', 'busy', { kind: 'ConfigMap', data: { m: 'old' } });
+      const document = await openEditor(uriOf(key));
+      const editor = vscode.window.activeTextEditor ?? assert.fail();
+      editor.selection = new vscode.Selection(behind(document, 'm: old'), behind(document, 'm: old'));
+      await put('configmaps', 'busy', { kind: 'ConfigMap', data: { a: 'new', m: 'old', z: 'new' } });
+      await eventually('the new entries', () => assertIncludes(document.getText(), 'z: new'));
+      await vscode.commands.executeCommand('type', { text: 'er' });
+      await eventually('the typed text at the cursor', () => assertIncludes(document.getText(), 'm: older'));
+      await vscode.commands.executeCommand('undo');
+      await vscode.commands.executeCommand('undo');
+      await eventually('the text before the reload', () => !document.getText().includes('z: new'));
+      await edit(document, document.getText().replace('m: old', 'm: own'));
+      await answering(this, [], async () => assert.equal(await document.save(), true));
+      assert.deepEqual((await objectOf(key)).data, { a: 'new', m: 'own', z: 'new' });
+    });
+
     it('says that applying an edit brings back what another client removed', async function () {
       const key = await put('pods', 'renamed', { kind: 'Pod', spec: { containers } });
       const document = await openEditor(uriOf(key));

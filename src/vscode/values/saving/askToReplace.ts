@@ -130,7 +130,9 @@ function changesOf({ entry, merged, isClusterReplaced, expectedRevision }: SaveC
             'The other client removed or renamed {0}. Apply My Changes adds that again. Reload discards your changes.',
             namesOf(removed),
           )
-        : l10n.t('Apply My Changes overwrites only the fields that you changed. Reload discards your changes.'),
+        : l10n.t(
+            'Apply My Changes overwrites only the fields that you changed; a list that is named here counts as one. Reload discards your changes.',
+          ),
     ];
   }
   if (entry) {

@@ -76,7 +76,7 @@ export class PendingEdit {
     if (merged && !(await this.isUnchanged())) {
       return this.applyFields(stored, merged);
     }
-    return merged?.isStatusUpdate ? 'outdated' : this.replaceValue(stored);
+    return merged && (merged.isStatusUpdate || isKnown) ? 'outdated' : this.replaceValue(stored);
   }
 
   private async applyFields(stored: StoredValue, merged: MergedDocument): Promise<AppliedEdit> {
