@@ -61,8 +61,9 @@ type Reads = Pick<MemberFacts, 'linkRoundTrip' | 'linearizableRead' | 'serializa
 /** Times the reads, and subtracts the round trip of the link. */
 async function timeReads(options: MeasureOptions): Promise<Reads> {
   const { access, endpoint, isBrief, isLinearizableEnough } = options;
-  const serializable = isBrief || isLinearizableEnough ? notAsked('notWanted') : await timeRead(options, true);
-  const first = await linearizable(options);
+  const isPolled = isBrief || isLinearizableEnough;
+  const serializable = isPolled ? notAsked('notWanted') : await withProbe(options, timeRead(options, true));
+  const first = await (isPolled ? linearizable(options) : withProbe(options, linearizable(options)));
   const isSlow = first.value !== undefined && first.value - access.roundTrips.to(endpoint) > slowMilliseconds;
   const typical = isSlow && !isBrief ? known(await repeatRead(options, first.value)) : first;
   const linkRoundTrip = access.roundTrips.to(endpoint);
@@ -70,14 +71,19 @@ async function timeReads(options: MeasureOptions): Promise<Reads> {
   return { linkRoundTrip, serializableRead: withoutLink(serializable), linearizableRead: withoutLink(typical) };
 }
 
-/** Returns the median of three reads, and measures the link again. One slow read can be a lost packet, or have waited behind our own. */
+/** Measures the link during a read. Earlier measurements can include a handshake, or be of a different network. */
+async function withProbe(
+  { access, endpoint, deadline, signal }: MeasureOptions,
+  reading: Promise<Fact<number>>,
+): Promise<Fact<number>> {
+  const probe = factOf(access.members(endpoint, { timeoutMilliseconds: deadline.left, signal }));
+  const [read] = await Promise.all([reading, probe]);
+  return read;
+}
+
+/** Returns the median of three reads. One slow read can be a lost packet, or have waited behind our own. */
 async function repeatRead(options: MeasureOptions, first: number): Promise<number> {
-  const { access, endpoint, deadline, signal } = options;
-  const repeat = async () => {
-    const probe = factOf(access.members(endpoint, { timeoutMilliseconds: deadline.left, signal }));
-    const [read] = await Promise.all([linearizable(options), probe]);
-    return read.value ?? first;
-  };
+  const repeat = async () => (await withProbe(options, linearizable(options))).value ?? first;
   const [, median = first] = [first, await repeat(), await repeat()].sort((a, b) => a - b);
   return median;
 }
