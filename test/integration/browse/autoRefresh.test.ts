@@ -189,7 +189,7 @@ describe('auto-refresh', function () {
     const more = (await shown.model.children(level)).at(-1);
     assert.ok(more?.kind === 'loadMore');
     await shown.model.loadMore(more);
-    await shown.until(level, [...names(100, 210), ...names(211, 250), 'x']);
+    await shown.until(level, [...names(100, 210), '210 (deleted)', ...names(211, 250), 'x']);
   });
 
   it('lists everything again after more changes than it takes one by one', async () => {

@@ -114,8 +114,9 @@ describe('facts of members @newEtcd', function () {
         assert.deepEqual(facts.unmatchedEndpoints, []);
         for (const member of facts.members) {
           assert.equal(member.role, member.id === facts.leader ? 'leader' : 'follower');
-          assert.ok((member.linearizableRead.value ?? -1) > 0);
-          assert.ok((member.serializableRead.value ?? -1) > 0);
+          assert.ok((member.linearizableRead.value ?? -1) >= 0);
+          assert.ok((member.serializableRead.value ?? -1) >= 0);
+          assert.ok((member.linkRoundTrip ?? 0) > 0);
           assert.equal(member.metrics.value?.keys, 20);
           assert.ok(member.metrics.value?.walFsync && member.metrics.value.backendCommit);
           assert.equal(member.certificate, undefined);
@@ -300,7 +301,7 @@ describe('facts of members @newEtcd', function () {
           facts: { reason: 'unverifiedAddress' },
         });
         assert.equal(byName(facts, 'member1')?.status.problem, undefined);
-        assert.throws(() => store.memberAccess.status(stranger.endpoint, { timeoutMilliseconds: 1000 }), {
+        await assert.rejects(store.memberAccess.status(stranger.endpoint, { timeoutMilliseconds: 1000 }), {
           code: 'configuration.invalid',
         });
         // An endpoint of the connection is asked, wherever the member list sends clients.

@@ -507,7 +507,7 @@ describe('a situation from a public report', function () {
       const view = healthReport({ kind: 'unreached', configuration, error, takenAt: 0 }, { wording });
       const text = markdownOfReport(view);
       assert.match(view.verdict.sentence, /accepted the connection but did not answer in time$/);
-      assert.match(text, /a member does not answer until it has joined a quorum/);
+      assert.match(text, /it does not answer until it has joined a quorum/);
       assert.match(text, /connect to each other on their peer port/);
       assert.doesNotMatch(text, /not reachable|None of these/);
     } finally {

@@ -33,10 +33,7 @@ describe('the findings about a database @slow', function () {
       const health = (...words: string[]) =>
         runCommandLine(['health', `--endpoints=${etcd.endpoints}`, `--thresholds=${thresholds}`, ...words]);
       const both = await health();
-      assert.match(
-        both.stdout,
-        /^✕ Security and versions: 1 of 1 checked Secrets.*\n.*\n▲ etcd works, with a warning/m,
-      );
+      assert.match(both.stdout, /^✕ Security and versions: 1 of 1 Secrets.*\n.*\n▲ etcd works, with a warning/m);
       assert.deepEqual(
         [both.code, (await health('--only=operation')).code, (await health('--only=security')).code],
         [1, 0, 1],

@@ -87,7 +87,7 @@ describe('access to each member by itself @newEtcd', function () {
   it('goes nowhere that it was not told of by an address that can be dialed', () =>
     withEtcd({}, async ({ open }) => {
       const { memberAccess } = await open();
-      assert.throws(() => memberAccess.status('http://0.0.0.0:2379', soon), { code: 'configuration.invalid' });
+      await assert.rejects(memberAccess.status('http://0.0.0.0:2379', soon), { code: 'configuration.invalid' });
       assert.deepEqual(memberAccess.resolve('nonsense://x'), { reason: 'malformedAddress' });
     }));
 

@@ -92,7 +92,7 @@ withServer('TLS of the server', { tls: 'server' }, running => {
     await rejectsWith(openEtcd({ endpoints: etcd.endpoints, tls }), 'tls.wrongHost', {
       endpoint: etcd.endpoints[0],
       host: 'other.example',
-      names: 'DNS:localhost, IP Address:127.0.0.1, IP Address:0:0:0:0:0:0:0:1',
+      names: 'DNS:localhost, IP Address:127.0.0.1, IP Address:127.0.0.2, IP Address:0:0:0:0:0:0:0:1',
     });
   });
 
