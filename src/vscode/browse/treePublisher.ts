@@ -6,10 +6,14 @@
  * can lag, which a decoration shows.
  */
 
+import { keysText } from '../../report/messageText';
 import { nodeId, type PrefixNode, type TreeNode } from './treeNode';
 
 /** A `TreeItem`. */
-type Item = object & { readonly resourceUri?: { readonly path: string } };
+type Item = object & {
+  readonly resourceUri?: { readonly path: string };
+  readonly accessibilityInformation?: { readonly label: string };
+};
 
 export interface PublishedTree {
   /** Loads the rows if necessary. Never rejects. */
@@ -99,16 +103,27 @@ export class TreePublisher {
     if (row.kind === 'prefix') {
       this.tree.decorate(row);
     }
-    const ignored = row.kind === 'prefix' && this.isExpanded(row) ? countProperties : {};
-    // The JSON of a URI changes when it is first formatted.
-    const textOf = (each: Item) =>
-      JSON.stringify({ ...each, ...ignored, ...neverCompared, resourceUri: each.resourceUri?.path });
-    return drawn !== undefined && textOf(item) !== textOf(drawn);
+    if (drawn === undefined) {
+      return false;
+    }
+    if (row.kind === 'prefix' && this.isExpanded(row)) {
+      return itemText(withoutCount(item, row.count)) !== itemText(withoutCount(drawn, row.drawnCount ?? row.count));
+    }
+    return itemText(item) !== itemText(drawn);
   }
 }
 
-/** The properties of a directory's item that contain its count. */
-const countProperties = { description: undefined, tooltip: undefined, accessibilityInformation: undefined };
+/** The JSON of a URI changes when it is first formatted. */
+function itemText(item: Item): string {
+  return JSON.stringify({ ...item, ...neverCompared, resourceUri: item.resourceUri?.path });
+}
+
+/** The label for screen readers has all that the tooltip says besides the count, such as the result of an audit. */
+function withoutCount(item: Item, count: number) {
+  const label = item.accessibilityInformation?.label.replace(keysText(count), '') ?? '';
+  return { ...item, description: undefined, tooltip: undefined, accessibilityInformation: { label } };
+}
+
 /** The user decides what is expanded. The arguments of a command are no JSON, and change only together with other properties. */
 const neverCompared = { collapsibleState: undefined, command: undefined };
 
