@@ -9,7 +9,15 @@ import { useWorkbench } from '../support/journey';
 import { dialog, dialogText, notificationTexts, pressDialogButton, pressNotificationButton } from '../support/messages';
 import { clickRow } from '../support/pointer';
 import { acceptInput, enterText, quickInput, runCommand } from '../support/quickInput';
-import { chooseFromContextMenu, expandRow, openRow, openViewContainer, revealRow, treeRow } from '../support/tree';
+import {
+  chooseFromContextMenu,
+  chooseFromMenu,
+  expandRow,
+  openRow,
+  openViewContainer,
+  revealRow,
+  treeRow,
+} from '../support/tree';
 
 const failedSave = (page: Page) =>
   page.locator('.notifications-center .notification-list-item').filter({ hasText: 'Failed to save' });
@@ -209,6 +217,13 @@ describe('editing keys by hand', function () {
 
   it('says once that a key was already deleted, and keeps its editor', async () => {
     const { page, screenshot } = workbench();
+    const deleteTooLate = async (name: string) => {
+      // A row that is known to be deleted no longer offers the command.
+      await clickRow(treeRow(page, name), { button: 'right' });
+      await store.delete(bytesFromText(`/shop/${name}`));
+      await chooseFromMenu(page, 'Delete Key…');
+      await treeRow(page, name).getByText('deleted').waitFor();
+    };
     // The message about the last deletion can be later than its row.
     await eventually('the message about the deletion', async () =>
       assert.equal((await notificationTexts(page))[0], "Deleted '/shop/longer'."),
@@ -216,15 +231,11 @@ describe('editing keys by hand', function () {
     const messages = await notificationTexts(page);
     await openRow(treeRow(page, 'same'));
     await waitForActiveTab(page, 'same');
-    await store.delete(bytesFromText('/shop/same'));
-    await chooseFromContextMenu(treeRow(page, 'same'), 'Delete Key…');
-    await treeRow(page, 'same').waitFor({ state: 'detached' });
+    await deleteTooLate('same');
     await openRow(treeRow(page, 'reload'));
     await waitForEditorText(page, 'them reload');
     await typeOver(page, 'unsaved');
-    await store.delete(bytesFromText('/shop/reload'));
-    await chooseFromContextMenu(treeRow(page, 'reload'), 'Delete Key…');
-    await treeRow(page, 'reload').waitFor({ state: 'detached' });
+    await deleteTooLate('reload');
     await eventually('two more messages', async () =>
       assert.equal((await notificationTexts(page)).length, messages.length + 2),
     );
