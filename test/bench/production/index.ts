@@ -33,7 +33,7 @@ const openDirectories = ['configmaps/shop/', 'deployments/shop/', 'namespaces/',
 /** Rows that stay. The Pods are below a directory that gains a row every five seconds. */
 const rows = [
   'deployments/shop/web',
-  'namespaces/kube-node-lease',
+  'configmaps/shop/app-config',
   'pods/shop/web-df8796845-585nt',
   'pods/shop/web-df8796845-kp68b',
 ];
