@@ -5,6 +5,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts } from '../../../src/core/health/collectFacts';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import type { HealthReport } from '../../../src/core/health/healthReport';
+import { Sampling } from '../../../src/core/health/kubernetes/sampling';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { type Production, startProduction } from '../../support/production/startProduction';
 import { startTcpProxy } from '../../support/tcpProxy';
@@ -53,6 +54,12 @@ describe('the health of a busy cluster that is far away', function () {
     assert.deepEqual([secretsOf(second).status, secretsOf(second).foundAt], ['critical', first.takenAt]);
     await production.store.delete(secret(177));
     assert.equal(secretsOf(evaluateHealth(await collectFacts(store), {}, undefined, second)).status, 'ok');
+  });
+
+  it('knows the size of a resource whose last object was deleted after it was counted', async () => {
+    const counted = { resource: 'gone', key: bytesFromText('/registry/gone/'), count: 1 };
+    const [facts] = await new Sampling(store, {}).weighAll([counted]);
+    assert.deepEqual([facts?.count, facts?.isAtLeast], [0, undefined]);
   });
 
   it('does not call an endpoint unused because its member answers sooner at a different one', async () => {

@@ -134,7 +134,9 @@ export class Sampling {
     const weigh = async (samples: readonly Sample[]) => {
       const read = await this.read(samples);
       for (const [index, { directory }] of samples.entries()) {
-        facts.set(directory, this.weigh(directory, read[index] ?? []));
+        // Its last key can have been deleted since it was counted. Its size is then known, unlike that of one that was not read.
+        const count = read[index]?.length === 0 ? 0 : directory.count;
+        facts.set(directory, this.weigh({ ...directory, count }, read[index] ?? []));
       }
     };
     await Promise.all(packed(directories).map(samples => limiter.run(() => weigh(samples), this.options.signal)));
