@@ -139,9 +139,10 @@ async function countReverts(store: EtcdStore, startRevision: bigint): Promise<nu
 async function useMenus(page: Page, count: number): Promise<void> {
   const refused: string[] = [];
   const wrong: string[] = [];
+  const withoutMenu: string[] = [];
   let missed = 0;
   const alert = lostRowAlert(page);
-  for (let done = 0; done < count && missed < count; ) {
+  for (let done = 0; done < count && missed + withoutMenu.length < count; ) {
     const path = rows[done % rows.length] ?? '';
     await alert.evaluateAll(elements => elements.map(element => element.replaceChildren()));
     const isHit = await clickRow(treeRow(page, path.split('/').at(-1) ?? ''), { button: 'right' }).then(
@@ -155,6 +156,10 @@ async function useMenus(page: Page, count: number): Promise<void> {
       continue;
     }
     await think();
+    if (!(await page.locator('.monaco-menu').first().isVisible())) {
+      withoutMenu.push(path);
+      continue;
+    }
     await chooseFromMenu(page, 'Delete Key…');
     await alert.or(dialog(page)).first().waitFor();
     if (await dialog(page).isVisible()) {
@@ -165,5 +170,5 @@ async function useMenus(page: Page, count: number): Promise<void> {
     }
     done++;
   }
-  print({ menuCommands: count, wrong, refused, missed });
+  print({ menuCommands: count, wrong, refused, missed, withoutMenu });
 }
