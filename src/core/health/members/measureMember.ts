@@ -2,6 +2,7 @@ import { performance } from 'node:perf_hooks';
 import { bytesFromText } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
 import type { CertificateDetails, HttpAnswer, MemberStatus } from '../../etcd';
+import { waitedSince } from '../../etcd/members/roundTrips';
 import { type ClockOffset, type Fact, factOf, known, type MemberFacts, notAsked, type Problem } from '../healthFacts';
 import { fetchMetrics } from '../metrics/fetchMetrics';
 import { readMemberMetrics } from '../metrics/readMemberMetrics';
@@ -29,9 +30,6 @@ const maxQuietMilliseconds = 250;
 
 /** A read that takes longer than this, without the link, is repeated before it counts. */
 const slowMilliseconds = 50;
-
-/** What this process needs to send a request and to decode its answer. */
-const ownMilliseconds = 5;
 
 /** The key that `etcdctl endpoint health` reads (etcdctl/ctlv3/command/ep_command.go). */
 const healthKey = bytesFromText('health');
@@ -121,9 +119,7 @@ async function timeRead(
       return factOf(Promise.reject(error));
     }
   }
-  const { idle, active } = performance.eventLoopUtilization(started);
-  // While this process was busy with other work, the answer may have been waiting for it.
-  return known(idle + Math.min(active, ownMilliseconds));
+  return known(waitedSince(started));
 }
 
 type FromHttp = Pick<MemberFacts, 'metrics' | 'metricsUrl' | 'certificate' | 'clock'>;
