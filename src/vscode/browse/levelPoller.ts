@@ -56,6 +56,7 @@ export class LevelPoller {
     return getOrCreate(this.schedules, level, () => ({ dueAt: 0, costs: [0] }));
   }
 
+  /** The health checks measure the link too, but they can be off, and their connections can lead to a different member. */
   private async measureRoundTrip(): Promise<number> {
     const started = performance.now();
     const request = { key: bytesFromText('health'), countOnly: true };

@@ -32,7 +32,7 @@ export async function openLastValue(
     const isCompacted = store && (await readPast(store, key, { revision: 1n, keysOnly: true })) === 'compacted';
     const message = isCompacted
       ? l10n.t(
-          "'{key}' does not exist in '{name}'. The recent history has no value, and the older history is compacted. A backup can have one.",
+          "'{key}' does not exist in '{name}'. No value was found in its recent history, and the older history is compacted. A backup can have one.",
           names,
         )
       : l10n.t("'{key}' does not exist in '{name}'", names);
