@@ -1,4 +1,5 @@
 /** A real member that has worked and was killed, with its backups and with every change that it has reported. */
+
 import assert from 'node:assert/strict';
 import { mkdir, open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { eventually } from '../eventually';
 import { seededRandom } from '../seededRandom';
 import { trimZeros } from './damagedFiles';
 import { fillLogFile } from './fillLogFile';
+import { etcdVersionUnderTest } from './findEtcd';
 import { postJson, RandomRequests } from './randomRequests';
 import { RegistryRequests } from './registryRequests';
 import { type RunningEtcd, restoreSnapshot, startEtcd } from './startEtcd';
@@ -145,7 +147,7 @@ export async function recordDeadMember(
 }
 
 /** Cuts off most of the zeros that etcd allocates in advance, so that the log can be copied and read often. */
-async function trimLog(wal: string, isPurged: boolean): Promise<void> {
+export async function trimLog(wal: string, isPurged: boolean): Promise<void> {
   const names = (await readdir(wal)).sort();
   for (const [index, name] of names.entries()) {
     if (name.endsWith('.tmp') || (isPurged && name.startsWith('0000000000000000-'))) {
@@ -165,11 +167,16 @@ export async function losePage(path: string, page: number): Promise<void> {
 }
 
 /** Restores a snapshot as the plan does not: without raising its revision. Runs a test with the etcd that starts from it. */
-export async function withRestored<T>(snapshot: string, test: (etcd: RunningEtcd) => Promise<T>): Promise<T> {
+export async function withRestored<T>(
+  snapshot: string,
+  test: (etcd: RunningEtcd) => Promise<T>,
+  version = etcdVersionUnderTest(),
+): Promise<T> {
   const into = `${snapshot}.restored`;
   // A single member need not wait long for its election.
   const etcd = await startEtcd({
-    dataDirectory: await restoreSnapshot(snapshot, { into }),
+    version,
+    dataDirectory: await restoreSnapshot(snapshot, { into, version }),
     arguments: ['--heartbeat-interval=10', '--election-timeout=50'],
   });
   try {

@@ -124,10 +124,12 @@ export class RandomRequests {
 }
 
 /** Calls the JSON gateway of a server. Refused requests have an answer as well. */
-export async function postJson(endpoint: string, path: string, body: object): Promise<Json> {
+export async function postJson(endpoint: string, path: string, body: object, token = ''): Promise<Json> {
   // Tests send tens of thousands of these, and `fetch` was a hot spot in their profile.
   const [response] = await once(
-    request(`${endpoint}/v3/${path}`, { method: 'POST' }).end(JSON.stringify(body)),
+    request(`${endpoint}/v3/${path}`, { method: 'POST', headers: token ? { authorization: token } : {} }).end(
+      JSON.stringify(body),
+    ),
     'response',
   );
   return (await json(response)) as Json;
