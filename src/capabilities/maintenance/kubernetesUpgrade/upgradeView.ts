@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
 import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
-import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { keysText, numberText, textLanguage } from '../../../report/messageText';
 import {
   againAction,
   exportAction,
@@ -44,7 +44,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
     title: l10n.t('Kubernetes Upgrade to {release}', { release }),
     facts: [
       name,
-      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
+      l10n.t('{keys} at revision {revision}', { keys: keysText(keys), revision: numberText(revision) }),
       dateTimeText(time, textLanguage),
     ],
     ...notice(check),

@@ -6,7 +6,7 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
 import { counted, gapText } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
-import { bytesText, nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { bytesText, keysText, nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText, shareText } from '../../../report/quantityText';
 import {
   againAction,
@@ -42,7 +42,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
     title: l10n.t('Space'),
     facts: [
       name,
-      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys: root.keys, revision: Number(revision) })),
+      l10n.t('{keys} at revision {revision}', { keys: keysText(root.keys), revision: numberText(revision) }),
       time,
     ],
     ...((isIncomplete || isPartial) && {
