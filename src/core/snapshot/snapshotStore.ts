@@ -57,7 +57,12 @@ export class SnapshotStore extends IndexedStore {
   }
 
   get isIncomplete(): boolean {
-    return this.isCutOff || this.damage.unreadablePages > 0 || this.kine?.isCorrupted === true;
+    return (
+      this.isCutOff ||
+      this.damage.unreadablePages > 0 ||
+      this.kine?.isCorrupted === true ||
+      this.kine?.walFile === 'corrupted'
+    );
   }
 
   private get jobFile(): JobFile {

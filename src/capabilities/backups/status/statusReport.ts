@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { DamageReason, SnapshotDescription } from '../../../core/snapshot';
-import { bytesText, numberText, shortened, textLanguage } from '../../../report/messageText';
+import type { KineOrigin } from '../../../core/snapshot/kine/convertKine';
+import { bytesText, keysText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 import { againAction, type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
@@ -12,7 +13,7 @@ export interface StatusSubject {
   /** True if the file has changed since it was opened. */
   readonly isChanged: boolean;
   /** Present if only the keys are those of the file, because it is the SQLite database of kine. */
-  readonly kine?: { readonly isCorrupted: boolean };
+  readonly kine?: KineOrigin;
 }
 
 /** The maximum number of leases, users, roles and pages that are listed. Their total number is always shown. */
@@ -24,13 +25,14 @@ export function statusReport(subject: StatusSubject, description: SnapshotDescri
   const audit = { id: statusActions.audit, label: l10n.t('Audit Encryption…') };
   if (subject.kine) {
     const detail = contentText(description.status.keys, description.status.revision);
-    const verdict: ReportView['verdict'] = subject.kine.isCorrupted
-      ? {
-          level: 'bad',
-          sentence: l10n.t('This database of k3s is corrupted'),
-          detail: `${detail} ${l10n.t('The report covers only the readable part.')}`,
-        }
-      : { level: 'information', sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'), detail };
+    const verdict: ReportView['verdict'] =
+      subject.kine.isCorrupted || subject.kine.walFile === 'corrupted'
+        ? {
+            level: 'bad',
+            sentence: l10n.t('This database of k3s is corrupted'),
+            detail: `${detail} ${l10n.t('The report covers only the readable part.')}`,
+          }
+        : { level: 'information', sentence: l10n.t('This is a database of k3s, not a snapshot of etcd'), detail };
     return { ...header, verdict, sections: [], actions: [audit] };
   }
   return {
@@ -69,7 +71,7 @@ export function isCutOff({ fileSize, pages, pageSize }: SnapshotDescription): bo
 }
 
 function contentText(keys: number, revision: number | bigint): string {
-  return l10n.t('{keys} keys at revision {revision}.', { revision: numberText(revision), keys: numberText(keys) });
+  return l10n.t('{keys} at revision {revision}.', { revision: numberText(revision), keys: keysText(keys) });
 }
 
 /** Returns the worst thing that is true about the file, and what that means. */
@@ -204,7 +206,7 @@ function clusterSection(description: SnapshotDescription): ReportSection {
     ...(downgradeTarget === undefined ? [] : [[l10n.t('Downgrade target'), [code(downgradeTarget)]] as const]),
     [l10n.t('Consistent index'), [count(consistentIndex, unknown)]],
     [l10n.t('Term'), [count(term, unknown)]],
-    [l10n.t('Compacted up to'), [count(finishedCompactRevision, l10n.t('never'))]],
+    [l10n.t('Compacted revision'), [count(finishedCompactRevision, l10n.t('none'))]],
     ...(scheduledCompactRevision === finishedCompactRevision
       ? []
       : [[l10n.t('Compaction in progress to'), [count(scheduledCompactRevision, unknown)]] as const]),

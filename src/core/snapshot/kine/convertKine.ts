@@ -2,6 +2,7 @@
  * Turns the SQLite database of kine, such as `state.db` of k3s, into a snapshot, so that everything that reads one reads it too. Its table
  * has a row for each change, and the ID of a row is its revision (k3s-io/kine, pkg/drivers/sqlite and pkg/logstructured/sqllog).
  */
+
 import type { Database } from 'node-sqlite3-wasm';
 import { bytesFromText, equalBytes, withView } from '../../base/bytes';
 import { EtcdscopeError, hasCode, isEtcdscopeError } from '../../base/errors';
@@ -10,6 +11,7 @@ import { KeyTable } from '../keyIndex/keyTable';
 import type { BucketEntry } from '../pages/buckets';
 import { type JobFile, readUpTo } from '../pages/fileReads';
 import { leaseEntry, type WrittenRecord, writeSnapshot } from '../rebuild/writeSnapshot';
+import { countCommittedFrames, type WalFileState } from './walFile';
 
 export interface KineFiles {
   /** A copy of the database, with its `-wal` file beside it. SQLite writes to both. */
@@ -26,6 +28,8 @@ export interface KineFiles {
 export interface KineOrigin {
   /** True if rows can be missing or wrong. What was readable before the first fault is there. */
   readonly isCorrupted: boolean;
+  /** It has the newest writes while kine runs, and after a crash. */
+  readonly walFile: WalFileState;
 }
 
 /** Not a key: its `prev_revision` is the compacted revision. */
@@ -53,7 +57,7 @@ export async function* convertKine({
     // The library does not undo an interrupted transaction (seen with 0.8.62). kine itself uses no journal.
     // One that is no longer needed is deleted, empty, or begins with zeros (sqlite.org/fileformat.html, 3).
     const origin = { isCorrupted: journal !== undefined && readUpTo(journal.file, 0, 8).some(byte => byte !== 0) };
-    const commits = log ? lastCommitIn(log) : 0;
+    const commits = log ? countCommittedFrames(log) : 0;
     database = new Database(path, { fileMustExist: true });
     // Without shared memory, SQLite reads a `-wal` file only with this lock (sqlite.org/wal.html, 8). With the last one, it opens a file that is cut off.
     database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA trusted_schema = OFF; PRAGMA writable_schema = ON');
@@ -75,7 +79,8 @@ export async function* convertKine({
     const [, frames = 0] = ask('PRAGMA wal_checkpoint');
     // SQLite ignores the frames after one with a wrong checksum, and zeros in the place of a part of a value, without an error.
     const [state] = ask("PRAGMA quick_check('kine')");
-    origin.isCorrupted ||= state !== 'ok' || Math.max(0, Number(frames)) < commits;
+    origin.isCorrupted ||= state !== 'ok';
+    const isLogWhole = commits !== undefined && Math.max(0, Number(frames)) >= commits;
     const [[count = 0], [compacted]] = [
       ask('SELECT count(*) FROM kine'),
       ask(`SELECT prev_revision FROM kine WHERE name = '${compactionRow}'`),
@@ -87,7 +92,8 @@ export async function* convertKine({
       compactRevision: integerOf(compacted),
       buckets: () => new Map([['lease', [...leases.values()]]]),
     });
-    return origin;
+    const walFile = isLogWhole ? 'read' : 'corrupted';
+    return { ...origin, walFile: log ? walFile : 'absent' };
   } catch (error) {
     throw isEtcdscopeError(error)
       ? error
@@ -145,24 +151,6 @@ function* recordsOf(
       // It repeats the error of the last row.
     }
   }
-}
-
-/** Returns the number of frames up to the last one that ends a transaction, whatever their checksums are (sqlite.org/fileformat.html, 4.1). */
-function lastCommitIn({ file, fileSize }: JobFile): number {
-  const [headerBytes, frameBytes] = [32, 24];
-  const header = Buffer.from(readUpTo(file, 0, headerBytes));
-  if (header.length < headerBytes) {
-    return 0;
-  }
-  const length = frameBytes + Math.max(512, header.readUInt32BE(8));
-  for (let frames = Math.floor((fileSize - headerBytes) / length); frames > 0; frames--) {
-    const frame = Buffer.from(readUpTo(file, headerBytes + (frames - 1) * length, frameBytes));
-    // The frames of an earlier round have a different salt.
-    if (frame.readUInt32BE(4) !== 0 && frame.subarray(8, 16).equals(header.subarray(16, 24))) {
-      return frames;
-    }
-  }
-  return 0;
 }
 
 /** kine 0.17 stores NULL as the value of a deletion, and 0.13 the last value. */
