@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { ReportView } from '../../src/report/reportView';
-import { commandLinePath } from '../support/commandLine';
+import { commandLinePath, runCommandLine } from '../support/commandLine';
 import { type ControlPlane, startControlPlane } from '../support/controlPlane/startControlPlane';
+import { losePage, withRestored } from '../support/etcd/deadMember';
 import { fillLogFile } from '../support/etcd/fillLogFile';
+import type { RunningEtcd } from '../support/etcd/startEtcd';
 import { eventually } from '../support/eventually';
 import { createShop, runningShop, shopState, waitForGarbageCollector } from './shop';
 
@@ -89,5 +91,33 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
     assert.deepEqual([await shopState(api, 'shop'), await names()], [shop, work]);
     await createShop(api, 'next');
     await runningShop(api, 'next');
+  });
+
+  it('is rebuilt again from the restored snapshot and the log since', async () => {
+    const { etcd } = plane;
+    const restored = (await readdir(folder)).find(name => name.endsWith('.db') && name !== 'backup.db') ?? '';
+    const [copy, path] = [join(folder, 'copy'), join(folder, 'again.db')];
+    const readKeys = async (from: RunningEtcd) =>
+      JSON.parse(await from.etcdctl(['get', '--prefix', '/registry/', '-w', 'json'])).kvs;
+    await plane.whileStopped(async () => {
+      const keys = await readKeys(etcd);
+      await cp(etcd.members[0]?.dataDirectory ?? '', copy, { recursive: true });
+      const database = join(copy, 'member/snap/db');
+      const pageWithPod = Math.floor((await readFile(database)).lastIndexOf('/registry/pods/next/') / 4096);
+      for (const damage of [() => losePage(database, pageWithPod), () => rm(database)]) {
+        await damage();
+        const { stdout, stderr } = await runCommandLine([
+          'snapshot',
+          'rebuild',
+          path,
+          '--overwrite',
+          `--from=${copy}`,
+          `--from=${join(folder, restored)}`,
+        ]);
+        assert.match(stdout, /The snapshot was written/, stderr);
+        assert.doesNotMatch(stdout, /✕|without proof/);
+        assert.deepEqual(await withRestored(path, readKeys), keys);
+      }
+    });
   });
 });

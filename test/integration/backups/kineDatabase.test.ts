@@ -55,6 +55,30 @@ describe('the SQLite database of kine', () => {
     assert.match(await textOf(running, 'snapshot', 'status'), /✕ This database of k3s is corrupted/);
   });
 
+  it('is rebuilt with certainty only with an intact -wal file @slow', async () => {
+    const running = join(folder, 'broken');
+    await mkdir(running);
+    execFileSync('tar', ['-xzf', join(fixtures, 'kine-0.17-running.tar.gz'), '-C', running]);
+    const path = join(running, 'kine.db-wal');
+    const log = await readFile(path);
+    const rebuild = () => runCommandLine(['snapshot', 'rebuild', '--from', join(running, 'kine.db')]);
+    assert.match((await rebuild()).stdout, /4 keys at revision 9, all certain[\s\S]*-wal file was read/);
+    const broken = [
+      Buffer.from(log).fill(0, 0, 512),
+      Buffer.from(log).fill(log.readUInt8(17) ^ 1, 17, 18),
+      Buffer.from(log).fill(0, log.length - 8192),
+      log.subarray(0, log.length - 30_000),
+    ];
+    for (const bytes of broken) {
+      await writeFile(path, bytes);
+      const { code, stdout } = await rebuild();
+      assert.match(stdout, /Writes after revision \d can be lost[\s\S]*-wal file is corrupted/);
+      assert.equal(code, 1);
+    }
+    await rm(path);
+    assert.match((await rebuild()).stdout, /can be lost[\s\S]*no -wal file was found/);
+  });
+
   it('is not presented as a snapshot of etcd @slow', async () => {
     const path = await unpacked('0.17');
     assert.match(
@@ -64,7 +88,7 @@ describe('the SQLite database of kine', () => {
     assert.doesNotMatch(await textOf(path, 'snapshot', 'restore-plan', '--system=k3s'), /cluster-reset/);
     assert.match(
       (await runCommandLine(['snapshot', 'rebuild', '--from', path])).stdout,
-      /No checksum covers the values of 4 keys/,
+      /would not show in the values of 4 keys/,
     );
     assert.doesNotMatch(await textOf(path, 'changes'), /rebuild|write-ahead/);
   });

@@ -373,7 +373,7 @@ describe('a rebuilt snapshot @newEtcd', function () {
     }
   });
 
-  it('replays users and roles, and names a write that was denied @slow', async () => {
+  it('replays users and roles, and omits a write that was denied @slow', async () => {
     const backup = newPath('.db');
     const auth = {
       rootPassword: 'secret',
@@ -405,8 +405,7 @@ describe('a rebuilt snapshot @newEtcd', function () {
     );
     const whole = await certain([directory]);
     const replayed = await rebuild([await copyOf(directory, 'snap'), backup]);
-    assert.match(replayed.text, /the log may have written them: 1 key[\s\S]*\/denied/);
-    assert.deepEqual([replayed.code, await keysIn(replayed.path)], [1, await keysIn(whole)]);
+    assert.deepEqual([replayed.code, await keysIn(replayed.path)], [0, await keysIn(whole)]);
     const accessIn = (path: string) =>
       withRestored(path, async etcd => {
         const answers = [];
@@ -453,7 +452,9 @@ describe('a rebuilt snapshot @newEtcd', function () {
       await changeDatabase(one, database => withoutPagesOf('[1][1]', database));
       await changeDatabase(two, database => withoutPagesOf('[25][25]', database));
       assert.match((await rebuild([one])).text, /✕ Keys can be lost: no source has the revisions 2–/);
-      assert.deepEqual(await keysIn(await certain([one, two])), keys);
+      const both = await rebuild([one, two]);
+      assert.match(both.text, /Certain: 40\./);
+      assert.deepEqual(await keysIn(both.path), keys);
     } finally {
       await etcd.stop();
     }

@@ -5,8 +5,9 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
+import type { WalFileState } from '../../../core/snapshot/kine/walFile';
 import type { KeyList } from '../../../core/snapshot/rebuild/chooseKeys';
-import type { DatabaseAccount, RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
+import type { DatabaseAccount, LostEnd, RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
 import type { RevisionRange } from '../../../core/snapshot/rebuild/revisionRanges';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { keyItems, maxNamed } from '../../../report/foundObjects';
@@ -35,13 +36,19 @@ export interface Rebuilt extends RebuildAccount {
 export const rebuildActions = { include: 'include' } as const;
 
 export function rebuildView(rebuilt: Rebuilt): ReportView {
-  const { path, revision, digest, sources, knownAt } = rebuilt;
+  const { path, revision, digest, sources, knownAt, members } = rebuilt;
   const { unmatched } = rebuilt.keys;
   const notices = [
     knownAt !== undefined &&
       l10n.t(
         'etcd stores no times. This is the last revision that is known to be before the given time: it is from {0}. Writes in between are discarded too. To be exact, find the revision with etcdscope changes.',
         utcTimeText(knownAt),
+      ),
+    revision === rebuilt.lastRevision &&
+      countMembers(rebuilt) < members.length &&
+      l10n.t(
+        'The cluster had {0} members. One that is not among the sources can have later writes.',
+        numberText(members.length),
       ),
     unmatched.length > 0 &&
       l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted)),
@@ -74,6 +81,11 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
     sections: sections.filter(section => section !== false),
     actions: [],
   };
+}
+
+/** A backup beside the log of a member is not a second member. */
+function countMembers({ log }: Rebuilt): number {
+  return 1 + (log ? log.others.used.length + log.others.unused.length : 0);
 }
 
 /** The headline is the worst finding. */
@@ -153,6 +165,12 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding 
     ),
   );
   return [
+    keys.total === 0 &&
+      finding(
+        'bad',
+        l10n.t('The result has no keys'),
+        l10n.t('A cluster that is restored from it is empty. Check the sources and the options.'),
+      ),
     left && { ...left, action: { id: rebuildActions.include, label: l10n.t('Include…') } },
     lostRevisions.length > 0 &&
       finding(
@@ -243,13 +261,19 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
           'If the cluster used authentication, add any backup, or set it up again before clients connect. Kubernetes does not use it.',
         ),
       ),
-    rebuilt.isEndLost &&
+    rebuilt.unprovenAfter !== undefined &&
+      finding(
+        'warning',
+        l10n.t('Nothing confirms the writes after revision {0}', numberText(rebuilt.unprovenAfter)),
+        l10n.t(
+          'The log does not show whether etcd carried out a request there, or clients have seen different revisions. Later writes can be missing or wrong. Add a newer backup, or the data directory of a different member.',
+        ),
+      ),
+    rebuilt.lostEnd !== undefined &&
       finding(
         'warning',
         l10n.t('Writes after revision {0} can be lost', numberText(revision)),
-        l10n.t(
-          'The end of the log or of the database is cut off or unreadable. After a power cut, the last record of a log is often incomplete, and was never acknowledged.',
-        ),
+        lostEndText(rebuilt.lostEnd),
       ),
     (log?.uncommitted.requests ?? 0) > 0 &&
       finding(
@@ -295,6 +319,12 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
         l10n.t('These users have no password: {0}', firstNames(usersWithoutPassword, maxNamed, nameText)),
         l10n.t('etcd 3.4 does not log the hashes of passwords. Add a backup that has these users.'),
       ),
+    rebuilt.areLeasesUnproven &&
+      finding(
+        'warning',
+        l10n.t('Leases can be missing, or have a different TTL'),
+        l10n.t('No source shows all leases at this revision. Each key in the snapshot has its lease.'),
+      ),
     assumedLeases > 0 &&
       finding(
         'warning',
@@ -302,6 +332,34 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
         l10n.t('They expire one hour after the restore.'),
       ),
   ];
+}
+
+function lostEndText(lostEnd: LostEnd): string {
+  switch (lostEnd) {
+    case 'unreadable':
+      return l10n.t(
+        'The end of the log or of the database is cut off or unreadable. After a power cut, the last record of a log is often incomplete, and was never acknowledged.',
+      );
+    case 'noLog':
+      return l10n.t(
+        'No write-ahead log reaches the end of the database. Unless etcd was stopped cleanly, the newest writes are only in the log. Add the data directory with its folder `member/wal`, or that of a different member.',
+      );
+    case 'walFile':
+      return l10n.t(
+        'kine keeps its newest writes in the `-wal` file beside its database, and that file is missing or corrupted. Stop k3s, and copy both files again. If the server has no such file, nothing is missing.',
+      );
+  }
+}
+
+function walFileText(state: WalFileState): string {
+  switch (state) {
+    case 'read':
+      return l10n.t('its -wal file was read, and matches its checksums.');
+    case 'absent':
+      return l10n.t('no -wal file was found beside it.');
+    case 'corrupted':
+      return l10n.t('its -wal file is corrupted or cut off, and was read only up to the fault.');
+  }
 }
 
 function discardedSection({ keys, revision, lastRevision, discardedUserChanges }: Rebuilt): ReportSection {
@@ -350,24 +408,20 @@ function contentTexts({ keys, revision, compactRevision, isAuthEnabled, clearedA
   ];
 }
 
-function sourceTexts({ sources, databases, log, keys, members }: Rebuilt): readonly Prose[] {
+function sourceTexts({ sources, databases, log, keys }: Rebuilt): readonly Prose[] {
   const about = (source: number, text: string): Prose => [{ code: shortened(sources[source] ?? '') }, `: ${text}`];
   const entries = rangesText(log?.entries ?? []);
   const logText = log?.isCorrupted
     ? l10n.t('a corrupted log. The Raft entries {0} match their checksums.', entries)
     : l10n.t('a log with the Raft entries {0}, which match their checksums.', entries);
-  const otherMembers = l10n.t(
-    'The cluster had {0} members. One that is not among the sources can have later writes.',
-    numberText(members.length),
-  );
   return [
     ...databases.map(database => about(database.source, databaseText(database))),
+    ...databases.flatMap(({ source, walFile }) => (walFile ? [about(source, walFileText(walFile))] : [])),
     ...(log ? [about(log.source, logText)] : []),
     ...(log?.others.used ?? []).map(source => about(source, l10n.t('its log completes and confirms that one.'))),
     ...(log?.others.unused ?? []).map(source =>
       about(source, l10n.t('its log ends before the other one begins, and was not used.')),
     ),
-    ...(new Set(sources).size < members.length ? [[otherMembers]] : []),
     [
       keys.unchecked === 0
         ? l10n.t('Every value matches a digest, a checksum of the log, or another copy.')

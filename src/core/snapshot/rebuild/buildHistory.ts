@@ -11,15 +11,17 @@ import { putsIn } from '../wal/loggedRequest';
 import type { JoinedHistory } from './joinedHistory';
 import type { JoinedLog } from './joinedLog';
 import { LogRun } from './logRun';
+import { otherHistory } from './storedRevisions';
 
 /** The number of revisions between two yields. */
 const step = 256;
+const maxAnchors = 1000;
 
 /** @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherHistory`; the errors of reading files. */
 export function* buildHistory(history: JoinedHistory): Generator<number, void> {
   const { log, stored, table } = history;
   if (log?.entries.isFromBeginning) {
-    yield* new LogRun(history, log, true).from(1, []);
+    yield* new LogRun(history, log, true).from(1);
   }
   for (let [steps, tried] = [0, 0]; ; ) {
     const next = stored.current;
@@ -35,19 +37,22 @@ export function* buildHistory(history: JoinedHistory): Generator<number, void> {
       if (log?.reaches(ended) && history.revision === ended.revision) {
         table.replay.compactRevision = BigInt(ended.compactRevision);
         if (ended === history.origin?.tree && history.origin.revision > ended.revision) {
+          if (next && next.revision <= history.origin.revision) {
+            throw otherHistory(log.source, ended.database.source, next.revision);
+          }
           history.compactions.push(history.origin.revision);
           history.moveTo(history.origin.revision, true);
         }
-        yield* new LogRun(history, log, true).from(
-          ended.index + 1,
-          ended.facts.alarms.map(({ alarm }) => alarm),
-        );
+        yield* new LogRun(history, log, true).from(ended.index + 1);
       }
     } else if (log && next && entry > history.lastIndex && history.entriesLeft > 0) {
       tried = next.revision;
+      if (history.anchors.size < maxAnchors) {
+        history.anchors.set(entry, next.revision);
+      }
       history.skipTo(next.revision - 1);
       yield* doubtAfterHole(history, log, entry);
-      yield* new LogRun(history, log, false).from(entry, []);
+      yield* new LogRun(history, log, false).from(entry);
     } else if (next) {
       history.take(next);
     } else {
@@ -69,9 +74,9 @@ function* doubtAfterHole(history: JoinedHistory, log: JoinedLog, entry: number):
   const { keys } = history.table.replay;
   const first = Math.max(history.doubtedUpTo, hole?.to ?? entry) + 1;
   history.doubtedUpTo = Math.max(history.doubtedUpTo, hole ? entry - 1 : 0);
-  yield* log.requests.visit({ first, last: entry - 1 }, (_index, request, source) => {
+  yield* log.requests.visit({ first, last: entry - 1 }, (index, request, source) => {
     for (const { key } of request ? putsIn(request) : []) {
-      history.doubts.push({ key: keys.numberOf(source, key), revision: history.gaps.at(-1)?.from ?? 0 });
+      history.doubts.push({ key: keys.numberOf(source, key), index, revision: history.gaps.at(-1)?.from ?? 0 });
     }
   });
 }

@@ -18,6 +18,8 @@ export const mark = {
   inferred: 16,
   /** The second case cannot be ruled out. */
   maybe: 32,
+  /** A page of a database has it, even if no tree refers to that page. */
+  stored: 64,
 } as const;
 
 /** `RecordedRows` has 32 and 16 bits for a position, which together reach through any file. */
@@ -75,7 +77,7 @@ export class ChangeTable {
       length,
     });
     this.makeCurrent(key, row);
-    this.register(value === 'unchecked' ? 0 : mark[value], holders);
+    this.register(mark.stored | (value === 'unchecked' ? 0 : mark[value]), holders);
   }
 
   addInferredDeletion(key: number, revision: number, marks: number): void {
@@ -100,7 +102,7 @@ export class ChangeTable {
 
   /** Takes back all rows from one on. */
   takeBack(firstRow: number): void {
-    const { rows, replay } = this;
+    const { rows } = this;
     const keys = new Set<number>();
     for (let row = rows.count - 1; row >= firstRow; row--) {
       if (!this.has(row, mark.void)) {
@@ -109,13 +111,8 @@ export class ChangeTable {
         keys.add(rows.key[row] as number);
       }
     }
-    // A lease that still exists knows its rows. One that was revoked in the meantime has forgotten them.
-    const restored = Array.from(keys, key => {
-      const row = this.lastRowOf(key);
-      return { key, row, isAttached: replay.leases.has(rows.lease[row] ?? 0n) };
-    });
-    for (const { key, row, isAttached } of restored) {
-      this.makeCurrent(key, row, isAttached);
+    for (const key of keys) {
+      this.makeCurrent(key, this.lastRowOf(key));
     }
   }
 
@@ -146,7 +143,7 @@ export class ChangeTable {
     };
   }
 
-  private makeCurrent(key: number, row: number, isAttached = false): void {
+  makeCurrent(key: number, row: number): void {
     const { keys, leases } = this.replay;
     if (row < 0 || this.rows.isDeletion[row] === 1) {
       keys.delete(key);
@@ -154,9 +151,9 @@ export class ChangeTable {
     }
     keys.put(key, row);
     const lease = this.rows.lease[row] as bigint;
-    if (lease !== 0n && !isAttached) {
+    if (lease !== 0n) {
       leases.grant(lease);
-      leases.attach(lease, row);
+      leases.attach(lease, key);
     }
   }
 }

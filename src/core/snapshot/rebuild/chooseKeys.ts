@@ -3,7 +3,7 @@ import { startsWithBytes } from '../../base/bytes';
 import { noValue } from '../../base/keyValue';
 import type { ReplayedKeys } from '../wal/replayedKeys';
 import { mark } from './changeTable';
-import type { JoinedHistory } from './joinedHistory';
+import type { Doubt, JoinedHistory } from './joinedHistory';
 import type { WrittenRecord } from './writeSnapshot';
 
 export interface KeyChoices {
@@ -53,6 +53,8 @@ export interface KeyAccount extends Readonly<Record<KeyClass, KeyList>> {
 
 export interface ChosenKeys {
   readonly account: KeyAccount;
+  /** The revision before the first request whose outcome is only assumed. */
+  readonly unprovenAfter: number | undefined;
   readonly compactRevision: number;
   readonly leases: ReadonlySet<bigint>;
   readonly records: Iterable<WrittenRecord>;
@@ -84,11 +86,9 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
     0,
   );
   const exactAt = history.exactAt.findLast(each => each <= revision) ?? 0;
-  const doubtedAt = new Map(
-    history.doubts
-      .filter(doubt => doubt.revision >= exactAt && doubt.revision <= revision)
-      .map(doubt => [doubt.key, doubt.revision]),
-  );
+  const { doubtedAt, unprovenAfter } = findOpenDoubts(history, revision, exactAt);
+  const isUnproven = (row: number) =>
+    !table.has(row, mark.stored) && table.revisionOf(row) > (unprovenAfter ?? Number.POSITIVE_INFINITY);
 
   const lists = Object.fromEntries(keyClasses.map(name => [name, { count: 0, keys: [] as Uint8Array[] }])) as Record<
     KeyClass,
@@ -119,7 +119,7 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
     if (isChangedLater) {
       add('discarded');
     }
-    const isEstimated = table.has(row, mark.estimated) && table.revisionOf(row) > exactAt;
+    const isEstimated = (table.has(row, mark.estimated) && table.revisionOf(row) > exactAt) || isUnproven(row);
     const isDoubted = isEstimated || (doubtedAt.get(key) ?? -1) >= (row < 0 ? 0 : history.lastUntil(row));
     if (!exists) {
       if (isDoubted) {
@@ -146,7 +146,7 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
       add(doubt);
     }
     counts.total++;
-    counts.certain += doubt || history.disputed.has(key) ? 0 : 1;
+    counts.certain += doubt || history.disputed.has(key) || history.dependsOnOrigin(row) ? 0 : 1;
     counts.unchecked += table.has(row, mark.verified) ? 0 : 1;
     current[key] = row;
     leases.add(rows.lease[row] as bigint);
@@ -193,11 +193,27 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
   }
   return {
     account: { ...counts, ...lists, unmatched },
+    unprovenAfter,
     compactRevision: compactRevision > 1 ? compactRevision : 0,
     leases,
     records: records(),
     count,
     bytes,
+  };
+}
+
+/** Returns the doubts that matter for a result at a revision: for each key the last one, and the first that affects all later writes. */
+function findOpenDoubts(history: JoinedHistory, revision: number, exactAt: number) {
+  const lastBefore = revision === history.revision ? revision : revision - 1;
+  const isOpen = (doubt: Omit<Doubt, 'key'>) => doubt.revision <= lastBefore && !history.isSuperseded(doubt, revision);
+  const assumptions = history.assumptions.filter(isOpen).sort((a, b) => a.revision - b.revision);
+  const doubts = [
+    ...history.doubts.filter(doubt => doubt.revision >= exactAt && isOpen(doubt)),
+    ...assumptions.flatMap(({ keys, ...moment }) => keys.map(key => ({ key, ...moment }))),
+  ].sort((a, b) => a.revision - b.revision);
+  return {
+    doubtedAt: new Map(doubts.map(doubt => [doubt.key, doubt.revision])),
+    unprovenAfter: assumptions[0]?.revision,
   };
 }
 

@@ -4,13 +4,15 @@ import { appendRange, commonRanges, type RevisionRange, rangeWith } from './revi
 import type { SideState } from './sideState';
 import { otherHistory, type StoredRevision, StoredRevisions } from './storedRevisions';
 import type { DatabaseFile, StoredTree } from './storedTree';
+import type { Assumption } from './witnesses';
 
 export type HistoryState = ReturnType<JoinedHistory['state']>;
 
 /** A key that a request names whose outcome is not certain. */
 export interface Doubt {
   readonly key: number;
-  /** The revision before the request. */
+  /** The entry of the request, and the revision before it. */
+  readonly index: number;
   readonly revision: number;
 }
 
@@ -18,6 +20,8 @@ export interface Origin {
   readonly tree: StoredTree;
   /** Its own revision, or the one that the restore has raised it to. */
   readonly revision: number;
+  /** The revisions that later databases show for some entries. */
+  readonly anchors?: ReadonlyMap<number, number> | undefined;
 }
 
 /** What is known so far about the history of a cluster. `buildHistory` fills it. */
@@ -25,6 +29,12 @@ export class JoinedHistory {
   /** The revisions of which no source has all changes, because they are compacted or unreadable. */
   gaps: RevisionRange[] = [];
   readonly doubts: Doubt[] = [];
+  /** The outcomes that no witness has confirmed, although the keys before them were known. */
+  assumptions: Assumption[] = [];
+  /** By how much witnesses were ahead of the replay, in the order of the log. After a restore, this shows how far it has raised the revision. */
+  readonly offsets = new Set<number>();
+  /** The first entries that write what a database has, with its revisions. */
+  readonly anchors = new Map<number, number>();
   /** The compactions at which a database has made every key certain again. Earlier doubts do not matter after them. */
   readonly exactAt: number[] = [];
   /** The revisions that the log has compacted. */
@@ -32,6 +42,8 @@ export class JoinedHistory {
   /** The keys of which a database and the log, or two databases, have different changes. */
   readonly disputed = new Set<number>();
   repairedValues = 0;
+  /** True if a database has agreed with a replay that began at a known place. */
+  isReplayConfirmed = false;
   /** The first revision at which a member's database contradicts its own log. */
   contradiction: number | undefined;
   /** The last entry of the log that is included up to the wanted revision, and the last one at all. */
@@ -70,6 +82,26 @@ export class JoinedHistory {
     return Number(this.table.replay.revision);
   }
 
+  /**
+   * True if the cluster can have been restored from a different snapshot than the origin. Without a raised revision, a later database that
+   * agrees with the replay rules that out.
+   */
+  get isOriginAssumed(): boolean {
+    const { origin } = this;
+    return (
+      origin !== undefined &&
+      !(origin.revision === origin.tree.revision && this.isReplayConfirmed && this.isRelated(origin.tree.database))
+    );
+  }
+
+  /** Returns true if a row is right only if the cluster was restored from the origin. */
+  dependsOnOrigin(row: number): boolean {
+    if (!this.origin || !this.isOriginAssumed) {
+      return false;
+    }
+    return !this.isReplayConfirmed || this.table.holders[row] === 1 << this.trees.indexOf(this.origin.tree);
+  }
+
   /** Returns true if a database has a change in common with a different one or with the log. */
   isRelated(database: DatabaseFile): boolean {
     return this.stored.related.has(database);
@@ -85,6 +117,16 @@ export class JoinedHistory {
       },
       commonRanges(this.gaps, [{ from: 0, to: revision }]),
     );
+  }
+
+  /** Returns true if a database has all keys after a request, so that its outcome does not matter for a result at a revision. */
+  isSuperseded({ index, revision }: Omit<Doubt, 'key'>, target: number): boolean {
+    return this.compacted.some(tree => {
+      const [hole] = tree.holes;
+      const intactUpTo = hole ? hole.from - 1 : tree.revision;
+      const isIncluded = revision < intactUpTo || (!hole && index <= tree.index);
+      return isIncluded && tree.compactRevision <= Math.min(target, intactUpTo);
+    });
   }
 
   /** Returns the revision up to which the databases alone show that a row is the last change of its key. */
@@ -138,16 +180,14 @@ export class JoinedHistory {
     }
   }
 
-  /** A database has exactly the keys that existed at its last compaction. Removes the others, whose deletions were in a gap. */
-  passCompactions(revision: number): void {
+  /** A database has exactly the keys that existed at its last compaction. Removes the others, whose deletions were in a gap or were misjudged. */
+  passCompactions(revision: number, hasAssumptions = this.assumptions.length > 0): void {
     const { table, compacted } = this;
     const { keys } = table.replay;
     for (; (compacted[this.passed]?.compactRevision ?? Number.POSITIVE_INFINITY) <= revision; this.passed++) {
       const tree = compacted[this.passed] as StoredTree;
       const { compactRevision } = tree;
-      if (this.isExact) {
-        continue;
-      }
+      const isProven = this.isExact && !hasAssumptions;
       const lastGap = this.gaps.at(-1)?.to ?? 0;
       const lastLost = this.lostUpTo(compactRevision).at(-1)?.to ?? 0;
       let isExact = lastLost === 0;
@@ -159,12 +199,16 @@ export class JoinedHistory {
         const isHeld = ((table.holders[row] as number) & (1 << this.trees.indexOf(tree))) !== 0;
         if (isHeld || rangeWith(tree.holes, table.revisionOf(row))) {
           isExact &&= this.lastUntil(row) >= lastGap && !table.has(row, mark.estimated);
+        } else if (isProven) {
+          this.disputed.add(key);
         } else {
           table.addInferredDeletion(key, compactRevision, lastLost >= table.revisionOf(row) ? mark.maybe : 0);
         }
       }
-      this.isExact = isExact;
-      this.exactAt.push(...(isExact ? [compactRevision] : []));
+      if (isExact && !this.isExact) {
+        this.isExact = true;
+        this.exactAt.push(compactRevision);
+      }
     }
   }
 

@@ -1,16 +1,17 @@
 /** The write-ahead logs of all sources as one, with what is needed to begin a replay at any of its entries. */
+import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import { scaled } from '../jobs/withProgress';
 import type { JobFile } from '../pages/fileReads';
 import { SmallMessage } from '../smallMessages';
 import { EntryRequests } from '../wal/entryRequests';
 import { type LoggedEntries, readEntries } from '../wal/logEntries';
-import { putsIn } from '../wal/loggedRequest';
+import { type AlarmRequest, type LeaseRequest, putsIn } from '../wal/loggedRequest';
 import { hashOfRow, hasSameRequest } from '../wal/replayLog';
 import { SegmentMemory } from '../wal/segmentMemory';
 import { otherHistory } from './storedRevisions';
 import type { StoredTree } from './storedTree';
-import { changesUsersOrRoles } from './usersAndRoles';
+import { changesUsersOrRoles, isFromUser } from './usersAndRoles';
 
 export interface LogOfSource {
   /** The number of the source. */
@@ -19,25 +20,22 @@ export interface LogOfSource {
   readonly segments: readonly JobFile[];
 }
 
-export interface LeaseEvent {
-  readonly index: number;
-  /** Seconds; undefined if the lease is revoked. */
-  readonly timeToLive: bigint | undefined;
-}
+export type LeaseEvent = LeaseRequest & { readonly index: number };
+export type AlarmEvent = AlarmRequest & { readonly index: number };
 
 /** A `Map` holds 2^24 entries. The newest writes that fit are not needed to begin a replay: an earlier one will do. */
 const maxWrites = 2 ** 22;
-/** Lease grants, and changes of users and roles. Each takes about 100 bytes of a heap of 512 MB. */
+/** Requests about leases and alarms, and changes of users and roles. Each takes about 100 bytes of a heap of 512 MB. */
 const maxEvents = 2 ** 21;
-
-/** Seconds (server/lease/lessor.go, MaxLeaseTTL). */
-const maxTimeToLive = 9_000_000_000n;
 
 export class JoinedLog {
   readonly requests: EntryRequests;
   /** The Raft index of the last entry that was certainly committed. */
   last: number;
   readonly leaseEvents = new Map<bigint, LeaseEvent[]>();
+  readonly alarmEvents: AlarmEvent[] = [];
+  /** The entries that revoke a lease in the name of a user other than root. */
+  readonly userRevocations = new Set<number>();
   readonly authChanges: { readonly index: number; readonly request: Uint8Array }[] = [];
   /** For each `hashOfRow`, the entry that writes it; 0 if several do. */
   private readonly writes = new Map<number, number>();
@@ -64,6 +62,14 @@ export class JoinedLog {
   /** Returns true if any entry writes a value to a key, by their `hashOfRow`. */
   hasWrite(hash: number): boolean {
     return this.writes.has(hash);
+  }
+
+  /** Returns true if entries are unreadable between the states after two entries. */
+  hasHole(one: number, other: number): boolean {
+    return (
+      one !== other &&
+      this.entries.holes.some(({ from, to }) => to > Math.min(one, other) && from <= Math.max(one, other))
+    );
   }
 
   /** Returns the last entry up to which all are readable and committed, from one on. */
@@ -111,16 +117,14 @@ export class JoinedLog {
           this.authChanges.push({ index, request: Uint8Array.from(whole) });
         }
       } else if (request.kind === 'grant' || request.kind === 'revoke') {
-        const grant =
-          request.kind === 'grant' ? new SmallMessage(this.wholeRequest(index, source.bytes)).bytes(8) : undefined;
-        const known = this.leaseEvents.get(request.lease) ?? [];
-        const timeToLive = grant && BigInt.asIntN(64, new SmallMessage(grant).number(1));
-        // A server refuses to grant a lease that exists.
-        if (timeToLive === undefined || (known.at(-1)?.timeToLive === undefined && timeToLive <= maxTimeToLive)) {
-          events++;
-          known.push({ index, timeToLive });
-          this.leaseEvents.set(request.lease, known);
+        events++;
+        getOrCreate(this.leaseEvents, request.lease, () => []).push({ ...request, index });
+        if (request.kind === 'revoke' && isFromUser(new SmallMessage(this.wholeRequest(index, source.bytes)))) {
+          this.userRevocations.add(index);
         }
+      } else if (request.kind === 'alarm') {
+        events++;
+        this.alarmEvents.push({ ...request, index });
       } else if (this.writes.size < maxWrites) {
         for (const { key, value } of putsIn(request)) {
           const hash = hashOfRow({ source, key, value });

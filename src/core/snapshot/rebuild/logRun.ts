@@ -1,5 +1,4 @@
 import { equalBytes } from '../../base/bytes';
-import { SmallMessage } from '../smallMessages';
 import { guardOf } from '../wal/guardedWrite';
 import { changesIn, type LoggedRequest, type LoggedTransaction, putsIn } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
@@ -7,7 +6,9 @@ import { mark } from './changeTable';
 import { correctNumbers, guessWrite } from './guessWrite';
 import type { HistoryState, JoinedHistory } from './joinedHistory';
 import type { JoinedLog } from './joinedLog';
+import { judgeRequest } from './judgeRequest';
 import { maxChangedValues, otherHistory, type StoredChange } from './storedRevisions';
+import { Witnesses } from './witnesses';
 
 /** The same value can have been written to a key twice, once before the log begins. It takes this many agreements to rule that out. */
 const minAgreements = 3;
@@ -24,6 +25,7 @@ export class LogRun {
   private readonly guessed = new Set<'written' | 'refused'>();
   /** The rows since the last agreement that `guessWrite` has decided. */
   private readonly guarded = new Set<number>();
+  private readonly witnesses: Witnesses;
 
   constructor(
     private readonly history: JoinedHistory,
@@ -32,14 +34,12 @@ export class LogRun {
     private isProven: boolean,
   ) {
     this.agreed = history.state();
+    this.witnesses = new Witnesses(history);
   }
 
-  /** Replays up to the end of the log, a hole in it, or a disagreement. @param alarms Those that are raised before the first entry. */
-  *from(first: number, alarms: readonly string[]): Generator<number, void> {
+  /** Replays up to the end of the log, a hole in it, or a disagreement. */
+  *from(first: number): Generator<number, void> {
     const { table } = this.history;
-    for (const alarm of ['NOSPACE', 'CORRUPT']) {
-      table.replay.setAlarm(alarm, alarms.includes(alarm));
-    }
     if (this.isProven) {
       this.recordIndex(first - 1);
       this.agreed = this.history.state();
@@ -49,7 +49,8 @@ export class LogRun {
       (index, request, source) => {
         this.history.entriesLeft--;
         const [firstRow, revision] = [table.rows.count, this.history.revision];
-        if (request) {
+        // The side state has the alarms and the grants.
+        if (request && request.kind !== 'alarm' && request.kind !== 'grant') {
           this.apply(index, request, source);
         }
         for (let row = firstRow; row < table.rows.count; row++) {
@@ -57,7 +58,7 @@ export class LogRun {
         }
         const isAgreed = !this.isOver && this.history.revision > revision && this.compare(firstRow);
         if (!this.isOver) {
-          this.history.passCompactions(this.history.revision);
+          this.history.passCompactions(this.history.revision, !this.isProven || this.witnesses.hasAssumed);
           this.recordIndex(index);
           if (this.passDatabases(index) || isAgreed) {
             this.agree();
@@ -71,73 +72,135 @@ export class LogRun {
     if (this.isOver || hidesGap || !(this.isProven || this.agreements >= minAgreements)) {
       this.history.takeBack(this.agreed);
     }
+    this.witnesses.close();
   }
 
   private recordIndex(index: number): void {
     this.history.lastIndex = index;
+    const anchor = this.history.origin?.anchors?.get(index);
+    if (anchor !== undefined) {
+      this.history.offsets.add(anchor - this.history.revision);
+    }
     if (this.history.revision <= this.history.target) {
       this.history.indexAtTarget = { index, revision: this.history.revision };
     }
   }
 
   private apply(index: number, request: LoggedRequest, source: RequestSource): void {
-    const { table, side } = this.history;
-    const { replay, rows } = table;
-    const [firstRow, revision] = [rows.count, this.history.revision];
-    const auth = side.authAt(index - 1);
-    const verdict = auth?.isEnabled
-      ? auth.judge(new SmallMessage(this.log.wholeRequest(index, source.bytes)), request, source.bytes)
-      : 'permitted';
-    if (verdict !== 'permitted' || !this.history.isExact) {
-      const hasChoice =
-        request.kind === 'put'
-          ? request.keepsValue || request.keepsLease
-          : request.kind === 'transaction' && !guardOf(request, source.bytes);
-      this.isUnsettled ||= !this.history.isExact && (hasChoice || request.kind === 'delete');
-      for (const change of changesIn(request)) {
-        const key = replay.keys.numberOf(source, change.key);
-        // Deleting a key that is missing loses nothing.
-        if (change.kind === 'put' || replay.keys.rowOf(key) !== undefined) {
-          this.history.doubts.push({ key, revision });
-        }
-      }
+    const { history, witnesses } = this;
+    const { replay, rows } = history.table;
+    const [firstRow, revision] = [rows.count, history.revision];
+    if (history.isExact) {
+      witnesses.hear(index, request, source, this.agreed.revision);
+    } else {
+      this.doubtKeys(index, request, source);
     }
-    if (verdict === 'denied') {
+    const areKeysProven = history.isExact && witnesses.isSettled;
+    const outcome = judgeRequest(history, this.log, { index, request, source, areKeysProven });
+    const leased = request.kind === 'revoke' && !outcome.isProven ? replay.leasedKeys(request.lease) : [];
+    if (request.kind === 'revoke') {
+      history.side.leases?.decided.set(index, outcome);
+    }
+    let { isProven } = outcome;
+    if (!outcome.isRefused) {
+      const areLeasesProven = this.prepareLeases(index, request);
+      this.perform(request, source);
+      // A refusal would have had the same effect.
+      isProven ||= rows.count === firstRow;
+      isProven &&= areLeasesProven && !(replay.hasFailedRead && this.isAppliedWithoutClient(index));
+    }
+    if (isProven) {
       return;
     }
-    for (const { lease } of putsIn(request)) {
-      if (lease !== 0n && side.hasLease(lease, index)) {
-        replay.leases.grant(lease);
-      } else if (lease !== 0n) {
-        replay.leases.revoke(lease);
+    const isWritten = rows.count > firstRow;
+    const keys = [...leased, ...Array.from(changesIn(request), ({ key }) => replay.keys.numberOf(source, key))];
+    if (!history.isExact) {
+      this.countGuess(isWritten);
+    } else if (keys.length > 0) {
+      witnesses.assume({ index, revision, keys, isWritten });
+    }
+  }
+
+  /**
+   * Returns true if a different member, or this one after a restart, can have applied an entry. Some releases then skip the reads of a
+   * transaction, so that these cannot fail (etcd-io/etcd#18667).
+   */
+  private isAppliedWithoutClient(index: number): boolean {
+    const { entries } = this.log;
+    const hasPeers = entries.voters.added.size > 1 || this.history.trees.some(({ facts }) => facts.members.length > 1);
+    return hasPeers || entries.termOf(index) !== entries.termOf(entries.last);
+  }
+
+  /** Records the keys of a request that is replayed while changes are missing. */
+  private doubtKeys(index: number, request: LoggedRequest, source: RequestSource): void {
+    const { table, doubts, revision } = this.history;
+    const { keys } = table.replay;
+    const hasChoice =
+      request.kind === 'put'
+        ? request.keepsValue || request.keepsLease
+        : request.kind === 'transaction' && !guardOf(request, source.bytes);
+    this.isUnsettled ||= hasChoice || request.kind === 'delete';
+    for (const change of changesIn(request)) {
+      const key = keys.numberOf(source, change.key);
+      // Deleting a key that is missing loses nothing.
+      if (change.kind === 'put' || keys.rowOf(key) !== undefined) {
+        doubts.push({ key, index, revision });
       }
     }
-    const { compactRevision } = replay;
-    const guess = this.history.isExact ? undefined : guessWrite(this.history, request, source);
+  }
+
+  /** Gives the replay those leases of a request that exist. Returns false if that is not certain for all. */
+  private prepareLeases(index: number, request: LoggedRequest): boolean {
+    const { side, table } = this.history;
+    let areProven = true;
+    for (const { lease } of putsIn(request)) {
+      const state = lease === 0n ? undefined : side.leases?.stateAt(lease, index);
+      if (state) {
+        table.replay.leases.setUsable(lease, state.exists);
+        areProven &&= state.isProven;
+      }
+    }
+    return areProven;
+  }
+
+  private perform(request: LoggedRequest, source: RequestSource): void {
+    const { table, isExact, origin, updates, compactions } = this.history;
+    const { replay, rows } = table;
+    const [firstRow, compactRevision] = [rows.count, replay.compactRevision];
+    const guess = isExact ? undefined : guessWrite(this.history, request, source);
     if (guess?.isDeletionOfLostKey) {
       // It takes a revision too. Any row will do until it is deleted.
       replay.keys.put(guess.key, 0);
     }
     replay.apply(guess?.isAssumed ? { ...(request as LoggedTransaction), compares: [] } : request, source);
-    if (this.history.origin && (guardOf(request, source.bytes)?.number ?? 0n) > 0n) {
-      this.history.updates[rows.count > firstRow ? 'succeeded' : 'failed']++;
+    const isWritten = rows.count > firstRow;
+    if (origin && (guardOf(request, source.bytes)?.number ?? 0n) > 0n) {
+      updates[isWritten ? 'succeeded' : 'failed']++;
     }
     if (guess?.isDeletionOfLostKey) {
       replay.keys.delete(guess.key);
     }
-    if (guess?.isUnknown || (request.kind === 'revoke' && !this.history.isExact)) {
-      this.guessed.add(rows.count > firstRow ? 'written' : 'refused');
-      this.isUnsettled ||= this.guessed.size > 1;
+    if (guess?.isUnknown || (request.kind === 'revoke' && !isExact)) {
+      this.countGuess(isWritten);
     }
-    const isEstimated = verdict === 'unknown' || !this.history.isExact;
-    table.register(mark.verified | (isEstimated ? mark.estimated : 0));
-    if (guess && rows.count > firstRow) {
+    table.register(mark.verified | (isExact ? 0 : mark.estimated));
+    if (guess && isWritten) {
       this.guarded.add(firstRow);
       correctNumbers(table, guess, firstRow);
     }
     if (replay.compactRevision !== compactRevision) {
-      this.history.compactions.push(Number(replay.compactRevision));
+      compactions.push(Number(replay.compactRevision));
     }
+  }
+
+  private countGuess(isWritten: boolean): void {
+    this.guessed.add(isWritten ? 'written' : 'refused');
+    this.isUnsettled ||= this.guessed.size > 1;
+  }
+
+  /** True if the replay rests on no guess, so that a database that differs is corrupted or of a different history. */
+  private get isCertain(): boolean {
+    return this.isProven && this.agreed.isExact && this.witnesses.isSettled;
   }
 
   /** Compares the revision that was just replayed with the databases. Returns true if they have it, and agree. Ends the run if they differ. */
@@ -148,7 +211,7 @@ export class LogRun {
     if (next?.revision !== this.history.revision) {
       return false;
     }
-    const isCertain = this.isProven && this.agreed.isExact;
+    const { isCertain } = this;
     const rowOf = ({ row }: StoredChange) => firstRow + row.change;
     const isSameWrite = (change: StoredChange) => {
       const row = rowOf(change);
@@ -167,6 +230,7 @@ export class LogRun {
       table.valueOf(rowOf(change)).length === change.row.value.end - change.row.value.start &&
       (change.row.hasEmptyPage ||
         (change.value !== 'verified' &&
+          this.witnesses.isSettled &&
           (this.isProven || this.agreements >= minAgreements) &&
           this.history.repairedValues++ < maxChangedValues &&
           this.history.disputed.add(change.key)));
@@ -177,10 +241,10 @@ export class LogRun {
       (next.isWhole && changes.length < rows.count - firstRow ? changes[0] : undefined);
     if (different) {
       const { source } = different.tree.database;
-      if (isCertain && source !== this.log.source && this.history.doubts.length === this.agreed.doubts) {
+      if (isCertain && source !== this.log.source) {
         throw otherHistory(this.log.source, source, next.revision);
       }
-      if (isCertain && this.history.doubts.length === this.agreed.doubts) {
+      if (isCertain) {
         this.history.contradiction ??= next.revision;
         this.history.disputed.add(different.key).add(rows.key[Math.min(rowOf(different), rows.count - 1)] as number);
       }
@@ -196,10 +260,10 @@ export class LogRun {
       ];
       table.holders[row] = change.holders;
       stored.related.add(change.tree.database);
-      table.marks[row] = mark.verified;
+      table.marks[row] = mark.verified | mark.stored;
       if (rows.lease[row] !== change.row.lease) {
         rows.lease[row] = change.row.lease;
-        table.replay.leases.grant(change.row.lease);
+        table.makeCurrent(change.key, row);
       }
     }
     stored.advance();
@@ -214,7 +278,7 @@ export class LogRun {
       if (tree.index !== index || !tree.hasEnded || !this.log.reaches(tree)) {
         continue;
       }
-      const isCertain = this.isProven && this.agreed.isExact && this.history.doubts.length === this.agreed.doubts;
+      const { isCertain } = this;
       if (tree.revision === this.history.revision) {
         isAgreed = this.isProven = true;
         this.history.startedFrom.add(tree);
@@ -246,6 +310,8 @@ export class LogRun {
         table.rows.isLikely[row] = 1;
       }
     }
+    this.witnesses.confirmByDatabase();
+    this.history.isReplayConfirmed ||= this.isProven && agreed.isExact;
     guarded.clear();
     this.guessed.clear();
     doubts.length = isUnsettled ? doubts.length : agreed.doubts;

@@ -1,23 +1,18 @@
 /** Checks that sources are of one cluster, and finds those from before it was restored. Their changes are compared later, while they are read. */
 
-import { EtcdscopeError } from '../../base/errors';
 import { matchDatabase } from '../wal/databaseMatch';
 import { readIfPossible } from '../wal/databaseStart';
-import { LeasedKeys } from '../wal/leasedKeys';
 import { visitRows } from '../wal/loggedDatabase';
 import { hashOfRow } from '../wal/replayLog';
-import { findAnchors } from '../wal/unknownStart';
-import type { Origin } from './joinedHistory';
+import type { JoinedHistory } from './joinedHistory';
 import { type JoinedLog, otherCluster } from './joinedLog';
 import { otherHistory } from './storedRevisions';
 import type { DatabaseFile, StoredTree } from './storedTree';
 
-/** Requests show a revision to within a few. A restore raises it by millions, or not at all. */
-const minBump = 1000;
 const minWrites = 3;
 
 /**
- * Returns the snapshots from before the restore with which a log begins. Their members and Raft indexes are those of an earlier cluster.
+ * Returns the snapshots from before a restore. Their members and Raft indexes are those of an earlier cluster.
  * @param trees The current ones.
  * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory`.
  */
@@ -25,20 +20,17 @@ export function* matchSources(
   trees: readonly StoredTree[],
   log: JoinedLog | undefined,
 ): Generator<number, ReadonlySet<DatabaseFile>> {
-  const earlier = new Set<DatabaseFile>();
+  const earlier = new Set(backupsOfOtherMembers(trees).map(({ backup }) => backup.database));
   for (const { database } of log?.entries.restoredAt === undefined ? [] : trees) {
     if (log && !database.hasLog && !(yield* hasWritesOf(log, database))) {
       earlier.add(database);
     }
   }
   const later = trees.filter(({ database }) => !earlier.has(database));
-  const idsOf = ({ facts }: StoredTree) => [...facts.members.map(({ id }) => id), ...facts.removedMembers];
   for (const tree of later) {
     const { source, digest } = tree.database;
-    const ids = idsOf(tree);
-    const other = later.find(
-      each => ids.length > 0 && idsOf(each).length > 0 && !idsOf(each).some(id => ids.includes(id)),
-    );
+    const ids = memberIds(tree);
+    const other = later.find(each => hasOtherMembers(each, tree));
     if (other) {
       throw otherCluster(source, other.database.source);
     }
@@ -47,7 +39,11 @@ export function* matchSources(
     }
     const { entries, requests } = log;
     const logged = [entries.memberId, ...entries.voters.added.keys()];
-    if (entries.memberId !== 0n && ids.length > 0 && !later.some(each => idsOf(each).some(id => logged.includes(id)))) {
+    if (
+      entries.memberId !== 0n &&
+      ids.length > 0 &&
+      !later.some(each => memberIds(each).some(id => logged.includes(id)))
+    ) {
       throw otherCluster(log.source, source);
     }
     const isInLog = tree.index >= entries.first && tree.index <= entries.last;
@@ -61,6 +57,38 @@ export function* matchSources(
   return earlier;
 }
 
+/**
+ * Checks the backups whose members are not those of a data directory. A restore gives all members new IDs, but keeps the changes.
+ * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` if nothing shows a restore.
+ */
+export function requireCommonHistory(history: JoinedHistory): void {
+  if (history.log?.entries.restoredAt !== undefined) {
+    return;
+  }
+  for (const { backup, member } of backupsOfOtherMembers(history.trees)) {
+    if (!history.isRelated(backup.database) || backup.revision > member.revision) {
+      throw otherCluster(member.database.source, backup.database.source);
+    }
+  }
+}
+
+function backupsOfOtherMembers(trees: readonly StoredTree[]) {
+  const isBackup = ({ database }: StoredTree) => database.digest !== 'absent' && !database.hasLog;
+  return trees.filter(isBackup).flatMap(backup => {
+    const member = trees.find(tree => !isBackup(tree) && hasOtherMembers(tree, backup));
+    return member ? [{ backup, member }] : [];
+  });
+}
+
+function memberIds({ facts }: StoredTree): readonly bigint[] {
+  return [...facts.members.map(({ id }) => id), ...facts.removedMembers];
+}
+
+function hasOtherMembers(one: StoredTree, other: StoredTree): boolean {
+  const [ids, otherIds] = [memberIds(one), memberIds(other)];
+  return ids.length > 0 && otherIds.length > 0 && !ids.some(id => otherIds.includes(id));
+}
+
 /** Returns true if a log has the newest values of a database. Clients write some of the same values again after a restore, but not all. */
 function* hasWritesOf(log: JoinedLog, file: DatabaseFile): Generator<number, boolean> {
   const database = yield* readIfPossible(file);
@@ -71,57 +99,4 @@ function* hasWritesOf(log: JoinedLog, file: DatabaseFile): Generator<number, boo
     });
   }
   return inLog >= minWrites;
-}
-
-/**
- * Detaches the trees from before a restore from the log. If one of them is all that is left, the log is assumed to continue it.
- * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `severalOrigins`.
- * @param revisionOf Returns the last revision of a database, if that is known already.
- */
-export function* findOrigin(
-  trees: readonly StoredTree[],
-  log: JoinedLog | undefined,
-  earlier: ReadonlySet<DatabaseFile>,
-  revisionOf: (database: DatabaseFile) => number | undefined,
-): Generator<number, Origin | undefined> {
-  const before = trees.filter(({ database }) => earlier.has(database));
-  const [tree, second] = before.filter(({ kind }) => kind === 'current');
-  for (const each of before) {
-    each.index = 0;
-  }
-  const index = log?.entries.restoredAt;
-  const own = tree && revisionOf(tree.database);
-  if (!log || !tree || index === undefined || own === undefined || trees.some(each => each.index > 0)) {
-    return undefined;
-  }
-  if (second) {
-    throw new EtcdscopeError('snapshot.notRebuilt', {
-      reason: 'severalOrigins',
-      source: tree.database.source,
-      otherSource: second.database.source,
-    });
-  }
-  tree.index = index;
-  const range = { first: index + 1, last: log.lastFrom(index + 1) };
-  const rough = yield* findAnchors(log.requests, range, undefined);
-  if (rough.anchors.length === 0 || rough.startRevision <= own + minBump) {
-    return { tree, revision: own };
-  }
-  // If the start were wrong by one, the first comparison of a revision would fail in the replay, and its write would be lost.
-  const { startRevision } = yield* findAnchors(log.requests, range, undefined, yield* leasedKeysOf(tree.again()));
-  return { tree, revision: startRevision };
-}
-
-const rowsAStep = 4096;
-
-function* leasedKeysOf(tree: StoredTree): Generator<number, LeasedKeys> {
-  const leased = new LeasedKeys();
-  for (let count = 1; tree.row; count++, tree.advance()) {
-    const { source, key, lease, isDeletion } = tree.row;
-    leased.write(source, key, isDeletion ? 0n : lease);
-    if (count % rowsAStep === 0) {
-      yield 0;
-    }
-  }
-  return leased;
 }

@@ -1,21 +1,18 @@
 /** The job that rebuilds a snapshot from open files. */
 
-import { EtcdscopeError } from '../../base/errors';
+import { EtcdscopeError, throwUnless } from '../../base/errors';
 import { scaled } from '../jobs/withProgress';
 import { hasNewTransaction } from '../pages/databaseLayout';
 import { changesIn } from '../wal/loggedRequest';
 import { ReplayedKeys } from '../wal/replayedKeys';
-import { buildHistory } from './buildHistory';
-import { ChangeTable } from './changeTable';
 import { chooseKeys, type KeyAccount, type KeyChoices, type KeyList, keyListOf } from './chooseKeys';
-import { JoinedHistory } from './joinedHistory';
+import type { JoinedHistory } from './joinedHistory';
 import { type JoinedLog, joinLogs, type LogOfSource } from './joinedLog';
-import { findOrigin, matchSources } from './matchSources';
 import { type RevisionRange, rangeWith } from './revisionRanges';
-import { type SideAccount, SideState } from './sideState';
-import { otherHistory } from './storedRevisions';
-import { type DatabaseFile, type StoredTree, treesOf } from './storedTree';
-import { writeSnapshot } from './writeSnapshot';
+import type { SideAccount } from './sideState';
+import { type ReadSources, SourceReader } from './sourceReader';
+import type { DatabaseFile, StoredTree } from './storedTree';
+import { type SnapshotContent, writeSnapshot } from './writeSnapshot';
 
 export interface RebuildFiles extends KeyChoices {
   readonly databases: readonly DatabaseFile[];
@@ -29,6 +26,7 @@ export interface RebuildFiles extends KeyChoices {
 export interface DatabaseAccount {
   readonly source: number;
   readonly digest: DatabaseFile['digest'];
+  readonly walFile: DatabaseFile['walFile'];
   /** Its oldest and its newest readable revision; undefined if nothing in it is readable. */
   readonly revisions: RevisionRange | undefined;
   readonly isCorrupted: boolean;
@@ -54,6 +52,9 @@ export interface LogAccount {
   readonly others: JoinedLog['others'];
 }
 
+/** Why later writes can be missing: the end of a file is unreadable, a member lacks its log, or kine an intact `-wal` file. */
+export type LostEnd = 'unreadable' | 'noLog' | 'walFile';
+
 export interface RebuildAccount extends SideAccount {
   readonly revision: number;
   /** The newest revision that the sources have. */
@@ -65,6 +66,9 @@ export interface RebuildAccount extends SideAccount {
   readonly lostRevisions: readonly RevisionRange[];
   /** True if the cluster can have had later revisions than the sources still show. */
   readonly isEndLost: boolean;
+  readonly lostEnd: LostEnd | undefined;
+  /** The last revision before a request whose outcome nothing confirms, or which clients contradict. */
+  readonly unprovenAfter: number | undefined;
   /** The keys of which two files have different changes. */
   readonly disputed: KeyList;
   /** The first revision at which a database contradicts the log beside it. */
@@ -77,8 +81,6 @@ export interface RebuildAccount extends SideAccount {
 
 /** Each database has up to three trees, and a change has 31 bits for those that hold it. */
 export const maxSources = 10;
-/** The updates that can fail by chance, more than succeed, because clients have outdated objects. */
-const maxConflicts = 10;
 
 /**
  * Yields the progress from 0 to 1.
@@ -87,10 +89,65 @@ const maxConflicts = 10;
  * `snapshot.changed`, `snapshot.unreadable`, `snapshot.tooLarge`.
  */
 export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAccount> {
-  const { databases, output } = files;
-  const log = yield* scaled(joinLogs(files.logs, databases.length + 1), 0, 0.1);
-  const { history, side, corrupted, origin } = yield* scaled(readSources(files, log), 0.1, 0.5);
-  const { trees, revision: lastRevision, lastIndex } = history;
+  const { output } = files;
+  const log = yield* scaled(joinLogs(files.logs, files.databases.length + 1), 0, 0.1);
+  const ofAll = yield* scaled(planResult(files, log), 0.1, 0.5);
+  const { account, content } = (yield* scaled(planWithoutBackups(files, log, ofAll), 0.5, 0.5)) ?? ofAll;
+  if (output && content.bytes > output.free) {
+    throw new EtcdscopeError('snapshot.notSaved', { reason: 'noSpace', needed: content.bytes, free: output.free });
+  }
+  const digest = output && (yield* scaled(writeSnapshot(output.file, content), 0.5, 1));
+  if (
+    ofAll.trees.some(({ kind, database, layout }) => kind === 'current' && hasNewTransaction(database.file, layout))
+  ) {
+    throw new EtcdscopeError('snapshot.changed', { change: 'inUse' });
+  }
+  return { ...account, digest };
+}
+
+interface PlannedResult {
+  readonly account: RebuildAccount;
+  readonly content: SnapshotContent & { readonly bytes: number };
+  readonly trees: readonly StoredTree[];
+}
+
+/**
+ * Returns the result of the members alone if it is certain, and no backup contradicts it. A backup makes the replay begin earlier, so
+ * it can bring doubts about requests that the databases of the members have long settled.
+ */
+function* planWithoutBackups(
+  files: RebuildFiles,
+  log: JoinedLog | undefined,
+  { account }: PlannedResult,
+): Generator<number, PlannedResult | undefined> {
+  const databases = files.databases.filter(({ hasLog }) => hasLog);
+  const hasBoth = databases.length > 0 && databases.length < files.databases.length;
+  if (!hasBoth || isCertain(account) || isDisputed(account) || account.isEndLost) {
+    return undefined;
+  }
+  try {
+    const alone = yield* planResult(files, log, databases);
+    const isEnough = isCertain(alone.account) && alone.account.revision === account.revision;
+    return isEnough ? { ...alone, account: { ...alone.account, databases: account.databases } } : undefined;
+  } catch (error) {
+    throwUnless(error, 'snapshot.notRebuilt');
+    return undefined;
+  }
+}
+
+function* planResult(
+  files: RebuildFiles,
+  log: JoinedLog | undefined,
+  databases = files.databases,
+): Generator<number, PlannedResult> {
+  const sources = yield* new SourceReader(
+    databases,
+    files.databases,
+    log,
+    files.revision ?? Number.POSITIVE_INFINITY,
+  ).read();
+  const { history } = sources;
+  const { trees, side, origin, revision: lastRevision, lastIndex } = history;
   const isLogUsed = log !== undefined && lastIndex === log.last;
   const newestIndex = Math.max(lastIndex, ...trees.map(({ index }) => index));
   const missingEntries =
@@ -109,59 +166,22 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
   const chosen = chooseKeys(history, revision, files);
   const index = history.indexAtTarget?.revision === revision ? history.indexAtTarget.index : undefined;
   const isNewerThanLog = revision === lastRevision && newestIndex > lastIndex;
-  const { buckets, account } = side.bucketsAt(revision, isNewerThanLog ? undefined : index, chosen.leases);
-  if (output && chosen.bytes > output.free) {
-    throw new EtcdscopeError('snapshot.notSaved', { reason: 'noSpace', needed: chosen.bytes, free: output.free });
-  }
-  const content = { ...chosen, buckets: () => buckets, compactRevision: BigInt(chosen.compactRevision) };
-  const digest = output && (yield* scaled(writeSnapshot(output.file, content), 0.5, 1));
-  if (trees.some(({ kind, database, layout }) => kind === 'current' && hasNewTransaction(database.file, layout))) {
-    throw new EtcdscopeError('snapshot.changed', { change: 'inUse' });
-  }
+  const { buckets, account: sideAccount } = side.bucketsAt(revision, isNewerThanLog ? undefined : index, chosen.leases);
   const isLatest = revision === lastRevision && files.revision === undefined;
-  // The end of a database is lost unless a log, or an intact database that is as new, shows what it was.
-  const isEndKnown = (database: DatabaseFile) => {
-    const own = trees.find(tree => tree.database === database && tree.kind === 'current');
-    return own
-      ? own.hasEnded || own.index <= lastIndex || trees.some(tree => tree.hasEnded && tree.index >= own.index)
-      : isLogUsed;
-  };
-  const isLogShort =
-    log !== undefined && (log.entries.isEndLost || (newestIndex > log.entries.last && log.entries.corruptedFiles > 0));
-  return {
-    ...account,
+  const lostEnd = isLatest && !missingEntries ? findLostEnd({ ...files, databases }, history) : undefined;
+  const account: RebuildAccount = {
+    ...sideAccount,
     revision,
     lastRevision,
     compactRevision: chosen.compactRevision,
-    // Every key depends on the assumption that the log continues this snapshot.
-    keys: origin ? { ...chosen.account, certain: 0 } : chosen.account,
+    keys: chosen.account,
     lostRevisions: history.lostUpTo(revision),
-    isEndLost:
-      isLatest && !missingEntries && (isLogShort || (files.logs.length > 0 && !log) || !databases.every(isEndKnown)),
+    isEndLost: lostEnd !== undefined,
+    lostEnd,
+    unprovenAfter: chosen.unprovenAfter,
     disputed: keyListOf(history.table.replay.keys, [...history.disputed]),
     contradiction: history.contradiction,
-    databases: databases.map(database => {
-      const own = trees.filter(tree => tree.database === database && (tree.kind !== 'stray' || tree.revision > 1));
-      const revisions = own[0] && {
-        from: Math.max(1, own[0].compactRevision),
-        to: Math.max(...own.map(tree => tree.revision)),
-      };
-      const hasOthers =
-        databases.filter(each => trees.some(tree => tree.database === each && tree.kind !== 'stray')).length > 1;
-      const isUnrelated =
-        hasOthers &&
-        !database.hasLog &&
-        (revisions?.to ?? 0) > 1 &&
-        !history.isRelated(database) &&
-        !own.some(tree => log?.reaches(tree));
-      return {
-        source: database.source,
-        digest: database.digest,
-        revisions,
-        isCorrupted: corrupted.has(database),
-        isUnrelated,
-      };
-    }),
+    databases: describeDatabases(databases, sources),
     log: log && {
       source: log.source,
       entries: log.entries.readable,
@@ -174,55 +194,71 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
         newestIndex <= log.entries.last &&
         (log.entries.voters.removed.has(log.entries.memberId) ||
           trees.some(({ facts }) => facts.removedMembers.includes(log.entries.memberId))),
-      origin: origin?.tree.database.source,
+      origin: history.isOriginAssumed ? origin?.tree.database.source : undefined,
       others: log.others,
     },
-    digest,
+    digest: undefined,
   };
+  const content = { ...chosen, buckets: () => buckets, compactRevision: BigInt(chosen.compactRevision) };
+  return { account, content, trees };
 }
 
-/** Reads the sources once, and a second time if that shows more than their headers: corrupted pages, or a log that has lost its database. */
-function* readSources(files: RebuildFiles, log: JoinedLog | undefined) {
-  const { databases, revision = Number.POSITIVE_INFINITY } = files;
-  let earlier: ReadonlySet<DatabaseFile> | undefined;
-  function* read(corrupted: ReadonlySet<DatabaseFile>, known: readonly StoredTree[]) {
-    const trees: StoredTree[] = [];
-    for (const database of databases) {
-      trees.push(...(yield* scaled(treesOf(database, corrupted.has(database)), 0, 0)));
-    }
-    earlier ??= yield* scaled(matchSources(trees, log), 0, 0);
-    const revisionOf = (database: DatabaseFile) => known.find(tree => tree.database === database)?.revision;
-    const origin = yield* scaled(findOrigin(trees, log, earlier, revisionOf), 0, 0);
-    log?.confirmBy(trees);
-    const withBuckets = trees.filter(({ kind }) => kind !== 'stray');
-    const side = new SideState(
-      withBuckets.sort((a, b) => a.index - b.index || Number(a.kind === 'current') - Number(b.kind === 'current')),
-      log,
-      origin?.tree,
-    );
-    const history = new JoinedHistory(
-      new ChangeTable(databases, log?.segments ?? []),
-      trees,
-      log,
-      side,
-      revision,
-      origin,
-    );
-    yield* buildHistory(history);
-    if (log && origin && history.updates.failed > history.updates.succeeded + maxConflicts) {
-      throw otherHistory(log.source, origin.tree.database.source);
-    }
-    return { history, side, corrupted, origin };
+function describeDatabases(
+  databases: readonly DatabaseFile[],
+  { history, corrupted }: ReadSources,
+): readonly DatabaseAccount[] {
+  const { trees, log } = history;
+  return databases.map(database => {
+    const own = trees.filter(tree => tree.database === database && (tree.kind !== 'stray' || tree.revision > 1));
+    const revisions = own[0] && {
+      from: Math.max(1, own[0].compactRevision),
+      to: Math.max(...own.map(tree => tree.revision)),
+    };
+    const hasOthers =
+      databases.filter(each => trees.some(tree => tree.database === each && tree.kind !== 'stray')).length > 1;
+    const isUnrelated =
+      hasOthers &&
+      !database.hasLog &&
+      (revisions?.to ?? 0) > 1 &&
+      !history.isRelated(database) &&
+      !own.some(tree => log?.reaches(tree));
+    return {
+      source: database.source,
+      digest: database.digest,
+      walFile: database.walFile,
+      revisions,
+      isCorrupted: corrupted.has(database),
+      isUnrelated,
+    };
+  });
+}
+
+/** Returns why the cluster can have had later writes than the sources show; undefined if nothing suggests that. */
+function findLostEnd(
+  { databases, logs }: RebuildFiles,
+  { trees, log, lastIndex, revision }: JoinedHistory,
+): LostEnd | undefined {
+  const isLogUsed = log !== undefined && lastIndex === log.last;
+  // The end of a database is lost unless a log, or an intact database that is as new, shows what it was.
+  const isEndKnown = (database: DatabaseFile) => {
+    const own = trees.find(tree => tree.database === database && tree.kind === 'current');
+    return own
+      ? own.hasEnded || own.index <= lastIndex || trees.some(tree => tree.hasEnded && tree.index >= own.index)
+      : isLogUsed;
+  };
+  const isBeyondLog = ({ index }: StoredTree) => !log || index > log.entries.last;
+  const isLogShort = log
+    ? log.entries.isEndLost || (log.entries.corruptedFiles > 0 && trees.some(isBeyondLog))
+    : logs.length > 0;
+  if (isLogShort || !databases.every(isEndKnown)) {
+    return 'unreadable';
   }
-  const first = yield* scaled(read(new Set(), []), 0, 0.7);
-  const { trees } = first.history;
-  const corrupted = new Set(
-    databases.filter(
-      database => !trees.some(tree => tree.database === database && tree.holes.length === 0 && !tree.hasLostBuckets),
-    ),
-  );
-  const needsOrigin = trees.length > 0 && trees.every(({ database }) => earlier?.has(database));
-  return corrupted.size > 0 || needsOrigin ? yield* scaled(read(corrupted, trees), 0.7, 1) : first;
+  // A snapshot stands for its own moment. The database of a member is behind its log, which has each write before it is acknowledged.
+  const newest = trees.filter(tree => tree.revision === revision && isBeyondLog(tree)).map(({ database }) => database);
+  if (newest.some(({ walFile }) => walFile === 'absent' || walFile === 'corrupted')) {
+    return 'walFile';
+  }
+  return newest.some(({ digest, walFile }) => digest === 'absent' && !walFile) ? 'noLog' : undefined;
 }
 
 /** Returns the entries after one that keep the rest of the log from being applied: all of it, if none is missing. */
@@ -256,20 +292,30 @@ function* keysInEntries(
   };
 }
 
+/** Returns true if the sources disagree, or can be of different clusters. */
+function isDisputed({ disputed, areUsersDisputed, contradiction, databases }: RebuildAccount): boolean {
+  return (
+    disputed.count > 0 ||
+    areUsersDisputed ||
+    contradiction !== undefined ||
+    databases.some(({ isUnrelated }) => isUnrelated)
+  );
+}
+
 /** Returns true if the result is exactly what the cluster had at its revision, as far as the sources can show. */
 export function isCertain(account: RebuildAccount): boolean {
   const { keys, log } = account;
   const doubts = [
+    keys.total === 0,
     keys.total - keys.certain,
+    account.unprovenAfter !== undefined,
+    account.areLeasesUnproven,
     keys.estimated.count,
     keys.withheld.count,
     keys.lost.count,
     account.lostRevisions.length,
     account.isEndLost,
-    account.disputed.count,
-    account.areUsersDisputed,
-    account.databases.some(({ isUnrelated }) => isUnrelated),
-    account.contradiction,
+    isDisputed(account),
     account.assumedLeases,
     account.usersFrom,
     account.usersWithoutPassword.length,

@@ -95,6 +95,7 @@ async function openSources(
         ...file,
         source,
         hasLog: log !== undefined,
+        walFile: kine?.walFile,
         digest: kine ? (kine.isCorrupted ? 'wrong' : 'absent') : digest,
       });
     }

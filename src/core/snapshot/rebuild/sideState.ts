@@ -5,18 +5,16 @@ import { firstNotBefore } from '../../base/collections';
 import type { BucketEntry } from '../pages/buckets';
 import { SmallMessage } from '../smallMessages';
 import { factsFrom, type SnapshotMember } from '../survey/fileFacts';
+import { AlarmHistory } from './alarmHistory';
 import type { JoinedLog } from './joinedLog';
+import { type ChosenLeases, encodeLeases, LeaseHistory, leasesById } from './leaseHistory';
+import { combineOutcomes } from './outcome';
 import type { StoredTree } from './storedTree';
 import { authBuckets, UsersAndRoles } from './usersAndRoles';
-import { type Buckets, bigEndian, leaseEntry } from './writeSnapshot';
-
-/** Seconds for a lease whose TTL is lost: that of the Events of Kubernetes. Without a lease, its keys would never expire. */
-export const assumedTimeToLive = 3600n;
+import { type Buckets, bigEndian } from './writeSnapshot';
 
 /** What is not as the cluster had it at the revision of the result. */
-export interface SideAccount {
-  /** The number of leases that got {@link assumedTimeToLive}. */
-  readonly assumedLeases: number;
+export interface SideAccount extends Omit<ChosenLeases, 'leases'> {
   /** `lost` if no source has users and roles; a revision if they are those of a different one. */
   readonly usersFrom: 'lost' | number | undefined;
   readonly usersWithoutPassword: readonly string[];
@@ -36,10 +34,9 @@ interface AuthBase {
 }
 
 export class SideState {
-  /** For each lease of any database, its entry there. */
-  private readonly storedLeases = new Map<bigint, Uint8Array>();
-  /** The entries after which all leases are known, in order. */
-  private readonly leaseBases: readonly { readonly index: number; readonly leases: ReadonlySet<bigint> }[];
+  readonly alarms: AlarmHistory;
+  /** Undefined without a log. */
+  readonly leases: LeaseHistory | undefined;
   private readonly authBases: readonly AuthBase[];
   private auth: { readonly base: AuthBase; readonly state: UsersAndRoles; index: number; next: number } | undefined;
 
@@ -54,51 +51,51 @@ export class SideState {
   ) {
     const reached = trees.filter(tree => log?.reaches(tree));
     const isFromBeginning = log?.entries.isFromBeginning === true;
-    for (const { key, value } of trees.flatMap(({ buckets }) => buckets.get('lease') ?? [])) {
-      this.storedLeases.set(leaseId(key), value);
-    }
-    this.leaseBases = [
-      ...(isFromBeginning ? [{ index: 0, leases: new Set<bigint>() }] : []),
-      ...reached.flatMap(({ index, buckets }) =>
-        buckets.has('lease') ? { index, leases: new Set(idsIn(buckets.get('lease') ?? [])) } : [],
-      ),
-    ];
-    this.authBases = [...(isFromBeginning ? [{ index: 0, buckets: new Map() }] : []), ...reached.filter(hasAuth)];
-  }
-
-  /** Returns true if a lease exists after an entry. */
-  hasLease(lease: bigint, index: number): boolean {
-    const events = this.log?.leaseEvents.get(lease) ?? [];
-    const next = firstNotBefore(at => (events[at]?.index ?? 0) <= index, events.length);
-    const [before, after] = [events[next - 1], events[next]];
-    // The nearest event or database decides, unless a hole in the log is in between.
-    if (before && !this.hasHole(before.index, index)) {
-      return before.timeToLive !== undefined;
-    }
-    const base = this.leaseBases.find(
-      each => !this.hasHole(each.index, index) && each.index < (after?.index ?? Number.POSITIVE_INFINITY),
-    );
-    if (base) {
-      return base.leases.has(lease);
-    }
-    // Clients rarely name a lease that does not exist.
-    return after ? after.timeToLive === undefined : !before || before.timeToLive !== undefined;
+    const beginning = isFromBeginning ? [{ index: 0, buckets: new Map(), leases: new Map(), alarms: [] }] : [];
+    const having = (bucket: string) => reached.filter(({ buckets }) => buckets.has(bucket));
+    const alarms = having('alarm').map(({ index, facts }) => ({ index, alarms: facts.alarms }));
+    const leases = having('lease').map(({ index, buckets }) => ({ index, leases: leasesById(buckets.get('lease')) }));
+    this.alarms = new AlarmHistory(log, [...beginning, ...alarms]);
+    this.leases =
+      log &&
+      new LeaseHistory(log, [...beginning, ...leases], event =>
+        combineOutcomes(this.alarms.judge(event.index, event), {
+          isRefused: false,
+          isProven: !log.userRevocations.has(event.index),
+        }),
+      );
+    this.authBases = [...beginning, ...reached.filter(hasAuth)];
   }
 
   private hasHole(one: number, other: number): boolean {
-    const holes = this.log?.entries.holes ?? [];
-    return holes.some(({ from, to }) => to > Math.min(one, other) && from <= Math.max(one, other));
+    return this.log?.hasHole(one, other) ?? false;
+  }
+
+  /** Returns true if a source shows users and roles after an entry. Otherwise, {@link authAt} returns those of a different moment. */
+  knowsAuthAt(index: number): boolean {
+    const base = this.authBaseFor(index);
+    const nextChange = this.log?.authChanges[this.firstChangeAfter(index)]?.index ?? Number.POSITIVE_INFINITY;
+    return base !== undefined && !this.hasHole(base.index, index) && nextChange > base.index;
+  }
+
+  private authBaseFor(index: number): AuthBase | undefined {
+    return this.authBases.findLast(each => each.index <= index) ?? this.authBases[0];
+  }
+
+  private firstChangeAfter(index: number): number {
+    const changes = this.log?.authChanges ?? [];
+    return firstNotBefore(at => (changes[at]?.index ?? 0) <= index, changes.length);
   }
 
   /** Returns users and roles after an entry; those of the oldest database if the entry is before it. Valid until the next call. */
   authAt(index: number): UsersAndRoles | undefined {
-    const base = this.authBases.findLast(each => each.index <= index) ?? this.authBases[0];
+    const base = this.authBaseFor(index);
     const changes = this.log?.authChanges ?? [];
     if (!base) {
       return undefined;
     }
     if (this.auth?.base !== base || this.auth.index > index) {
-      const next = firstNotBefore(at => (changes[at]?.index ?? 0) <= base.index, changes.length);
+      const next = this.firstChangeAfter(base.index);
       this.auth = { base, state: new UsersAndRoles(base.buckets), index, next };
     }
     const { auth } = this;
@@ -135,7 +132,7 @@ export class SideState {
     const isOfTree = nearest.at(-1)?.revision === revision;
     buckets.set('meta', withIndex(buckets.get('meta') ?? [], index ?? (isOfTree ? undefined : 0), log));
 
-    const { leases, assumedLeases } = this.leasesAt(index, usedLeases, buckets.get('lease') ?? []);
+    const { leases, ...ofLeases } = this.leasesAt(index, usedLeases, nearest.at(-1));
     buckets.set('lease', leases);
     const { auth, ...ofUsers } = this.usersAt(revision, index, nearest.findLast(hasAuth));
     for (const [name, entries] of (auth ?? new UsersAndRoles(new Map())).buckets()) {
@@ -143,7 +140,7 @@ export class SideState {
     }
     const account: SideAccount = {
       ...ofUsers,
-      assumedLeases,
+      ...ofLeases,
       usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
       isAuthEnabled: auth?.isEnabled ?? false,
       members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
@@ -152,37 +149,28 @@ export class SideState {
     return { buckets, account };
   }
 
-  /** @param nearest The entries of the database that is nearest to the result. */
-  private leasesAt(index: number | undefined, used: ReadonlySet<bigint>, nearest: readonly BucketEntry[]) {
-    const { log } = this;
-    const known = [...this.storedLeases.keys(), ...(log?.leaseEvents.keys() ?? [])];
-    const existing = index === undefined ? idsIn(nearest) : known.filter(lease => this.hasLease(lease, index));
-    let assumedLeases = 0;
-    const leases = Array.from(new Set([...used, ...existing]), lease => {
-      const grant = log?.leaseEvents
-        .get(lease)
-        ?.findLast(event => event.timeToLive !== undefined && event.index <= (index ?? event.index));
-      const stored = this.storedLeases.get(lease);
-      // A hole can hide that the lease was granted again.
-      const granted =
-        stored && grant && this.hasHole(grant.index, index ?? Number.POSITIVE_INFINITY) ? undefined : grant?.timeToLive;
-      assumedLeases += stored || granted !== undefined ? 0 : 1;
-      // The log has checksums. A checkpoint adds the remaining time to what is stored.
-      const isStored = stored && (granted === undefined || new SmallMessage(stored).number(2) === granted);
-      return isStored ? { key: bigEndian(lease), value: stored } : leaseEntry(lease, granted ?? assumedTimeToLive);
-    });
-    return { leases, assumedLeases };
+  /** @param nearest The database that is nearest to the result. */
+  private leasesAt(
+    index: number | undefined,
+    used: ReadonlySet<bigint>,
+    nearest: StoredTree | undefined,
+  ): ChosenLeases {
+    const stored = leasesById(this.trees.flatMap(({ buckets }) => buckets.get('lease') ?? []));
+    if (this.leases && index !== undefined) {
+      return this.leases.allAt(index, used, stored);
+    }
+    const own = leasesById(nearest?.buckets.get('lease'));
+    const granted = (id: bigint) =>
+      this.log?.leaseEvents.get(id)?.findLast(event => event.kind === 'grant')?.timeToLive;
+    const contents = new Map([...used, ...own.keys()].map(id => [id, own.get(id) ?? stored.get(id) ?? granted(id)]));
+    return { ...encodeLeases(contents), areLeasesUnproven: !nearest?.buckets.has('lease') };
   }
 
   /** @param stored The database with users and roles that is nearest to the result. */
   private usersAt(revision: number, index: number | undefined, stored: StoredTree | undefined) {
     const { log } = this;
-    const base = this.authBases.findLast(each => each.index <= (index ?? 0)) ?? this.authBases[0];
-    const isReplayed =
-      index !== undefined &&
-      base !== undefined &&
-      !this.hasHole(base.index, index) &&
-      !log?.authChanges.some(each => each.index > index && each.index <= base.index);
+    const base = this.authBaseFor(index ?? 0);
+    const isReplayed = index !== undefined && base !== undefined && this.knowsAuthAt(index);
     let auth = isReplayed ? this.authAt(index) : stored && new UsersAndRoles(stored.buckets);
     const checking = this.authBases.find(
       each => isReplayed && each.index < base.index && !this.hasHole(each.index, index),
@@ -208,17 +196,8 @@ export class SideState {
   }
 }
 
-function idsIn(entries: readonly BucketEntry[]): readonly bigint[] {
-  return entries.map(({ key }) => leaseId(key));
-}
-
 function hasAuth({ buckets }: StoredTree): boolean {
   return authBuckets.every(name => buckets.has(name));
-}
-
-/** The key of a lease is its ID (server/lease/lessor.go, int64ToBytes). */
-function leaseId(key: Uint8Array): bigint {
-  return key.length === 8 ? Buffer.from(key).readBigInt64BE() : 0n;
 }
 
 /** Records the last entry that a database includes, so that it can be combined with the log later. A restore overwrites it. */

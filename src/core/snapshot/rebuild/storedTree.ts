@@ -1,10 +1,12 @@
 /** What is left of the databases that a snapshot is rebuilt from. */
+
 import { textFromBytes } from '../../base/bytes';
 import { throwUnless } from '../../base/errors';
 import { type DigestState, databaseSize } from '../jobs/digest';
 import { withProgress } from '../jobs/withProgress';
 import { type StrayLeaf, strayLeaves } from '../keyIndex/recoverKeyIndex';
 import { emptyRecord, isDeletion, isRevision, readRecord, signed64 } from '../keyIndex/storedRecord';
+import type { WalFileState } from '../kine/walFile';
 import { childPages, elementBytes, type Page, pageHeaderBytes, visitElements } from '../pages/boltPage';
 import { type Bucket, type BucketEntry, bucketsIn, entriesOf, inlinePage, newWalk } from '../pages/buckets';
 import { Damage } from '../pages/damage';
@@ -22,6 +24,8 @@ export interface DatabaseFile extends JobFile {
   readonly digest: DigestState;
   /** True if its source has a log too. */
   readonly hasLog: boolean;
+  /** Only for a database of kine. */
+  readonly walFile?: WalFileState | undefined;
 }
 
 /** A change in a page. Its bytes are valid until the tree has moved on to the next page. */

@@ -7,7 +7,6 @@ import { endOfKeyspace, nextKey } from '../../base/keyValue';
 import type { BucketEntry } from '../pages/buckets';
 import { encodeFields, SmallMessage } from '../smallMessages';
 import { factsFrom } from '../survey/fileFacts';
-import type { LoggedKeys, LoggedOperation, LoggedRequest } from '../wal/loggedRequest';
 import type { Buckets } from './writeSnapshot';
 
 export const authBuckets = ['auth', 'authUsers', 'authRoles'];
@@ -29,8 +28,11 @@ const change = {
 };
 const changeFields = Object.values(change);
 
-/** The type of a permission for reading and writing; 0 is for reading only, 1 for writing only. */
-const readWrite = 2n;
+/** The types of permissions that allow an access: 0 is for reading, 1 for writing, and 2 for both. */
+const permittingTypes = { read: [0n, 2n], write: [1n, 2n] };
+
+/** @param rangeEnd As in `KeyRange`; empty for a single key. */
+export type PermissionCheck = (access: 'read' | 'write', key: Uint8Array, rangeEnd: Uint8Array) => boolean;
 
 interface User {
   readonly password: Uint8Array;
@@ -52,6 +54,16 @@ const bytesOf = (name: string) => Buffer.from(name, 'latin1');
 
 export function changesUsersOrRoles(request: SmallMessage): boolean {
   return request.numbers.some(field => changeFields.includes(field));
+}
+
+/** Returns the user of an `InternalRaftRequest`; '' if it has none. */
+export function senderName(request: SmallMessage): string {
+  return nameOf(new SmallMessage(request.bytes(headerField)).bytes(2));
+}
+
+/** etcd itself revokes expired leases as root. */
+export function isFromUser(request: SmallMessage): boolean {
+  return !['', 'root'].includes(senderName(request));
 }
 
 export class UsersAndRoles {
@@ -110,51 +122,27 @@ export class UsersAndRoles {
   /** Applies an `InternalRaftRequest`, unless a server would refuse it. */
   apply(request: SmallMessage): void {
     const field = request.numbers.find(each => changeFields.includes(each)) ?? 0;
-    const isAllowed = !this.isEnabled || this.isRoot(nameOf(new SmallMessage(request.bytes(headerField)).bytes(2)));
+    const isAllowed = !this.isEnabled || this.isRoot(senderName(request));
     if (isAllowed && this.perform(field, new SmallMessage(request.bytes(field)))) {
       this.revision++;
     }
   }
 
-  /**
-   * Judges a request while authentication is enabled. It is `unknown` if the answer depends on what the request reads, or on the keys of a
-   * lease.
-   * @param bytes What the spans of `request` refer to.
-   */
-  judge(whole: SmallMessage, request: LoggedRequest, bytes: Uint8Array): 'permitted' | 'denied' | 'unknown' {
-    if (request.kind === 'compact' || request.kind === 'grant' || request.kind === 'alarm') {
-      return 'permitted';
+  /** Returns what the sender of an `InternalRaftRequest` may do while authentication is enabled. */
+  permissionsFor(request: SmallMessage): PermissionCheck {
+    const name = senderName(request);
+    const isCurrent = new SmallMessage(request.bytes(headerField)).number(3) >= this.revision;
+    if (!isCurrent || this.isRoot(name)) {
+      return () => isCurrent;
     }
-    const header = new SmallMessage(whole.bytes(headerField));
-    const name = nameOf(header.bytes(2));
-    const isCurrent = header.number(3) >= this.revision && this.users.has(name);
-    if (isCurrent && this.isRoot(name)) {
-      return 'permitted';
-    }
-    const permissions = isCurrent
-      ? (this.users.get(name)?.roles ?? []).flatMap(role => this.roles.get(role) ?? [])
-      : [];
-    const partsOf = (part: LoggedOperation): readonly (LoggedKeys | LoggedOperation)[] =>
-      part.kind === 'transaction' ? [...part.compares, ...[...part.success, ...part.failure].flatMap(partsOf)] : [part];
-    let isCertain = request.kind !== 'revoke';
-    for (const part of 'lease' in request && request.kind !== 'put' ? [] : partsOf(request as LoggedOperation)) {
-      if (!('key' in part)) {
-        isCertain = false;
-        continue;
-      }
-      const key = bytes.subarray(part.key.start, part.key.end);
-      const rangeEnd = 'rangeEnd' in part ? bytes.subarray(part.rangeEnd.start, part.rangeEnd.end) : new Uint8Array(0);
-      const matching = permissions.filter(
-        each => isBefore(each.key, endOf({ key, rangeEnd })) && isBefore(key, endOf(each)),
+    const permissions = (this.users.get(name)?.roles ?? [])
+      .flatMap(role => this.roles.get(role) ?? [])
+      .sort((a, b) => compareBytes(a.key, b.key));
+    return (access, key, rangeEnd) =>
+      isCovered(
+        { key, rangeEnd },
+        permissions.filter(({ type }) => permittingTypes[access].includes(type)),
       );
-      if (matching.every(({ type }) => type === ('kind' in part ? 0n : 1n))) {
-        return 'denied';
-      }
-      const end = endOf({ key, rangeEnd });
-      const reaches = (each: Permission) => (end ? !isBefore(endOf(each), end) : !endOf(each));
-      isCertain &&= matching.some(each => each.type === readWrite && compareBytes(each.key, key) <= 0 && reaches(each));
-    }
-    return isCertain ? 'permitted' : 'unknown';
   }
 
   /** Returns the entries of {@link authBuckets}. */
@@ -193,7 +181,7 @@ export class UsersAndRoles {
     ]);
   }
 
-  private isRoot(name: string): boolean {
+  isRoot(name: string): boolean {
     return this.users.get(name)?.roles.includes('root') === true;
   }
 
@@ -266,6 +254,23 @@ export class UsersAndRoles {
 function permissionOf(bytes: Uint8Array): Permission {
   const permission = new SmallMessage(bytes);
   return { type: permission.number(1), key: permission.bytes(2), rangeEnd: permission.bytes(3) };
+}
+
+/** Returns true if permissions, sorted by their keys, together include a whole range. */
+function isCovered(range: Omit<Permission, 'type'>, permissions: readonly Permission[]): boolean {
+  const end = endOf(range);
+  let uncovered = range.key;
+  for (const permission of permissions) {
+    const next = endOf(permission);
+    if (isBefore(uncovered, permission.key) || !isBefore(uncovered, next)) {
+      continue;
+    }
+    if (!next || !isBefore(next, end)) {
+      return true;
+    }
+    uncovered = next;
+  }
+  return false;
 }
 
 function withoutRole(user: User, role: string): User {

@@ -55,8 +55,8 @@ export function* startFromDatabase(
   for (const lease of database.leases) {
     leases.grant(lease);
   }
-  for (const { alarm } of database.alarms) {
-    replay.setAlarm(alarm, true);
+  for (const alarm of database.alarms) {
+    replay.alarms.set(alarm, true);
   }
   replay.compactRevision = compactRevision;
   replay.revision = compactRevision > 1n ? compactRevision : 1n;
@@ -77,7 +77,7 @@ export function* startFromDatabase(
       keys.delete(key);
     } else {
       keys.put(key, added);
-      leases.attach(row.lease, added);
+      leases.attach(row.lease, key);
     }
   });
   finishHistory();

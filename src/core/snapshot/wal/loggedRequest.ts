@@ -21,6 +21,8 @@ export interface LoggedPut {
   /** True to keep the current value or lease of the key, which must exist. */
   readonly keepsValue: boolean;
   readonly keepsLease: boolean;
+  /** `prev_kv`, which requires the permission to read. */
+  readonly returnsPrevious?: boolean;
 }
 
 export interface LoggedKeys {
@@ -31,10 +33,11 @@ export interface LoggedKeys {
 
 export interface LoggedDeletion extends LoggedKeys {
   readonly kind: 'delete';
+  readonly returnsPrevious?: boolean;
 }
 
 /** A read in a transaction, which fails if its revision cannot be read. */
-export interface LoggedRead {
+export interface LoggedRead extends LoggedKeys {
   readonly kind: 'read';
   readonly revision: bigint;
 }
@@ -63,8 +66,20 @@ export type LoggedRequest =
   | LoggedDeletion
   | LoggedTransaction
   | { readonly kind: 'compact'; readonly revision: bigint }
-  | { readonly kind: 'grant' | 'revoke'; readonly lease: bigint }
-  | { readonly kind: 'alarm'; readonly isRaised: boolean; readonly alarm: string };
+  | LeaseRequest
+  | AlarmRequest;
+
+/** The TTL is in seconds. */
+export type LeaseRequest =
+  | { readonly kind: 'grant'; readonly lease: bigint; readonly timeToLive: bigint }
+  | { readonly kind: 'revoke'; readonly lease: bigint };
+
+export interface AlarmRequest {
+  readonly kind: 'alarm';
+  readonly isRaised: boolean;
+  readonly alarm: string;
+  readonly memberId: bigint;
+}
 
 /** Yields all puts and deletions of a request, also those in the branch of a transaction that was not taken. */
 export function* changesIn(request: LoggedRequest | LoggedOperation): Generator<LoggedPut | LoggedDeletion, void> {

@@ -5,6 +5,7 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { compareBytes } from '../../base/bytes';
+import { getOrCreate } from '../../base/collections';
 import { EtcdscopeError } from '../../base/errors';
 import {
   isResult,
@@ -16,6 +17,7 @@ import {
   type LoggedTransaction,
   type Span,
 } from './loggedRequest';
+import { isRefusedBy, RaisedAlarms } from './raisedAlarms';
 import { earlierRow, type RecordedRows, type ValuePlace } from './recordedRows';
 import { type KeyBytes, ReplayedKeys } from './replayedKeys';
 
@@ -24,9 +26,6 @@ export interface RequestSource extends KeyBytes {
   /** Its number among the files with values, see `recordedRows.ts`. */
   readonly source: number;
 }
-
-/** Alarms that refuse requests (api/etcdserverpb/rpc.proto, AlarmType). */
-const [noSpace, corrupt] = ['NOSPACE', 'CORRUPT'];
 
 /**
  * The keys and the bytes of values to compare in transactions. Kubernetes compares one revision in each, but each transaction of a
@@ -40,7 +39,9 @@ export class Replay {
   /** The revision of the last write, and of the last compaction. A new store is at revision 1. */
   revision = 1n;
   compactRevision = -1n;
-  private readonly alarms = new Set<string>();
+  readonly alarms = new RaisedAlarms();
+  /** True if the last request has failed only because of one of its reads. */
+  hasFailedRead = false;
   /** The number of changes by the current request. All of them have the same revision. */
   private changes = 0;
   private compared = 0;
@@ -53,7 +54,8 @@ export class Replay {
 
   apply(request: LoggedRequest, source: RequestSource): void {
     this.changes = 0;
-    if (this.alarms.has(corrupt) && request.kind !== 'alarm') {
+    this.hasFailedRead = false;
+    if (isRefusedBy(this.alarms.strictest, request)) {
       return;
     }
     switch (request.kind) {
@@ -62,7 +64,7 @@ export class Replay {
         this.perform([request], source);
         break;
       case 'transaction':
-        this.perform(this.branchOf(request, source), source, request);
+        this.perform(this.branchOf(request, source), source);
         break;
       case 'compact':
         if (request.revision > this.compactRevision && request.revision <= this.revision) {
@@ -70,15 +72,13 @@ export class Replay {
         }
         break;
       case 'grant':
-        if (!this.alarms.has(noSpace)) {
-          this.leases.grant(request.lease);
-        }
+        this.leases.grant(request.lease);
         break;
       case 'revoke':
         this.revoke(request.lease);
         break;
       case 'alarm':
-        this.setAlarm(request.alarm, request.isRaised);
+        this.alarms.set(request, request.isRaised);
         break;
     }
     if (this.changes > 0) {
@@ -86,22 +86,18 @@ export class Replay {
     }
   }
 
-  setAlarm(alarm: string, isRaised: boolean): void {
-    if (isRaised) {
-      this.alarms.add(alarm);
-    } else {
-      this.alarms.delete(alarm);
-    }
+  /** Returns the keys whose last write named a lease. @throws EtcdscopeError `snapshot.tooLarge`. */
+  leasedKeys(lease: bigint): number[] {
+    const keys = this.leases.keysWith(lease);
+    this.countCompared(keys.length);
+    return keys.filter(key => this.rows.lease[this.keys.rowOf(key) ?? -1] === lease);
   }
 
   /** Performs all operations or none. */
-  private perform(
-    operations: readonly LoggedOperation[],
-    source: RequestSource,
-    request: Pick<LoggedTransaction, 'success' | 'failure'> = { success: operations, failure: [] },
-  ): void {
-    const writes = [request.success, request.failure].some(branch => branch.some(({ kind }) => kind === 'put'));
-    if ((writes && this.alarms.has(noSpace)) || !operations.every(operation => this.isPossible(operation, source))) {
+  private perform(operations: readonly LoggedOperation[], source: RequestSource): void {
+    const impossible = operations.filter(operation => !this.isPossible(operation, source));
+    if (impossible.length > 0) {
+      this.hasFailedRead = impossible.every(({ kind }) => kind === 'read');
       return;
     }
     for (const operation of operations) {
@@ -157,7 +153,7 @@ export class Replay {
     });
     this.changes++;
     keys.put(key, row);
-    this.leases.attach(lease, row);
+    this.leases.attach(lease, key);
   }
 
   /** Refers to the row that contains the value itself, so that no chain can become long. */
@@ -179,9 +175,8 @@ export class Replay {
 
   /** Deletes the keys whose last write named the lease, in the order of their bytes. */
   private revoke(lease: bigint): void {
-    const { key } = this.rows;
-    const attached = this.leases.revoke(lease).filter(row => this.keys.rowOf(key[row] as number) === row);
-    const keys = attached.map(row => key[row] as number);
+    const keys = this.leasedKeys(lease);
+    this.leases.revoke(lease);
     this.delete(keys.sort((a, b) => compareBytes(this.keys.bytesOf(a), this.keys.bytesOf(b))));
   }
 
@@ -248,45 +243,43 @@ function placeOf({ start, end }: Span, { source }: RequestSource): ValuePlace {
 /** More than any cluster has. */
 const maxLeases = 2 ** 22;
 
-/** The leases of a log, each with the rows whose keys it was attached to. */
+/** The leases of a log, each with the keys that were attached to it. */
 class ReplayedLeases {
-  /** For each lease, the last row that was written with it plus 1; 0 if there is none. */
-  private readonly last = new Map<bigint, number>();
-  /** For each row with a lease, the one before it plus 1. */
-  private readonly before = new Map<number, number>();
+  private readonly usable = new Set<bigint>();
+  private readonly keys = new Map<bigint, Set<number>>();
 
   has(lease: bigint): boolean {
-    return this.last.has(lease);
+    return this.usable.has(lease);
   }
 
   grant(lease: bigint): void {
-    if (!this.last.has(lease)) {
-      if (this.last.size === maxLeases) {
-        throw new EtcdscopeError('snapshot.tooLarge', { leases: maxLeases, limit: maxLeases });
-      }
-      this.last.set(lease, 0);
+    if (this.usable.add(lease).size > maxLeases) {
+      throw new EtcdscopeError('snapshot.tooLarge', { leases: maxLeases, limit: maxLeases });
     }
   }
 
-  /** Records a row that was written with a lease. */
-  attach(lease: bigint, row: number): void {
-    const before = this.last.get(lease);
-    if (before !== undefined) {
-      this.before.set(row, before);
-      this.last.set(lease, row + 1);
+  /** Sets whether puts can name a lease. It keeps its keys. */
+  setUsable(lease: bigint, isUsable: boolean): void {
+    if (isUsable) {
+      this.grant(lease);
+    } else {
+      this.usable.delete(lease);
     }
   }
 
-  /** Removes a lease. Returns all rows that were written with it, also those whose keys have changed since. */
-  revoke(lease: bigint): readonly number[] {
-    const rows: number[] = [];
-    for (let next = this.last.get(lease) ?? 0; next !== 0; next = this.before.get(next - 1) ?? 0) {
-      rows.push(next - 1);
+  attach(lease: bigint, key: number): void {
+    if (lease !== 0n && (this.usable.has(lease) || this.keys.has(lease))) {
+      getOrCreate(this.keys, lease, () => new Set()).add(key);
     }
-    for (const row of rows) {
-      this.before.delete(row);
-    }
-    this.last.delete(lease);
-    return rows;
+  }
+
+  /** Returns all keys that were written with a lease, also those that have changed since. */
+  keysWith(lease: bigint): number[] {
+    return [...(this.keys.get(lease) ?? [])];
+  }
+
+  revoke(lease: bigint): void {
+    this.usable.delete(lease);
+    this.keys.delete(lease);
   }
 }

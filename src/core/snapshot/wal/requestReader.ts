@@ -10,6 +10,7 @@ import type {
   CompareTarget,
   LoggedCompare,
   LoggedDeletion,
+  LoggedKeys,
   LoggedOperation,
   LoggedPut,
   LoggedRead,
@@ -23,6 +24,9 @@ const maxNesting = 10;
 
 /** The compares and operations of one request. etcd permits 128 by default (`--max-txn-ops`). */
 const maxOperations = 100_000;
+
+/** Seconds (server/lease/lessor.go, MaxLeaseTTL). */
+const maxTimeToLive = 9_000_000_000n;
 
 const targets: readonly CompareTarget[] = ['version', 'create', 'mod', 'value', 'lease'];
 const results: readonly CompareResult[] = ['equal', 'greater', 'less', 'notEqual'];
@@ -76,7 +80,7 @@ export class RequestReader {
           request = { kind: 'compact', revision: this.numberIn(this.span(), 1) };
           return true;
         case message(8):
-          request = { kind: 'grant', lease: this.numberIn(this.span(), 2) };
+          request = this.grant(this.span());
           return true;
         case message(9):
           request = { kind: 'revoke', lease: this.numberIn(this.span(), 1) };
@@ -94,7 +98,7 @@ export class RequestReader {
   private put(span: Span): LoggedPut {
     let [key, value] = [emptyAt(span), emptyAt(span)];
     let lease = 0n;
-    let [keepsValue, keepsLease] = [false, false];
+    let [keepsValue, keepsLease, returnsPrevious] = [false, false, false];
     this.fields(span, tag => {
       switch (tag) {
         case message(1):
@@ -106,6 +110,9 @@ export class RequestReader {
         case varint(3):
           lease = this.number();
           return true;
+        case varint(4):
+          returnsPrevious = this.number() !== 0n;
+          return true;
         case varint(5):
           keepsValue = this.number() !== 0n;
           return true;
@@ -116,10 +123,21 @@ export class RequestReader {
           return false;
       }
     });
-    return { kind: 'put', key, value, lease, keepsValue, keepsLease };
+    return { kind: 'put', key, value, lease, keepsValue, keepsLease, returnsPrevious };
+  }
+
+  /** Returns undefined for a grant that every server refuses. */
+  private grant(span: Span): LoggedRequest | undefined {
+    const timeToLive = this.numberIn(span, 1);
+    return timeToLive > maxTimeToLive ? undefined : { kind: 'grant', lease: this.numberIn(span, 2), timeToLive };
   }
 
   private deletion(span: Span): LoggedDeletion {
+    const { key, rangeEnd } = this.keysIn(span);
+    return { kind: 'delete', key, rangeEnd, returnsPrevious: this.numberIn(span, 3) !== 0n };
+  }
+
+  private keysIn(span: Span): LoggedKeys {
     let [key, rangeEnd] = [emptyAt(span), emptyAt(span)];
     this.fields(span, tag => {
       if (tag === message(1)) {
@@ -131,11 +149,12 @@ export class RequestReader {
       }
       return true;
     });
-    return { kind: 'delete', key, rangeEnd };
+    return { key, rangeEnd };
   }
 
   private readOf(span: Span): LoggedRead {
-    return { kind: 'read', revision: this.numberIn(span, 4) };
+    const { key, rangeEnd } = this.keysIn(span);
+    return { kind: 'read', key, rangeEnd, revision: this.numberIn(span, 4) };
   }
 
   private transaction(span: Span, depth: number): LoggedTransaction {
@@ -225,7 +244,10 @@ export class RequestReader {
     const [raise, lower] = [1n, 2n];
     const action = this.numberIn(span, 1);
     const alarm = alarmName(this.numberIn(span, 3));
-    return action === raise || action === lower ? { kind: 'alarm', isRaised: action === raise, alarm } : undefined;
+    const memberId = BigInt.asUintN(64, this.numberIn(span, 2));
+    return action === raise || action === lower
+      ? { kind: 'alarm', isRaised: action === raise, alarm, memberId }
+      : undefined;
   }
 
   /** Returns a number of a message, 0n if it is absent. */

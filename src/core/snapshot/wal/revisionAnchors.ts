@@ -9,7 +9,6 @@ import { KeyTable } from '../keyIndex/keyTable';
 import type { RevisionAnchor } from './anchoredReplay';
 import type { EntryRange } from './entryRequests';
 import { guardOf } from './guardedWrite';
-import type { LeasedKeys } from './leasedKeys';
 import { type LoggedCompare, type LoggedOperation, type LoggedRequest, type Span, spanEquals } from './loggedRequest';
 import type { KeyBytes } from './replayedKeys';
 
@@ -68,11 +67,7 @@ export class AnchorFinder {
   /** No fewer revisions than this were made before the log. */
   private lowest = 0;
 
-  /** @param leased The keys before the first entry, if they are known. */
-  constructor(
-    private readonly range: EntryRange,
-    private readonly leased?: LeasedKeys,
-  ) {
+  constructor(private readonly range: EntryRange) {
     const entries = Math.max(0, range.last - range.first + 1);
     this.revisions = new Float64Array(entries);
     this.possibleAt = new Uint32Array(entries);
@@ -97,7 +92,6 @@ export class AnchorFinder {
       }
       case 'revoke':
         this.possible++;
-        this.probable += this.leased?.revoke(request.lease) ? 1 : 0;
         break;
     }
     const place = entry - this.range.first;
@@ -213,9 +207,6 @@ export class AnchorFinder {
           this.before.push({ key: state.key, revision: 0, version: 0 });
         }
         state.exists = change.kind === 'put';
-        if (change.kind === 'delete' || !change.keepsLease) {
-          this.leased?.write(source, change.key, change.kind === 'put' ? change.lease : 0n);
-        }
         state.written = entry - this.range.first + 1;
       }
     }

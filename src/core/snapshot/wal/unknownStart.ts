@@ -3,7 +3,6 @@
 import { AnchoredReplay } from './anchoredReplay';
 import type { EntryRange, EntryRequests } from './entryRequests';
 import type { EntryRevisions } from './entryRevisions';
-import type { LeasedKeys } from './leasedKeys';
 import { type LoggedDatabase, visitRows } from './loggedDatabase';
 import { noSource } from './recordedRows';
 import type { Replay } from './replay';
@@ -43,13 +42,12 @@ export function* replayUnknownStart(
 }
 
 /** Finds the revisions that the requests of Kubernetes, or a database after them, prove. */
-export function* findAnchors(
+function* findAnchors(
   requests: EntryRequests,
   range: EntryRange,
   database: LoggedDatabase | undefined,
-  leased?: LeasedKeys,
 ): Generator<number, FoundAnchors> {
-  const finder = new AnchorFinder(range, leased);
+  const finder = new AnchorFinder(range);
   yield* requests.visit(range, (entry, request, source) => {
     if (request) {
       finder.apply(entry, request, source);
@@ -106,7 +104,7 @@ function* addEarlierKeys(
         if (row.lease !== 0n && !leases.has(row.lease)) {
           leases.grant(row.lease);
         }
-        leases.attach(row.lease, added);
+        leases.attach(row.lease, key);
       }
     });
   }

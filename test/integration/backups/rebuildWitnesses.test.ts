@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runCommandLine } from '../../support/commandLine';
+import { etcdVersionUnderTest, startEtcd } from '../../support/etcd';
+import { withRestored } from '../../support/etcd/deadMember';
+import { GatewayClient, password } from '../../support/rebuilds/gatewayClient';
+import { judgeRebuilds } from '../../support/rebuilds/judgeRebuilds';
+import { recordCluster } from '../../support/rebuilds/recordCluster';
+
+type Work = (client: GatewayClient) => Promise<unknown>;
+
+const [key, other] = [btoa('/app/object'), btoa('/other')];
+const alarm = (client: GatewayClient, action: string, memberID: number) =>
+  client.send('maintenance/alarm', { action, memberID, alarm: 'NOSPACE' });
+
+/** Gives the lease 1 a key that the user `app` may not write. */
+const leaseOfOthers: Work = async client => {
+  await client.send('lease/grant', { ID: 1, TTL: 600 });
+  await client.send('kv/put', { key: btoa('/private'), lease: 1 });
+  await client.send('auth/role/add', { name: 'app' });
+  await client.send('auth/role/grant', { name: 'app', perm: { permType: 'READWRITE', key } });
+  for (const name of ['root', 'app']) {
+    await client.send('auth/user/add', { name, password });
+    await client.send('auth/user/grant', { user: name, role: name });
+  }
+  await client.send('auth/enable', {});
+  client.logOut();
+};
+
+const refusals: Readonly<Record<string, Work>> = {
+  'a put while the alarm of a second member remains': async client => {
+    await alarm(client, 'ACTIVATE', 1);
+    await alarm(client, 'ACTIVATE', 2);
+    await alarm(client, 'DEACTIVATE', 1);
+    assert.ok((await client.send('kv/put', { key })).code);
+    await alarm(client, 'DEACTIVATE', 2);
+  },
+  'a grant during an alarm, and a put with its lease': async client => {
+    await alarm(client, 'ACTIVATE', 1);
+    await client.send('lease/grant', { ID: 1, TTL: 500 });
+    await alarm(client, 'DEACTIVATE', 1);
+    assert.ok((await client.send('kv/put', { key, lease: 1 })).code);
+    await client.send('lease/grant', { ID: 1, TTL: 600 });
+  },
+  'a put with the lease of a forbidden key': async client => {
+    await leaseOfOthers(client);
+    assert.ok((await client.send('kv/put', { key, lease: 1 }, 'app')).code);
+  },
+  'the revocation of such a lease': async client => {
+    await leaseOfOthers(client);
+    assert.ok((await client.send('lease/revoke', { ID: 1 }, 'app')).code);
+  },
+};
+
+/** Updates a key as Kubernetes does. @param offset By how much the revisions of the client differ from the real ones. */
+async function update(client: GatewayClient, offset = 0): Promise<void> {
+  await client.send('kv/put', { key });
+  for (let count = 0; count < 20; count++) {
+    const { kvs } = await client.send('kv/range', { key });
+    const revision = Number((kvs as { mod_revision: string }[])[0]?.mod_revision) + offset;
+    await client.send('kv/put', { key: other });
+    const compare = [{ key, target: 'MOD', mod_revision: revision }];
+    await client.send('kv/txn', { compare, success: [{ request_put: { key, value: btoa(String(count)) } }] });
+  }
+}
+
+describe('the certainty of a rebuild @newEtcd @slow', function () {
+  this.timeout(180_000);
+  let folder: string;
+  beforeEach(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-witnesses-'));
+  });
+  afterEach(() => rm(folder, { recursive: true, force: true }));
+
+  const rebuildWithout = async (lost: 'snap' | 'wal', work: Work) => {
+    const dataDirectory = await mkdtemp(join(folder, 'data-'));
+    const etcd = await startEtcd({ dataDirectory });
+    const client = new GatewayClient(etcd.endpoints[0] ?? '');
+    const state = await work(client)
+      .then(() => client.readState())
+      .finally(() => etcd.stop());
+    await rm(join(dataDirectory, 'member', lost), { recursive: true });
+    const path = `${dataDirectory}.db`;
+    return { path, state, ...(await runCommandLine(['snapshot', 'rebuild', path, `--from=${dataDirectory}`])) };
+  };
+
+  for (const [name, refuse] of Object.entries(refusals)) {
+    it(`holds after etcd has refused ${name}`, async () => {
+      const { path, state, code, stdout } = await rebuildWithout('snap', client =>
+        refuse(client).then(() => update(client)),
+      );
+      assert.equal(code, 0, stdout);
+      assert.deepEqual(
+        await withRestored(path, ({ endpoints }) => new GatewayClient(endpoints[0] ?? '').readState()),
+        state,
+      );
+    });
+  }
+
+  it('ends where clients name revisions that the replay does not have', async () => {
+    const { code, stdout } = await rebuildWithout('snap', client => update(client, 1));
+    assert.match(stdout, /Nothing confirms the writes after revision 2/);
+    assert.equal(code, 1);
+  });
+
+  it('needs a later comparison for an outcome that the log does not decide', async () => {
+    const work: Work = async client => {
+      const corrupt = { memberID: 1, alarm: 'CORRUPT' };
+      await alarm(client, 'ACTIVATE', 1);
+      await client.send('maintenance/alarm', { action: 'ACTIVATE', ...corrupt });
+      await client.send('kv/put', { key: btoa('/refused') });
+      await client.send('maintenance/alarm', { action: 'DEACTIVATE', ...corrupt });
+      await alarm(client, 'DEACTIVATE', 1);
+      await client.send('kv/put', { key: other });
+    };
+    assert.match((await rebuildWithout('snap', work)).stdout, /Nothing confirms the writes after revision 1/);
+    assert.equal((await rebuildWithout('snap', client => work(client).then(() => update(client)))).code, 0);
+  });
+
+  it('is missing without the log, and without any key', async () => {
+    const withoutLog = await rebuildWithout('wal', update);
+    assert.match(withoutLog.stdout, /▲ Writes after revision 42 can be lost[\s\S]*No write-ahead log/);
+    const empty = await rebuildWithout('snap', async () => {});
+    assert.match(empty.stdout, /✕ The result has no keys/);
+    assert.deepEqual([withoutLog.code, empty.code], [1, 1]);
+  });
+
+  // Three members, and a restore with raised revisions. `npm run bench -- rebuilds` has all other kinds.
+  for (const seed of [1, 2]) {
+    it(`is never claimed wrongly in ten rebuilds of the random workload ${seed}`, async () => {
+      const results = await judgeRebuilds(await recordCluster(folder, seed, etcdVersionUnderTest()));
+      assert.deepEqual(
+        results.filter(({ wrongParts }) => wrongParts.length > 0),
+        [],
+      );
+      assert.deepEqual(
+        results.filter(({ damage, certainKeys }) => damage === 'intact' && certainKeys === 0),
+        [],
+      );
+    });
+  }
+});
