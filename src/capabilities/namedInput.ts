@@ -81,7 +81,14 @@ export async function withResolvedName(
   // This loads the schema, which the help and most checks do not need.
   const { resolveName } = await import('./search/resolveName');
   const options = { use, other, signal: given.signal, hasScope: scope !== '' && !isKeyInScope };
-  const result = await resolveName(source, isKeyInScope ? typed : text, options);
+  // The prefix `/registry/pods/shop` would also select the namespace `shop-prod`.
+  const isPrefix = input.prefix === true || id === 'prefix';
+  const endsInNamespace =
+    isPrefix &&
+    namespace !== undefined &&
+    describeRegistryKey(prefixFromInput(`${typed}x`), source.etcdPrefixes)?.namespace !== namespace;
+  const inScope = endsInNamespace ? `${typed}/` : typed;
+  const result = await resolveName(source, isKeyInScope ? inScope : text, options);
   const { key, kind } = result;
   if (kind === 'typed' && scope !== '' && !isKeyInScope) {
     throw refusal('syntax');
