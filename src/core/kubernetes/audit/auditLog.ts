@@ -42,16 +42,20 @@ export interface FoundUser {
   readonly time?: number | undefined;
 }
 
-export type AuditFiles = () => AsyncIterable<{ readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
+/** @param omit Called for a file that cannot be read. */
+export type AuditFiles = (
+  omit: () => void,
+) => AsyncIterable<{ readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
 
 /** The number of entries that are kept: the last ones that were read. */
 const maxEntries = 200_000;
 /** The maximum length of a line in bytes. It can have two objects of 1.5 MiB, in JSON. */
 const maxLine = 16 * 1024 * 1024;
 const maxText = 253;
-const [auditMark, writing] = [Buffer.from('audit.k8s.io/v1'), /"verb": ?"(?:create|update|patch|delete)/];
-/** The bytes of a line that are searched for its verb, which comes after the URI. */
-const startBytes = 8192;
+const auditMark = Buffer.from('audit.k8s.io/v1');
+const verbMark = Buffer.from('"verb"');
+/** The bytes of the field `verb`, with the start of its value. */
+const verbBytes = 16;
 
 /** Audit logs that are read again for each question, because they can be large and are still being written. */
 export class AuditLog {
@@ -74,12 +78,12 @@ export class AuditLog {
     const omit = () => {
       this.isCut = true;
     };
-    for await (const { content } of this.files()) {
+    for await (const { content } of this.files(omit)) {
       for await (const lines of linesOf(content, omit)) {
         throwIfAborted(signal);
         await yieldIfDue();
         for (const line of lines.filter(each => each.includes(auditMark))) {
-          const entry = writing.test(line.toString('latin1', 0, startBytes)) ? entryOf(line.toString()) : undefined;
+          const entry = canBeWrite(line) ? entryOf(line.toString()) : undefined;
           isAuditLog ||= line.includes('"auditID"');
           entries.push(...(entry && isWanted(entry) ? [entry] : []));
         }
@@ -94,6 +98,16 @@ export class AuditLog {
     }
     return entries.sort((a, b) => a.from - b.from);
   }
+}
+
+/** Most lines are reads, and parsing them would take most of the time. */
+function canBeWrite(line: Buffer): boolean {
+  for (let at = line.indexOf(verbMark); at >= 0; at = line.indexOf(verbMark, at + 1)) {
+    if (/: ?"(?:create|update|patch|delete)/.test(line.toString('latin1', at, at + verbBytes))) {
+      return true;
+    }
+  }
+  return false;
 }
 
 /** Yields the lines of each chunk. @param omit Called for a line that is too long, and if the file is cut off. */
@@ -165,7 +179,8 @@ function entryOf(line: string): AuditEntry | undefined {
     text('stage') === 'ResponseComplete' &&
     ((code >= 200 && code < 300) || isTimedOut) &&
     !query.has('dryRun') &&
-    listAt(event, 'requestObject', 'dryRun').length === 0;
+    // Only the body of a deletion has options.
+    (verb !== 'deleted' || listAt(event, 'requestObject', 'dryRun').length === 0);
   if (!verb || !action || !isStored || !isDone || from === undefined || to === undefined) {
     return undefined;
   }
@@ -231,10 +246,8 @@ export function userOf(entries: EntriesById, write: SoughtWrite, etcdPrefixes: E
   const to = end === from ? end + 999 : end;
   const own = idsOfKey(write.key, etcdPrefixes).flatMap(id => entries.get(id) ?? []);
   // A request that changes nothing returns the revision of the write before it, and so does a deletion.
-  const exact =
-    action === 'deleted'
-      ? undefined
-      : own.find(entry => entry.revision === `${revision}` && entry.subresource !== 'scale');
+  const [exact, ...later] =
+    action === 'deleted' ? [] : own.filter(entry => entry.revision === `${revision}` && entry.subresource !== 'scale');
   const within = (margin: number) =>
     own.filter(
       entry =>
@@ -246,6 +259,11 @@ export function userOf(entries: EntriesById, write: SoughtWrite, etcdPrefixes: E
     );
   const isExact =
     exact !== undefined &&
+    (writer ?? exact.manager) === exact.manager &&
+    // Of two requests that overlap, either can have been the one that changed nothing.
+    !later.some(
+      entry => entry.from <= exact.to && entry.user !== exact.user && (writer ?? entry.manager) === entry.manager,
+    ) &&
     exact.to >= from - tolerance &&
     exact.from <= to + tolerance &&
     !within(tolerance).some(entry => entry.revision === undefined && entry.from < exact.from);

@@ -53,7 +53,7 @@ describe('the user of a write', () => {
     const others = [
       event(5, 'denied', 'patch', { responseStatus: { code: 403 } }),
       event(5, 'dry', 'patch', { requestURI: '/x?dryRun=All' }),
-      event(5, 'dry', 'patch', { requestObject: { dryRun: ['All'] } }),
+      event(5, 'dry', 'delete', { requestObject: { dryRun: ['All'] } }),
       event(5, 'reader', 'get'),
       event(5, 'elsewhere', 'patch', {
         objectRef: { resource: 'secrets', apiGroup: 'x.io', namespace: 'shop', name: 'db' },
@@ -90,6 +90,20 @@ describe('the user of a write', () => {
     const after = [timedOut, event(5.5, 'unchanged', 'patch', response('7'))];
     assert.equal(await namesOf(after, { revision: 7n }, 5), 'slow,unchanged?');
     assert.doesNotMatch(JSON.stringify(await entriesOf(lines)), /hush/);
+  });
+
+  it('is proven only by the request that has made the change', async () => {
+    const response = { responseObject: { metadata: { resourceVersion: '7' } } };
+    const bystander = event(5.5, 'bystander', 'patch', response);
+    for (const unusual of [{ requestURI: `/x?${'a'.repeat(9000)}` }, { requestObject: { dryRun: ['All'] } }]) {
+      const writer = event(5, 'writer', 'patch', { ...response, ...unusual });
+      assert.equal(await namesOf([writer, bystander], { revision: 7n }, 5), 'writer!');
+    }
+    assert.doesNotMatch(String(await namesOf([bystander], { revision: 7n, writer: 'helm' }, 5)), /!/);
+    assert.equal(
+      await namesOf([bystander, event(5.5, 'writer', 'patch', response)], { revision: 7n }, 5),
+      'bystander,writer?',
+    );
   });
 
   it('is who has begun the last deletion', async () => {
