@@ -21,6 +21,7 @@ import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
 import { replacePrivateFile } from '../core/base/partialFiles';
+import { withProtectedOutputs } from '../core/base/protectedOutputs';
 import { tryParseJson } from '../core/kubernetes/json';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
 import { notWrittenSentence } from '../report/notWrittenSentence';
@@ -142,7 +143,9 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])) };
     const files = args.slice(positional.length);
     const isJoined = args !== command.args && naming !== 'query';
-    session.exitCode = await run(capability, values, { command: name, options, files, isJoined, session });
+    session.exitCode = await withProtectedOutputs(() =>
+      run(capability, values, { command: name, options, files, isJoined, session }),
+    );
   });
 }
 
@@ -249,9 +252,11 @@ async function run(
     const material = await materialOf(files, session);
     return answer(await capabilities.diagnose(), material, input, { signal }, invocation);
   }
+  // The JSON or YAML of an object has no field that could say that the digest was not checked.
+  const isBareObject = command === 'get' && ['json', 'yaml', 'record'].includes(options.output ?? '');
   const opened = await (files.length > 0
     ? sources.files(files)
-    : sources.main(capability.effect !== 'changes', capability.skipsDigest));
+    : sources.main(capability.effect !== 'changes', capability.skipsDigest && !isBareObject));
   const source = neededSource(capability.needs, opened);
   const completeness = completenessOf(capability, opened, input);
   if (opened.kind === 'snapshot' && opened.integrity.isDigestSkipped) {
@@ -341,9 +346,7 @@ async function answer(
     gaps.length > 0 || (capability.fails?.(result) ?? verdictsOf(report).some(({ level }) => isFailure(level)));
   const data = (ending: string) => {
     const text = capability.formats?.find(format => format.ending === ending)?.write(result) ?? jsonText(report);
-    return ending === 'json' && gaps.length > 0
-      ? text.replace(/^\{(?=\s*")/, () => `{\n  "incomplete": ${jsonLine(gaps).trim()},`)
-      : text;
+    return ending === 'json' ? withLimits(text, gaps, source) : text;
   };
   const writers: Readonly<Record<string, () => string>> = {
     table: () =>
@@ -365,6 +368,13 @@ async function answer(
     terminal.warn(error.message);
   }
   return isFailed ? exitCodes.failed : exitCodes.good;
+}
+
+/** Adds fields for what a JSON object does not cover, because scripts do not read the error stream. */
+function withLimits(json: string, gaps: readonly string[], source: Sources[keyof Sources]): string {
+  const incomplete = gaps.length > 0 ? `\n  "incomplete": ${jsonLine(gaps).trim()},` : '';
+  const unchecked = 'integrity' in source && source.integrity.isDigestSkipped ? '\n  "isDigestSkipped": true,' : '';
+  return json.replace(/^\{(?=\s*")/, () => `{${incomplete}${unchecked}`);
 }
 
 /** Checks the files that the options name before a cluster is contacted, because a run can take long. */

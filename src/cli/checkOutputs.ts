@@ -4,6 +4,7 @@ import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import type { Capability } from '../capabilities/capability';
 import { checkReplaceable } from '../core/base/partialFiles';
+import { declareOutput } from '../core/base/protectedOutputs';
 import { fullPath } from '../core/base/regularFile';
 import { shortened } from '../report/messageText';
 import { notWrittenSentence } from '../report/notWrittenSentence';
@@ -59,7 +60,11 @@ export async function checkOutputs(
     });
     const real = await realPath(path);
     // A new file in a data directory replaces nothing.
-    const exists = (await stat(real).catch(() => undefined)) !== undefined;
+    const existing = await stat(real).catch(() => undefined);
+    const exists = existing !== undefined;
+    if (exists) {
+      declareOutput(existing);
+    }
     if (exists && [real, resolve(path)].some(each => memberFile.test(each))) {
       throw new UsageError(
         `Nothing was written: ${shortened(path)} is a file of an etcd member. Choose a different name.`,

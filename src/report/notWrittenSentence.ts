@@ -25,6 +25,8 @@ export function notWrittenSentence(path: string, error: unknown): string {
       return l10n.t('{name} already exists. Choose a different name.', { name });
     case 'EFTYPE':
       return l10n.t('{name} is a link, a device or a folder, and was not replaced. Choose a different name.', { name });
+    case 'ETXTBSY':
+      return l10n.t('Nothing was written: the command itself uses {name}. Choose a different name.', { name });
     default:
       return l10n.t('{name} cannot be written ({code}).', { name, code });
   }

@@ -2,11 +2,13 @@
  * Files and folders that get their names when they are complete. Until then they can contain Secrets, so they must not stay behind, however
  * the process ends.
  */
+
 import { randomUUID } from 'node:crypto';
 import { lstat, readdir, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { isRecord } from './isRecord';
+import { isOpenedOutput } from './protectedOutputs';
 import { createPrivateFile, removeAtExit } from './regularFile';
 import { leftNotes, type Note, sharedFolder, writeNote } from './workNotes';
 
@@ -90,12 +92,19 @@ async function isWrittenSince(path: string, time: number): Promise<boolean> {
 
 /**
  * Fails if renaming a file to this path would replace something other than a regular file: a link, a device such as /dev/null, or a pipe.
- * @throws An error like those of Node.js, with the code `EFTYPE`.
+ * @throws An error like those of Node.js, with the code `EFTYPE`; `ETXTBSY` for a file that the running command has opened.
  */
 export async function checkReplaceable(path: string): Promise<void> {
   const found = await lstat(path).catch(() => undefined);
   if (found && !found.isFile()) {
     throw Object.assign(new Error('EFTYPE: not a regular file'), { code: 'EFTYPE', syscall: 'rename', path });
+  }
+  if (found && isOpenedOutput(found)) {
+    throw Object.assign(new Error('ETXTBSY: the command reads this file'), {
+      code: 'ETXTBSY',
+      syscall: 'rename',
+      path,
+    });
   }
 }
 

@@ -3,6 +3,7 @@
  * end, and it blocks one of the four threads that do all file access of a process (libuv's thread pool). Four pipes in
  * place of snapshots prevented every extension in the window from reading files.
  */
+
 import { constants, rmSync, type Stats } from 'node:fs';
 import { access, type FileHandle, open, stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
@@ -10,6 +11,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Disposable } from './disposable';
 import { EtcdscopeError, isEtcdscopeError, throwUnless } from './errors';
+import { recordOpened } from './protectedOutputs';
 
 export interface OpenFile {
   readonly handle: FileHandle;
@@ -62,8 +64,9 @@ export async function openRegularFile(path: string): Promise<OpenFile> {
   return await naming(path, async () => {
     const handle = await open(fullPath(path), openFlags);
     try {
-      const { size } = regular(await handle.stat());
-      return { handle, size };
+      const stats = regular(await handle.stat());
+      recordOpened(stats);
+      return { handle, size: stats.size };
     } catch (error) {
       await handle.close();
       throw error;

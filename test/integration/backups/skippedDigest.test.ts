@@ -7,7 +7,7 @@ import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd/withEtcd';
 
 describe('the digest of a large snapshot', () => {
-  it('is not checked for one key, which the answer says, but for an export @slow', async () => {
+  it('is not checked for one key, which the answer says, but for an export and for JSON @slow', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'etcdscope-digest-'));
     const file = join(folder, 'large.db');
     await withEtcd({}, async ({ etcd, open }) => {
@@ -23,8 +23,12 @@ describe('the digest of a large snapshot', () => {
       assert.match(`${read.code} ${read.stdout} ${read.stderr}`, /^0 on\s+The digest of the snapshot was not checked/);
       const listed = await runCommandLine(['list', '/app/', '--snapshot', file, '-o', 'json']);
       assert.equal(JSON.parse(listed.stdout).source.isDigestSkipped, true);
-      const exported = await runCommandLine(['export', '/app/', '--snapshot', file]);
-      assert.match(`${exported.code} ${exported.stderr}`, /^1 The snapshot is corrupted/);
+      const space = await runCommandLine(['space', '--snapshot', file, '-o', 'json']);
+      assert.equal(JSON.parse(space.stdout).isDigestSkipped, true);
+      for (const command of ['export /app/', 'get /app/mode -o json']) {
+        const { code, stderr } = await runCommandLine([...command.split(' '), '--snapshot', file]);
+        assert.match(`${code} ${stderr}`, /^1 The snapshot is corrupted/);
+      }
     }).finally(() => rm(folder, { recursive: true }));
   });
 });

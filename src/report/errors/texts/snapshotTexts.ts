@@ -183,6 +183,10 @@ export function snapshotTexts(): ErrorTexts<'snapshot' | 'log'> {
               ),
               l10n.t('Free some space, or choose a different disk.'),
             );
+          case 'ETXTBSY':
+            return l10n.t('Nothing was written: the command itself uses {name}. Choose a different name.', {
+              name: path,
+            });
           case 'wrongDigest':
             return l10n.t(
               'Nothing was saved: the data does not match the SHA-256 digest that {cluster} sent. It was changed or truncated on its way. Save the snapshot again.',
