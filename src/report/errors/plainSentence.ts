@@ -10,12 +10,19 @@ import type { KnownConnections } from './knownConnections';
 const windowAdvice =
   /^Refresh |See the log|edit the connection|run Edit Connection|the settings?\b|Disconnect and|Connect again|…"/i;
 
+/** Their sentences are the same in a window and in a terminal. */
+const reasonsOfLogs: ReadonlySet<unknown> = new Set(['noLog', 'severalLogs', 'emptyLog', 'noAuditLog']);
+
 /** Like `errorSentence`, for a terminal and for agents. */
 export function plainSentence(error: unknown, connections: KnownConnections): string {
   if (!isEtcdscopeError(error)) {
     return l10n.t('An internal error occurred in etcdscope: {0}', describeError(error));
   }
-  if (hasCode(error, 'file.unreadable', 'snapshot.unreadable') && error.facts.path !== undefined) {
+  if (
+    hasCode(error, 'file.unreadable', 'snapshot.unreadable') &&
+    error.facts.path !== undefined &&
+    !reasonsOfLogs.has(error.facts.reason)
+  ) {
     return unreadableFileSentence(error);
   }
   if (error.code === 'key.notFound') {

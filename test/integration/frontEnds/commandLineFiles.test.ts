@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, openSync } from 'node:fs';
-import { lstat, mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, lstat, mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
@@ -16,6 +16,7 @@ import {
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { withMcpServer } from '../../support/mcpClient';
+import { repositoryRoot } from '../../support/repositoryRoot';
 import { skip } from '../../support/skip';
 
 describe('the files of the command line', function () {
@@ -51,6 +52,13 @@ describe('the files of the command line', function () {
     await Promise.all(['member/snap/db', 'keys.yaml'].map(name => writeFile(path(name), 'kept')));
     const entry = { name: 'lab', endpoints: etcd.endpoints, encryptionConfigurationFile: '~/keys.yaml' };
     await writeFile(path('settings.json'), JSON.stringify({ 'etcdscope.connections': [entry] }));
+    execFileSync('tar', [
+      '-xzf',
+      join(repositoryRoot, 'test/fixtures/programs/kine-0.17-running.tar.gz'),
+      '-C',
+      folder,
+    ]);
+    await cp(join(repositoryRoot, 'test/fixtures/incidents/direct-writes.audit.log.gz'), path('audit.gz'));
     const before = await readFile(path('a.db'));
     for (const [refusal, ...args] of [
       [/is a link, a device/, 'export', '--out', path('link')],
@@ -62,6 +70,10 @@ describe('the files of the command line', function () {
       [/itself uses/, 'snapshot', 'save', path('b.db'), '--out', path('b.db')],
       [/itself uses/, 'list', '--snapshot', path('a.db'), '--out', `${path('deep')}/../a.db`],
       [/itself uses/, 'get', '/key', '-c', 'lab', '--settings', path('settings.json'), '--out', path('keys.yaml')],
+      [/itself uses/, 'list', '--snapshot', path('kine.db'), '--out', path('kine.db-wal')],
+      [/itself uses/, 'snapshot', 'rebuild', path('kine.db-wal'), '--overwrite', '--from', path('kine.db')],
+      [/itself uses/, 'changes', '--audit-log', path('audit.gz'), '--out', path('audit.gz')],
+      [/itself uses/, 'deleted', '--audit-log', path('audit.gz'), '--out', path('audit.gz')],
       [/a file of an etcd member/, 'export', '--out', path('deep/db')],
     ] as const) {
       const { code, stderr } = await run(...args);
@@ -70,6 +82,12 @@ describe('the files of the command line', function () {
     }
     assert.ok((await lstat(path('link'))).isSymbolicLink() && (await lstat(path('pipe'))).isFIFO());
     assert.ok(before.equals(await readFile(path('a.db'))) && !existsSync(path('b.db')));
+  });
+
+  it('need their original names to be a write-ahead log', async () => {
+    const original = join(etcd.members[0]?.dataDirectory ?? '', 'member/wal/0000000000000000-0000000000000000.wal');
+    await cp(original, path('renamed/other.wal'));
+    assert.match((await run('wal', '--wal', path('renamed/other.wal'))).stderr, /original\s+names/);
   });
 
   it('are removed after a run was killed', async () => {

@@ -76,7 +76,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
         switch (fact('reason')) {
           case 'noLog':
             return l10n.t(
-              '{path} has no write-ahead log. Choose a copy of the folder member/wal of a data directory.',
+              '{path} has no write-ahead log. Choose a copy of the folder member/wal of a data directory. Its files must have their original names, such as 0000000000000000-0000000000000000.wal.',
               { path },
             );
           case 'noAuditLog':
