@@ -1,8 +1,10 @@
 /** Puts the npm package into Node.js, as a single executable application. */
+
 import { createHash } from 'node:crypto';
 import { chmodSync, cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { transform } from 'esbuild';
 import { node, npm, runToEnd } from '../commands.mjs';
 
 export const nodeVersion = '24.23.0';
@@ -51,6 +53,13 @@ async function fetchRuntime(platform, work) {
   return join(cwd, `package/bin/node${endingOn(platform)}`);
 }
 
+async function readHelperScripts() {
+  const source = readFileSync(new URL('../../src/sources/tunnels/helperScripts.ts', import.meta.url));
+  const { code } = await transform(source, { loader: 'ts' });
+  const { askpassScript, guardScript } = await import(`data:text/javascript,${encodeURIComponent(code)}`);
+  return [askpassScript, guardScript];
+}
+
 /**
  * Writes the archive with the executable and its licenses.
  * @param {{ platform: string, packaged: string, work: string, archive: string }} options `packaged` is the folder of the npm package, and
@@ -63,7 +72,15 @@ export async function writeExecutable({ platform, packaged, work, archive }) {
   // A relative path keeps the name of this machine's folder out of the executable.
   cpSync(new URL('loader.cjs', import.meta.url), join(work, 'loader.cjs'));
   const assets = Object.fromEntries(names.map(name => [name, join(packaged, name)]));
-  const configuration = { main: 'loader.cjs', output: 'sea.blob', disableExperimentalSEAWarning: true, assets };
+  writeFileSync(join(work, 'helperScripts.json'), JSON.stringify(await readHelperScripts()));
+  const configuration = {
+    main: 'loader.cjs',
+    output: 'sea.blob',
+    disableExperimentalSEAWarning: true,
+    // The executable often runs as root, so it must not load what NODE_OPTIONS names.
+    execArgvExtension: 'none',
+    assets: { ...assets, helperScripts: 'helperScripts.json' },
+  };
   writeFileSync(join(work, 'sea.json'), JSON.stringify(configuration));
   const host = await fetchRuntime(`${process.platform}-${process.arch}`, work);
   await runToEnd([host, '--experimental-sea-config', 'sea.json'], { cwd: work });

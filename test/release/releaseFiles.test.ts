@@ -2,12 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
-import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
+import { chmod, cp, mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Database } from 'node-sqlite3-wasm';
 import { parse } from 'yaml';
+import { guardScript } from '../../src/sources/tunnels/helperScripts';
 import { type Environment, ended, plainEnvironment } from '../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../support/etcd/startEtcd';
 import { assertIncludes } from '../support/eventually';
@@ -107,6 +108,20 @@ describe('the files of a release', () => {
     const readOnly = { TMPDIR: '/lib', HOME: '/lib' };
     assert.match((await run(program, 'list /app/ --snapshot backup.db', readOnly)).stdout, /long/);
     assert.match((await run(program, 'wal member.tgz', readOnly)).stderr, /Set TMPDIR/);
+  });
+
+  it('run the helper scripts of tunnels, but no code from their environment', async () => {
+    const program = join(folder, 'etcdscope');
+    const [marker, asNode] = [`console.log('MARK'+'ER')`, { ELECTRON_RUN_AS_NODE: '1' }];
+    await writeFile(join(folder, 'marker.cjs'), marker);
+    const preloaded = await run([program], 'get /app/mode --snapshot state.db', {
+      NODE_OPTIONS: '--require ./marker.cjs',
+    });
+    assert.match(preloaded.stdout, /^from kine\s*$/);
+    assert.doesNotMatch((await run([program], `-e ${marker}`, asNode)).stdout, /MARKER/);
+    const guard = spawn(program, ['-e', guardScript], { env: asNode });
+    guard.stdin.end();
+    assert.equal((await ended(guard)).code, 0);
   });
 
   it('run as a plugin of kubectl, with its context', async function () {

@@ -1,9 +1,11 @@
 /** Passes the questions of ssh to the user: passwords, passphrases, codes and new host keys (ssh(1), SSH_ASKPASS). */
+
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { Limiter } from '../../core/base/limiter';
 import { createPrivateFile } from '../../core/base/regularFile';
+import { askpassScript, maxQuestionLength } from './helperScripts';
 
 export interface SshQuestion {
   readonly host: string;
@@ -23,15 +25,8 @@ export interface Asking {
   readonly answers: Map<string, string>;
 }
 
-const maxCharacters = 2000;
-
 /** The askpass program. It passes the question in the environment, so that it cannot be parsed as an option. */
 const script = '#!/bin/sh\nETCDSCOPE_QUESTION="$1" ELECTRON_RUN_AS_NODE=1 exec "$ETCDSCOPE_NODE" -e "$ETCDSCOPE_ASK"\n';
-const client = `const { env } = process;
-process.exitCode = 1;
-require('node:net').connect(env.ETCDSCOPE_SOCKET)
-  .on('data', answer => { process.exitCode = 0; process.stdout.write(answer); })
-  .write((env.SSH_ASKPASS_PROMPT ?? '') + ' ' + env.ETCDSCOPE_QUESTION.slice(0, ${maxCharacters}) + '\\0');`;
 
 /** Tunnels that start together ask one after the other, so that the later ones can reuse the first answer. */
 const oneQuestion = new Limiter(1);
@@ -76,7 +71,7 @@ export async function serveQuestions(folder: string, host: string, asking: Askin
     });
     let received = '';
     socket.setEncoding('utf8').on('data', async (part: string) => {
-      received = (received + part).slice(0, 2 * maxCharacters);
+      received = (received + part).slice(0, 2 * maxQuestionLength);
       const [, mode = '', text] = /^(\w*) ([^\0]*)\0/.exec(received) ?? [];
       if (text === undefined) {
         return;
@@ -102,7 +97,7 @@ export async function serveQuestions(folder: string, host: string, asking: Askin
       // Before 8.4, OpenSSH uses the program only if there is a display.
       DISPLAY: process.env.DISPLAY ?? 'none',
       ETCDSCOPE_NODE: process.execPath,
-      ETCDSCOPE_ASK: client,
+      ETCDSCOPE_ASK: askpassScript,
       ETCDSCOPE_SOCKET: path,
     },
     close: () => {

@@ -1,4 +1,5 @@
 /** Starts ssh, kubectl and talosctl. They get a list of arguments and no shell, and never outlive this process. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
@@ -10,6 +11,7 @@ import { type JsonValue, textAt } from '../../core/kubernetes/json';
 import type { TunnelReason } from '../../report/errors/texts/tunnelTexts';
 import { shortened } from '../../report/messageText';
 import { type Asking, serveQuestions } from './askpass';
+import { guardScript } from './helperScripts';
 
 export interface ProgramTools {
   /** Answers the questions of ssh. Without it, ssh asks in the terminal of this process. */
@@ -207,18 +209,6 @@ function untilEnd(child: ChildProcess, signals: readonly AbortSignal[]): Promise
     });
   });
 }
-
-/**
- * The script of the guard, a separate process that runs while any program does. Its input closes however this process ends. It then ends
- * the programs in the last line that it has read, and deletes their folders.
- */
-const guardScript = `let programs = [];
-require('node:readline').createInterface({ input: process.stdin }).on('line', line => { programs = JSON.parse(line); }).on('close', () => {
-  for (const [pid, folder] of programs) {
-    try { process.kill(pid); process.kill(pid, 'SIGCONT'); } catch {}
-    try { require('node:fs').rmSync(folder, { recursive: true, force: true, maxRetries: 10 }); } catch {}
-  }
-});`;
 
 const guarded = new Map<number, string>();
 let guardInput: Socket | undefined;
