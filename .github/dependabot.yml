@@ -1,7 +1,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directory: /
+    directories: [/, /.github/publishers]
     schedule:
       interval: weekly
     # Most malicious releases are withdrawn within days.

@@ -75,7 +75,7 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
 
-  # Each has its own job, so that one that fails can be repeated alone. All sign in with the identity of this workflow.
+  # Each has its own job, so that one that fails can be repeated alone. Each of these registries trusts only its own environment.
   publish:
     needs: github
     strategy:
@@ -84,10 +84,14 @@ jobs:
         to: [npm, marketplace, open-vsx]
     runs-on: ubuntu-latest
     timeout-minutes: 15
-    environment: release
+    environment: release-${{ matrix.to }}
     permissions:
+      contents: read
       id-token: write
     steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
@@ -97,6 +101,8 @@ jobs:
           name: release
       - if: matrix.to == 'npm'
         run: npm view "etcdscope@${GITHUB_REF_NAME#v}" version || npm publish ./etcdscope-*.tgz
+      - if: matrix.to != 'npm'
+        run: npm ci --ignore-scripts --prefix .github/publishers
       - if: matrix.to == 'marketplace'
         uses: azure/login@532459ea530d8321f2fb9bb10d1e0bcf23869a43 # v3.0.0
         with:
@@ -104,20 +110,22 @@ jobs:
           tenant-id: ${{ vars.AZURE_TENANT_ID }}
           allow-no-subscriptions: true
       - if: matrix.to == 'marketplace'
-        run: npx --yes @vscode/vsce@4.1 publish --azure-credential --packagePath ./*.vsix
+        run: .github/publishers/node_modules/.bin/vsce publish --azure-credential --packagePath ./*.vsix
       - if: matrix.to == 'open-vsx'
-        run: npx --yes ovsx@1.4 publish --trusted-publishing ./*.vsix
+        run: .github/publishers/node_modules/.bin/ovsx publish --trusted-publishing ./*.vsix
 
   # The MCP registry checks the package on npm.
   mcp:
     needs: publish
-    runs-on: macos-latest
+    runs-on: ubuntu-latest
     timeout-minutes: 10
-    environment: release
+    environment: release-mcp
     permissions:
       id-token: write
     steps:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: release
-      - run: brew install mcp-publisher && mcp-publisher login github-oidc && mcp-publisher publish
+      # Go checks this version and all its dependencies against its checksum database.
+      - run: GOBIN="$PWD" go install github.com/modelcontextprotocol/registry/cmd/publisher@v1.8.41
+      - run: ./publisher login github-oidc && ./publisher publish
