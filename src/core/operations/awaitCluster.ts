@@ -116,6 +116,7 @@ export async function onceConnected<Result>(
 /**
  * Waits until a member is sending no snapshot. Until that is sent, a defragmentation would block all requests to the member.
  * @param step is checked again after a wait.
+ * @returns the milliseconds of the wait; 0 if there was none.
  * @throws {EtcdscopeError} `operation.stopped` if it still sends one after the usual patience; `cancelled`.
  */
 export async function untilSnapshotSent(
@@ -123,9 +124,10 @@ export async function untilSnapshotSent(
   endpoint: string,
   progress: PlanInProgress,
   { patienceMilliseconds = defaultPatience, signal, onWait }: AwaitOptions,
-): Promise<void> {
+): Promise<number> {
   const surprise = { reason: 'snapshotInProgress', member: step.member } as const;
   const startedAt = performance.now();
+  let waited = 0;
   while (await isSendingSnapshot(progress.store.memberAccess, { id: step.member, endpoint }, metricsMilliseconds)) {
     if (performance.now() - startedAt > patienceMilliseconds) {
       throw stopped(progress, surprise);
@@ -133,7 +135,9 @@ export async function untilSnapshotSent(
     onWait?.(surprise);
     await pause(checkInterval, undefined);
     await awaitStep(step, progress, { patienceMilliseconds, signal, onWait });
+    waited = Math.floor(performance.now() - startedAt);
   }
+  return waited;
 }
 
 /** Waits until a step can be carried out, or is fulfilled. */

@@ -42,6 +42,8 @@ export interface StepReport {
   /** The size of the member's database in bytes; only for a defragmentation. */
   readonly sizeBefore?: number;
   readonly sizeAfter?: number;
+  /** The milliseconds of the step in which it waited for the member to finish sending a snapshot. */
+  readonly snapshotWait?: number;
   /** The id that etcd gave to a new member. */
   readonly added?: bigint;
   /** The members that did not confirm a compaction that others carried out. */
@@ -165,6 +167,7 @@ class PlanRun {
       emit('waiting', {
         outcome: 'done',
         ...(sizeAfter !== undefined && { sizeAfter }),
+        ...(result.snapshotWait && { snapshotWait: result.snapshotWait }),
         ...(step.kind === 'addMember' && this.added !== undefined && { added: this.added }),
         ...(result.unconfirmed?.length && { unconfirmed: result.unconfirmed }),
       });

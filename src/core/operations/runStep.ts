@@ -26,6 +26,8 @@ const longCallMilliseconds = 30 * 60 * 1000;
 const identifications = 5;
 
 export interface StepResult {
+  /** In milliseconds. */
+  readonly snapshotWait?: number;
   /** The id of the member that the step added. */
   readonly added?: bigint;
   /** The members that did not confirm a compaction that others carried out. */
@@ -45,8 +47,7 @@ export async function runStep(step: PlanStep, progress: PlanInProgress, options:
     case 'compact':
       return { unconfirmed: await compact(step.revision, progress, votersOf(facts)) };
     case 'defragment':
-      await defragment(step, progress, options);
-      break;
+      return defragment(step, progress, options);
     case 'moveLeader':
       await maintenance.moveLeader(leader, step.to, soon);
       break;
@@ -190,11 +191,11 @@ async function defragment(
   step: PlanStep & { readonly kind: 'defragment' },
   progress: PlanInProgress,
   options: StepOptions,
-): Promise<void> {
+): Promise<StepResult> {
   const { facts, signal } = options;
   const { member } = step;
   const endpoint = endpointOf(facts, member);
-  await untilSnapshotSent(step, endpoint, progress, options);
+  const snapshotWait = await untilSnapshotSent(step, endpoint, progress, options);
   await checkEndpoint(endpoint, member, progress);
   try {
     await progress.store.maintenance.defragment(endpoint, { timeoutMilliseconds: longCallMilliseconds });
@@ -211,6 +212,7 @@ async function defragment(
       throw error;
     }
   }
+  return { snapshotWait };
 }
 
 /** A load balancer can send each call to a different member, and two of them must not be busy at once. */

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { doneText } from '../../../src/capabilities/maintenance/operations/stepTexts';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectFacts } from '../../../src/core/health/collectFacts';
@@ -210,6 +211,7 @@ describe('a plan that is carried out on three members', function () {
         },
       );
       assert.equal(waited.outcome, 'done');
+      assert.match(waited.steps.map(step => doneText(step, plan)).join(), /after waiting .+ for a running snapshot/);
     } finally {
       await snapshot.return();
       different.close();

@@ -87,8 +87,8 @@ function detailOf(step: PlanStep, report: StepReport | undefined, plan: Describe
     const waiting = reason && surpriseText(reason, member === undefined ? undefined : plainName(member, plan));
     return waiting ? l10n.t('Waiting. {reason}', { reason: waiting }) : expectation(step, plan);
   }
-  const { outcome, sizeBefore, sizeAfter, startedAt, endedAt, added, unconfirmed = [] } = report;
-  const time = millisecondsText(endedAt - startedAt);
+  const { outcome, sizeBefore, sizeAfter, added, unconfirmed = [] } = report;
+  const time = stepTimeText(report);
   if (outcome === 'fulfilled') {
     return l10n.t('No longer necessary');
   }
@@ -110,10 +110,17 @@ function detailOf(step: PlanStep, report: StepReport | undefined, plan: Describe
     : l10n.t('{before} → {after} in {time}', { before: bytesText(sizeBefore), after: bytesText(sizeAfter), time });
 }
 
+function stepTimeText({ startedAt, endedAt = startedAt, snapshotWait = 0 }: StepReport): string {
+  const time = millisecondsText(endedAt - startedAt - snapshotWait);
+  return snapshotWait > 0
+    ? l10n.t('{0}, after waiting {1} for a running snapshot', time, millisecondsText(snapshotWait))
+    : time;
+}
+
 /** Returns what a step has done, as a sentence. */
 export function doneText(report: StepReport, plan: DescribedPlan): string {
-  const { step, startedAt, endedAt = startedAt, sizeBefore, sizeAfter } = report;
-  const time = millisecondsText(endedAt - startedAt);
+  const { step, sizeBefore, sizeAfter } = report;
+  const time = stepTimeText(report);
   const member = memberName('member' in step ? step.member : undefined, plan);
   switch (step.kind) {
     case 'compact':
