@@ -6,7 +6,7 @@ import type { FoundUser } from '../../../core/kubernetes/audit/auditLog';
 import { userWords } from '../../../report/changeWords';
 import { prefixFromInput } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
-import type { ReportView } from '../../../report/reportView';
+import type { ReportSection, ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { beforeThisSections, filesOf } from '../../backups/rebuild/earlierMoment';
@@ -176,27 +176,25 @@ function deletedReport({ source, keys, since, time, expired, remnants, hint, bef
       ].join(' '),
     },
     sections: [
-      {
-        title: time ? l10n.t('Deleted {0}', utcSpanText(time)) : l10n.t('Keys'),
-        text: pageText(keys),
-        table: {
-          head: [[l10n.t('Last value at')], [l10n.t('Key')]],
-          rows: keys.items.map(({ key, revision, isEstimate, hasValue, isRemnant, user }) => [
-            [hasValue ? revisionText(revision, isEstimate) : l10n.t('no value')],
-            [
-              { code: keyText(key) },
-              ...(isRemnant ? [` (${l10n.t('in an unused part of the file')})`] : []),
-              ...(user ? [` (${userWords(user)})`] : []),
-            ],
-          ]),
-          numbers: [0],
-        },
-      },
+      ...keySection(time ? l10n.t('Deleted {0}', utcSpanText(time)) : l10n.t('Keys'), keys, false),
       ...(before
         ? beforeThisSections(source, before.files, [
             { name: l10n.t('Before the first of these keys was deleted'), revision: before.revision },
           ])
         : []),
-    ].filter(() => keys.items.length > 0),
+      ...keySection(l10n.t('Deleted Earlier: Only in Unused Parts of the File'), keys, true),
+    ],
   };
+}
+
+/** Remnants get their own section, because neither the time nor the revision before the other deletions applies to them. */
+function keySection(title: string, keys: Listed<Deleted>, areRemnants: boolean): readonly ReportSection[] {
+  const rows = keys.items
+    .filter(({ isRemnant }) => isRemnant === areRemnants)
+    .map(({ key, revision, isEstimate, hasValue, user }) => [
+      [hasValue ? revisionText(revision, isEstimate) : l10n.t('no value')],
+      [{ code: keyText(key) }, ...(user ? [` (${userWords(user)})`] : [])],
+    ]);
+  const head = [[l10n.t('Last value at')], [l10n.t('Key')]];
+  return rows.length > 0 ? [{ title, text: pageText(keys), table: { head, rows, numbers: [0] } }] : [];
 }

@@ -1,11 +1,17 @@
+import { batchesOf } from '../../../core/base/collections';
 import type { CallOptions } from '../../../core/base/keyValue';
 import type { DeletedKey } from '../../../core/keyspace/history/deletedKeys';
+import { keyText } from '../../../core/keyspace/keyText';
 import { readPast } from '../../../core/keyspace/readKey';
 import { placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { beforeDeletion } from '../../../core/writes/beforeDeletion';
+import { readTogether } from '../../../core/writes/changePlan';
 import { whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
 import { prefixesOfSources } from '../../knownRegistries';
 import type { Source } from '../../source';
+
+/** Each takes a read. Further ones were removed much later than the first. */
+const maxObjects = 1000;
 
 /**
  * Returns the last revision before the first of some keys was deleted. For Kubernetes, that is before the object, its namespace or its definition was
@@ -18,20 +24,30 @@ export async function revisionBeforeDeletions(
   deletions: readonly Pick<DeletedKey, 'key' | 'leftRevision'>[],
   options: CallOptions = {},
 ): Promise<bigint | undefined> {
-  const first = deletions.reduce((a, b) => (a && a.leftRevision <= b.leftRevision ? a : b), deletions[0]);
-  if (!first) {
+  const oldestFirst = deletions.toSorted((a, b) => Number(a.leftRevision - b.leftRevision));
+  let revision = oldestFirst[0]?.leftRevision;
+  if (revision === undefined) {
     return undefined;
   }
   const etcdPrefixes = await prefixesOfSources(source);
-  const place = placeOfStoredKey(first.key, etcdPrefixes);
   const { wholeReader: reader } = source;
-  const unmarked = async (key: Uint8Array, revision: bigint) => {
-    const stored = await readPast(reader, key, { ...options, revision });
-    return typeof stored === 'object' ? (await beforeDeletion(reader, stored, revision, options))?.revision : revision;
+  const unmarked = async (key: Uint8Array, at: bigint) => {
+    const stored = await readPast(reader, key, { ...options, revision: at });
+    return typeof stored === 'object' ? (await beforeDeletion(reader, stored, at, options))?.revision : at;
   };
-  let revision: bigint | undefined = first.leftRevision;
-  for (const key of [first.key, ...Object.values(place ? whatItDependsOn(place) : {})]) {
-    revision &&= await unmarked(key, revision);
+  const keys = oldestFirst.slice(0, maxObjects).flatMap(({ key }) => {
+    const place = placeOfStoredKey(key, etcdPrefixes);
+    return place ? [key, ...Object.values(whatItDependsOn(place))] : [];
+  });
+  // An object that is removed later, such as a Pod with a grace period, can have been marked first.
+  for (const batch of batchesOf([...new Map(keys.map(key => [keyText(key), { key }])).values()], readTogether)) {
+    const at: bigint = revision;
+    for (const before of await Promise.all(batch.map(({ key }) => unmarked(key, at)))) {
+      if (before === undefined) {
+        return undefined;
+      }
+      revision = before < revision ? before : revision;
+    }
   }
   return revision;
 }
