@@ -284,7 +284,7 @@ export const commandList = {
     ],
   },
   openAsFolder: {
-    title: 'Open as Folder',
+    title: 'Pin to Explorer',
     palette: [hasConnections],
     menus: [keyspace.row('1_open@7', is('prefix'), one), inConnection('1_open@2', is('connected'), is('live'))],
   },

@@ -95,7 +95,7 @@ describe('a directory that is opened as a folder', function () {
     }
     store.close();
     await chooseFromContextMenu(treeRow(page, 'Laboratory'), 'Refresh');
-    await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');
+    await chooseFromContextMenu(treeRow(page, '/shop'), 'Pin to Explorer');
     assert.match(await dialogText(page), /connects again/);
     const untitled = join(workbench().folder, '../server/data/User/Workspaces');
     await openFolder(async () => join(untitled, ...(await readdir(untitled))));
@@ -129,7 +129,7 @@ describe('a directory that is opened as a folder', function () {
     await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, '/shop/');
     await treeRow(page, 'orders').waitFor();
-    await chooseFromContextMenu(treeRow(page, '/shop'), 'Open as Folder');
+    await chooseFromContextMenu(treeRow(page, '/shop'), 'Pin to Explorer');
     // It opens instead of the workspace that VS Code has made.
     const headers = { location: url('workspace', prepared) };
     await page.route(/workspace=.*Untitled/, route => route.fulfill({ status: 302, headers }));

@@ -28,7 +28,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
       watch: l10n.t('live changes, events, follow'),
       groupByNamespace: l10n.t('tree, kinds'),
       showKeysAsStored: l10n.t('tree, registry, ungroup'),
-      openAsFolder: l10n.t('Explorer, files'),
+      openAsFolder: l10n.t('open as folder, files, favorite, bookmark'),
       revealInTree: l10n.t('locate in the tree'),
     },
   ],

@@ -14,7 +14,7 @@ import { rememberFolder } from './openedFolder';
 
 /** Adds a directory of keys, or a whole connection, to the folders of the workspace. */
 export async function openAsFolder(services: DocumentServices, row: unknown): Promise<void> {
-  const title = l10n.t('Open as Folder');
+  const title = l10n.t('Pin to Explorer');
   const connection = await chooseConnection(services, row, { title });
   if (!connection) {
     return;
