@@ -21,6 +21,8 @@ export interface ChangeQuestion {
   readonly mustType?: string | undefined;
   /** The sentence that asks for `mustType`. */
   readonly typingPrompt?: string | undefined;
+  /** True if the consequences warn of a hazard, so that the question must not be skipped. */
+  readonly hasHazards?: boolean | undefined;
 }
 
 /** One thing that a change does, for programs: `create`, `overwrite` or `delete` with a key or a prefix, or a step of an operation. */

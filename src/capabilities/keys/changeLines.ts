@@ -35,6 +35,10 @@ export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPr
       l10n.t(
         'Kubernetes does NOT then delete the objects of a namespace or a CustomResourceDefinition, and Pods keep running. For that, use kubectl delete.',
       ),
+    keys.some(key => describeRegistryKey(key, etcdPrefixes)?.what === 'namespace') &&
+      l10n.t('Until the namespace is created again, updates, evictions and token requests in it fail.'),
+    keys.some(key => describeRegistryKey(key, etcdPrefixes)?.resource === 'services') &&
+      l10n.t('The address and the node ports of a Service stay taken for some minutes, so creating it again can fail.'),
     containers.length < keys.length &&
       l10n.t(
         'Kubernetes then deletes what the objects own, such as Pods and volume claims. Undoing this deletion does not restore those.',

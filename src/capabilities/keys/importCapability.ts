@@ -13,10 +13,12 @@ import { type ClusterChange, changeReport } from '../clusterChange';
 import { writableCluster } from './changedCluster';
 import { keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
 import { overwriteLeasedField } from './runningProcesses';
+import { skipValidationField } from './writeGate';
 
 const input = inputOf({
   file: required(argument(field.file(l10n.t('A file of Export, in the format JSON Lines.')))),
   overwriteLeased: overwriteLeasedField(),
+  skipValidation: skipValidationField(),
 });
 
 export const importCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
@@ -25,10 +27,10 @@ export const importCapability: Capability<'cluster', ShapeType<typeof input>, Cl
   needs: 'cluster',
   effect: 'changes',
   input,
-  run: async (source, { file, overwriteLeased }, context) => {
+  run: async (source, { file, ...options }, context) => {
     const cluster = await writableCluster(source, context);
     const { keys, notes } = await exportedKeys(file);
-    return keyWrites(cluster, keys, importTexts(file, source.configuration, notes), { ...context, overwriteLeased });
+    return keyWrites(cluster, keys, importTexts(file, source.configuration, notes), { ...context, ...options });
   },
   report: change => changeReport(importCapability.title, change),
 };

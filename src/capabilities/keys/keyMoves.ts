@@ -18,6 +18,8 @@ import { firstTexts, keysText } from '../../report/messageText';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf, refusedChange } from '../clusterChange';
 import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
 import { bypassLine, connectionLine } from './changeLines';
+import { writesOfMove } from './plannedWrites';
+import { gateChange } from './writeGate';
 
 /** The maximum number of keys that a question names. */
 const maxNamed = 5;
@@ -80,7 +82,7 @@ export async function keyMove(
   ];
   const confirmLabel = isCopy ? l10n.t('Copy') : l10n.t('Move');
   const task = isCopy ? l10n.t('Copying keys') : l10n.t('Moving keys');
-  return {
+  const change: ClusterChange<MoveOutcome> = {
     ...questionOf(configuration, { question, confirmLabel, lines, extent: { existingKeys: isCopy ? 0 : free } }),
     task,
     apply: async ({ signal, progress }) => {
@@ -95,6 +97,7 @@ export async function keyMove(
       return outcomeOf(cluster, request, report, free);
     },
   };
+  return gateChange(cluster, { change, writes: writesOfMove(store, request, changed?.rewrite) }, { signal });
 }
 
 /**

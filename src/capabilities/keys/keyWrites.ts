@@ -6,7 +6,7 @@ import type { MessageTypeOf } from '../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import { type DesiredKey, type PlannedChange, planChanges } from '../../core/writes/changePlan';
 import { ignoringStatus } from '../../core/writes/concurrentChanges';
-import { hasApiServer } from '../../core/writes/restoration/apiServers';
+import { hasApiServer, isReadByApiServer } from '../../core/writes/restoration/apiServers';
 import { withIdentities } from '../../core/writes/restoration/identities';
 import { type ReturningChanges, returningChanges } from '../../core/writes/restoration/returningChanges';
 import { changeWords, unreadText } from '../../report/changeWords';
@@ -25,6 +25,7 @@ import { isLeaseGone, type LeaseTimes, leaseNotes, readLeaseTimes } from './leas
 import { emptiedText, ownerlessText, recreatedText } from './omittedObjects';
 import { heldText, takenOverText, takeOver, withHeld } from './runningProcesses';
 import { canUndo } from './undoableWrite';
+import { type GateOptions, gateChange } from './writeGate';
 
 /** The maximum total size of the values, in bytes. All of them are in memory until they are written. */
 export const maxWrittenBytes = 256 * 1024 * 1024;
@@ -43,7 +44,7 @@ export interface WritingTexts extends PlanTexts {
   readonly isFromOtherCluster?: boolean;
 }
 
-export interface WritingOptions extends RunContext {
+export interface WritingOptions extends RunContext, Pick<GateOptions, 'skipValidation'> {
   readonly typeOf?: MessageTypeOf;
   /** True to also write keys that now have a different lease. */
   readonly overwriteLeased?: boolean | undefined;
@@ -78,7 +79,7 @@ export async function keyWrites(
     : undefined;
   const codec = valueCodec(cluster, configuration.id);
   const keepsUids = await hasApiServer(store, exact.changes, { signal });
-  const isRead = keepsUids || (await hasApiServer(store, exact.changes, { signal }, 'leases/kube-system/apiserver-'));
+  const isRead = keepsUids || (await isReadByApiServer(store, exact.changes, { signal }));
   const unreadable = isRead ? await firstUnreadable(cluster, exact.changes) : undefined;
   if (unreadable) {
     return refusedChange(
@@ -130,7 +131,7 @@ export async function keyWrites(
     ...(await hostNotes(changes, typeOf, store.etcdPrefixes)),
   ].filter(line => line !== undefined);
   const applying = applyingPlan(cluster, { ...returning, changes, unchanged, rebase: ignoringStatus(codec) }, texts);
-  return {
+  const change: KeyWrites = {
     effects: changes.map(({ key, before }) => ({ action: before ? 'overwrite' : 'create', key })),
     ...questionOf(configuration, {
       question: texts.question(keysText(changes.length)),
@@ -150,6 +151,21 @@ export async function keyWrites(
     override,
     planned: { changes, leases, summary },
   };
+  return gateChange(
+    cluster,
+    {
+      change,
+      writes: written,
+      without: isBlocked =>
+        keyWrites(
+          cluster,
+          desired.filter(({ key }) => !isBlocked(key)),
+          texts,
+          options,
+        ),
+    },
+    options,
+  );
 }
 
 /** Returns the first overwritten keys, each with what changes in it. */

@@ -32,6 +32,7 @@ import {
   writableCluster,
 } from '../keys/changedCluster';
 import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
+import { gateChange } from '../keys/writeGate';
 import { namespaceFields, objectField } from '../nameFields';
 import { brokenSentence } from './brokenSentence';
 import { editModeOf, isObjectKey } from './documentFormat';
@@ -94,8 +95,11 @@ async function checkedWrite(
 ): Promise<ClusterChange> {
   const { atRest, configuration, store } = cluster;
   const target = { connectionId: configuration.id, key };
-  const stored = before && (await decrypted(atRest, target, before.value));
   const given = await decrypted(atRest, target, content);
+  const opened = before && (await atRest.open(target, before.value));
+  // A good value that is already encrypted repairs one that the configuration cannot decrypt.
+  const isRepair = given.protection !== undefined && opened?.protection?.kind === 'locked';
+  const stored = before && !isRepair ? await decrypted(atRest, target, before.value) : undefined;
   const trimmed =
     isExact || !stored ? undefined : withoutAddedLineEnd(key, given.plaintext, stored.plaintext, store.etcdPrefixes);
   const { plaintext, layers } = await encoded(
@@ -156,7 +160,7 @@ async function checkedWrite(
     };
   }
   // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the configuration yet.
-  const replaces = stored?.protection;
+  const replaces = isRepair ? given.protection : stored?.protection;
   const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
   const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
   if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
@@ -168,7 +172,7 @@ async function checkedWrite(
       unusedKeyText(),
     );
   }
-  return {
+  const change: ClusterChange = {
     effects: [{ action: before ? 'overwrite' : 'create', key }],
     ...questionOf(configuration, {
       question: before ? l10n.t('Replace the value of {0}?', quoted(key)) : l10n.t('Create the key {0}?', quoted(key)),
@@ -180,7 +184,7 @@ async function checkedWrite(
           before?.value.length,
           value.length,
         ]),
-        ...remarkLines(review.remarks),
+        ...remarkLines(review.remarks.filter(({ isHazard }) => !isHazard)),
         trimmed &&
           l10n.t(
             'The line break at the end is not written, because the current value has none. To keep it, use {0}.',
@@ -203,6 +207,7 @@ async function checkedWrite(
       return singleOutcome(cluster, key, { ...written, value }, sentence);
     },
   };
+  return gateChange(cluster, { change, writes: [{ key, value, before }] }, { skipValidation, signal: context.signal });
 }
 
 /** Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise undefined. */

@@ -1,4 +1,5 @@
 /** What an API server would have refused or done with a value, and what can break a different program. The editor, Load Value and `put` all ask this. */
+
 import * as l10n from '@vscode/l10n';
 import { throwUnless } from '../../core/base/errors';
 import { removalOf } from '../../core/inspection/versions/releases';
@@ -19,6 +20,7 @@ import { firstTexts, shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';
 import { type ObjectSource, readDefinition, readNeighbors } from './clusterObjects';
 import { breaksList, isKubernetesObject, isObjectKey } from './documentFormat';
+import { WriteHazards } from './writeHazards';
 
 export interface Remark {
   readonly level: 'refused' | 'omitted' | 'unusual' | 'warning' | 'unchecked' | 'information';
@@ -26,6 +28,8 @@ export interface Remark {
   readonly path: FieldPath;
   /** Never contains a value of the object. */
   readonly sentence: string;
+  /** True if it comes from `WriteHazards`, so that `gateChange` reports it too. */
+  readonly isHazard?: true;
 }
 
 export interface WriteReview {
@@ -70,12 +74,36 @@ export async function reviewWrite(
   const object =
     isObjectKey(key, etcdPrefixes) || edited.format === 'kubernetes-protobuf' ? objectOf(edited) : undefined;
   const remarks = object
-    ? [...misplaced(described, object, stored), ...(await remarksAbout(object, stored, definition))]
+    ? [
+        ...misplaced(described, object, stored),
+        ...(await remarksAbout(object, stored, definition)),
+        ...(await hazardRemarks(source, target, values)),
+      ]
     : await formatRemarks(source, key, values, etcdPrefixes);
   const objection = (['refused', 'omitted', 'unusual'] as const).find(level =>
     remarks.some(remark => remark.level === level),
   );
   return { objection, remarks, isKubernetes: isObject };
+}
+
+async function hazardRemarks(
+  { reader, atRest }: ObjectSource,
+  { connectionId, key }: ConnectionKey,
+  { edited, stored }: WrittenValues,
+): Promise<readonly Remark[]> {
+  if (!reader) {
+    return [];
+  }
+  const check = await WriteHazards.read({ reader, atRest, connectionId }, [
+    { key, value: edited, before: stored && { value: stored } },
+  ]);
+  return (await check.find()).map(({ code, isBlocking, sentence }) => ({
+    level: isBlocking ? 'refused' : 'warning',
+    code,
+    path: [code === 'takenAddress' || code === 'uncheckedAddress' ? 'spec' : 'metadata'],
+    sentence,
+    isHazard: true,
+  }));
 }
 
 /** Returns true if a CustomResourceDefinition does not have a version, so that the API server cannot convert its objects. */
@@ -217,10 +245,6 @@ function remarkOf({ code, path }: Omission): Remark {
     case 'unallocated': {
       const sentence = l10n.t("'{0}' stays empty: only the API server allocates addresses and ports.", field);
       return { level: 'omitted', code, path, sentence };
-    }
-    case 'unreserved': {
-      const sentence = l10n.t("Not checked: whether a different Service already uses this '{0}'.", field);
-      return { level: 'unchecked', code, path, sentence };
     }
   }
 }

@@ -41,6 +41,7 @@ export type ErrorCode =
   // Responses of the store
   | 'key.notFound'
   | 'key.conflict'
+  | 'key.newHazard'
   | 'key.invalid'
   | 'key.tooLong'
   | 'key.tooMany'

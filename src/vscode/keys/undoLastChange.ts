@@ -5,6 +5,7 @@ import { valueCodec } from '../../capabilities/encryption/atRest/connectionCodec
 import { recoveryNote } from '../../capabilities/keys';
 import { connectionLine } from '../../capabilities/keys/changeLines';
 import { emptiedText, withoutOwnerText } from '../../capabilities/keys/omittedObjects';
+import { writesOfUndo } from '../../capabilities/keys/plannedWrites';
 import { isObjectKey } from '../../capabilities/values/documentFormat';
 import { hasCode, throwIfUnexpected } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
@@ -26,6 +27,7 @@ import { connectionOfActiveTab } from '../shared/panels/openTabs';
 import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
 import { confirmed, requireGeneration } from '../shared/writes/clusterChanges';
+import { confirmHazards } from '../shared/writes/confirmHazards';
 import type { RecentWrite, RecentWrites } from '../shared/writes/recentWrites';
 import { untilSettled } from '../shared/writes/settleWrites';
 import { isAllSaved } from '../shared/writes/unsavedKey';
@@ -76,6 +78,10 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     const title = l10n.t('Undoing the last change');
     const states = recentWrites.statesOf(connectionId);
     await untilSettled(connectionId, store);
+    const writes = writesOfUndo(await readableReader(connections, connectionId), write);
+    await withCancellableProgress(title, (_report, signal) =>
+      confirmHazards(services, connectionId, writes, { signal }),
+    );
     result = await withCancellableProgress(title, (_report, signal) =>
       journaled(store, journalOf(write, title), () => takeBack(services, store, write, { states, signal })),
     );

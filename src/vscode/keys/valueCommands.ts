@@ -31,6 +31,7 @@ import type { Services } from '../shared/services';
 import type { KeyTarget } from '../shared/targets/keyTarget';
 import { uriFromKey } from '../shared/targets/keyUri';
 import { confirmed } from '../shared/writes/clusterChanges';
+import { confirmHazards } from '../shared/writes/confirmHazards';
 import { confirmObjection } from '../shared/writes/confirmObjection';
 import { existingKey, givenKey } from './givenKey';
 
@@ -165,7 +166,9 @@ async function writeValue(services: Services, target: KeyTarget, bytes: Uint8Arr
   } = await connectedSource(connections, connectionId);
   const [edited, stored] = [await atRest.open(target, loaded), await atRest.open(target, expectedValue)];
   // A value that was saved to a file can be loaded again without the key that decrypts it.
-  if (edited.protection?.kind !== 'locked') {
+  if (edited.protection?.kind === 'locked') {
+    await confirmHazards(services, connectionId, [{ key, value: loaded, before }]);
+  } else {
     const values = { edited: edited.plaintext, stored: stored.plaintext };
     const review = await reviewWrite({ atRest, reader }, target, values, etcdPrefixes);
     await confirmObjection(configuration, key, review, etcdPrefixes);

@@ -327,6 +327,19 @@ describe('creating and deleting keys', function () {
       return dialogs[0]?.detail ?? '';
     };
 
+    it('asks again before it brings back an object whose namespace is gone', async function () {
+      const name = '/registry/configmaps/gone/a';
+      await cluster.put('/registry/namespaces/kube-system', '{"apiVersion":"v1","kind":"Namespace","metadata":{}}');
+      await cluster.put(name, '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","namespace":"gone"}}');
+      await answering(this, ['Delete Key'], () => run(commands.deleteKey, key(name)));
+      const undoWith = (answer: string) =>
+        answering(this, ['Undo', answer], () => run(commands.undoLastChange, undefined));
+      assert.match((await undoWith('Leave Unchanged')).dialogs[1]?.detail ?? '', /namespaces\/gone/);
+      assert.equal(await cluster.get(name), undefined);
+      await undoWith('Write Anyway');
+      assert.ok(await cluster.get(name));
+    });
+
     it('brings back a key, then the keys of a prefix, each once', async function () {
       await cluster.put('/undo/a', 'one');
       await cluster.put('/undo/b', 'two');

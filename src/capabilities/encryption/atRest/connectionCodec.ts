@@ -30,7 +30,9 @@ export async function decrypted(atRest: AtRest, target: ConnectionKey, value: Ui
   const opened = await atRest.open(target, value);
   if (opened.protection?.kind === 'locked') {
     const { error, provider, version, keyName } = opened.protection;
-    throw error ?? new EtcdscopeError('encryption.keyMissing', { provider, version, keyName });
+    throw (
+      error ?? new EtcdscopeError('encryption.keyMissing', { provider, version, keyName, reason: 'noConfiguration' })
+    );
   }
   return opened;
 }

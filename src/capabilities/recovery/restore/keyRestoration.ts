@@ -21,20 +21,14 @@ import { singleOutcome } from '../../keys/applyPlan';
 import type { ChangedCluster } from '../../keys/changedCluster';
 import { connectionLine } from '../../keys/changeLines';
 import { heldText, takenOverText, takeOver } from '../../keys/runningProcesses';
+import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate';
 import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
 import type { RestorationOutcome } from './keysRestoration';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { doubtLines, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import {
-  corruptionLines,
-  existingLeases,
-  isFromOtherCluster,
-  sidesOf,
-  sourceLine,
-  withWarnings,
-} from './restoreSource';
+import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
 
 /** A key of a source, in the state that is to be restored. */
 export interface FormerState {
@@ -63,7 +57,7 @@ export async function readFormerState(
   }
 }
 
-export interface KeyRestorationOptions {
+export interface KeyRestorationOptions extends GateOptions {
   /** True if the key was changed since the last question. */
   readonly isRetry?: boolean;
   /** True to write the key even if it now has a different lease. */
@@ -120,7 +114,7 @@ export async function keyRestoration(
     isAfterEnd: difference.isAfterEnd === true,
     isKubernetes: registryOfKey(key, store.etcdPrefixes) !== undefined,
   });
-  return {
+  const change: ClusterChange<RestorationOutcome> = {
     effects: [{ action: current ? 'overwrite' : 'create', key }],
     ...questionOf(configuration, {
       question: current
@@ -160,6 +154,7 @@ export async function keyRestoration(
       return withWarnings({ ...outcome, restored }, corruption);
     },
   };
+  return gateChange(cluster, { change, writes: [{ key, value, before: current }] }, options);
 }
 
 function stateLine(current: KeyValue | undefined, isRetry: boolean): string {

@@ -35,9 +35,11 @@ import { type ChangedCluster, withReason } from '../../keys/changedCluster';
 import { bypassLine, connectionLine, maxListedKeys } from '../../keys/changeLines';
 import { withoutOwnerText } from '../../keys/omittedObjects';
 import { outcomeSentences } from '../../keys/outcomeSentences';
+import { writesOfRestoration } from '../../keys/plannedWrites';
 import { recoveryNoteOf } from '../../keys/recoveryNote';
 import { takenOverText, takeOver, withHeld } from '../../keys/runningProcesses';
 import { canUndo } from '../../keys/undoableWrite';
+import { type GateOptions, gateChange, withWarnings } from '../../keys/writeGate';
 import type { Source } from '../../source';
 import type { ComparisonRequest } from '../compare/comparisonRequest';
 import type { ListedDifference } from '../compare/differenceList';
@@ -45,16 +47,9 @@ import { isHeld, type KeyRestorePlan, leftOutTexts, lostTexts, planOf, planWitho
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
 import { doubtLines } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
-import {
-  corruptionLines,
-  existingLeases,
-  isFromOtherCluster,
-  sidesOf,
-  sourceLine,
-  withWarnings,
-} from './restoreSource';
+import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
 
-export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix'> {
+export interface ComparedKeys extends Pick<ComparisonRequest, 'prefix'>, Pick<GateOptions, 'skipValidation'> {
   /** True if each key is read at the revision before its own deletion. */
   readonly findsDeletedKeys?: boolean;
   readonly differences: readonly ListedDifference[];
@@ -132,7 +127,16 @@ export async function keysRestoration(
     listed.map(difference => listedText(cluster, source, difference, restoration, context)),
   );
   const planned = { cluster, source, compared, plan, restoration, names };
-  return { ...(await changeOf(planned, await findObstacles(from, to, restoration, { signal }))), override };
+  const change = { ...(await changeOf(planned, await findObstacles(from, to, restoration, { signal }))), override };
+  const writes = writesOfRestoration(from.reader, to.reader, restoration);
+  const without = (isBlocked: (key: Uint8Array) => boolean) =>
+    keysRestoration(
+      cluster,
+      source,
+      { ...compared, differences: differences.filter(({ key }) => !isBlocked(key)) },
+      context,
+    );
+  return gateChange(cluster, { change, writes, without }, { signal, skipValidation: compared.skipValidation });
 }
 
 /** Returns the name of a key, and what changes in it if it is overwritten. */

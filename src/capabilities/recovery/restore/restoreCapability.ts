@@ -14,6 +14,7 @@ import { describeWrite, revisionOfKey } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
+import { skipValidationField } from '../../keys/writeGate';
 import { pageOf } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';
 import type { Source } from '../../source';
@@ -54,6 +55,7 @@ const input = inputOf({
   field: field.text(l10n.t('Restores only this field of a Kubernetes object, such as spec.replicas.')),
   onlyDeleted: field.flag(l10n.t('Overwrites no key that exists.')),
   overwriteLeased: overwriteLeasedField(),
+  skipValidation: skipValidationField(),
   wait: field.count(
     l10n.t(
       'The seconds after which to check whether Kubernetes has kept the restored objects. Default: 5. 0 skips the check.',
@@ -71,7 +73,17 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   input,
   run: async (
     target,
-    { key: typed, prefix: isPrefix, from, revision, field: path, onlyDeleted, overwriteLeased, wait = 5 },
+    {
+      key: typed,
+      prefix: isPrefix,
+      from,
+      revision,
+      field: path,
+      onlyDeleted,
+      overwriteLeased,
+      skipValidation,
+      wait = 5,
+    },
     context,
   ) => {
     const cluster = await writableCluster(target, context);
@@ -145,7 +157,7 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
       return (hasFailed ? refusedChange : noChange)(l10n.t('There is nothing to restore.'), reason, ...gaps);
     }
     if (isPrefix || namespace) {
-      const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased };
+      const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased, skipValidation };
       return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
     }
     const state = await readFormerState(source, first);
@@ -154,11 +166,16 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
     }
     const content = await definitionContent(cluster, source, state, context);
     if (content) {
-      return withCheck(cluster, await keysRestoration(cluster, source, content, context), wait * 1000);
+      return withCheck(
+        cluster,
+        await keysRestoration(cluster, source, { ...content, skipValidation }, context),
+        wait * 1000,
+      );
     }
     const current = await readKey(cluster.store, key);
     const change = await keyRestoration(cluster, source, state, current, {
       overwriteLeased,
+      skipValidation,
       valueLine: async after =>
         changeLine(await describeWrite(key, current?.value ?? emptyBytes, after, etcdPrefixes, context), [
           current?.value.length,

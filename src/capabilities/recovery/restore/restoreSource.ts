@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { shortened } from '../../../report/messageText';
 import { revisionText } from '../../../report/revisionText';
-import type { ChangeOutcome } from '../../clusterChange';
 import { gapSentence } from '../../completeness';
 import { valueCodec } from '../../encryption/atRest/connectionCodec';
 import type { ChangedCluster } from '../../keys/changedCluster';
@@ -63,12 +62,6 @@ export async function corruptionLines(source: Source): Promise<readonly string[]
     wrongDigest: l10n.t('⚠ The snapshot does not match its SHA-256 digest: values can be corrupted.'),
   };
   return sourceGaps(source).flatMap(gap => lines[gap] ?? []);
-}
-
-/** Repeats the warnings of {@link corruptionLines} in an outcome: with `--yes`, nobody has read the question. */
-export function withWarnings<Outcome extends ChangeOutcome>(outcome: Outcome, warnings: readonly string[]): Outcome {
-  const level = outcome.level === 'bad' ? 'bad' : 'warning';
-  return warnings.length > 0 ? { ...outcome, level, sentence: [outcome.sentence, ...warnings].join(' ') } : outcome;
 }
 
 /**

@@ -3,8 +3,8 @@ import { equalJson, type FieldPath, type JsonObject, objectAt, objectsAt } from 
 import { without } from '../manifests/storedObject';
 
 export interface Omission {
-  /** `unallocated`: an address or a port is missing. `unreserved`: the user chose one. */
-  readonly code: 'generation' | 'unallocated' | 'unreserved';
+  /** `unallocated`: an address or a port is missing. */
+  readonly code: 'generation' | 'unallocated';
   readonly path: FieldPath;
 }
 
@@ -44,14 +44,10 @@ export function hasSameDesiredState(object: JsonObject, other: JsonObject): bool
 /** Returns the addresses and ports of a Service that nothing has allocated. Source: kubernetes, pkg/registry/core/service/storage/alloc.go. */
 function allocations(spec: JsonObject, stored: JsonObject | undefined): readonly Omission[] {
   const before = stored ? allocated(stored) : [];
-  const known = new Set(before.map(({ value }) => value));
   const lacking = new Set(before.filter(({ value }) => !value).map(({ path }) => path.join()));
-  return allocated(spec).flatMap(({ path, value }): Omission[] => {
-    if (!value) {
-      return lacking.has(path.join()) ? [] : [{ code: 'unallocated', path }];
-    }
-    return value === 'None' || known.has(value) ? [] : [{ code: 'unreserved', path }];
-  });
+  return allocated(spec)
+    .filter(({ path, value }) => !value && !lacking.has(path.join()))
+    .map(({ path }) => ({ code: 'unallocated', path }));
 }
 
 function allocated(spec: JsonObject): readonly { readonly path: FieldPath; readonly value: unknown }[] {

@@ -38,3 +38,14 @@ export async function hasApiServer(
     return false;
   }
 }
+
+/** Returns true if an API server reads one of these keys, or has done so and can start again. @throws as {@link hasApiServer}. */
+export async function isReadByApiServer(
+  target: KeyspaceReader,
+  keys: readonly Pick<KeyValue, 'key'>[],
+  options: CallOptions,
+): Promise<boolean> {
+  return (
+    (await hasApiServer(target, keys, options)) || hasApiServer(target, keys, options, 'leases/kube-system/apiserver-')
+  );
+}

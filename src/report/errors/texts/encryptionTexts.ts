@@ -72,15 +72,25 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
     },
     'encryption.keyMissing': {
       summary: l10n.t('key not in configuration'),
-      sentence: ({ fact }) =>
-        fact('reason') === 'notInFile'
-          ? l10n.t('The EncryptionConfiguration has no key with the name {keyName}. Choose a different file.', {
+      sentence: ({ fact }) => {
+        const key = keyOf(fact);
+        switch (fact('reason')) {
+          case 'notInFile':
+            return l10n.t('The EncryptionConfiguration has no key with the name {keyName}. Choose a different file.', {
               keyName: fact('keyName') ?? '',
-            })
-          : l10n.t(
+            });
+          case 'noConfiguration':
+            return l10n.t(
+              'The value is encrypted with {key}, and no EncryptionConfiguration was given. Choose the file that the API server uses.',
+              { key },
+            );
+          default:
+            return l10n.t(
               'The value is encrypted with {key}, which is not in the EncryptionConfiguration. Choose the file that the API server uses, or an earlier version of it.',
-              { key: keyOf(fact) },
-            ),
+              { key },
+            );
+        }
+      },
     },
     'encryption.decryptionFailed': {
       summary: l10n.t('cannot be decrypted'),

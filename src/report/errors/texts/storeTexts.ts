@@ -42,6 +42,13 @@ export function storeTexts(): ErrorTexts<
             )
           : l10n.t('{key} no longer exists in {cluster}. Refresh the view.', { key, cluster }),
     },
+    'key.newHazard': {
+      summary: l10n.t('no longer safe'),
+      sentence: () =>
+        l10n.t(
+          'Nothing was written: the cluster has changed since the question, and this write is no longer safe. Repeat the command to see why.',
+        ),
+    },
     'key.conflict': {
       summary: l10n.t('changed by someone else'),
       sentence: ({ cluster, key, fact }) =>

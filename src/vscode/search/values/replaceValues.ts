@@ -140,10 +140,9 @@ async function askAndWrite(
       isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue, wantedIn(leftOut, key)) : undefined;
     return typeof result === 'object' ? result.value : result === 'skipped' ? result : undefined;
   };
-  const change = replacementChange(cluster, request, {
-    rewrite,
-    reader: () => readableReader(connections, connectionId),
-    notes: skippedSentences(kept),
-  });
+  const parts = { rewrite, reader: () => readableReader(connections, connectionId), notes: skippedSentences(kept) };
+  const change = await withCancellableProgress(l10n.t('Checking the new values'), (_report, signal) =>
+    replacementChange(cluster, request, parts, { signal }),
+  );
   return (await confirmAndApply(services, cluster, change)) !== undefined;
 }

@@ -84,6 +84,7 @@ export async function runWithProgress<Needs extends 'keyspace' | 'cluster', Inpu
     capability.run(source, input, {
       signal,
       progress: share => report({ share }),
+      atRest: services.atRest,
       decrypt: decrypting(services, source.configuration.id, signal),
     }),
   );

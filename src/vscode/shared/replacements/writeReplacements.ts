@@ -4,8 +4,10 @@ import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '
 import { type ChangedCluster, undoLine, withReason } from '../../../capabilities/keys/changedCluster';
 import { bypassLine, connectionLine } from '../../../capabilities/keys/changeLines';
 import { groupSentences, type OutcomeGroup } from '../../../capabilities/keys/outcomeSentences';
+import { writesOfRewrite } from '../../../capabilities/keys/plannedWrites';
 import { maxUndoBytes, rangeAround } from '../../../capabilities/keys/undoableWrite';
-import { prefixRange } from '../../../core/base/keyValue';
+import { gateChange } from '../../../capabilities/keys/writeGate';
+import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import { journaled } from '../../../core/writes/changeJournal';
@@ -32,7 +34,7 @@ function keepsValues({ keys, count, bytes }: ConfirmedReplacements): boolean {
  * Returns the change that writes the new values of keys that the user has reviewed.
  * @param reader returns the reader of the keys that the user can read.
  */
-export function replacementChange(
+export async function replacementChange(
   cluster: ChangedCluster,
   request: ConfirmedReplacements,
   {
@@ -40,7 +42,8 @@ export function replacementChange(
     reader,
     notes,
   }: { readonly rewrite: Rewrite; readonly reader: () => Promise<KeyspaceReader>; readonly notes: Lines },
-): ClusterChange {
+  options: CallOptions = {},
+): Promise<ClusterChange> {
   const { keys, prefix, count } = request;
   const { configuration } = cluster;
   const bypass = bypassLine(keys, cluster.etcdPrefixes);
@@ -86,7 +89,8 @@ export function replacementChange(
       undo: changed + unknown.length > 0 ? { range, revision: [...revisions].at(-1) ?? 0n, ...written } : undefined,
     };
   };
-  return { ...question, task, apply };
+  const writes = writesOfRewrite(await reader(), request, rewrite);
+  return gateChange(cluster, { change: { ...question, task, apply }, writes }, options);
 }
 
 /** Keys that are missing at the end were deleted by other clients, or no longer have the text. */

@@ -80,9 +80,10 @@ export async function confirmed<Question extends ChangeQuestion & { readonly alt
   ]);
   const show = l10n.t('Show Changes');
   const options = { modal: true, detail: [...intro, ...lines].join('\n') };
-  let answer = skipsDialog
-    ? change.confirmLabel
-    : await askWithFewButtons(change, options, [...labels, ...(preview ? [show] : [])]);
+  let answer =
+    skipsDialog && !change.hasHazards
+      ? change.confirmLabel
+      : await askWithFewButtons(change, options, [...labels, ...(preview ? [show] : [])]);
   if (preview && answer === show) {
     answer = await showInformationMessage(await preview(change), ...labels);
   }

@@ -216,7 +216,7 @@ describe('what only an API server does', () => {
     const lacking = service({ ...spec, type: 'NodePort' });
     assert.deepEqual(codes(lacking, service(spec)), ['unallocated nodePort']);
     assert.deepEqual(codes(lacking, lacking), []);
-    assert.deepEqual(codes(service({ ...spec, ports: [{ nodePort: 30080 }] }), lacking), ['unreserved nodePort']);
+    assert.deepEqual(codes(service({ ...spec, ports: [{ nodePort: 30080 }] }), lacking), []);
     assert.deepEqual(codes(service({}), service({ type: 'ExternalName' })), ['unallocated clusterIP']);
     assert.deepEqual(codes(service({ clusterIP: 'None' })), []);
   });

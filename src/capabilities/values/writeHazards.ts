@@ -1,0 +1,288 @@
+/** What a write does to the rest of a Kubernetes cluster. Save, put, restore, import, copy, move, replace and Undo all ask this. */
+
+import * as l10n from '@vscode/l10n';
+import { bytesFromText } from '../../core/base/bytes';
+import { getOrCreate } from '../../core/base/collections';
+import { hasCode, throwIfAborted, throwUnless } from '../../core/base/errors';
+import type { CallOptions } from '../../core/base/keyValue';
+import { yieldIfDue } from '../../core/base/yieldIfDue';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import { keyText } from '../../core/keyspace/keyText';
+import { decodeValue } from '../../core/kubernetes/decodeValue';
+import { hasLostLastFinalizer } from '../../core/kubernetes/finalizers';
+import { objectAt } from '../../core/kubernetes/json';
+import { placeOfStoredKey } from '../../core/kubernetes/registryObjects';
+import { isBeingDeleted } from '../../core/writes/beforeDeletion';
+import { withCurrentStates } from '../../core/writes/changePlan';
+import {
+  type Address,
+  type AddressConflict,
+  addressesOf,
+  findConflicts,
+} from '../../core/writes/restoration/addresses';
+import { isReadByApiServer } from '../../core/writes/restoration/apiServers';
+import type { Returning } from '../../core/writes/restoration/claimedVolumes';
+import { whatItDependsOn } from '../../core/writes/restoration/objectLinks';
+import { namesOf, quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import type { AtRest, Encryption, OpenedValue } from '../encryption/atRest/atRestValues';
+import { isEncryptionInUse } from '../encryption/atRest/encryptionInUse';
+import { breaksList } from './documentFormat';
+
+export interface HazardTarget {
+  readonly reader: KeyspaceReader;
+  readonly atRest: Pick<AtRest, 'open'>;
+  readonly connectionId: string;
+}
+
+/** Its values can be encrypted. */
+export interface CheckedWrite {
+  readonly key: Uint8Array;
+  /** Absent for a deletion, which has its own question. */
+  readonly value?: Uint8Array | undefined;
+  /** Absent for a new key. */
+  readonly before?: { readonly value: Uint8Array } | undefined;
+}
+
+export type CheckedWrites = Iterable<CheckedWrite> | AsyncIterable<CheckedWrite>;
+
+export interface Hazard {
+  readonly code:
+    | 'undecryptable'
+    | 'unusedKey'
+    | 'undecodable'
+    | 'takenAddress'
+    | 'uncheckedAddress'
+    | 'missingParent'
+    | 'lastFinalizer';
+  /** True if these keys are written only if the user insists. */
+  readonly isBlocking: boolean;
+  readonly keys: readonly Uint8Array[];
+  /** Never contains a value. */
+  readonly sentence: string;
+}
+
+interface LockedGroup {
+  readonly encryption: Encryption;
+  readonly resource: string;
+  /** True if the given configuration has failed on them. Otherwise, there was none to try. */
+  readonly hasFailed: boolean;
+  readonly keys: Uint8Array[];
+}
+
+const maxPluginCalls = 1000;
+/** Each searches a resource for an encryption key. Further keys count as unused. */
+const maxKeySearches = 20;
+
+/** Reads the values of some writes once, and keeps only what can be compared with the cluster again right before they are made. */
+export class WriteHazards {
+  private readonly written = new Set<string>();
+  private readonly locked = new Map<string, LockedGroup>();
+  private readonly undecodable: Uint8Array[] = [];
+  private readonly services: Returning<readonly Address[]>[] = [];
+  private readonly children = new Map<
+    string,
+    { readonly key: Uint8Array; readonly prefix: string; readonly keys: Uint8Array[] }
+  >();
+  /** The first written Service with each address, and the later ones. */
+  private readonly holders = new Map<string, Uint8Array>();
+  private readonly duplicates: AddressConflict[] = [];
+  private readonly unfinished: Uint8Array[] = [];
+  private readonly budget = { pluginCalls: maxPluginCalls };
+
+  private constructor(private readonly target: HazardTarget) {}
+
+  /** @throws EtcdscopeError `cancelled`, and whatever reading the writes throws. */
+  static async read(target: HazardTarget, writes: CheckedWrites, { signal }: CallOptions = {}): Promise<WriteHazards> {
+    const hazards = new WriteHazards(target);
+    for await (const write of writes) {
+      throwIfAborted(signal);
+      await yieldIfDue();
+      await hazards.add(write);
+    }
+    return hazards;
+  }
+
+  /** Returns the hazards for the cluster as it is now. @throws whatever the reader throws, except for missing permissions. */
+  async find(options: CallOptions = {}): Promise<readonly Hazard[]> {
+    const found = await Promise.all([
+      this.checkEncryption(),
+      this.checkDecoding(options),
+      this.checkAddresses(options),
+      this.checkParents(options),
+    ]);
+    const { unfinished: keys } = this;
+    const finalizers: Hazard = { code: 'lastFinalizer', isBlocking: false, keys, sentence: lastFinalizerText(keys) };
+    return [...found.flat(), finalizers].filter(hazard => hazard.keys.length > 0);
+  }
+
+  private async add({ key, value, before }: CheckedWrite): Promise<void> {
+    const { etcdPrefixes } = this.target.reader;
+    const place = value && placeOfStoredKey(key, etcdPrefixes);
+    if (!value || !place) {
+      return;
+    }
+    this.written.add(keyText(key));
+    for (const parent of before ? [] : Object.values(whatItDependsOn(place))) {
+      getOrCreate(this.children, keyText(parent), () => ({ key: parent, prefix: place.prefix, keys: [] })).keys.push(
+        key,
+      );
+    }
+    const { plaintext, protection } = await this.open(key, value);
+    if (protection?.kind === 'locked') {
+      const { resource } = place.described;
+      const hasFailed = isDecryptionFailure(protection.error);
+      const name = JSON.stringify([place.prefix, resource, protection.provider, protection.keyName, hasFailed]);
+      getOrCreate(this.locked, name, () => ({ encryption: protection, resource, hasFailed, keys: [] })).keys.push(key);
+      return;
+    }
+    const decoded = decodeValue(key, plaintext);
+    if (breaksList(key, decoded, etcdPrefixes)) {
+      this.undecodable.push(key);
+      return;
+    }
+    const object = objectAt(decoded.object);
+    const isService = decoded.kind === 'Service' && decoded.apiVersion === 'v1';
+    const needsFormer = before && (isService || isBeingDeleted(decoded));
+    const former = needsFormer ? objectAt(decodeValue(key, (await this.open(key, before.value)).plaintext).object) : {};
+    if (isService) {
+      this.addService({ key, place, exists: before !== undefined, facts: addressesOf(object) }, addressesOf(former));
+    }
+    if (hasLostLastFinalizer(former, object)) {
+      this.unfinished.push(key);
+    }
+  }
+
+  /** Only new addresses are checked, so that a Service that already shares one can still be changed. */
+  private addService(service: Returning<readonly Address[]>, held: readonly Address[]): void {
+    const { key, place, facts } = service;
+    const added = facts.filter(({ text }) => !held.some(each => each.text === text));
+    this.services.push({ ...service, facts: added });
+    for (const address of added.length > 0 ? facts : []) {
+      const holder = getOrCreate(this.holders, `${place.prefix} ${address.text}`, () => key);
+      if (holder !== key) {
+        this.duplicates.push(
+          added.includes(address) ? { key, address, holder } : { key: holder, address, holder: key },
+        );
+      }
+    }
+  }
+
+  private open(key: Uint8Array, value: Uint8Array): Promise<OpenedValue> {
+    const { atRest, connectionId } = this.target;
+    return atRest.open({ connectionId, key }, value, { budget: this.budget });
+  }
+
+  private async checkEncryption(): Promise<readonly Hazard[]> {
+    const hazards: Hazard[] = [];
+    for (const [index, { encryption, resource, hasFailed, keys }] of [...this.locked.values()].entries()) {
+      const names = { keys: namesOf(keys), name: shortened(encryption.keyName), resource: shortened(resource) };
+      const isInUse = () => unlessDenied(isEncryptionInUse(this.target.reader, keys[0] as Uint8Array, encryption));
+      if (hasFailed) {
+        const sentence = l10n.t(
+          "The EncryptionConfiguration cannot decrypt {keys}, encrypted with the key '{name}'. The API server could no longer list {resource} in any namespace. Add that key to the configuration of all API servers first.",
+          names,
+        );
+        hazards.push({ code: 'undecryptable', isBlocking: true, keys, sentence });
+      } else if (index >= maxKeySearches || !(await isInUse())) {
+        const sentence = l10n.t(
+          "No stored object was found that uses the encryption key '{name}' of {keys}. If the API servers do not have it, they can no longer list {resource} in any namespace. Give the EncryptionConfiguration to check that.",
+          names,
+        );
+        hazards.push({ code: 'unusedKey', isBlocking: false, keys, sentence });
+      }
+    }
+    return hazards;
+  }
+
+  private async checkDecoding(options: CallOptions): Promise<readonly Hazard[]> {
+    const { undecodable: keys } = this;
+    const isRead = await isReadByApiServer(
+      this.target.reader,
+      keys.map(key => ({ key })),
+      options,
+    );
+    const sentence = l10n.t(
+      'The API server cannot decode {0}, and cannot list a resource while it has such a value.',
+      namesOf(keys),
+    );
+    return isRead ? [{ code: 'undecodable', isBlocking: true, keys, sentence }] : [];
+  }
+
+  /** Deleting either of two Services with the same address releases it for a third one (seen with Kubernetes 1.34.3). */
+  private async checkAddresses(options: CallOptions): Promise<readonly Hazard[]> {
+    const { reader } = this.target;
+    const codec = {
+      plaintextOf: async (key: Uint8Array, value: Uint8Array) => (await this.open(key, value)).plaintext,
+    };
+    const changed = this.services.filter(({ facts }) => facts.length > 0);
+    const keys = changed.map(({ key }) => key);
+    const { conflicts: withStored = [], isComplete = false } =
+      (await unlessDenied(findConflicts({ reader, codec }, changed, new Set(keys.map(keyText)), options))) ?? {};
+    const conflicts = [...withStored, ...this.duplicates];
+    const [first] = conflicts;
+    if (first) {
+      const taken = [...new Set(conflicts.map(({ key }) => key))];
+      const names = { keys: namesOf(taken), address: first.address.text, holder: quoted(first.holder) };
+      const sentence = l10n.t(
+        'Another Service has an address or a node port of {keys}: {holder} has {address}. To get a free one, create the Service with kubectl, without clusterIP and nodePort.',
+        names,
+      );
+      return [{ code: 'takenAddress', isBlocking: true, keys: taken, sentence }];
+    }
+    const sentence = l10n.t(
+      'Not all Services could be read, so another one can have an address of {0}.',
+      namesOf(keys),
+    );
+    return isComplete ? [] : [{ code: 'uncheckedAddress', isBlocking: false, keys, sentence }];
+  }
+
+  private async checkParents({ signal }: CallOptions): Promise<readonly Hazard[]> {
+    const parents = [...this.children.values()].filter(({ key }) => !this.written.has(keyText(key)));
+    // Each API server creates this namespace. Without it, the namespaces are elsewhere, as for Events or the objects of OpenShift.
+    const landmark = (prefix: string) => ({ key: bytesFromText(`${prefix}/namespaces/kube-system`) });
+    const wanted = [...parents, ...Array.from(new Set(parents.map(({ prefix }) => prefix)), landmark)];
+    const readExisting = async () => {
+      const existing = new Set<string>();
+      for await (const [{ key }, state] of withCurrentStates(this.target.reader, wanted, { signal, keysOnly: true })) {
+        if (state) {
+          existing.add(keyText(key));
+        }
+      }
+      return existing;
+    };
+    const existing = await unlessDenied(readExisting());
+    const missing = parents.filter(
+      ({ key, prefix }) => existing?.has(keyText(landmark(prefix).key)) && !existing.has(keyText(key)),
+    );
+    const keys = [...new Set(missing.flatMap(parent => parent.keys))];
+    const names = { keys: namesOf(keys), parents: namesOf(missing.map(({ key }) => key)) };
+    const sentence = l10n.t(
+      'The namespace or the definition of {keys} does not exist. Create or restore it first: {parents}.',
+      names,
+    );
+    return [{ code: 'missingParent', isBlocking: true, keys, sentence }];
+  }
+}
+
+/** Returns true if the keys of a configuration were tried in vain. A plugin that does not answer here can still answer an API server. */
+export function isDecryptionFailure(error: unknown): boolean {
+  return hasCode(
+    error,
+    'encryption.keyMissing',
+    'encryption.decryptionFailed',
+    'encryption.malformed',
+    'encryption.unknownProvider',
+  );
+}
+
+function lastFinalizerText(keys: readonly Uint8Array[]): string {
+  return l10n.t(
+    'No finalizer is left, but {0} stays Terminating. Run kubectl delete once more to remove it.',
+    namesOf(keys),
+  );
+}
+
+function unlessDenied<Result>(reading: Promise<Result>): Promise<Result | undefined> {
+  return reading.catch(error => void throwUnless(error, 'auth.permissionDenied'));
+}
