@@ -13,15 +13,18 @@ import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import { atLimitAdvice, counted, keyItems } from '../../../report/foundObjects';
 import { namesOf } from '../../../report/keyInput';
-import { nameText, quotedText } from '../../../report/messageText';
+import { nameText, numberText, quotedText } from '../../../report/messageText';
 import { type Prose, paragraph, type ReportFinding } from '../../../report/reportView';
 import { unavailableApiAdvice, unavailableApiText } from '../../../report/unavailableApiText';
 import type { Level } from '../../../report/verdict';
+import { undecryptableAdvice, undecryptableText } from './undecryptable';
 
 type Finding = Omit<ReportFinding, 'action'>;
 
 export const levelOf: Readonly<Record<LeftoverReason, Level>> = {
   corrupted: 'bad',
+  undecryptable: 'bad',
+  sharedAddress: 'warning',
   namespaceGone: 'warning',
   definitionGone: 'warning',
   tooLarge: 'warning',
@@ -46,11 +49,20 @@ export function leftoverFinding(leftover: Leftover): Finding {
   };
 }
 
-function blockerParagraphs({ usingPods, podsWithoutNode }: Leftover): Finding['paragraphs'] {
-  return [
+function blockerParagraphs({ usingPods, podsWithoutNode, cause, resource }: Leftover): Finding['paragraphs'] {
+  const blockers = [
     usingPods && l10n.t('Still used by: {0}.', namesOf(usingPods)),
     podsWithoutNode && l10n.t('No Node object was found for: {0}.', namesOf(podsWithoutNode)),
   ].flatMap(text => (text ? { text: [text] } : []));
+  return cause === '' ? [...blockers, paragraph(withoutFinalizerText(resource))] : blockers;
+}
+
+function withoutFinalizerText(resource: string): string {
+  return resource === 'pods'
+    ? l10n.t(
+        'A deleted Pod remains until its node confirms that its containers have ended. If the node no longer exists, `kubectl delete pod --force` removes the Pod.',
+      )
+    : l10n.t('No finalizer is left, as after an edit in etcd. Run `kubectl delete` once more to remove the object.');
 }
 
 /** @param isWhole False if some objects could not be read, so that the namespace may have more of them. */
@@ -143,9 +155,14 @@ function conversionCommand(resource: string): string {
 
 /** @param untouched The number of objects whose deletion has not begun. */
 function stateText(
-  { count, finalizers }: TerminatingNamespace,
+  { count, finalizers, isFinalized }: TerminatingNamespace,
   { isWhole, untouched }: { readonly isWhole: boolean; readonly untouched: number },
 ): string {
+  if (isFinalized && finalizers.length === 0) {
+    return l10n.t(
+      'No finalizer is left, so Kubernetes does not continue. Delete the objects that are still in it. Then run `kubectl delete namespace` once more.',
+    );
+  }
   if (untouched > 0) {
     return l10n.t(
       'kube-controller-manager deletes the objects in it first, and has not begun with all of them: check that it runs, and its log. You can also delete them yourself.',
@@ -202,13 +219,22 @@ function textsOf(leftover: Leftover): Texts {
         ),
         command: objectCommands(leftover, 'get'),
       };
+    case 'undecryptable':
+      return { title: `${undecryptableText(count)} (${cause})`, text: undecryptableAdvice() };
+    case 'sharedAddress':
+      return {
+        title: l10n.t('{count} Services have the address or node port {cause}', { cause, count: numberText(count) }),
+        text: l10n.t(
+          'Their traffic can reach the wrong one. Delete the key of the duplicate in etcd, and create it again with `kubectl`, without this address. `kubectl delete` would also release the address of the original for some minutes.',
+        ),
+      };
     case 'namespaceGone':
       return {
         title: counted(count, l10n.t('1 object is in the namespace {cause}, which does not exist', { cause }), count =>
           l10n.t('{count} objects are in the namespace {cause}, which does not exist', { cause, count }),
         ),
         text: l10n.t(
-          '`kubectl` still lists and deletes them if you name the namespace, but their controllers can no longer create anything in it.',
+          '`kubectl` still lists and deletes them if you name the namespace, but their controllers can no longer create anything in it. Updates, evictions and token requests fail too. Restore the namespace, or create it again with `kubectl create namespace`.',
         ),
         command: listCommand(keys, leftover.cause),
       };
@@ -300,13 +326,7 @@ function finalizerParagraphs(lists: readonly string[]): ReportFinding['paragraph
   const other = l10n.t(
     'The controller that added it removes it after it has cleaned up. Check whether that controller still runs. If it was uninstalled, clean up what it managed, then remove the finalizer yourself.',
   );
-  const withoutFinalizer = l10n.t(
-    'A deleted Pod remains until its node confirms that its containers have ended. If the node no longer exists, `kubectl delete pod --force` removes the Pod.',
-  );
-  const names = new Set(lists.flatMap(list => list.split(', ')));
-  const paragraphOf = (name: string) =>
-    name === ''
-      ? paragraph(withoutFinalizer)
-      : paragraph((Object.hasOwn(usual, name) && usual[name]) || other, nameText(name));
+  const names = new Set(lists.flatMap(list => (list === '' ? [] : list.split(', '))));
+  const paragraphOf = (name: string) => paragraph((Object.hasOwn(usual, name) && usual[name]) || other, nameText(name));
   return [...names].slice(0, maxMessages).map(paragraphOf);
 }

@@ -7,11 +7,12 @@ import type {
 } from '../../../core/inspection/leftovers/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
 import { counted, gapText, notCurrentText, otherRegistriesText, undecodableText } from '../../../report/foundObjects';
-import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { keysText, numberText, textLanguage } from '../../../report/messageText';
 import { againAction, exportAction, type ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
+import { undecryptableText } from './undecryptable';
 
 /** What a search for leftovers found, and in which cluster or file. */
 export interface LeftoverCheck {
@@ -87,7 +88,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
     title: l10n.t('Leftovers'),
     facts: [
       name,
-      l10n.t('{keys} keys at revision {revision}', numberTexts({ keys, revision: Number(revision) })),
+      l10n.t('{keys} at revision {revision}', { keys: keysText(keys), revision: numberText(revision) }),
       dateTimeText(time, textLanguage),
     ],
     ...(notes.length > 0 && { notice: [notes.join(' ')] }),
@@ -156,6 +157,10 @@ function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
       l10n.t('If the API server cannot read them either, every list that contains them fails.'),
       readFirst,
     );
+  }
+  const undecryptable = total(leftovers.filter(({ reason }) => reason === 'undecryptable'));
+  if (undecryptable > 0) {
+    return verdict('bad', undecryptableText(undecryptable), readFirst);
   }
   const stuck = terminating.filter(({ isStuck }) => isStuck).length;
   if (stuck > 0) {

@@ -7,6 +7,7 @@ import { type Capability, inputOf, readOptions } from '../../capability';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import { type LeftoverCheck, leftoverView, uncheckedText } from './leftoverView';
+import { withUndecryptable } from './undecryptable';
 
 export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> = {
   title: l10n.t('Find Leftovers'),
@@ -21,7 +22,7 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
     const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
     const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
-    const report = await findLeftovers(reader, options);
+    const report = await withUndecryptable(await findLeftovers(reader, options), source, context);
     if (report.encrypted.count > 0) {
       context.completeness?.omit(uncheckedText(report.encrypted.count));
     }

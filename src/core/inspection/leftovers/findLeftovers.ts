@@ -75,6 +75,7 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
 /** The order of a report. */
 const reasons: readonly LeftoverReason[] = [
   'corrupted',
+  'sharedAddress',
   'namespaceGone',
   'definitionGone',
   'tooLarge',

@@ -53,7 +53,7 @@ interface Deleted extends Candidate {
 
 type CollectedLeftovers = Pick<LeftoverReport, 'leftovers' | 'terminating' | 'encrypted' | 'isEachChecked'>;
 
-type Terminating = Pick<TerminatingNamespace, 'name' | 'key' | 'since' | 'finalizers' | 'messages'>;
+type Terminating = Pick<TerminatingNamespace, 'name' | 'key' | 'since' | 'finalizers' | 'messages' | 'isFinalized'>;
 
 /** Finds the leftovers of one cluster: remembers what exists, and which objects refer to something that has not been read yet. */
 export class LeftoverCollector {
@@ -71,6 +71,8 @@ export class LeftoverCollector {
   private readonly byCustomResource = objectGroups();
   private readonly encrypted = new ObjectGroup('');
   private readonly found = new Map<LeftoverReason, LeftoverGroups>();
+  /** The first Service with each address, until it is reported. */
+  private readonly addresses = new Map<string, StoredObject | 'reported'>();
   private dependents: Dependent[] = [];
   private readonly deleted: Deleted[] = [];
   private readonly nodeLeases: (StoredObject & { readonly node: string })[] = [];
@@ -117,7 +119,10 @@ export class LeftoverCollector {
     if (text !== this.lastDetails.text) {
       this.lastDetails = { text, details: JSON.parse(text || '{}') };
     }
-    const { owners, deletion, isClusterScoped, fullField } = this.lastDetails.details;
+    const { owners, deletion, isClusterScoped, fullField, addresses = [] } = this.lastDetails.details;
+    for (const address of addresses) {
+      this.addAddress(address, object);
+    }
     if (what === 'namespace' && !deletion) {
       // Only the objects of a missing or terminating namespace are listed.
       this.byNamespace.get(nameOf(key)).dropKeys();
@@ -138,8 +143,15 @@ export class LeftoverCollector {
         since: timeAt(deletion.since) ?? 0,
       });
     } else if (deletion && what === 'namespace' && this.hasRoom(this.terminating.size, maxTerminating)) {
-      const { since, finalizers, messages } = deletion;
-      this.terminating.set(nameOf(key), { name: nameOf(key), key: key.slice(), since, finalizers, messages });
+      const { since, finalizers, messages, isFinalized } = deletion;
+      this.terminating.set(nameOf(key), {
+        name: nameOf(key),
+        key: key.slice(),
+        since,
+        finalizers,
+        messages,
+        isFinalized,
+      });
     }
   }
 
@@ -252,6 +264,21 @@ export class LeftoverCollector {
     if (what === 'lease' && namespace === 'kube-node-lease' && this.hasRoom(this.nodeLeases.length)) {
       this.nodeLeases.push({ key: key.slice(), resource, node: nameOf(key) });
     }
+  }
+
+  private addAddress(address: string, { key, resource }: StoredObject): void {
+    const first = this.addresses.get(address);
+    if (first === undefined) {
+      if (this.hasRoom(this.addresses.size)) {
+        this.addresses.set(address, { key: key.slice(), resource });
+      }
+      return;
+    }
+    if (first !== 'reported') {
+      this.report('sharedAddress', address, first);
+      this.addresses.set(address, 'reported');
+    }
+    this.report('sharedAddress', address, { key, resource });
   }
 
   private addDependent({ key, resource, namespace }: Candidate, owners: readonly Owner[]): void {

@@ -7,6 +7,8 @@ import type { Inspection } from '../inspect';
  * Why an object is a leftover:
  *
  * - `corrupted`: its value cannot be decoded.
+ * - `undecryptable`: the given EncryptionConfiguration cannot decrypt it.
+ * - `sharedAddress`: a different Service has the same cluster IP or node port.
  * - `namespaceGone`: its namespace no longer exists, so that deleting the namespace cannot delete it.
  * - `definitionGone`: it is a custom resource without a CustomResourceDefinition, and no request to the API server shows it.
  * - `tooLarge`: it is so close to the limit of a request that it can neither be updated nor marked as deleted.
@@ -17,6 +19,8 @@ import type { Inspection } from '../inspect';
  */
 export type LeftoverReason =
   | 'corrupted'
+  | 'undecryptable'
+  | 'sharedAddress'
   | 'namespaceGone'
   | 'definitionGone'
   | 'tooLarge'
@@ -58,6 +62,8 @@ export interface TerminatingNamespace extends FoundObjects {
   readonly since: string;
   /** Those in its metadata. Every namespace also has one in its specification, which kube-controller-manager removes. */
   readonly finalizers: readonly string[];
+  /** True if it has lost the finalizer in its specification, so that nothing deletes its objects anymore. */
+  readonly isFinalized?: boolean | undefined;
   /** The messages of its conditions, in which the API server says what it waits for. */
   readonly messages: readonly string[];
   /** The aggregated APIs that these messages name, and that are unavailable; absent if there are none. */

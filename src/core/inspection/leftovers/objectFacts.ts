@@ -14,6 +14,7 @@ import {
   type JsonObject,
   type JsonValue,
   listAt,
+  objectAt,
   objectsAt,
   textAt,
   timeAt,
@@ -21,6 +22,7 @@ import {
 import { largestField } from '../../kubernetes/largestField';
 import { pathText } from '../../kubernetes/problem';
 import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
+import { addressesOf } from '../../writes/restoration/addresses';
 
 const maxTexts = 10;
 /** Characters of what the API server reports about a namespace. */
@@ -51,12 +53,18 @@ export interface ObjectDetails {
     readonly finalizers: readonly string[];
     readonly cause: string;
     readonly messages: readonly string[];
+    readonly isFinalized?: true;
   };
+  /** The cluster IPs and the node ports of a Service. */
+  readonly addresses?: readonly string[];
   /** Set for an object at the limit of a request: the field that fills it, or empty. */
   readonly fullField?: string;
   /** Of a CustomResourceDefinition. */
   readonly isClusterScoped?: true;
 }
+
+/** More than their metadata is needed. */
+const wholeKinds: ReadonlySet<unknown> = new Set(['Namespace', 'CustomResourceDefinition', 'Service']);
 
 const usedMetadata = new Set(['uid', 'creationTimestamp', 'ownerReferences', 'finalizers', 'deletionTimestamp']);
 const isUnused: OmitsField = (name, depth) =>
@@ -72,8 +80,7 @@ export function summarizeObject(
     return { numbers: [traits.locked, 0, 0], text: '' };
   }
   const part = decode(plaintext, isUnused, 'everything');
-  const needsAll =
-    plaintext.length >= nearRequestLimit || part.kind === 'Namespace' || part.kind === 'CustomResourceDefinition';
+  const needsAll = plaintext.length >= nearRequestLimit || wholeKinds.has(part.kind);
   const decoded = needsAll && part.envelope ? decodeValue(key, plaintext) : part;
   const found = childOf(decoded.object, 'metadata');
   const metadata = isJsonObject(found) ? found : undefined;
@@ -97,8 +104,7 @@ export function summarizeObject(
 
 function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails | undefined {
   const { ownerReferences, finalizers, deletionTimestamp } = metadata;
-  const scope =
-    textAt(decoded.object, 'spec', 'scope') === 'Cluster' ? ({ isClusterScoped: true } as const) : undefined;
+  const scope = readSpec(decoded);
   if (typeof deletionTimestamp === 'string') {
     const names = listAt(finalizers);
     const deletion = {
@@ -106,11 +112,20 @@ function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails |
       finalizers: textsIn(names),
       cause: names.slice(0, maxOwners).map(textOf).join(', ').slice(0, maxCause),
       messages: decoded.kind === 'Namespace' ? messagesOf(decoded) : [],
+      ...(decoded.kind === 'Namespace' &&
+        listAt(decoded.object, 'spec', 'finalizers').length === 0 && { isFinalized: true as const }),
     };
     return { ...scope, deletion };
   }
   const owners = objectsAt(ownerReferences).slice(0, maxOwners + 1);
   return owners.length > 0 ? { ...scope, owners: owners.map(ownerOf) } : scope;
+}
+
+function readSpec({ apiVersion, kind, object }: DecodedValue): ObjectDetails | undefined {
+  if (apiVersion === 'v1' && kind === 'Service') {
+    return { addresses: addressesOf(objectAt(object)).map(({ text }) => text) };
+  }
+  return textAt(object, 'spec', 'scope') === 'Cluster' ? { isClusterScoped: true } : undefined;
 }
 
 function ownerOf({ uid, apiVersion, kind, name }: JsonObject): Owner {
