@@ -16,7 +16,7 @@ import { type SampledKeyspace, sampleKeyspace, withKeyspace } from './kubernetes
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
 import { Deadline, type DeadlineOptions, sleep } from './members/deadline';
 import { MemberProbing } from './members/probeMember';
-import { withOtherPorts } from './members/probePorts';
+import { withOtherPorts, withStartFlags } from './members/probePorts';
 import { alarmType } from './members/statusAlarms';
 
 export interface CollectFactsOptions {
@@ -105,7 +105,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   counting?.catch(() => undefined);
   const members = await Promise.all(
     cluster.members.map(async member => {
-      const probed = await probing.whole(member);
+      const probed = await withStartFlags(await probing.whole(member), asking);
       return isLight ? probed : withOtherPorts(probed, asking);
     }),
   );

@@ -2,9 +2,11 @@ import { alarmCorrupt, alarmNoSpace, alarmOther, hashKv } from './checks/alarms'
 import {
   advertisedAddresses,
   endpointHealth,
+  forceNewCluster,
   learners,
   livez,
   memberCount,
+  noVoter,
   peerUrls,
   quorum,
   readyz,
@@ -28,10 +30,13 @@ import {
   eventsShare,
   largestResource,
   memberNodes,
+  missingNamespaces,
   restoredRevision,
   secretsEncryption,
+  sharedAddresses,
   stuckDeletions,
   undecodableObjects,
+  undecryptableObjects,
   webhooks,
 } from './checks/kubernetes';
 import { backendCommit, peerRoundTrip, readLatency, requestLatency, walFsync } from './checks/latency';
@@ -51,6 +56,9 @@ const keyspaceChecks: readonly Check[] = [
   apiServices,
   webhooks,
   undecodableObjects,
+  undecryptableObjects,
+  sharedAddresses,
+  missingNamespaces,
   stuckDeletions,
   eventsShare,
   largeObjects,
@@ -62,6 +70,8 @@ const kineChecks: readonly Check[] = [kineReads, kineSize, compaction, plainHttp
 /** By group. `checkViews` sorts them for display. */
 const checks: readonly Check[] = [
   quorum,
+  noVoter,
+  forceNewCluster,
   endpointHealth,
   livez,
   readyz,

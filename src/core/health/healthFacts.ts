@@ -101,6 +101,10 @@ export interface MemberFacts {
   readonly hash?: Fact<HashFacts>;
   /** Whether the member accepts clients without a certificate; absent without TLS. */
   readonly acceptsNoCertificate?: Fact<boolean>;
+  /** True if its command line has `--force-new-cluster`. A variable or a configuration file does not show. */
+  readonly forcesNewCluster?: true;
+  /** True if it has never had a v3 key, but serves keys through the v2 API. */
+  readonly hasOnlyV2Keys?: true;
   /** These two are absent in a light check, and if their ports do not answer from here. */
   readonly gateway?: GatewayState;
   readonly peerCertificate?: PeerCertificate;
@@ -121,6 +125,9 @@ export interface BlockedObjects {
 /** What makes Kubernetes fail to list or to delete something. Only reading all objects shows it. */
 export interface ObjectProblems {
   readonly undecodable: readonly BlockedObjects[];
+  readonly undecryptable?: readonly BlockedObjects[];
+  readonly sharedAddresses?: readonly BlockedObjects[];
+  readonly withoutNamespace?: readonly BlockedObjects[];
   readonly stuck: readonly BlockedObjects[];
   /** False if some objects are encrypted, or cannot be read by the user. */
   readonly isWhole: boolean;
@@ -295,6 +302,8 @@ export interface HealthFacts extends ClusterFacts {
   readonly membersWithoutNode?: readonly bigint[];
   /** Absent if there are none, or if they could not be read. */
   readonly unavailableApis?: readonly UnavailableApi[];
+  /** The revision at which the longest-running API server has registered its address; absent if none has. */
+  readonly apiServersSince?: bigint;
   /** Absent in a light check. */
   readonly webhooks?: WebhookFacts;
   /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */

@@ -203,6 +203,11 @@ export interface CheckMeasures {
     readonly objects: readonly BlockedObjects[];
     readonly isWhole: boolean;
   };
+  readonly undecryptableObjects: CheckMeasures['undecodableObjects'];
+  readonly sharedAddresses: CheckMeasures['undecodableObjects'];
+  readonly missingNamespaces: CheckMeasures['undecodableObjects'];
+  readonly forceNewCluster: { readonly names: readonly string[] };
+  readonly noVoter: { readonly learners: number };
   readonly stuckDeletions: CheckMeasures['undecodableObjects'];
   /** Days until the first one expires, and how many lack the host of their peer URL. */
   readonly peerCertificates: { readonly worst: number; readonly wrongHosts: number };
@@ -214,7 +219,7 @@ export interface CheckMeasures {
   readonly kineReads: { readonly worst: number };
   readonly kineSize: { readonly worst: number };
   /** About the revision of the snapshot that the cluster was restored from. */
-  readonly restoredRevision: { readonly revision: string };
+  readonly restoredRevision: { readonly revision: string; readonly isProven: boolean };
   /** The number of members without a Node object. */
   readonly memberNodes: { readonly missing: number };
   /** Without `share` if the size of the data is unknown. Then `estimatedBytes` is the least that it can be. */

@@ -36,6 +36,9 @@ function isUndecided(finding: HealthCheck, result: HealthCheck | undefined, fact
   if (areRemoved || isProblem(result?.status)) {
     return false;
   }
+  if (!result && finding.measured && 'objects' in finding.measured) {
+    return facts.objectProblems?.value === undefined;
+  }
   if (!result) {
     // A check is omitted if it does not apply, and also if nothing could be read for it.
     return (

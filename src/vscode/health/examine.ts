@@ -1,10 +1,12 @@
+import type { RunContext } from '../../capabilities/capability';
+import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { type HealthOutcome, healthCapability, storesKubernetes } from '../../capabilities/health';
 import type { ClusterSource } from '../../capabilities/source';
 import { isOutage } from '../../core/base/errors';
 import type { HealthReport } from '../../core/health/healthReport';
 import type { ThresholdChanges } from '../../core/health/thresholds';
 import { connectedServer } from '../shared/connections/connectedSource';
-import type { Connections } from '../shared/connections/connection';
+import type { Services } from '../shared/services';
 
 export interface ExamineOptions {
   readonly changes: ThresholdChanges;
@@ -23,7 +25,7 @@ export interface ExamineOptions {
  *   `store.notLive` for a snapshot.
  */
 export async function examine(
-  connections: Connections,
+  { atRest, connections }: Pick<Services, 'connections'> & Pick<RunContext, 'atRest'>,
   connectionId: string,
   { changes, signal, isLight = false, previous, earlier }: ExamineOptions,
 ): Promise<HealthOutcome> {
@@ -39,5 +41,12 @@ export async function examine(
     }
     return { kind: 'unreached', configuration: connection.configuration, error, takenAt: Date.now(), ...known };
   }
-  return { ...(await healthCapability.run(source, { thresholds: changes, isLight, earlier }, { signal })), ...known };
+  return {
+    ...(await healthCapability.run(
+      source,
+      { thresholds: changes, isLight, earlier },
+      { signal, atRest, decrypt: atRest && decrypting({ atRest }, connectionId, signal) },
+    )),
+    ...known,
+  };
 }

@@ -71,7 +71,7 @@ export class Health extends DisposableOwner {
     this.wording = { connections };
     this.checks = this.disposables.add(
       new HealthChecks((connectionId, signal) =>
-        examine(connections, connectionId, {
+        examine(services, connectionId, {
           changes: this.thresholds(),
           signal,
           isLight: !this.fullyChecked.has(connectionId),

@@ -19,7 +19,7 @@ it('the commands against a lost quorum are those for the cluster that was there 
     const store = await open();
     await store.put(bytesFromText('/registry/namespaces/default'), bytesFromText('{}'));
     const check = (previous?: HealthOutcome) =>
-      examine(connectionsTo(store, etcd.endpoints), 'lab', {
+      examine({ connections: connectionsTo(store, etcd.endpoints) }, 'lab', {
         changes: {},
         signal: new AbortController().signal,
         previous,
@@ -50,7 +50,7 @@ it('members that left or never came are named, and not called unhealthy', () =>
     const endpoints = [...etcd.endpoints, old];
     const store = await open({ endpoints });
     await etcd.etcdctl(['member', 'add', 'node-4', '--learner', '--peer-urls=http://127.0.0.1:1']);
-    const outcome = await examine(connectionsTo(store, endpoints), 'lab', {
+    const outcome = await examine({ connections: connectionsTo(store, endpoints) }, 'lab', {
       changes: {},
       signal: new AbortController().signal,
       previous: undefined,

@@ -95,7 +95,15 @@ describe('the advice of a health check', () => {
       textOf(restored(0n, 120)),
       /restored from a snapshot at about revision 4900[\s\S]+restart all API servers/,
     );
-    for (const facts of [restored(4950n, 120), restored(0n, 1), restored(0n, 120, 6000n)]) {
+    const compacted = restored(4950n, 120);
+    assert.match(textOf({ ...compacted, apiServersSince: 4920n }), /probably without raising/);
+    const raised = restored(2_000_000_000n, 120, -1_000_000_000n);
+    for (const facts of [
+      raised,
+      { ...compacted, apiServersSince: 50_000n },
+      restored(0n, 1),
+      restored(0n, 120, 6000n),
+    ]) {
       assert.equal(statusOf(facts, 'restoredRevision'), undefined);
     }
   });

@@ -72,6 +72,19 @@ export const sampleMeasures: CheckMeasures = {
     ],
   },
   undecodableObjects: { count: 2, objects: [{ key: '/registry/pods/shop/web', count: 2, cause: '' }], isWhole: true },
+  undecryptableObjects: {
+    count: 1,
+    objects: [{ key: '/registry/secrets/shop/a', count: 1, cause: 'key0' }],
+    isWhole: true,
+  },
+  sharedAddresses: {
+    count: 1,
+    objects: [{ key: '/registry/services/specs/shop/a', count: 1, cause: '30080' }],
+    isWhole: true,
+  },
+  missingNamespaces: { count: 1, objects: [{ key: '/registry/pods/shop/a', count: 1, cause: 'shop' }], isWhole: true },
+  forceNewCluster: { names: ['a'] },
+  noVoter: { learners: 1 },
   stuckDeletions: {
     count: 1,
     objects: [{ key: '/registry/namespaces/shop', count: 1, cause: 'example.com/a' }],
@@ -83,7 +96,7 @@ export const sampleMeasures: CheckMeasures = {
   openFiles: { worst: 0.9 },
   kineReads: { worst: 800 },
   kineSize: { worst: 3_000_000_000 },
-  restoredRevision: { revision: '1469' },
+  restoredRevision: { revision: '1469', isProven: true },
   secretsEncryption: { count: 25, sampled: 25, plaintext: 9, hasEncrypted: false },
   eventsShare: { share: 0.7, count: 120_000, estimatedBytes: 90_000_000 },
   largeObjects: {

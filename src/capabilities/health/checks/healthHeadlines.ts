@@ -29,8 +29,11 @@ function headlineOf(area: HealthArea, { report, facts }: HealthResult, views: re
   const revisions = facts.members.map(({ status }) => status.value?.header.revision);
   // A member that starts with a wrong data directory creates a new cluster there, which passes every check.
   const isNew = area === 'operation' && revisions.length > 0 && revisions.every(revision => revision === 1n);
+  const emptyText = facts.members.some(({ hasOnlyV2Keys }) => hasOnlyV2Keys)
+    ? l10n.t('No v3 keys. The v2 API is on and has keys, which etcdscope does not show.')
+    : l10n.t('No key was ever written to this cluster. If it should have data, check --data-dir.');
   const detail = [
-    ...(isNew ? [l10n.t('No key was ever written to this cluster. If it should have data, check --data-dir.')] : []),
+    ...(isNew ? [emptyText] : []),
     ...(names.length > 0 ? [l10n.t('Not checked: {names}.', { names: names.join(', ') })] : []),
     // A gateway that is off can be intended, or be the reason for this check.
     ...views

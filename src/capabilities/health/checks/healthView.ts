@@ -201,6 +201,7 @@ const invalidCertificate: ReadonlySet<unknown> = new Set<ErrorCode>([
 const byWeight = [
   'alarmCorrupt',
   'hashKv',
+  'noVoter',
   'quorum',
   'alarmNoSpace',
   'leaderAgreement',
@@ -209,6 +210,8 @@ const byWeight = [
   'peerCertificates',
   'clientCertificate',
   'undecodableObjects',
+  'undecryptableObjects',
+  'forceNewCluster',
   'kineReads',
   'quotaUse',
   'readyz',
@@ -223,6 +226,8 @@ const byWeight = [
   'peerUrls',
   'apiServices',
   'webhooks',
+  'missingNamespaces',
+  'sharedAddresses',
   'stuckDeletions',
   'gateway',
   'openFiles',
@@ -265,6 +270,7 @@ const places: Readonly<Record<CheckId, number>> = Object.fromEntries(
 export const threatsToService: ReadonlySet<CheckId> = new Set([
   'alarmCorrupt',
   'hashKv',
+  'noVoter',
   'quorum',
   'alarmNoSpace',
   'leaderAgreement',

@@ -16,6 +16,7 @@ import { findLeftovers } from '../../../core/inspection/leftovers/findLeftovers'
 import type { LeftoverReason } from '../../../core/inspection/leftovers/leftoverReport';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { RunContext } from '../../capability';
+import { withUndecryptable } from '../../maintenance/leftovers/undecryptable';
 import type { ClusterSource } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 
@@ -32,7 +33,7 @@ const maxRoundTrips = 100;
 export async function findObjectProblems(
   source: ClusterSource,
   { kubernetes, quorum }: HealthFacts,
-  { signal, decrypt }: RunContext,
+  { signal, decrypt, atRest }: RunContext,
 ): Promise<Fact<ObjectProblems> | undefined> {
   if (!kubernetes?.value || quorum?.isProven === false) {
     return undefined;
@@ -48,7 +49,9 @@ export async function findObjectProblems(
   });
   const found = await factOf(
     withinDeadline(source.store.endpoints[0] ?? '', { timeoutMilliseconds: Math.round(total), signal }, limited =>
-      findLeftovers(source.reader, { ...options, signal: limited }),
+      findLeftovers(source.reader, { ...options, signal: limited }).then(report =>
+        withUndecryptable(report, source, { atRest, signal: limited }),
+      ),
     ),
   );
   return mapFact(found, ({ leftovers, terminating, encrypted, isEachChecked }) => {
@@ -67,6 +70,13 @@ export async function findObjectProblems(
       }));
     return known({
       undecodable: objectsWith('corrupted'),
+      undecryptable: objectsWith('undecryptable'),
+      sharedAddresses: objectsWith('sharedAddress'),
+      // An etcd for Events has no namespaces at all.
+      withoutNamespace:
+        resources.some(({ resource }) => resource === 'namespaces') && !isPartlyReadable(source)
+          ? objectsWith('namespaceGone')
+          : [],
       stuck: [...namespaces, ...objectsWith('stuckDeletion')],
       isWhole: isEachChecked && encrypted.count === 0 && !isPartlyReadable(source),
     });

@@ -197,6 +197,29 @@ export const quorum: Check<'quorum'> = facts => {
   };
 };
 
+/** A learner keeps reporting its last leader, and returns no member list. Only its connections show whether a voter is left. */
+export const noVoter: Check<'noVoter'> = ({ members }) => {
+  const reached = members.filter(({ endpoint }) => endpoint !== undefined);
+  if (reached.length === 0 || reached.some(({ isLearner }) => !isLearner)) {
+    return undefined;
+  }
+  const hasPeer = reached.some(({ metrics }) =>
+    metrics.value?.activePeers?.some(peer => reached.every(({ id }) => id !== peer)),
+  );
+  return {
+    id: 'noVoter',
+    theme: 'availability',
+    status: hasPeer ? 'warning' : 'critical',
+    measured: { learners: reached.length },
+  };
+};
+
+export const forceNewCluster: Check<'forceNewCluster'> = ({ members }) => {
+  const names = members.filter(({ forcesNewCluster }) => forcesNewCluster).map(({ name }) => name);
+  const status = members.length > 1 ? 'critical' : 'warning';
+  return names.length > 0 ? { id: 'forceNewCluster', theme: 'availability', status, measured: { names } } : undefined;
+};
+
 export const memberCount: Check<'memberCount'> = (facts, thresholds) => {
   const threshold = thresholds.memberCount;
   if (!facts.quorum) {

@@ -4,10 +4,10 @@
  */
 
 import { sumOf } from '../../base/collections';
-import type { Fact, HealthFacts, KubernetesFacts } from '../healthFacts';
+import type { Fact, HealthFacts, KubernetesFacts, ObjectProblems } from '../healthFacts';
 import type { CheckMeasures, CheckOf, CheckStatus, CheckTheme, Limit } from '../healthReport';
 import type { HealthThresholds } from '../thresholds';
-import { allowanceOf, type Check, findingOf, grade, reported, spaceUses } from './checkTools';
+import { allowanceOf, type Check, findingOf, grade, isProblem, reported, spaceUses } from './checkTools';
 
 type KubernetesId = 'secretsEncryption' | 'eventsShare' | 'largestResource';
 
@@ -66,17 +66,28 @@ export const webhooks: Check<'webhooks'> = ({ webhooks: measured }) =>
 
 export const undecodableObjects = checkObjects('undecodableObjects', 'undecodable', 'critical');
 export const stuckDeletions = checkObjects('stuckDeletions', 'stuck', 'warning');
+export const undecryptableObjects = onlyIfFound(checkObjects('undecryptableObjects', 'undecryptable', 'critical'));
+export const sharedAddresses = onlyIfFound(checkObjects('sharedAddresses', 'sharedAddresses', 'warning'));
+export const missingNamespaces = onlyIfFound(checkObjects('missingNamespaces', 'withoutNamespace', 'warning'));
+
+/** The first two checks already say whether the objects could be read. */
+function onlyIfFound(check: Check): Check {
+  return (facts, thresholds) => {
+    const result = check(facts, thresholds);
+    return isProblem(result?.status) ? result : undefined;
+  };
+}
 
 function checkObjects(
-  id: 'undecodableObjects' | 'stuckDeletions',
-  kind: 'undecodable' | 'stuck',
+  id: 'undecodableObjects' | 'stuckDeletions' | 'undecryptableObjects' | 'sharedAddresses' | 'missingNamespaces',
+  kind: Exclude<keyof ObjectProblems, 'isWhole'>,
   status: CheckStatus,
 ): Check {
   return ({ objectProblems: fact }) => {
     if (!fact?.value) {
       return fact && { id, theme: 'kubernetes', status: 'unknown', problem: reported(fact.problem) };
     }
-    const { [kind]: objects, isWhole } = fact.value;
+    const { [kind]: objects = [], isWhole } = fact.value;
     const count = objects.reduce((sum, each) => sum + each.count, 0);
     return { id, theme: 'kubernetes', status: count > 0 ? status : 'ok', measured: { count, objects, isWhole } };
   };
@@ -85,18 +96,37 @@ function checkObjects(
 /** An API server has a watch for each resource. */
 const minWatchersOfApiServer = 20;
 
+/** Half of the usual `--bump-revision`, which etcd's guide to recovery recommends. */
+const minRaisedRevision = 500_000_000n;
+/** An API server that kept running can register again right after the restore, because its lease has expired. */
+const revisionsToReconnect = 10_000n;
+
 /**
  * Finds a restore without `--bump-revision` below a running API server. Each revision takes an entry of the raft log, and a restore
  * begins a new log, so only a restore leaves the revision ahead of the index. A raised revision is also marked as compacted. Once Kubernetes
- * has compacted, the two cannot be told apart.
+ * has compacted, only the size of that lead distinguishes the two.
  */
-export const restoredRevision: Check<'restoredRevision'> = ({ kubernetes, members, compaction }) => {
+export const restoredRevision: Check<'restoredRevision'> = ({
+  kubernetes,
+  members,
+  compaction,
+  apiServersSince = 0n,
+}) => {
   const ahead = members.flatMap(({ status: { value } }) => (value ? [value.header.revision - value.raftIndex] : []));
   const revision = ahead.reduce((least, each) => (each < least ? each : least), ahead[0] ?? 0n);
   const watchers = members.reduce((sum, { metrics }) => sum + (metrics.value?.watchers ?? 0), 0);
-  const isUnraised = compaction.value !== undefined && compaction.value.compactRevision < revision;
-  return kubernetes && isUnraised && watchers >= minWatchersOfApiServer
-    ? { id: 'restoredRevision', theme: 'kubernetes', status: 'warning', measured: { revision: String(revision) } }
+  const areRestarted = apiServersSince > revision + revisionsToReconnect;
+  if (!kubernetes || revision <= 0n || watchers < minWatchersOfApiServer || areRestarted) {
+    return undefined;
+  }
+  const isProven = compaction.value !== undefined && compaction.value.compactRevision < revision;
+  return isProven || revision < minRaisedRevision
+    ? {
+        id: 'restoredRevision',
+        theme: 'kubernetes',
+        status: 'warning',
+        measured: { revision: String(revision), isProven },
+      }
     : undefined;
 };
 

@@ -80,13 +80,14 @@ export async function withKeyspace(
   }
   const [registry] = kubernetes.value.prefixes;
   const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
-  const [{ value: withoutNode }, compaction, { value: apis = [] }, sizes, webhooks] = await Promise.all([
+  const [{ value: withoutNode }, compaction, { value: apis = [] }, sizes, webhooks, since] = await Promise.all([
     // Not permitted for every user.
     factOf(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
     withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
     factOf(unavailableApis(reader, registries, { signal })),
     withLargestFields(sampled.valueSizes, reader, signal),
     registry && !known.isLight ? factOf(deadWebhooks(reader, registry, { signal })) : undefined,
+    factOf(readOldestRegistration(reader, registries, signal)),
   ]);
   return {
     ...facts,
@@ -94,9 +95,25 @@ export async function withKeyspace(
     ...(withoutNode && { membersWithoutNode: withoutNode }),
     ...(apis.length > 0 && { unavailableApis: apis }),
     ...(webhooks?.value && { webhooks: webhooks.value }),
+    ...(since.value && { apiServersSince: since.value }),
     valueSizes: sizes,
     compaction,
   };
+}
+
+const maxApiServers = 100;
+
+/** An API server deletes its key when it starts, and creates it again (seen with Kubernetes 1.34.3). */
+async function readOldestRegistration(
+  reader: KeyspaceReader,
+  registries: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<bigint | undefined> {
+  const requests = registries
+    .slice(0, maxRegistries)
+    .map(registry => ({ ...prefixRange(bytesFromText(`${registry}/masterleases/`)), limit: maxApiServers }));
+  const registrations = (await reader.ranges(requests, { signal })).flatMap(({ keyValues }) => keyValues);
+  return registrations.map(({ createRevision }) => createRevision).sort((a, b) => Number(a - b))[0];
 }
 
 /** The number of objects near the limit that are read again, for their largest fields. */

@@ -1,6 +1,7 @@
 /** Examines what the peers of a member and other clients depend on, but this connection does not use. */
 
 import type { HttpAnswer } from '../../etcd/members/httpGet';
+import { listAt, tryParseJson } from '../../kubernetes/json';
 import { factOf, type GatewayState, type MemberFacts } from '../healthFacts';
 import type { DeadlineOptions } from './deadline';
 
@@ -27,6 +28,38 @@ export async function withOtherPorts(
   ]);
   const gateway = answer?.problem?.code === 'call.timeout' ? 'silent' : answer?.value && gatewayState(answer.value);
   return { ...member, ...(gateway && { gateway }), ...(peer?.value && { peerCertificate: peer.value }) };
+}
+
+/**
+ * Adds what the HTTP handlers of a member show about how it was started. Also a light check asks, so that it is not green over them.
+ * @throws {EtcdscopeError} `cancelled`.
+ */
+export async function withStartFlags(
+  member: MemberFacts,
+  { access, deadline, signal }: DeadlineOptions,
+): Promise<MemberFacts> {
+  const { endpoint, isEndpointShared, metrics, metricsUrl, status } = member;
+  if (endpoint === undefined || isEndpointShared || metricsUrl !== undefined || !metrics.value) {
+    return member;
+  }
+  const read = async (path: string) => {
+    const { value } = await factOf(
+      access.httpGet(endpoint, path, { timeoutMilliseconds: deadline.atMost(maxMilliseconds), signal }),
+    );
+    return value && tryParseJson(value.body.toString());
+  };
+  const [variables, v2] = await Promise.all([
+    read('/debug/vars'),
+    status.value?.header.revision === 1n ? read('/v2/keys') : undefined,
+  ]);
+  const isForced = listAt(variables, 'cmdline').some(
+    word => typeof word === 'string' && /^--?force-new-cluster(=(1|t|true))?$/i.test(word),
+  );
+  return {
+    ...member,
+    ...(isForced && { forcesNewCluster: true }),
+    ...(listAt(v2, 'node', 'nodes').length > 0 && { hasOnlyV2Keys: true }),
+  };
 }
 
 /** Source: etcd-io/etcd, server/embed/serve.go. A refusal for lack of a user proves that the gateway reaches its member. */

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { UnusableAddress } from '../../../../core/etcd';
 import type { CheckMeasures, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
 import { proxyReadsText } from '../../../../report/intermediaryText';
-import { nameText, numberText, numberTexts } from '../../../../report/messageText';
+import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../../report/quorumText';
 import { withoutPeriod } from '../../../../report/sentences';
 import type { TextsOf } from './checkText';
@@ -16,6 +16,8 @@ export const availabilityTexts: TextsOf<
   | 'advertisedAddresses'
   | 'peerUrls'
   | 'quorum'
+  | 'noVoter'
+  | 'forceNewCluster'
   | 'memberCount'
   | 'unstartedMembers'
   | 'unusedEndpoints'
@@ -166,6 +168,29 @@ export const availabilityTexts: TextsOf<
               'If the member has just started, run the health check again. If its address has changed, edit its peer URLs: a new `--initial-advertise-peer-urls` alone does not change the member list. Otherwise, check its firewall and its peer certificate.',
             ),
           },
+  },
+  noVoter: {
+    name: l10n.t('Voting members'),
+    found: () => l10n.t('No voting member answers'),
+    why: l10n.t(
+      'Only a learner was reached. It has a copy of the data, but serves no writes and cannot become the leader.',
+    ),
+    advice: () => ({
+      text: l10n.t(
+        'Check the endpoints of the voting members, and start those that are down. If all are lost, keep the data directory of the learner: a snapshot can be rebuilt from it.',
+      ),
+      remedies: ['diagnose'],
+    }),
+  },
+  forceNewCluster: {
+    name: l10n.t('Recovery flag'),
+    found: ({ names }) => l10n.t('{0} was started with --force-new-cluster', firstNames(names, 3, nameText)),
+    why: l10n.t('At each start with this flag, a member removes all other members from its cluster.'),
+    advice: () => ({
+      text: l10n.t(
+        'Remove the flag from its manifest or its unit before it starts again. This finding ends with that restart.',
+      ),
+    }),
   },
   quorum: {
     name: l10n.t('Quorum'),

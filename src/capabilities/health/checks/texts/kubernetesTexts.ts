@@ -11,6 +11,7 @@ import {
   shortened,
 } from '../../../../report/messageText';
 import { unavailableApiAdvice, unavailableApiText } from '../../../../report/unavailableApiText';
+import { undecryptableAdvice, undecryptableText } from '../../../maintenance/leftovers/undecryptable';
 import type { Advice, CheckItem, TextsOf } from './checkText';
 import { quantityText, shareText } from './measureText';
 
@@ -21,6 +22,9 @@ export const kubernetesTexts: TextsOf<
   | 'apiServices'
   | 'webhooks'
   | 'undecodableObjects'
+  | 'undecryptableObjects'
+  | 'sharedAddresses'
+  | 'missingNamespaces'
   | 'stuckDeletions'
   | 'restoredRevision'
   | 'eventsShare'
@@ -90,9 +94,38 @@ export const kubernetesTexts: TextsOf<
   undecodableObjects: {
     name: l10n.t('Stored objects'),
     found: ({ count, isWhole }) => (count > 0 ? undecodableText(count) : noProblemText(isWhole)),
-    items: blockedItems,
+    items: measured => blockedItems(measured),
     why: l10n.t('If the API server cannot read them either, every list that contains them fails.'),
     advice: leftoversAdvice,
+  },
+  undecryptableObjects: {
+    name: l10n.t('Encrypted objects'),
+    found: ({ count }) => undecryptableText(count),
+    items: measured => blockedItems(measured, name => l10n.t('encrypted with the key {0}', name)),
+    why: l10n.t(
+      'An API server with this configuration cannot list their resource in any namespace, and does not become ready after a restart.',
+    ),
+    advice: () => ({ text: undecryptableAdvice(), remedies: ['findLeftovers'] }),
+  },
+  sharedAddresses: {
+    name: l10n.t('Addresses of Services'),
+    found: () => l10n.t('Several Services have the same address or node port'),
+    items: measured => blockedItems(measured, String),
+    why: l10n.t('Their traffic can reach the wrong Service.'),
+    advice: leftoversAdvice,
+  },
+  missingNamespaces: {
+    name: l10n.t('Namespaces'),
+    found: ({ objects }) =>
+      l10n.t(
+        'Objects are in a namespace that does not exist: {0}',
+        firstNames(objects, 3, ({ cause }) => nameText(cause)),
+      ),
+    why: l10n.t('Nothing can be created there. Updates, evictions and token requests fail too.'),
+    advice: () => ({
+      text: l10n.t('Restore the namespace, or create it again with `kubectl create namespace`.'),
+      remedies: ['findLeftovers'],
+    }),
   },
   stuckDeletions: {
     name: l10n.t('Deletions'),
@@ -102,17 +135,21 @@ export const kubernetesTexts: TextsOf<
             l10n.t('The deletion of {0} objects does not end', count),
           )
         : noProblemText(isWhole),
-    items: blockedItems,
+    items: measured => blockedItems(measured),
     why: l10n.t('Until an object is gone, none of the same name can be created.'),
     advice: leftoversAdvice,
   },
   restoredRevision: {
     name: l10n.t('Revision after a restore'),
-    found: ({ revision }) =>
-      l10n.t(
-        'This cluster was restored from a snapshot at about revision {revision}, and its revision was not raised',
-        { revision },
-      ),
+    found: ({ revision, isProven }) =>
+      isProven
+        ? l10n.t(
+            'This cluster was restored from a snapshot at about revision {revision}, and its revision was not raised',
+            { revision },
+          )
+        : l10n.t(
+            'This cluster was restored, probably without raising its revision, and nothing shows a restart of the API servers since',
+          ),
     why: l10n.t(
       'Clients that kept running wait for revisions that are higher than the current one. They show objects that no longer exist, and miss changes.',
     ),
@@ -196,9 +233,12 @@ function noProblemText(isWhole: boolean): string {
     : l10n.t('No problem in the objects that could be read and decrypted');
 }
 
-function blockedItems({ objects }: CheckMeasures['stuckDeletions']): readonly CheckItem[] {
+function blockedItems(
+  { objects }: CheckMeasures['stuckDeletions'],
+  describe = (cause: string) => l10n.t('waits for {0}', cause),
+): readonly CheckItem[] {
   return objects.map(({ key, count, cause }) => {
-    const text = [...andMore(count - 1), ...(cause ? [l10n.t('waits for {0}', shortened(cause))] : [])].join(' · ');
+    const text = [...andMore(count - 1), ...(cause ? [describe(shortened(cause))] : [])].join(' · ');
     return { name: shortened(key), ...(text && { text }) };
   });
 }
