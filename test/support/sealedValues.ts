@@ -8,6 +8,8 @@ import type { Connection } from '../../src/vscode/shared/connections/connection'
 
 export interface SealedValues {
   readonly connectionId: string;
+  /** The path of the EncryptionConfiguration. */
+  readonly file: string;
   /** Opens what {@link SealedValues.seal} made, as the extension does. */
   readonly atRest: ConnectionVaults;
   /** Encrypts under a key, as an API server with that one first would. */
@@ -41,6 +43,7 @@ export async function sealedValues(): Promise<SealedValues> {
   );
   return {
     connectionId,
+    file,
     atRest,
     seal: (key, plaintext, keyName) => {
       const first = [...keys].sort((a, b) => Number(b.name === keyName) - Number(a.name === keyName));
