@@ -181,7 +181,9 @@ function entryOf(line: string): AuditEntry | undefined {
     !query.has('dryRun') &&
     // Only the body of a deletion has options.
     (verb !== 'deleted' || listAt(event, 'requestObject', 'dryRun').length === 0);
-  if (!verb || !action || !isStored || !isDone || from === undefined || to === undefined) {
+  const revision = text('responseObject', 'metadata', 'resourceVersion') || undefined;
+  const isUnchanged = action === 'changed' && revision === text('requestObject', 'metadata', 'resourceVersion');
+  if (isUnchanged || !verb || !action || !isStored || !isDone || from === undefined || to === undefined) {
     return undefined;
   }
   const [own, impersonated] = [text('user', 'username'), text('impersonatedUser', 'username')];
@@ -192,7 +194,7 @@ function entryOf(line: string): AuditEntry | undefined {
     user: impersonated || own,
     impersonator: impersonated ? own : undefined,
     manager: (query.get('fieldManager') ?? text('userAgent').split('/')[0] ?? '').slice(0, maxText),
-    revision: text('responseObject', 'metadata', 'resourceVersion') || undefined,
+    revision,
   };
 }
 

@@ -99,6 +99,8 @@ describe('the user of a write', () => {
       const writer = event(5, 'writer', 'patch', { ...response, ...unusual });
       assert.equal(await namesOf([writer, bystander], { revision: 7n }, 5), 'writer!');
     }
+    const unchanged = event(5, 'bystander', 'update', { ...response, requestObject: response.responseObject });
+    assert.equal(await namesOf([unchanged], { revision: 7n }, 5), undefined);
     assert.doesNotMatch(String(await namesOf([bystander], { revision: 7n, writer: 'helm' }, 5)), /!/);
     assert.equal(
       await namesOf([bystander, event(5.5, 'writer', 'patch', response)], { revision: 7n }, 5),
