@@ -419,7 +419,7 @@ describe('a rebuilt snapshot @newEtcd', function () {
     await changeDatabase(directory, database =>
       Buffer.from(database.toString('latin1').replaceAll('/app0', '/zpp0'), 'latin1'),
     );
-    assert.match((await rebuild([directory])).text, /▲ A database has different users or roles than its log/);
+    assert.match((await rebuild([directory])).text, /▲ The sources have different users or roles/);
     const plan = await runCommandLine(['snapshot', 'restore-plan', whole, '--system=systemd']);
     assert.match(plan.stdout, /Authentication Is On[\s\S]*etcdctl --user root endpoint health/);
   });

@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { runCommandLine } from '../../support/commandLine';
 import { etcdVersionUnderTest, startEtcd } from '../../support/etcd';
 import { withRestored } from '../../support/etcd/deadMember';
+import { type RunningEtcd, restoreSnapshot } from '../../support/etcd/startEtcd';
+import { withEtcd } from '../../support/etcd/withEtcd';
 import { GatewayClient, password } from '../../support/rebuilds/gatewayClient';
 import { judgeRebuilds } from '../../support/rebuilds/judgeRebuilds';
 import { recordCluster } from '../../support/rebuilds/recordCluster';
@@ -125,6 +127,39 @@ describe('the certainty of a rebuild @newEtcd @slow', function () {
     const empty = await rebuildWithout('snap', async () => {});
     assert.match(empty.stdout, /✕ The result has no keys/);
     assert.deepEqual([withoutLog.code, empty.code], [1, 1]);
+  });
+
+  it('distinguishes the backups from before and after a restore', async () => {
+    const save = (etcd: RunningEtcd, name: string) => etcd.etcdctl(['snapshot', 'save', join(folder, name)]);
+    const rebuild = async (...names: readonly string[]) => {
+      const { code, stdout, stderr } = await runCommandLine(
+        ['snapshot', 'rebuild', ...names.map(name => `--from=${name}`)],
+        {},
+        folder,
+      );
+      return `${code} ${stdout}${stderr}`;
+    };
+    await withEtcd({}, async ({ etcd }) => {
+      await etcd.etcdctl(['role', 'add', 'revoked']);
+      await etcd.etcdctl(['put', 'a', 'first']);
+      await save(etcd, 'origin.db');
+      await etcd.etcdctl(['put', 'b', 'discarded']);
+      await save(etcd, 'abandoned.db');
+    });
+    const dataDirectory = await restoreSnapshot(join(folder, 'origin.db'), { into: folder });
+    await withEtcd({ dataDirectory }, async ({ etcd }) => {
+      await etcd.etcdctl(['role', 'delete', 'revoked']);
+      await save(etcd, 'unwritten.db');
+      await etcd.kill();
+      assert.match(await rebuild(dataDirectory, 'abandoned.db'), /^2 /);
+      await etcd.restart();
+      await etcd.etcdctl(['put', 'a', 'second']);
+      await save(etcd, 'later.db');
+      await etcd.etcdctl(['put', 'a', 'third']);
+    });
+    assert.doesNotMatch(await rebuild('origin.db', 'unwritten.db'), /^0 /);
+    await rm(join(dataDirectory, 'member/snap/db'));
+    assert.match(await rebuild(dataDirectory, 'later.db', 'origin.db'), /revision 4, all certain/);
   });
 
   // Three members, and a restore with raised revisions. `npm run bench -- rebuilds` has all other kinds.

@@ -296,11 +296,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
         disputed,
       ),
     rebuilt.areUsersDisputed &&
-      finding(
-        'warning',
-        l10n.t('A database has different users or roles than its log'),
-        l10n.t('Check them after the restore.'),
-      ),
+      finding('warning', l10n.t('The sources have different users or roles'), l10n.t('Check them after the restore.')),
     unrelated.length > 0 &&
       finding(
         'warning',

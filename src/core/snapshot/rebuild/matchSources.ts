@@ -21,9 +21,9 @@ export function* matchSources(
   log: JoinedLog | undefined,
 ): Generator<number, ReadonlySet<DatabaseFile>> {
   const earlier = new Set(backupsOfOtherMembers(trees).map(({ backup }) => backup.database));
-  for (const { database } of log?.entries.restoredAt === undefined ? [] : trees) {
-    if (log && !database.hasLog && !(yield* hasWritesOf(log, database))) {
-      earlier.add(database);
+  for (const tree of log?.entries.restoredAt === undefined ? [] : trees) {
+    if (log && !tree.database.hasLog && !(yield* hasWritesOf(log, tree))) {
+      earlier.add(tree.database);
     }
   }
   const later = trees.filter(({ database }) => !earlier.has(database));
@@ -59,10 +59,20 @@ export function* matchSources(
 
 /**
  * Checks the backups whose members are not those of a data directory. A restore gives all members new IDs, but keeps the changes.
- * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` if nothing shows a restore.
+ * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` if nothing shows a restore, and `otherHistory` for a backup
+ * with writes that a restore has discarded.
  */
 export function requireCommonHistory(history: JoinedHistory): void {
   if (history.log?.entries.restoredAt !== undefined) {
+    const restored = history.compacted.find(({ kind, index, hasEnded }) => kind === 'current' && index > 0 && hasEnded);
+    const abandoned =
+      restored &&
+      history.compacted.find(
+        ({ index, revision, database }) => index === 0 && !database.hasLog && revision > restored.revision,
+      );
+    if (abandoned) {
+      throw otherHistory(restored.database.source, abandoned.database.source);
+    }
     return;
   }
   for (const { backup, member } of backupsOfOtherMembers(history.trees)) {
@@ -90,13 +100,18 @@ function hasOtherMembers(one: StoredTree, other: StoredTree): boolean {
 }
 
 /** Returns true if a log has the newest values of a database. Clients write some of the same values again after a restore, but not all. */
-function* hasWritesOf(log: JoinedLog, file: DatabaseFile): Generator<number, boolean> {
-  const database = yield* readIfPossible(file);
-  let inLog = 0;
+function* hasWritesOf(log: JoinedLog, tree: StoredTree): Generator<number, boolean> {
+  const database = yield* readIfPossible(tree.database);
+  let [inLog, lastEntry] = [0, 0];
   if (database) {
     yield* visitRows(database, row => {
-      inLog = row.isDeletion ? inLog : log.hasWrite(hashOfRow(row)) ? inLog + 1 : 0;
+      if (!row.isDeletion) {
+        const hash = hashOfRow(row);
+        inLog = log.hasWrite(hash) ? inLog + 1 : 0;
+        lastEntry = log.entryOf(hash);
+      }
     });
   }
-  return inLog >= minWrites;
+  // One is enough if the place of the database in the log fits too.
+  return inLog >= minWrites || (lastEntry > 0 && lastEntry <= tree.index && log.reaches(tree));
 }

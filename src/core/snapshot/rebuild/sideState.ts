@@ -141,6 +141,7 @@ export class SideState {
     const account: SideAccount = {
       ...ofUsers,
       ...ofLeases,
+      ...(index === undefined && compareSnapshots(trees.filter(tree => tree.revision === revision))),
       usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
       isAuthEnabled: auth?.isEnabled ?? false,
       members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
@@ -194,6 +195,20 @@ export class SideState {
       usersFrom: !auth ? ('lost' as const) : isOfOtherRevision ? stored?.revision : undefined,
     };
   }
+}
+
+/** Only their Raft indexes order databases of the same revision, and a restore in between resets those. */
+function compareSnapshots(trees: readonly StoredTree[]): Partial<SideAccount> {
+  const [first, ...others] = trees.filter(tree => tree.kind === 'current' && hasAuth(tree));
+  if (!first) {
+    return {};
+  }
+  const users = new UsersAndRoles(first.buckets);
+  const leaseIds = ({ buckets }: StoredTree) => [...leasesById(buckets.get('lease')).keys()].join();
+  return {
+    ...(others.some(({ buckets }) => !users.isSameAs(new UsersAndRoles(buckets))) && { areUsersDisputed: true }),
+    ...(others.some(other => leaseIds(other) !== leaseIds(first)) && { areLeasesUnproven: true }),
+  };
 }
 
 function hasAuth({ buckets }: StoredTree): boolean {

@@ -280,7 +280,7 @@ function notRebuiltText(fact: ErrorSubject['fact']): string {
     case 'nothingReadable':
       return fact('hasLog') === 'true'
         ? l10n.t(
-            'The log lacks its beginning, and no database is readable. Add a backup from the time that the log covers.',
+            'The log lacks its beginning, and no database is readable. Add a backup from the time that the log covers, or the snapshot that the cluster was restored from.',
           )
         : l10n.t('{path} has no readable database or log of etcd.', paths);
     case 'isSource':
