@@ -15,9 +15,9 @@ import { describeRegistryKey, registryOfKey, resourceNameOf } from '../../core/k
 import type { PlannedChange } from '../../core/writes/changePlan';
 import { namesOf } from '../../report/keyInput';
 import { keysText } from '../../report/messageText';
-import { readDefinition, readNeighbors } from '../values/clusterObjects';
+import { lacksVersion, readDefinition, readNeighbors } from '../values/clusterObjects';
 import { breaksList } from '../values/documentFormat';
-import { lacksVersion, misplaced, successorOf } from '../values/reviewWrite';
+import { misplaced, successorOf } from '../values/reviewWrite';
 import type { ChangedCluster } from './changedCluster';
 
 /** Each takes up to three requests. */

@@ -5,7 +5,8 @@ import { keyText } from '../../core/keyspace/keyText';
 import { field } from '../capability';
 import { type ChangeOutcome, type ClusterChange, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
-import { type CheckedWrites, type Hazard, WriteHazards } from '../values/writeHazards';
+import type { Hazard } from '../values/hazard';
+import { type CheckedWrites, WriteHazards } from '../values/writeHazards';
 import type { ChangedCluster } from './changedCluster';
 
 export interface GateOptions extends CallOptions {
@@ -54,7 +55,7 @@ export async function gateChange<Outcome extends ChangeOutcome>(
   const reasons = hazards.filter(({ isBlocking }) => isBlocking).map(({ sentence }) => sentence);
   const override = {
     label: l10n.t('Write Anyway…'),
-    advice: l10n.t('To write them anyway, use {0}.', optionName('skipValidation')),
+    advice: l10n.t('To also write what is refused, use {0}.', optionName('skipValidation')),
     plan: async () => whole,
   };
   const rest = await without?.(key => blocked.has(keyText(key)));

@@ -8,7 +8,7 @@ import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readKey } from '../../core/keyspace/readKey';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject } from '../../core/kubernetes/json';
+import { isJsonObject, type JsonObject, objectsAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';
@@ -74,6 +74,14 @@ export async function readDefinition(
     definitions.set(`${stored.modRevision} ${path}`, object);
     return object;
   });
+}
+
+/** Returns true if a CustomResourceDefinition does not have a version, so that the API server cannot convert its objects. */
+export function lacksVersion(definition: JsonObject | undefined, apiVersion: string | undefined): boolean {
+  const versions = objectsAt(definition, 'spec', 'versions');
+  return (
+    versions.length > 0 && !versions.some(({ name }) => typeof name === 'string' && apiVersion?.endsWith(`/${name}`))
+  );
 }
 
 /**

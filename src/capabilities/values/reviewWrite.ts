@@ -9,7 +9,7 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { dependsOnNeighbors, type FormatChange, formatChanges } from '../../core/kubernetes/diff/formatChanges';
 import { type Omission, omissionsOf } from '../../core/kubernetes/editing/omissions';
 import { placeOfKey } from '../../core/kubernetes/encode/checkIdentity';
-import { type FieldPath, isJsonObject, type JsonObject, objectsAt, textAt } from '../../core/kubernetes/json';
+import { type FieldPath, isJsonObject, type JsonObject, textAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
 import { pathText } from '../../core/kubernetes/problem';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
@@ -18,7 +18,7 @@ import type { Validation } from '../../core/kubernetes/validation';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { firstTexts, shortened } from '../../report/messageText';
 import { refusalText, uncheckedText } from '../../report/refusalText';
-import { type ObjectSource, readDefinition, readNeighbors } from './clusterObjects';
+import { lacksVersion, type ObjectSource, readDefinition, readNeighbors } from './clusterObjects';
 import { breaksList, isKubernetesObject, isObjectKey } from './documentFormat';
 import { WriteHazards } from './writeHazards';
 
@@ -94,7 +94,7 @@ async function hazardRemarks(
   if (!reader) {
     return [];
   }
-  const check = await WriteHazards.read({ reader, atRest, connectionId }, [
+  const check = await WriteHazards.read({ reader, atRest, connectionId, isSealedLater: true }, [
     { key, value: edited, before: stored && { value: stored } },
   ]);
   return (await check.find()).map(({ code, isBlocking, sentence }) => ({
@@ -104,14 +104,6 @@ async function hazardRemarks(
     sentence,
     isHazard: true,
   }));
-}
-
-/** Returns true if a CustomResourceDefinition does not have a version, so that the API server cannot convert its objects. */
-export function lacksVersion(definition: JsonObject | undefined, apiVersion: string | undefined): boolean {
-  const versions = objectsAt(definition, 'spec', 'versions');
-  return (
-    versions.length > 0 && !versions.some(({ name }) => typeof name === 'string' && apiVersion?.endsWith(`/${name}`))
-  );
 }
 
 async function formatRemarks(

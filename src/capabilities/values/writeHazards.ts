@@ -1,17 +1,18 @@
 /** What a write does to the rest of a Kubernetes cluster. Save, put, restore, import, copy, move, replace and Undo all ask this. */
 
 import * as l10n from '@vscode/l10n';
-import { bytesFromText } from '../../core/base/bytes';
+import { bytesFromText, emptyBytes } from '../../core/base/bytes';
 import { getOrCreate } from '../../core/base/collections';
-import { hasCode, throwIfAborted, throwUnless } from '../../core/base/errors';
+import { throwIfAborted } from '../../core/base/errors';
 import type { CallOptions } from '../../core/base/keyValue';
+import { Limiter } from '../../core/base/limiter';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { hasLostLastFinalizer } from '../../core/kubernetes/finalizers';
 import { objectAt } from '../../core/kubernetes/json';
-import { placeOfStoredKey } from '../../core/kubernetes/registryObjects';
+import { placeOfStoredKey, type StoredPlace } from '../../core/kubernetes/registryObjects';
 import { isBeingDeleted } from '../../core/writes/beforeDeletion';
 import { withCurrentStates } from '../../core/writes/changePlan';
 import {
@@ -24,14 +25,17 @@ import { isReadByApiServer } from '../../core/writes/restoration/apiServers';
 import type { Returning } from '../../core/writes/restoration/claimedVolumes';
 import { whatItDependsOn } from '../../core/writes/restoration/objectLinks';
 import { namesOf, quoted } from '../../report/keyInput';
-import { shortened } from '../../report/messageText';
-import type { AtRest, Encryption, OpenedValue } from '../encryption/atRest/atRestValues';
-import { isEncryptionInUse } from '../encryption/atRest/encryptionInUse';
+import type { AtRest, OpenedValue } from '../encryption/atRest/atRestValues';
+import { lacksVersion, readDefinition } from './clusterObjects';
 import { breaksList } from './documentFormat';
+import { EncryptionHazards } from './encryptionHazards';
+import { type Hazard, unlessDenied } from './hazard';
 
 export interface HazardTarget {
   readonly reader: KeyspaceReader;
-  readonly atRest: Pick<AtRest, 'open'>;
+  readonly atRest: Pick<AtRest, 'open' | 'providerCheck'>;
+  /** True if the values are still to be encrypted, so that their plaintext is no hazard. */
+  readonly isSealedLater?: boolean;
   readonly connectionId: string;
 }
 
@@ -46,38 +50,17 @@ export interface CheckedWrite {
 
 export type CheckedWrites = Iterable<CheckedWrite> | AsyncIterable<CheckedWrite>;
 
-export interface Hazard {
-  readonly code:
-    | 'undecryptable'
-    | 'unusedKey'
-    | 'undecodable'
-    | 'takenAddress'
-    | 'uncheckedAddress'
-    | 'missingParent'
-    | 'lastFinalizer';
-  /** True if these keys are written only if the user insists. */
-  readonly isBlocking: boolean;
-  readonly keys: readonly Uint8Array[];
-  /** Never contains a value. */
-  readonly sentence: string;
-}
-
-interface LockedGroup {
-  readonly encryption: Encryption;
-  readonly resource: string;
-  /** True if the given configuration has failed on them. Otherwise, there was none to try. */
-  readonly hasFailed: boolean;
-  readonly keys: Uint8Array[];
-}
-
 const maxPluginCalls = 1000;
-/** Each searches a resource for an encryption key. Further keys count as unused. */
-const maxKeySearches = 20;
+const definitionsAtOnce = 8;
 
 /** Reads the values of some writes once, and keeps only what can be compared with the cluster again right before they are made. */
 export class WriteHazards {
   private readonly written = new Set<string>();
-  private readonly locked = new Map<string, LockedGroup>();
+  /** The custom resources, by their definition and version. */
+  private readonly versions = new Map<
+    string,
+    { readonly definition: string; readonly apiVersion: string | undefined; readonly keys: Uint8Array[] }
+  >();
   private readonly undecodable: Uint8Array[] = [];
   private readonly services: Returning<readonly Address[]>[] = [];
   private readonly children = new Map<
@@ -90,11 +73,18 @@ export class WriteHazards {
   private readonly unfinished: Uint8Array[] = [];
   private readonly budget = { pluginCalls: maxPluginCalls };
 
-  private constructor(private readonly target: HazardTarget) {}
+  private constructor(
+    private readonly target: HazardTarget,
+    private readonly encryption: EncryptionHazards | undefined,
+  ) {}
 
   /** @throws EtcdscopeError `cancelled`, and whatever reading the writes throws. */
   static async read(target: HazardTarget, writes: CheckedWrites, { signal }: CallOptions = {}): Promise<WriteHazards> {
-    const hazards = new WriteHazards(target);
+    const { reader, atRest, connectionId, isSealedLater } = target;
+    const encryption = isSealedLater
+      ? undefined
+      : new EncryptionHazards(reader, await atRest.providerCheck?.(connectionId));
+    const hazards = new WriteHazards(target, encryption);
     for await (const write of writes) {
       throwIfAborted(signal);
       await yieldIfDue();
@@ -106,7 +96,8 @@ export class WriteHazards {
   /** Returns the hazards for the cluster as it is now. @throws whatever the reader throws, except for missing permissions. */
   async find(options: CallOptions = {}): Promise<readonly Hazard[]> {
     const found = await Promise.all([
-      this.checkEncryption(),
+      this.encryption?.find() ?? [],
+      this.checkVersions(),
       this.checkDecoding(options),
       this.checkAddresses(options),
       this.checkParents(options),
@@ -129,11 +120,8 @@ export class WriteHazards {
       );
     }
     const { plaintext, protection } = await this.open(key, value);
+    this.encryption?.add({ key, value }, place, protection);
     if (protection?.kind === 'locked') {
-      const { resource } = place.described;
-      const hasFailed = isDecryptionFailure(protection.error);
-      const name = JSON.stringify([place.prefix, resource, protection.provider, protection.keyName, hasFailed]);
-      getOrCreate(this.locked, name, () => ({ encryption: protection, resource, hasFailed, keys: [] })).keys.push(key);
       return;
     }
     const decoded = decodeValue(key, plaintext);
@@ -141,6 +129,7 @@ export class WriteHazards {
       this.undecodable.push(key);
       return;
     }
+    this.addVersion(key, place, decoded.apiVersion);
     const object = objectAt(decoded.object);
     const isService = decoded.kind === 'Service' && decoded.apiVersion === 'v1';
     const needsFormer = before && (isService || isBeingDeleted(decoded));
@@ -173,26 +162,29 @@ export class WriteHazards {
     return atRest.open({ connectionId, key }, value, { budget: this.budget });
   }
 
-  private async checkEncryption(): Promise<readonly Hazard[]> {
-    const hazards: Hazard[] = [];
-    for (const [index, { encryption, resource, hasFailed, keys }] of [...this.locked.values()].entries()) {
-      const names = { keys: namesOf(keys), name: shortened(encryption.keyName), resource: shortened(resource) };
-      const isInUse = () => unlessDenied(isEncryptionInUse(this.target.reader, keys[0] as Uint8Array, encryption));
-      if (hasFailed) {
-        const sentence = l10n.t(
-          "The EncryptionConfiguration cannot decrypt {keys}, encrypted with the key '{name}'. The API server could no longer list {resource} in any namespace. Add that key to the configuration of all API servers first.",
-          names,
-        );
-        hazards.push({ code: 'undecryptable', isBlocking: true, keys, sentence });
-      } else if (index >= maxKeySearches || !(await isInUse())) {
-        const sentence = l10n.t(
-          "No stored object was found that uses the encryption key '{name}' of {keys}. If the API servers do not have it, they can no longer list {resource} in any namespace. Give the EncryptionConfiguration to check that.",
-          names,
-        );
-        hazards.push({ code: 'unusedKey', isBlocking: false, keys, sentence });
-      }
+  private addVersion(key: Uint8Array, place: StoredPlace, apiVersion: string | undefined): void {
+    const definition = keyText(whatItDependsOn(place).definition ?? emptyBytes);
+    if (definition !== '') {
+      getOrCreate(this.versions, `${definition} ${apiVersion}`, () => ({ definition, apiVersion, keys: [] })).keys.push(
+        key,
+      );
     }
-    return hazards;
+  }
+
+  private async checkVersions(): Promise<readonly Hazard[]> {
+    const limiter = new Limiter(definitionsAtOnce);
+    const checks = [...this.versions.values()]
+      .filter(({ definition }) => !this.written.has(definition))
+      .map(async ({ apiVersion, keys }) => {
+        const object = { connectionId: this.target.connectionId, key: keys[0] as Uint8Array };
+        return lacksVersion(await limiter.run(() => readDefinition(this.target, object)), apiVersion) ? keys : [];
+      });
+    const keys = (await Promise.all(checks)).flat();
+    const sentence = l10n.t(
+      'The definition of {0} does not have its apiVersion, so the API server could no longer list the resource. Add that version to the definition first.',
+      namesOf(keys),
+    );
+    return [{ code: 'undecodable', isBlocking: true, keys, sentence }];
   }
 
   private async checkDecoding(options: CallOptions): Promise<readonly Hazard[]> {
@@ -265,24 +257,9 @@ export class WriteHazards {
   }
 }
 
-/** Returns true if the keys of a configuration were tried in vain. A plugin that does not answer here can still answer an API server. */
-export function isDecryptionFailure(error: unknown): boolean {
-  return hasCode(
-    error,
-    'encryption.keyMissing',
-    'encryption.decryptionFailed',
-    'encryption.malformed',
-    'encryption.unknownProvider',
-  );
-}
-
 function lastFinalizerText(keys: readonly Uint8Array[]): string {
   return l10n.t(
     'No finalizer is left, but {0} stays Terminating. Run kubectl delete once more to remove it.',
     namesOf(keys),
   );
-}
-
-function unlessDenied<Result>(reading: Promise<Result>): Promise<Result | undefined> {
-  return reading.catch(error => void throwUnless(error, 'auth.permissionDenied'));
 }

@@ -94,6 +94,9 @@ export function candidatesFor(candidates: readonly Candidate[], value: Uint8Arra
   return candidates.filter(({ prefix }) => hasAt(value, 0, value.length, prefix));
 }
 
+/** Returns true if a provider of a key's own resource takes its stored value: one with its label, or `identity` for plaintext. */
+export type ProviderCheck = (key: Uint8Array, value: Uint8Array) => boolean;
+
 /** Returns the key or plugin of a candidate, which is the same object for all resources of its entry. */
 export function candidateId(candidate: Candidate): unknown {
   return candidate.kind === 'kms' ? candidate.provider : candidate.key;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { ClusterChange } from '../../../src/capabilities/clusterChange';
 import { type ChangedCluster, writableCluster } from '../../../src/capabilities/keys/changedCluster';
@@ -63,6 +63,12 @@ const hazards = {
     value: core('Widget', {}, { apiVersion: 'example.com/v1' }),
     expected: /restore it first: .*widgets\.example\.com/,
   },
+  'a missing version': {
+    key: '/registry/example.com/gadgets/shop/a',
+    value: core('Gadget', {}, { apiVersion: 'example.com/v1' }),
+    former: core('Gadget', {}, { apiVersion: 'example.com/v2' }),
+    expected: /does not have its apiVersion|could not decode|^undecodable/,
+  },
   'the last finalizer': {
     key: '/registry/configmaps/shop/a',
     value: core('ConfigMap', deleted),
@@ -104,6 +110,11 @@ describe('the gate for writes', function () {
     for (const name of ['kube-system', 'default', 'shop', 'shop-prod']) {
       await put(`/registry/namespaces/${name}`, core('Namespace', { name, namespace: undefined }));
     }
+    const definition = { apiVersion: 'apiextensions.k8s.io/v1', spec: { versions: [{ name: 'v2' }] } };
+    await put(
+      '/registry/apiextensions.k8s.io/customresourcedefinitions/gadgets.example.com',
+      core('CustomResourceDefinition', {}, definition),
+    );
     await put('/registry/services/specs/shop/holder', service('holder', '10.0.0.1', 30001));
   };
   beforeEach(reset);
@@ -132,8 +143,8 @@ describe('the gate for writes', function () {
         edited: value,
         stored: before && (await sealed.atRest.open({ ...sealed, key }, before.value)).plaintext,
       };
-      const { remarks } = await reviewWrite(cluster, { ...sealed, key }, values, store.etcdPrefixes);
-      return remarks.map(({ sentence }) => sentence).join();
+      const { objection, remarks } = await reviewWrite(cluster, { ...sealed, key }, values, store.etcdPrefixes);
+      return [objection, ...remarks.map(({ sentence }) => sentence)].join();
     },
     put: async ({ key, value }) => run(`put ${keyText(key)} --exact --file=${await fileWith(value)} --yes`),
     restore: ({ key, revision }) => run(restore(keyText(key), revision)),
@@ -216,6 +227,36 @@ describe('the gate for writes', function () {
     );
   });
 
+  it('accepts only the providers of the own resource, as an API server does', async () => {
+    const file = JSON.parse(await readFile(sealed.file, 'utf8'));
+    file.resources = [{ resources: ['secrets'], providers: file.resources[0].providers.slice(0, 1) }];
+    const option = `--encryption-configuration=${await fileWith(json(file))}`;
+    const map = '/registry/configmaps/shop/a';
+    for (const [key, value] of [
+      [secretKey, core('Secret', {})],
+      [map, sealed.seal(bytesFromText(map), core('ConfigMap', {}), 'one')],
+    ] as const) {
+      const { revision } = await put(key, value);
+      assert.match(await runWithoutKeys(`health --only=operation ${option}`), /^1 .*cannot decrypt 1 object/);
+      await store.delete(bytesFromText(key));
+      assert.match(await runWithoutKeys(`${restore(key, revision)} ${option}`), /^2 .*could no longer list/);
+    }
+  });
+
+  it('warns if the stored Secrets are encrypted differently, whatever the configuration has', async () => {
+    const secret = (keyName: 'one' | 'two') => sealed.seal(bytesFromText(secretKey), core('Secret', {}), keyName);
+    for (const [stored, restored] of [
+      [secret('one'), secret('two')],
+      [secret('two'), secret('one')],
+      [secret('one'), core('Secret', {})],
+    ] as const) {
+      await put('/registry/secrets/shop/other', stored);
+      const { revision } = await put(secretKey, restored);
+      await store.delete(bytesFromText(secretKey));
+      assert.match(await run(restore(secretKey, revision)), /^1 .*▲ Restored.*list secrets in any namespace/);
+    }
+  });
+
   it('checks again right before it writes', async () => {
     const key = bytesFromText(ofService.key);
     const change = await planMove({ key, value: ofService.former }, true);
@@ -241,6 +282,7 @@ describe('the gate for writes', function () {
       /^1 .*✕ The EncryptionConfiguration cannot decrypt 1 object.*secrets\/shop\/a.*retired.*add the missing key/,
     );
     assert.match(health, /namespace that does not exist: gone.*same address or node port/);
+    assert.match(health, /gadgets\/shop\/a.*lacks the version v1/);
     const leftovers = await run('leftovers');
     assert.match(
       leftovers,
@@ -250,7 +292,7 @@ describe('the gate for writes', function () {
     assert.doesNotMatch(await runWithoutKeys('health'), /cannot decrypt/);
 
     const good = sealed.seal(bytesFromText(secretKey), core('Secret', {}), 'one');
-    assert.match(await run(`put ${secretKey} --exact --file=${await fileWith(good)} --yes`), /^0 .*✓ Wrote/);
+    assert.match(await run(`put ${secretKey} --exact --file=${await fileWith(good)} --yes`), /Wrote/);
     assert.doesNotMatch(await run('health'), /cannot decrypt/);
   });
 

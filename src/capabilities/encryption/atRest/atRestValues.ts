@@ -1,5 +1,6 @@
 import type { Disposable } from '../../../core/base/disposable';
 import type { Event } from '../../../core/base/emitter';
+import type { ProviderCheck } from '../../../core/encryption/keyCandidates';
 import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
 import type { AtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
 import type { ConnectionKey } from '../../../report/connectionConfiguration';
@@ -72,6 +73,9 @@ export interface AtRestValues extends Disposable {
    */
   seal(target: ConnectionKey, plaintext: Uint8Array, options?: SealOptions): Promise<SealedValue>;
 
+  /** Returns undefined without a readable configuration. Unlike `open`, the check accepts only what an API server would try. */
+  providerCheck?(connectionId: string): Promise<ProviderCheck | undefined>;
+
   /**
    * Returns a function that decrypts with a connection's plugins. @throws EtcdscopeError `encryption.kmsRequired` if a
    * plugin is not in the settings.
@@ -85,4 +89,4 @@ export interface AtRestValues extends Disposable {
   kmsKeyId(connectionId: string): KmsKeyId;
 }
 
-export type AtRest = Pick<AtRestValues, 'open' | 'seal'>;
+export type AtRest = Pick<AtRestValues, 'open' | 'seal' | 'providerCheck'>;

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../../core/base/collections';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import type { Event } from '../../../core/base/emitter';
-import { EtcdscopeError, hasCode } from '../../../core/base/errors';
+import { EtcdscopeError, hasCode, throwIfUnexpected } from '../../../core/base/errors';
 import { withFirstKey } from '../../../core/encryption/configuration/createEncryptionConfiguration';
 import {
   type EncryptionConfiguration,
@@ -11,6 +11,7 @@ import {
 } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
 import { parseAtRest } from '../../../core/encryption/envelope/parseAtRest';
+import { candidatesFor, keysOfResource, type ProviderCheck } from '../../../core/encryption/keyCandidates';
 import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
 import { sealAtRest } from '../../../core/encryption/sealAtRest';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
@@ -122,6 +123,24 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
     const sealed = await sealAtRest(key, plaintext, configuration, { resource, kmsEncrypt: vault.kmsEncrypt, signal });
     const { value, provider, version, keyName } = sealed;
     return provider === 'identity' ? { value } : { value, encryption: { provider, version, keyName } };
+  }
+
+  async providerCheck(connectionId: string): Promise<ProviderCheck | undefined> {
+    const vault = this.vaultOf(connectionId);
+    // `open` reports why a file cannot be read.
+    const found = vault?.hasFile && (await vault.configuration().catch(error => throwIfUnexpected(error)));
+    if (!found) {
+      return undefined;
+    }
+    const etcdPrefixes = this.services.connections.find(connectionId)?.etcdPrefixes;
+    return (key, value) => {
+      const resource = resourceOf(key, etcdPrefixes);
+      if (!resource) {
+        return true;
+      }
+      const { candidates, hasIdentity } = keysOfResource(found, resource);
+      return isEncryptedAtRest(value) ? candidatesFor(candidates, value).length > 0 : hasIdentity;
+    };
   }
 
   kmsDecrypt(connectionId: string): KmsDecrypt {

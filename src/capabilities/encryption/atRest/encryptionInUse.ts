@@ -2,15 +2,18 @@ import * as l10n from '@vscode/l10n';
 import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../../core/keyspace/walkValues';
+import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import type { Encryption } from './atRestValues';
 
 /** Maximum number of objects of the same resource that are searched for the new key. */
 const maxSearched = 2000;
 
+export const plaintextProvider: Encryption = { provider: 'identity', version: '', keyName: 'identity' };
+
 /**
  * Returns true if an object of the same resource as a key is encrypted, which means that an API server has loaded the encryption key.
- * @param encryption Without it, any encryption counts.
+ * @param encryption Without it, any encryption counts. With {@link plaintextProvider}, only plaintext does.
  */
 export async function isEncryptionInUse(
   reader: KeyspaceReader,
@@ -27,7 +30,11 @@ export async function isEncryptionInUse(
     encryption ? `k8s:enc:${encryption.provider}:${encryption.version}:${encryption.keyName}:` : 'k8s:enc:',
   );
   for await (const { keyValues, walked } of walkValues(reader, [directory], { sharesMemory: true })) {
-    if (keyValues.some(({ value }) => startsWithBytes(value, label))) {
+    if (
+      keyValues.some(({ value }) =>
+        encryption === plaintextProvider ? !isEncryptedAtRest(value) : startsWithBytes(value, label),
+      )
+    ) {
       return true;
     }
     if (walked >= maxSearched) {

@@ -12,11 +12,10 @@ import {
   type ObjectProblems,
 } from '../../../core/health/healthFacts';
 import { Deadline } from '../../../core/health/members/deadline';
-import { findLeftovers } from '../../../core/inspection/leftovers/findLeftovers';
 import type { LeftoverReason } from '../../../core/inspection/leftovers/leftoverReport';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { RunContext } from '../../capability';
-import { withUndecryptable } from '../../maintenance/leftovers/undecryptable';
+import { findLeftoversIn } from '../../maintenance/leftovers/undecryptable';
 import type { ClusterSource } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 
@@ -49,9 +48,7 @@ export async function findObjectProblems(
   });
   const found = await factOf(
     withinDeadline(source.store.endpoints[0] ?? '', { timeoutMilliseconds: Math.round(total), signal }, limited =>
-      findLeftovers(source.reader, { ...options, signal: limited }).then(report =>
-        withUndecryptable(report, source, { atRest, signal: limited }),
-      ),
+      findLeftoversIn(source, atRest, { ...options, signal: limited }),
     ),
   );
   return mapFact(found, ({ leftovers, terminating, encrypted, isEachChecked }) => {
@@ -69,7 +66,7 @@ export async function findObjectProblems(
         ].join(', '),
       }));
     return known({
-      undecodable: objectsWith('corrupted'),
+      undecodable: [...objectsWith('corrupted'), ...objectsWith('versionGone')],
       undecryptable: objectsWith('undecryptable'),
       sharedAddresses: objectsWith('sharedAddress'),
       // An etcd for Events has no namespaces at all.
@@ -78,7 +75,11 @@ export async function findObjectProblems(
           ? objectsWith('namespaceGone')
           : [],
       stuck: [...namespaces, ...objectsWith('stuckDeletion')],
-      isWhole: isEachChecked && encrypted.count === 0 && !isPartlyReadable(source),
+      isWhole:
+        isEachChecked &&
+        encrypted.count === 0 &&
+        objectsWith('undecryptable').length === 0 &&
+        !isPartlyReadable(source),
     });
   });
 }

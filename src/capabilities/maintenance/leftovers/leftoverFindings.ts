@@ -24,6 +24,7 @@ type Finding = Omit<ReportFinding, 'action'>;
 export const levelOf: Readonly<Record<LeftoverReason, Level>> = {
   corrupted: 'bad',
   undecryptable: 'bad',
+  versionGone: 'bad',
   sharedAddress: 'warning',
   namespaceGone: 'warning',
   definitionGone: 'warning',
@@ -221,11 +222,18 @@ function textsOf(leftover: Leftover): Texts {
       };
     case 'undecryptable':
       return { title: `${undecryptableText(count)} (${cause})`, text: undecryptableAdvice() };
+    case 'versionGone':
+      return {
+        title: l10n.t('Objects are stored as {0}, which their definition does not have', cause),
+        text: l10n.t(
+          'The API server cannot list their resource. Add this version to `spec.versions` of the CustomResourceDefinition, with `storage: false`.',
+        ),
+      };
     case 'sharedAddress':
       return {
         title: l10n.t('{count} Services have the address or node port {cause}', { cause, count: numberText(count) }),
         text: l10n.t(
-          'Their traffic can reach the wrong one. Delete the key of the duplicate in etcd, and create it again with `kubectl`, without this address. `kubectl delete` would also release the address of the original for some minutes.',
+          'Their traffic can reach the wrong one. `kubectl get ipaddresses` names the owner of an address. Delete the key of the other Service in etcd, and create it again with `kubectl`, without this address. `kubectl delete` would also release the address of the original for some minutes.',
         ),
       };
     case 'namespaceGone':

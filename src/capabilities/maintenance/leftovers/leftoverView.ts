@@ -162,6 +162,10 @@ function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
   if (undecryptable > 0) {
     return verdict('bad', undecryptableText(undecryptable), readFirst);
   }
+  const unconvertible = total(leftovers.filter(({ reason }) => reason === 'versionGone'));
+  if (unconvertible > 0) {
+    return verdict('bad', undecodableText(unconvertible), readFirst);
+  }
   const stuck = terminating.filter(({ isStuck }) => isStuck).length;
   if (stuck > 0) {
     return verdict(

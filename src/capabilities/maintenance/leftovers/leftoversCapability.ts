@@ -1,13 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
-import { findLeftovers } from '../../../core/inspection/leftovers/findLeftovers';
 import { keyText } from '../../../core/keyspace/keyText';
 import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
 import { type Capability, inputOf, readOptions } from '../../capability';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import { type LeftoverCheck, leftoverView, uncheckedText } from './leftoverView';
-import { withUndecryptable } from './undecryptable';
+import { findLeftoversIn } from './undecryptable';
 
 export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> = {
   title: l10n.t('Find Leftovers'),
@@ -22,7 +21,7 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
     const store = currentStore(source);
     const { found: registries, isComplete } = await findRegistries(reader);
     const options = { ...readOptions(context), registries, kept, ...(store && { time: Date.now() }) };
-    const report = await withUndecryptable(await findLeftovers(reader, options), source, context);
+    const report = await findLeftoversIn(source, context.atRest, options);
     if (report.encrypted.count > 0) {
       context.completeness?.omit(uncheckedText(report.encrypted.count));
     }

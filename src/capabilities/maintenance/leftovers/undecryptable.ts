@@ -1,23 +1,27 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
+import { findLeftovers, type LeftoverOptions } from '../../../core/inspection/leftovers/findLeftovers';
 import type { Leftover, LeftoverReport } from '../../../core/inspection/leftovers/leftoverReport';
 import { pagesOf } from '../../../core/writes/changePages';
 import { counted } from '../../../report/foundObjects';
-import type { RunContext } from '../../capability';
+import type { AtRest } from '../../encryption/atRest/atRestValues';
 import type { Source } from '../../source';
-import { isDecryptionFailure } from '../../values/writeHazards';
+import { isDecryptionFailure } from '../../values/encryptionHazards';
 
 /**
- * Returns a report in which the objects that the given EncryptionConfiguration has failed on are a finding instead of "not checked".
+ * As `findLeftovers`. The objects that the given EncryptionConfiguration fails on are a finding instead of "not checked".
  * @throws whatever the reader throws.
  */
-export async function withUndecryptable(
-  report: LeftoverReport,
+export async function findLeftoversIn(
   { reader, configuration }: Source,
-  { atRest, signal }: RunContext,
+  atRest: AtRest | undefined,
+  options: LeftoverOptions,
 ): Promise<LeftoverReport> {
+  const { signal } = options;
+  const hasProvider = await atRest?.providerCheck?.(configuration.id);
+  const report = await findLeftovers(reader, { ...options, hasProvider });
   const { encrypted } = report;
-  if (!atRest) {
+  if (!atRest || !hasProvider) {
     return report;
   }
   const keys: Uint8Array[] = [];
@@ -29,7 +33,10 @@ export async function withUndecryptable(
   )) {
     for (const { key, value } of page) {
       const { protection } = await atRest.open({ connectionId: configuration.id, key }, value, { signal });
-      if (protection?.kind === 'locked' && isDecryptionFailure(protection.error)) {
+      if (
+        protection &&
+        (!hasProvider(key, value) || (protection.kind === 'locked' && isDecryptionFailure(protection.error)))
+      ) {
         keys.push(key);
         keyNames.add(protection.keyName);
       }
@@ -63,6 +70,6 @@ export function undecryptableText(count: number): string {
 
 export function undecryptableAdvice(): string {
   return l10n.t(
-    'First check that this is the file of the API servers. Then add the missing key to it, from an earlier version or from a different control plane node, and restart them. Without that key, restore the object from a revision or a backup that can be decrypted. Delete it only if there is none.',
+    'First check that this is the file of the API servers. Then add the missing key to the providers of this resource, from an earlier version or from a different control plane node, and restart them. For plaintext, add `identity: {}` as the last provider. Without that key, restore the object from a revision or a backup that can be decrypted. Delete it only if there is none.',
   );
 }

@@ -1,8 +1,10 @@
 import { bytesFromText } from '../../base/bytes';
 import { throwUnless } from '../../base/errors';
+import type { ProviderCheck } from '../../encryption/keyCandidates';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { isApiNamedIn, unavailableApis } from '../../kubernetes/apiServices';
 import { registryPrefixes } from '../../kubernetes/registryPath';
+import type { ReadOptions } from '../inspect';
 import { inspectSummaries, type SummaryCollector, type SummaryOptions } from '../inspectSummaries';
 import { deletionBlockers } from './deletionBlockers';
 import { LeftoverCollector } from './leftoverCollector';
@@ -14,6 +16,8 @@ export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
   readonly registries?: readonly string[];
   /** When the keyspace was in this state, in milliseconds since 1970. Defaults to the latest time that an object was created. */
   readonly time?: number;
+  /** Of the API servers' EncryptionConfiguration, if it is known. */
+  readonly hasProvider?: ProviderCheck | undefined;
 }
 
 /**
@@ -22,11 +26,15 @@ export interface LeftoverOptions extends Omit<SummaryOptions, 'prefixes'> {
  * @throws EtcdscopeError as `inspect` does.
  */
 export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOptions = {}): Promise<LeftoverReport> {
-  const { time, registries = registryPrefixes, ...readOptions } = options;
+  const { time, registries = registryPrefixes, hasProvider, ...readOptions } = options;
+  // The key of a different resource decrypts a value for us, but not for an API server.
+  const decrypt: ReadOptions['decrypt'] =
+    options.decrypt &&
+    (async stored => (hasProvider?.(stored.key, stored.value) === false ? undefined : options.decrypt?.(stored)));
   // OpenShift has two prefixes for one cluster. Each of the others is a cluster of its own, with its own namespaces.
   const usual = registries.filter(registry => registryPrefixes.includes(registry));
   const clusters = [usual, ...registries.filter(registry => !usual.includes(registry)).map(registry => [registry])];
-  const collectors = clusters.map(prefixes => new LeftoverCollector(prefixes));
+  const collectors = clusters.map(prefixes => new LeftoverCollector(prefixes, hasProvider));
   const prefixes = registries.map(registry => bytesFromText(`${registry}/`));
   const add: SummaryCollector['add'] = (key, summary) => {
     for (const collector of collectors) {
@@ -34,7 +42,7 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
     }
   };
   const all = { name: 'leftovers', takesAnyOrder: true, summarize: summarizeObject, add };
-  const inspection = await inspectSummaries(reader, all, { ...readOptions, prefixes });
+  const inspection = await inspectSummaries(reader, all, { ...readOptions, decrypt, prefixes });
   const results = await Promise.all(collectors.map(collector => collector.result(time)));
   const encrypted = results.map(result => result.encrypted).filter(({ count }) => count > 0);
   const terminating = results.flatMap(result => result.terminating);
@@ -75,6 +83,8 @@ export async function findLeftovers(reader: KeyspaceReader, options: LeftoverOpt
 /** The order of a report. */
 const reasons: readonly LeftoverReason[] = [
   'corrupted',
+  'undecryptable',
+  'versionGone',
   'sharedAddress',
   'namespaceGone',
   'definitionGone',

@@ -1,6 +1,7 @@
-import { latin1FromBytes, textFromBytes } from '../../base/bytes';
+import { emptyBytes, latin1FromBytes, textFromBytes } from '../../base/bytes';
 import { BoundedMap, getOrCreate } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
+import type { ProviderCheck } from '../../encryption/keyCandidates';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { timeAt } from '../../kubernetes/json';
 import { isBuiltIn } from '../../kubernetes/manifests/manifestOrder';
@@ -69,6 +70,8 @@ export class LeftoverCollector {
   private readonly usedNamespaces = new Set<string>();
   private readonly byNamespace = objectGroups();
   private readonly byCustomResource = objectGroups();
+  private readonly versions = new Map<string, readonly string[]>();
+  private readonly byVersion = new LeftoverGroups('versionGone');
   private readonly encrypted = new ObjectGroup('');
   private readonly found = new Map<LeftoverReason, LeftoverGroups>();
   /** The first Service with each address, until it is reported. */
@@ -89,7 +92,10 @@ export class LeftoverCollector {
   private lastDetails: { readonly text: string; readonly details: ObjectDetails } = { text: '', details: {} };
 
   /** @param registries The prefixes of the API server, without a trailing slash. */
-  constructor(private readonly registries: readonly string[]) {}
+  constructor(
+    private readonly registries: readonly string[],
+    private readonly hasProvider?: ProviderCheck,
+  ) {}
 
   /** @param summary from `summarizeObject`. */
   add(key: Uint8Array, { numbers, text }: Summary): void {
@@ -105,6 +111,8 @@ export class LeftoverCollector {
       this.encrypted.add(object);
     } else if (bits & traits.corrupted && (!(bits & traits.foreign) || isResourceName(resource))) {
       this.report('corrupted', '', object);
+    } else if (bits & traits.plaintext && bits & traits.metadata && this.hasProvider?.(key, emptyBytes) === false) {
+      this.report('undecryptable', 'identity', object);
     } else if (what === 'event' && !(bits & traits.leased)) {
       this.report('neverExpires', '', object);
     }
@@ -119,7 +127,15 @@ export class LeftoverCollector {
     if (text !== this.lastDetails.text) {
       this.lastDetails = { text, details: JSON.parse(text || '{}') };
     }
-    const { owners, deletion, isClusterScoped, fullField, addresses = [] } = this.lastDetails.details;
+    const {
+      owners,
+      deletion,
+      isClusterScoped,
+      fullField,
+      addresses = [],
+      version,
+      versions = [],
+    } = this.lastDetails.details;
     for (const address of addresses) {
       this.addAddress(address, object);
     }
@@ -132,6 +148,9 @@ export class LeftoverCollector {
     }
     if (resource === definitionsResource) {
       this.definitions.set(nameOf(key), !isClusterScoped);
+      this.versions.set(nameOf(key), versions);
+    } else if (what === 'customResource' && version !== undefined) {
+      this.byVersion.add(version, object);
     }
     if (owners) {
       this.addDependent(object, owners);
@@ -193,6 +212,7 @@ export class LeftoverCollector {
         'definitionGone',
         this.byCustomResource.values().filter(({ cause }) => cause !== '' && !this.definitions.has(cause)),
       ),
+      ...this.byVersion.list().filter(group => this.lacksVersion(group)),
       ...[...this.found.values()].flatMap(each => each.list()),
     ];
     return {
@@ -206,6 +226,11 @@ export class LeftoverCollector {
       encrypted: this.encrypted.found(),
       isEachChecked: !this.hasForgotten && !this.hasSkipped,
     };
+  }
+
+  private lacksVersion({ resource, cause }: Leftover): boolean {
+    const versions = this.versions.get(resource) ?? [];
+    return cause !== '' && versions.length > 0 && !versions.includes(cause);
   }
 
   private isGone(namespace: string): boolean {

@@ -7,7 +7,8 @@ import type { Inspection } from '../inspect';
  * Why an object is a leftover:
  *
  * - `corrupted`: its value cannot be decoded.
- * - `undecryptable`: the given EncryptionConfiguration cannot decrypt it.
+ * - `undecryptable`: the given EncryptionConfiguration cannot decrypt it. For plaintext, the cause is `identity`, which it lacks.
+ * - `versionGone`: it is a custom resource in a version that its definition does not have.
  * - `sharedAddress`: a different Service has the same cluster IP or node port.
  * - `namespaceGone`: its namespace no longer exists, so that deleting the namespace cannot delete it.
  * - `definitionGone`: it is a custom resource without a CustomResourceDefinition, and no request to the API server shows it.
@@ -20,6 +21,7 @@ import type { Inspection } from '../inspect';
 export type LeftoverReason =
   | 'corrupted'
   | 'undecryptable'
+  | 'versionGone'
   | 'sharedAddress'
   | 'namespaceGone'
   | 'definitionGone'

@@ -4,6 +4,7 @@ import { hexDigit } from '../../base/bytes';
 import type { KeyValue } from '../../base/keyValue';
 import { nearRequestLimit } from '../../health/thresholds';
 import type { Summary } from '../../keyspace/cache/cachedPage';
+import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { corruptedAt, isForeign } from '../../kubernetes/corruption';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { decodePartly, decodeValue } from '../../kubernetes/decodeValue';
@@ -25,6 +26,7 @@ import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
 import { addressesOf } from '../../writes/restoration/addresses';
 
 const maxTexts = 10;
+const maxVersions = 100;
 /** Characters of what the API server reports about a namespace. */
 const maxMessage = 300;
 /** Owners of an object to remember. An object with more is only checked if one of these is already known. */
@@ -33,7 +35,7 @@ export const maxOwners = 20;
 const maxCause = 300;
 
 /** The bits of the first number of a summary. The second is the {@link shortUid}, the third the time of creation. */
-export const traits = { locked: 1, corrupted: 2, foreign: 4, leased: 8, metadata: 16, uid: 32 } as const;
+export const traits = { locked: 1, corrupted: 2, foreign: 4, leased: 8, metadata: 16, uid: 32, plaintext: 64 } as const;
 
 export interface Owner {
   /** See {@link shortUid}. */
@@ -61,6 +63,9 @@ export interface ObjectDetails {
   readonly fullField?: string;
   /** Of a CustomResourceDefinition. */
   readonly isClusterScoped?: true;
+  readonly versions?: readonly string[];
+  /** Of an object that can be a custom resource, without its group. */
+  readonly version?: string;
 }
 
 /** More than their metadata is needed. */
@@ -72,7 +77,7 @@ const isUnused: OmitsField = (name, depth) =>
 
 /** Checks the whole value, but decodes only the metadata of most objects. @param decode is replaced by the test that compares the two. */
 export function summarizeObject(
-  { key, lease }: KeyValue,
+  { key, value, lease }: KeyValue,
   plaintext: Uint8Array | undefined,
   decode = decodePartly,
 ): Summary {
@@ -88,6 +93,7 @@ export function summarizeObject(
   const bits =
     (corruptedAt(decoded) === undefined && !hasWrongFieldType(decoded) ? 0 : traits.corrupted) |
     (isForeign(decoded) ? traits.foreign : 0) |
+    (isEncryptedAtRest(value) ? 0 : traits.plaintext) |
     (lease === 0n ? 0 : traits.leased) |
     (metadata ? traits.metadata : 0) |
     (uid === undefined ? 0 : traits.uid);
@@ -121,11 +127,17 @@ function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails |
   return owners.length > 0 ? { ...scope, owners: owners.map(ownerOf) } : scope;
 }
 
-function readSpec({ apiVersion, kind, object }: DecodedValue): ObjectDetails | undefined {
+function readSpec({ apiVersion, kind, object, envelope }: DecodedValue): ObjectDetails | undefined {
   if (apiVersion === 'v1' && kind === 'Service') {
     return { addresses: addressesOf(objectAt(object)).map(({ text }) => text) };
   }
-  return textAt(object, 'spec', 'scope') === 'Cluster' ? { isClusterScoped: true } : undefined;
+  const scope = textAt(object, 'spec', 'scope') === 'Cluster' ? ({ isClusterScoped: true } as const) : undefined;
+  if (kind === 'CustomResourceDefinition') {
+    const versions = objectsAt(object, 'spec', 'versions').map(({ name }) => textOf(name));
+    return { ...scope, versions: versions.length <= maxVersions ? versions : [] };
+  }
+  const version = envelope ? undefined : textOf(apiVersion).split('/')[1];
+  return version === undefined ? scope : { ...scope, version };
 }
 
 function ownerOf({ uid, apiVersion, kind, name }: JsonObject): Owner {

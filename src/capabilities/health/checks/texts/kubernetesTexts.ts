@@ -87,21 +87,26 @@ export const kubernetesTexts: TextsOf<
     ),
     advice: () => ({
       text: l10n.t(
-        'Start the server behind the Service. If it was uninstalled for good, delete its webhook configuration. Do not delete a CustomResourceDefinition, which would delete its objects: set its conversion to `strategy: None` instead.',
+        'Start the server behind the Service. If it was uninstalled for good, delete its webhook configuration. Do not delete a CustomResourceDefinition, which would delete its objects: set its conversion to `strategy: None` with `webhook: null` instead.',
       ),
     }),
   },
   undecodableObjects: {
     name: l10n.t('Stored objects'),
     found: ({ count, isWhole }) => (count > 0 ? undecodableText(count) : noProblemText(isWhole)),
-    items: measured => blockedItems(measured),
+    items: measured => blockedItems(measured, version => l10n.t('its definition lacks the version {0}', version)),
     why: l10n.t('If the API server cannot read them either, every list that contains them fails.'),
     advice: leftoversAdvice,
   },
   undecryptableObjects: {
     name: l10n.t('Encrypted objects'),
     found: ({ count }) => undecryptableText(count),
-    items: measured => blockedItems(measured, name => l10n.t('encrypted with the key {0}', name)),
+    items: measured =>
+      blockedItems(measured, name =>
+        name === 'identity'
+          ? l10n.t('plaintext, without the provider identity')
+          : l10n.t('encrypted with the key {0}', name),
+      ),
     why: l10n.t(
       'An API server with this configuration cannot list their resource in any namespace, and does not become ready after a restart.',
     ),
