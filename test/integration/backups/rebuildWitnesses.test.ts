@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { latin1FromBytes } from '../../../src/core/base/bytes';
+import { leaseEntry } from '../../../src/core/snapshot/rebuild/writeSnapshot';
 import { runCommandLine } from '../../support/commandLine';
 import { etcdVersionUnderTest, startEtcd } from '../../support/etcd';
 import { withRestored } from '../../support/etcd/deadMember';
@@ -160,6 +162,19 @@ describe('the certainty of a rebuild @newEtcd @slow', function () {
     assert.doesNotMatch(await rebuild('origin.db', 'unwritten.db'), /^0 /);
     await rm(join(dataDirectory, 'member/snap/db'));
     assert.match(await rebuild(dataDirectory, 'later.db', 'origin.db'), /revision 4, all certain/);
+  });
+
+  it('takes the TTL of the log if the database has a changed one, and says so', async () => {
+    const [dataDirectory, path] = [join(folder, 'data'), join(folder, 'rebuilt.db')];
+    await withEtcd({ dataDirectory }, async ({ etcd }) => {
+      await leaseOfOthers(new GatewayClient(etcd.endpoints[0] ?? ''));
+    });
+    const database = join(dataDirectory, 'member/snap/db');
+    const record = (timeToLive: bigint) => latin1FromBytes(leaseEntry(1n, timeToLive).value);
+    await writeFile(database, (await readFile(database, 'latin1')).replaceAll(record(600n), record(601n)), 'latin1');
+    const { stdout } = await runCommandLine(['snapshot', 'rebuild', path, `--from=${dataDirectory}`]);
+    assert.match(stdout, /▲ Leases can be missing, or have a different TTL/);
+    assert.ok((await readFile(path, 'latin1')).includes(record(600n)));
   });
 
   // Three members, and a restore with raised revisions. `npm run bench -- rebuilds` has all other kinds.

@@ -292,7 +292,9 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
       finding(
         'warning',
         l10n.t('Different in two files: {0}', keysText(disputed.count)),
-        l10n.t('Of two values, the one with a checksum was taken. The disk may have changed others too.'),
+        l10n.t(
+          'Of two values, the one with a checksum was taken. Their versions and leases can be those of either file. The disk may have changed others too.',
+        ),
         disputed,
       ),
     rebuilt.areUsersDisputed &&
@@ -319,7 +321,9 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
       finding(
         'warning',
         l10n.t('Leases can be missing, or have a different TTL'),
-        l10n.t('No source shows all leases at this revision. Each key in the snapshot has its lease.'),
+        l10n.t(
+          'No source shows all leases at this revision, or two sources disagree. Each key in the snapshot has its lease.',
+        ),
       ),
     assumedLeases > 0 &&
       finding(

@@ -1,5 +1,6 @@
 import { firstNotBefore } from '../../base/collections';
 import type { BucketEntry } from '../pages/buckets';
+import { SmallMessage } from '../smallMessages';
 import type { JoinedLog, LeaseEvent } from './joinedLog';
 import type { Outcome } from './outcome';
 import { leaseEntry } from './writeSnapshot';
@@ -47,8 +48,8 @@ export class LeaseHistory {
   ) {}
 
   /** Returns a lease after an entry. */
-  stateAt(lease: bigint, index: number): LeaseState {
-    const { log, bases } = this;
+  stateAt(lease: bigint, index: number, bases = this.bases): LeaseState {
+    const { log } = this;
     const events = log.leaseEvents.get(lease) ?? [];
     const firstAfter = (entry: number) =>
       firstNotBefore(at => (events[at] as LeaseEvent).index <= entry, events.length);
@@ -82,11 +83,27 @@ export class LeaseHistory {
       const { exists, isProven, content, isAmbiguous = false } = this.stateAt(id, index);
       areLeasesUnproven ||= isAmbiguous || (used.has(id) ? !exists : !isProven);
       if (exists || used.has(id)) {
-        contents.set(id, content ?? stored.get(id));
+        // A database has no checksums. The oldest source is the log itself or a backup, if there is any.
+        const logged = this.stateAt(id, index, bases.slice(0, 1));
+        const isDisputed = logged.isProven && !logged.isAmbiguous && contradict(id, logged.content, content);
+        areLeasesUnproven ||= isDisputed;
+        contents.set(id, isDisputed ? logged.content : (content ?? stored.get(id)));
       }
     }
     return { ...encodeLeases(contents), areLeasesUnproven };
   }
+}
+
+/** Seconds. etcd raises a shorter TTL to one and a half election timeouts, which are rarely above 5 s (server/etcdserver/server.go, minTTL). */
+const maxRaisedTimeToLive = 8n;
+
+/** Returns true if two records of a lease differ in what never changes: its ID and its TTL. */
+export function contradict(id: bigint, one: LeaseState['content'], other: LeaseState['content']): boolean {
+  const describe = (content: BucketEntry | bigint) => {
+    const record = new SmallMessage((typeof content === 'bigint' ? leaseEntry(id, content) : content).value);
+    return `${record.number(1)} ${record.number(2) > maxRaisedTimeToLive ? record.number(2) : 'short'}`;
+  };
+  return one !== undefined && other !== undefined && describe(one) !== describe(other);
 }
 
 export function encodeLeases(

@@ -7,7 +7,7 @@ import { SmallMessage } from '../smallMessages';
 import { factsFrom, type SnapshotMember } from '../survey/fileFacts';
 import { AlarmHistory } from './alarmHistory';
 import type { JoinedLog } from './joinedLog';
-import { type ChosenLeases, encodeLeases, LeaseHistory, leasesById } from './leaseHistory';
+import { type ChosenLeases, contradict, encodeLeases, LeaseHistory, leasesById } from './leaseHistory';
 import { combineOutcomes } from './outcome';
 import type { StoredTree } from './storedTree';
 import { authBuckets, UsersAndRoles } from './usersAndRoles';
@@ -204,10 +204,17 @@ function compareSnapshots(trees: readonly StoredTree[]): Partial<SideAccount> {
     return {};
   }
   const users = new UsersAndRoles(first.buckets);
-  const leaseIds = ({ buckets }: StoredTree) => [...leasesById(buckets.get('lease')).keys()].join();
+  const leases = leasesById(first.buckets.get('lease'));
+  const hasOtherLeases = ({ buckets }: StoredTree) => {
+    const own = leasesById(buckets.get('lease'));
+    return (
+      own.size !== leases.size ||
+      [...own].some(([id, entry]) => !leases.has(id) || contradict(id, entry, leases.get(id)))
+    );
+  };
   return {
     ...(others.some(({ buckets }) => !users.isSameAs(new UsersAndRoles(buckets))) && { areUsersDisputed: true }),
-    ...(others.some(other => leaseIds(other) !== leaseIds(first)) && { areLeasesUnproven: true }),
+    ...(others.some(hasOtherLeases) && { areLeasesUnproven: true }),
   };
 }
 
