@@ -8,7 +8,7 @@ import { delimitersFrom, parentOf } from '../../core/keyspace/delimiters';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readKey } from '../../core/keyspace/readKey';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
-import { isJsonObject, type JsonObject, objectsAt } from '../../core/kubernetes/json';
+import { isJsonObject, type JsonObject, objectsAt, textAt } from '../../core/kubernetes/json';
 import { describeRegistryKey, registryOfKey } from '../../core/kubernetes/registryPath';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues } from '../encryption/atRest/atRestValues';
@@ -79,8 +79,9 @@ export async function readDefinition(
 /** Returns true if a CustomResourceDefinition does not have a version, so that the API server cannot convert its objects. */
 export function lacksVersion(definition: JsonObject | undefined, apiVersion: string | undefined): boolean {
   const versions = objectsAt(definition, 'spec', 'versions');
+  const group = textAt(definition, 'spec', 'group') ?? apiVersion?.split('/')[0];
   return (
-    versions.length > 0 && !versions.some(({ name }) => typeof name === 'string' && apiVersion?.endsWith(`/${name}`))
+    versions.length > 0 && !versions.some(({ name }) => typeof name === 'string' && apiVersion === `${group}/${name}`)
   );
 }
 

@@ -11,7 +11,7 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { hasLostLastFinalizer } from '../../core/kubernetes/finalizers';
-import { objectAt } from '../../core/kubernetes/json';
+import { type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../core/kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../core/kubernetes/registryObjects';
 import { isBeingDeleted } from '../../core/writes/beforeDeletion';
 import { withCurrentStates } from '../../core/writes/changePlan';
@@ -61,6 +61,9 @@ export class WriteHazards {
     string,
     { readonly definition: string; readonly apiVersion: string | undefined; readonly keys: Uint8Array[] }
   >();
+  /** The group and the versions of the written definitions, by their keys. */
+  private readonly definitions = new Map<string, JsonObject>();
+  private readonly losingVersions: Uint8Array[] = [];
   private readonly undecodable: Uint8Array[] = [];
   private readonly services: Returning<readonly Address[]>[] = [];
   private readonly children = new Map<
@@ -132,10 +135,14 @@ export class WriteHazards {
     this.addVersion(key, place, decoded.apiVersion);
     const object = objectAt(decoded.object);
     const isService = decoded.kind === 'Service' && decoded.apiVersion === 'v1';
-    const needsFormer = before && (isService || isBeingDeleted(decoded));
+    const isDefinition = decoded.kind === 'CustomResourceDefinition';
+    const needsFormer = before && (isService || isDefinition || isBeingDeleted(decoded));
     const former = needsFormer ? objectAt(decodeValue(key, (await this.open(key, before.value)).plaintext).object) : {};
     if (isService) {
       this.addService({ key, place, exists: before !== undefined, facts: addressesOf(object) }, addressesOf(former));
+    }
+    if (isDefinition) {
+      this.addDefinition(key, object, former);
     }
     if (hasLostLastFinalizer(former, object)) {
       this.unfinished.push(key);
@@ -162,6 +169,14 @@ export class WriteHazards {
     return atRest.open({ connectionId, key }, value, { budget: this.budget });
   }
 
+  private addDefinition(key: Uint8Array, object: JsonObject, former: JsonObject): void {
+    const versions = objectsAt(object, 'spec', 'versions').map(({ name = '' }) => ({ name }));
+    this.definitions.set(keyText(key), { spec: { group: textAt(object, 'spec', 'group') ?? null, versions } });
+    if (listAt(former, 'status', 'storedVersions').some(stored => !versions.some(({ name }) => name === stored))) {
+      this.losingVersions.push(key);
+    }
+  }
+
   private addVersion(key: Uint8Array, place: StoredPlace, apiVersion: string | undefined): void {
     const definition = keyText(whatItDependsOn(place).definition ?? emptyBytes);
     if (definition !== '') {
@@ -173,18 +188,25 @@ export class WriteHazards {
 
   private async checkVersions(): Promise<readonly Hazard[]> {
     const limiter = new Limiter(definitionsAtOnce);
-    const checks = [...this.versions.values()]
-      .filter(({ definition }) => !this.written.has(definition))
-      .map(async ({ apiVersion, keys }) => {
-        const object = { connectionId: this.target.connectionId, key: keys[0] as Uint8Array };
-        return lacksVersion(await limiter.run(() => readDefinition(this.target, object)), apiVersion) ? keys : [];
-      });
+    const checks = [...this.versions.values()].map(async ({ definition, apiVersion, keys }) => {
+      const object = { connectionId: this.target.connectionId, key: keys[0] as Uint8Array };
+      const defined =
+        this.definitions.get(definition) ?? (await limiter.run(() => readDefinition(this.target, object)));
+      return lacksVersion(defined, apiVersion) ? keys : [];
+    });
     const keys = (await Promise.all(checks)).flat();
     const sentence = l10n.t(
       'The definition of {0} does not have its apiVersion, so the API server could no longer list the resource. Add that version to the definition first.',
       namesOf(keys),
     );
-    return [{ code: 'undecodable', isBlocking: true, keys, sentence }];
+    const losing = l10n.t(
+      '{0} would lose a version in which objects can still be stored, so the API server could no longer list them. Migrate them, and remove the version from status.storedVersions first.',
+      namesOf(this.losingVersions),
+    );
+    return [
+      { code: 'undecodable', isBlocking: true, keys, sentence },
+      { code: 'undecodable', isBlocking: true, keys: this.losingVersions, sentence: losing },
+    ];
   }
 
   private async checkDecoding(options: CallOptions): Promise<readonly Hazard[]> {

@@ -257,6 +257,32 @@ describe('the gate for writes', function () {
     }
   });
 
+  it('compares objects with the definition that is written, and keeps its stored versions', async () => {
+    const key = '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com';
+    const define = (name: string) =>
+      put(
+        key,
+        core(
+          'CustomResourceDefinition',
+          {},
+          {
+            apiVersion: 'apiextensions.k8s.io/v1',
+            spec: { group: 'example.com', versions: [{ name }] },
+            status: { storedVersions: [name] },
+          },
+        ),
+      );
+    await define('v1');
+    const { revision } = await put(
+      '/registry/example.com/widgets/shop/a',
+      core('Widget', {}, { apiVersion: 'other.io/v1' }),
+    );
+    await define('v2');
+    assert.match(await run(restore(key, revision)), /^2 .*would lose a version/);
+    await reset();
+    assert.match(await run(restore('/registry/ --prefix', revision)), /NOT WRITTEN.*does not have its apiVersion/);
+  });
+
   it('checks again right before it writes', async () => {
     const key = bytesFromText(ofService.key);
     const change = await planMove({ key, value: ofService.former }, true);
