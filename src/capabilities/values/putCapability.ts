@@ -127,7 +127,9 @@ async function checkedWrite(
       l10n.t('To overwrite that change, remove metadata.resourceVersion from the text.'),
     );
   }
-  if (stored && equalBytes(stored.plaintext, plaintext)) {
+  const needsEncryption =
+    before && !stored?.protection && (await atRest.providerCheck?.(configuration.id))?.(key, before.value) === false;
+  if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
   const review = await reviewWrite(
@@ -166,10 +168,11 @@ async function checkedWrite(
   if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
     return refusedChange(plaintextRefusal(key));
   }
-  if (encryption && !replaces && !(await isEncryptionInUse(store, key, encryption))) {
+  if (encryption && !replaces && !skipValidation && !(await isEncryptionInUse(store, key, encryption))) {
     return refusedChange(
       l10n.t("Nothing was written: it would be encrypted with the key '{0}'.", shortened(encryption.keyName)),
       unusedKeyText(),
+      l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
     );
   }
   const change: ClusterChange = {

@@ -283,6 +283,14 @@ describe('the gate for writes', function () {
     assert.match(await run(restore('/registry/ --prefix', revision)), /NOT WRITTEN.*does not have its apiVersion/);
   });
 
+  it('encrypts the first object of a resource if all others are encrypted', async () => {
+    const namespace = bytesFromText('/registry/namespaces/shop');
+    await store.put(namespace, sealed.seal(namespace, core('Namespace', {}), 'one'));
+    const command = `put /registry/configmaps/shop/a --exact --file=${await fileWith(core('ConfigMap', {}))} --yes`;
+    assert.match(await runWithoutKeys(command), /^2 .*would be plaintext/);
+    assert.match(await run(command), /^0 .*with the key 'one'/);
+  });
+
   it('checks again right before it writes', async () => {
     const key = bytesFromText(ofService.key);
     const change = await planMove({ key, value: ofService.former }, true);

@@ -1,9 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
+import { throwUnless } from '../../../core/base/errors';
+import type { KeyValue } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { walkValues } from '../../../core/keyspace/walkValues';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
 import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
+import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import type { Encryption } from './atRestValues';
 
 /** Maximum number of objects of the same resource that are searched for the new key. */
@@ -29,19 +32,33 @@ export async function isEncryptionInUse(
   const label = bytesFromText(
     encryption ? `k8s:enc:${encryption.provider}:${encryption.version}:${encryption.keyName}:` : 'k8s:enc:',
   );
-  for await (const { keyValues, walked } of walkValues(reader, [directory], { sharesMemory: true })) {
-    if (
-      keyValues.some(({ value }) =>
-        encryption === plaintextProvider ? !isEncryptedAtRest(value) : startsWithBytes(value, label),
-      )
-    ) {
+  const isMatch = ({ value }: KeyValue) =>
+    encryption === plaintextProvider ? !isEncryptedAtRest(value) : startsWithBytes(value, label);
+  const found = await hasMatch(reader, directory, isMatch);
+  const registry = registryOfKey(key, reader.etcdPrefixes);
+  if (found !== undefined || registry === undefined) {
+    return found === true;
+  }
+  // Without any object, the namespaces show whether a wildcard encrypts all resources.
+  const ofNamespaces = hasMatch(reader, bytesFromText(`${registry}/namespaces/`), isMatch);
+  return (await ofNamespaces.catch(error => throwUnless(error, 'auth.permissionDenied'))) === true;
+}
+
+/** Returns undefined for an empty directory. */
+async function hasMatch(
+  reader: KeyspaceReader,
+  directory: Uint8Array,
+  isMatch: (keyValue: KeyValue) => boolean,
+): Promise<boolean | undefined> {
+  for await (const { keyValues, walked, total } of walkValues(reader, [directory], { sharesMemory: true })) {
+    if (keyValues.some(isMatch)) {
       return true;
     }
-    if (walked >= maxSearched) {
+    if (total > 0 && walked >= Math.min(total, maxSearched)) {
       return false;
     }
   }
-  return false;
+  return undefined;
 }
 
 export function unusedKeyText(): string {
