@@ -13,14 +13,10 @@ import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { hasLostLastFinalizer } from '../../core/kubernetes/finalizers';
 import { type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../core/kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../core/kubernetes/registryObjects';
+import { type Address, addressesOfService } from '../../core/kubernetes/serviceAddresses';
 import { isBeingDeleted } from '../../core/writes/beforeDeletion';
 import { withCurrentStates } from '../../core/writes/changePlan';
-import {
-  type Address,
-  type AddressConflict,
-  addressesOf,
-  findConflicts,
-} from '../../core/writes/restoration/addresses';
+import { type AddressConflict, findConflicts } from '../../core/writes/restoration/addresses';
 import { isReadByApiServer } from '../../core/writes/restoration/apiServers';
 import type { Returning } from '../../core/writes/restoration/claimedVolumes';
 import { whatItDependsOn } from '../../core/writes/restoration/objectLinks';
@@ -139,7 +135,10 @@ export class WriteHazards {
     const needsFormer = before && (isService || isDefinition || isBeingDeleted(decoded));
     const former = needsFormer ? objectAt(decodeValue(key, (await this.open(key, before.value)).plaintext).object) : {};
     if (isService) {
-      this.addService({ key, place, exists: before !== undefined, facts: addressesOf(object) }, addressesOf(former));
+      this.addService(
+        { key, place, exists: before !== undefined, facts: addressesOfService(object) },
+        addressesOfService(former),
+      );
     }
     if (isDefinition) {
       this.addDefinition(key, object, former);

@@ -92,11 +92,13 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'objectDetails',
     'omittedObjects',
     'outcomeSentences',
+    'plannedWrites',
     'undoableWrite',
+    'writeGate',
   ],
   recovery: ['logActivity/logProblems'],
   search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName'],
-  values: ['documentFormat', 'encodeDocument', 'reviewWrite'],
+  values: ['documentFormat', 'encodeDocument', 'reviewWrite', 'writeHazards'],
 };
 
 /** The targets of `import()` besides the `index.ts` of each subject, by the reason for them. Each becomes a file of the package. */

@@ -23,7 +23,7 @@ import {
 import { largestField } from '../../kubernetes/largestField';
 import { pathText } from '../../kubernetes/problem';
 import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
-import { addressesOf } from '../../writes/restoration/addresses';
+import { addressesOfService } from '../../kubernetes/serviceAddresses';
 
 const maxTexts = 10;
 const maxVersions = 100;
@@ -129,7 +129,7 @@ function detailsOf(decoded: DecodedValue, metadata: JsonObject): ObjectDetails |
 
 function readSpec({ apiVersion, kind, object, envelope }: DecodedValue): ObjectDetails | undefined {
   if (apiVersion === 'v1' && kind === 'Service') {
-    return { addresses: addressesOf(objectAt(object)).map(({ text }) => text) };
+    return { addresses: addressesOfService(objectAt(object)).map(({ text }) => text) };
   }
   const scope = textAt(object, 'spec', 'scope') === 'Cluster' ? ({ isClusterScoped: true } as const) : undefined;
   if (kind === 'CustomResourceDefinition') {

@@ -4,7 +4,6 @@ import { appendRange, commonRanges, type RevisionRange, rangeWith } from './revi
 import type { SideState } from './sideState';
 import { otherHistory, type StoredRevision, StoredRevisions } from './storedRevisions';
 import type { DatabaseFile, StoredTree } from './storedTree';
-import type { Assumption } from './witnesses';
 
 export type HistoryState = ReturnType<JoinedHistory['state']>;
 
@@ -14,6 +13,15 @@ export interface Doubt {
   /** The entry of the request, and the revision before it. */
   readonly index: number;
   readonly revision: number;
+}
+
+/** An outcome without proof. Every write after it can be wrong too. */
+export interface Assumption {
+  /** The entry of the request, and the revision before it. */
+  readonly index: number;
+  readonly revision: number;
+  /** The keys that it names. */
+  readonly keys: readonly number[];
 }
 
 export interface Origin {

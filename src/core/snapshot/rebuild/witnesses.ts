@@ -6,16 +6,7 @@
 import { guardOf } from '../wal/guardedWrite';
 import type { LoggedKeys, LoggedOperation, LoggedRequest, Span } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
-import type { JoinedHistory } from './joinedHistory';
-
-/** An outcome without proof. Every write after it can be wrong too. */
-export interface Assumption {
-  /** The entry of the request, and the revision before it. */
-  readonly index: number;
-  readonly revision: number;
-  /** The keys that it names. */
-  readonly keys: readonly number[];
-}
+import type { Assumption, JoinedHistory } from './joinedHistory';
 
 interface OpenAssumption extends Assumption {
   readonly isWritten: boolean;

@@ -1,21 +1,14 @@
 /** Finds Services and Ingresses that use an address of one that returns. */
+
 import { bytesFromText } from '../../base/bytes';
 import type { CallOptions } from '../../base/keyValue';
 import { keyText } from '../../keyspace/keyText';
 import { walkValues } from '../../keyspace/walkValues';
 import { type JsonObject, objectAt, objectsAt } from '../../kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
+import { type Address, addressesOfService, maxAddresses } from '../../kubernetes/serviceAddresses';
 import type { Returning } from './claimedVolumes';
 import { factsIn, nameIn, type ObjectSource } from './readObjects';
-
-export interface Address {
-  /** The port of a node is one of `spec.ports`, or that of the health check. */
-  readonly kind: 'clusterIp' | 'nodePort' | 'host';
-  /** An IP address, a port, or a host with a path. */
-  readonly text: string;
-  /** The class of an Ingress. Those of different classes have different controllers, and can have the same host. */
-  readonly ingressClass?: string;
-}
 
 export interface AddressConflict {
   /** The Service or Ingress that returns. */
@@ -31,31 +24,12 @@ const directories: ReadonlyMap<string, string> = new Map([
   ['ingresses', 'ingress'],
 ]);
 
-/** Maximum number of addresses of one object. */
-const maxAddresses = 1000;
 /** Maximum number of objects to compare with. Kubernetes supports 10,000 Services in a cluster. */
 const maxCompared = 20_000;
 
 /** Returns the addresses of a Service or an Ingress that it should not share with others. */
 export function addressesOf(object: JsonObject): readonly Address[] {
-  const addresses = object.kind === 'Service' ? addressesOfService(object) : hostsOf(object);
-  return addresses.slice(0, maxAddresses);
-}
-
-function addressesOfService(object: JsonObject): readonly Address[] {
-  const spec = objectAt(object, 'spec');
-  const { clusterIPs, clusterIP, healthCheckNodePort } = spec;
-  // A headless Service has the cluster IP "None".
-  const ips = (Array.isArray(clusterIPs) ? clusterIPs : [clusterIP]).filter(
-    ip => typeof ip === 'string' && /^[\da-f.:]{2,45}$/i.test(ip),
-  );
-  const ports = [...objectsAt(spec, 'ports').map(({ nodePort }) => nodePort), healthCheckNodePort].filter(
-    port => typeof port === 'number' && port > 0,
-  );
-  return [
-    ...distinct(ips).map(text => ({ kind: 'clusterIp' as const, text })),
-    ...distinct(ports).map(text => ({ kind: 'nodePort' as const, text })),
-  ];
+  return object.kind === 'Service' ? addressesOfService(object) : hostsOf(object);
 }
 
 function hostsOf(object: JsonObject): readonly Address[] {
@@ -70,11 +44,7 @@ function hostsOf(object: JsonObject): readonly Address[] {
   const texts = places
     .slice(0, maxAddresses)
     .map(({ rule, path }) => `${nameIn(rule, 'host') ?? '*'}${nameIn(path, 'path') ?? '/'}`);
-  return distinct(texts).map(text => ({ kind: 'host', text, ...(ingressClass && { ingressClass }) }));
-}
-
-function distinct(values: readonly unknown[]): readonly string[] {
-  return [...new Set(values.map(String))];
+  return [...new Set(texts)].map(text => ({ kind: 'host', text, ...(ingressClass && { ingressClass }) }));
 }
 
 /**

@@ -44,9 +44,10 @@ export function storeTexts(): ErrorTexts<
     },
     'key.newHazard': {
       summary: l10n.t('no longer safe'),
-      sentence: () =>
+      sentence: ({ cluster, key }) =>
         l10n.t(
-          'Nothing was written: the cluster has changed since the question, and this write is no longer safe. Repeat the command to see why.',
+          'Nothing was written: {cluster} has changed since the question, and writing {key} is no longer safe. Repeat the command to see why.',
+          { cluster, key },
         ),
     },
     'key.conflict': {
