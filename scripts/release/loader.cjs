@@ -41,6 +41,9 @@ function load(entry) {
   createRequire(join(root, 'loader.cjs'))(`./${entry}`);
 }
 
+// No part of the program may take options from the environment.
+delete process.env.NODE_OPTIONS;
+
 const isHelperScript = code => JSON.parse(require('node:sea').getAsset('helperScripts', 'utf8')).includes(code);
 
 // Tunnels start their helper scripts with the program that they run in, which can also be VS Code (src/sources/tunnels/programs.ts).
