@@ -54,7 +54,7 @@ describe('findings and restores, with a real API server', function () {
     await eventually('the deletion', async () => !(await api.get(`${definitions}/widgets.example.com`)));
     // The garbage collector takes up to 30 seconds to learn of a new resource.
     await Promise.all(['child', 'unrelated'].map(name => api.delete(`${configMaps}/${name}`)));
-    assert.match(await run('restore', 'wg/a', '-n', 'default', '--dry-run'), /ALSO NEEDED.*widgets.example.com/);
+    assert.match(await run('restore', 'wg/a', '-n', 'default', '--dry-run'), /restore it first.*widgets.example.com/);
     assert.match(await run('deleted', 'wg', '-A'), /widgets\/default\/b/);
     assert.match(
       await run('restore', '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com', '--yes'),
