@@ -448,6 +448,7 @@ describe('a rebuilt snapshot @newEtcd', function () {
         etcd.members.filter(each => each !== leader).map(each => copyOf(each.dataDirectory, 'snap')),
       );
       assert.deepEqual(await keysIn(await certain(logs)), keys);
+      assert.deepEqual(await keysIn(await certain([leader.dataDirectory, ...logs])), keys);
       const [one, two] = [await copyOf(leader.dataDirectory, 'wal'), await copyOf(follower.dataDirectory, 'wal')];
       await changeDatabase(one, database => withoutPagesOf('[1][1]', database));
       await changeDatabase(two, database => withoutPagesOf('[25][25]', database));

@@ -12,6 +12,7 @@ import { withEtcd } from '../../support/etcd/withEtcd';
 import { GatewayClient, password } from '../../support/rebuilds/gatewayClient';
 import { judgeRebuilds } from '../../support/rebuilds/judgeRebuilds';
 import { recordCluster } from '../../support/rebuilds/recordCluster';
+import { skip } from '../../support/skip';
 
 type Work = (client: GatewayClient) => Promise<unknown>;
 
@@ -73,6 +74,11 @@ async function update(client: GatewayClient, offset = 0): Promise<void> {
 describe('the certainty of a rebuild @newEtcd @slow', function () {
   this.timeout(180_000);
   let folder: string;
+  before(function () {
+    if (etcdVersionUnderTest() === '3.4') {
+      skip(this, 'etcd 3.4 neither reports whether authentication is on nor raises revisions');
+    }
+  });
   beforeEach(async () => {
     folder = await mkdtemp(join(tmpdir(), 'etcdscope-witnesses-'));
   });
@@ -175,6 +181,26 @@ describe('the certainty of a rebuild @newEtcd @slow', function () {
     const { stdout } = await runCommandLine(['snapshot', 'rebuild', path, `--from=${dataDirectory}`]);
     assert.match(stdout, /▲ Leases can be missing, or have a different TTL/);
     assert.ok((await readFile(path, 'latin1')).includes(record(600n)));
+  });
+
+  it('is not doubted for a client that names a revision from before a restore', async () => {
+    const backup = join(folder, 'backup.db');
+    await withEtcd({}, async ({ etcd }) => {
+      await etcd.etcdctl(['put', atob(key), 'a']);
+      await etcd.etcdctl(['snapshot', 'save', backup]);
+    });
+    const dataDirectory = await restoreSnapshot(backup, { into: folder });
+    await withEtcd({ dataDirectory }, async ({ etcd }) => {
+      await etcd.etcdctl(['put', atob(other), 'b']);
+      await etcd.etcdctl(['snapshot', 'save', backup]);
+      const compare = [{ key, target: 'MOD', mod_revision: 50 }];
+      await new GatewayClient(etcd.endpoints[0] ?? '').send('kv/txn', { compare, success: [{ request_put: { key } }] });
+    });
+    await rm(join(dataDirectory, 'member/snap/db'));
+    assert.match(
+      (await runCommandLine(['snapshot', 'rebuild', `--from=${dataDirectory}`, `--from=${backup}`])).stdout,
+      /all certain/,
+    );
   });
 
   // Three members, and a restore with raised revisions. `npm run bench -- rebuilds` has all other kinds.

@@ -25,15 +25,16 @@ export class GatewayClient {
     this.tokens.clear();
   }
 
-  async readState(): Promise<ClusterState> {
-    const { header, kvs } = await this.read('kv/range', { key: btoa('\0'), range_end: btoa('\0') });
+  /** @param revision That of the keys; the current one by default. */
+  async readState(revision?: string): Promise<ClusterState> {
+    const { header, kvs } = await this.read('kv/range', { key: btoa('\0'), range_end: btoa('\0'), revision });
     const { leases = [] } = await this.read('lease/leases');
     const { users = [] } = await this.read('auth/user/list');
     const { roles = [] } = await this.read('auth/role/list');
     const { enabled, authRevision } = await this.read('auth/status');
     const ids = (leases as { ID: string }[]).map(({ ID }) => ID);
     return {
-      revision: (header as { revision: string }).revision,
+      revision: revision ?? (header as { revision: string }).revision,
       keys: kvs ?? [],
       leases: await this.readEach(ids, 'lease/timetolive', 'ID', 'grantedTTL'),
       users: await this.readEach(users as string[], 'auth/user/get', 'name', 'roles'),

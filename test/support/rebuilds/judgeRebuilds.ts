@@ -63,16 +63,17 @@ export async function judgeRebuilds(cluster: RecordedCluster): Promise<readonly 
   return results;
 }
 
-async function rebuild({ backup, version, state }: RecordedCluster, sources: readonly string[]) {
+async function rebuild({ backup, version, state, alsoValid = [] }: RecordedCluster, sources: readonly string[]) {
   const path = join(dirname(backup), 'rebuilt.db');
   const from = sources.map(source => `--from=${source}`);
   const { code, stdout } = await runCommandLine(['snapshot', 'rebuild', path, '--overwrite', '-o', 'json', ...from]);
   const read = () => withRestored(path, ({ endpoints }) => new GatewayClient(endpoints[0] ?? '').readState(), version);
   const rebuilt = code === 0 ? await read() : state;
+  const expected = alsoValid.find(({ revision }) => revision === rebuilt.revision) ?? state;
   const parts = Object.keys(state) as (keyof ClusterState)[];
   return {
     exitCode: code ?? 2,
     certainKeys: code === 0 || code === 1 ? Number(JSON.parse(stdout).keys.certain) : 0,
-    wrongParts: parts.filter(part => !isDeepStrictEqual(rebuilt[part], state[part])),
+    wrongParts: parts.filter(part => !isDeepStrictEqual(rebuilt[part], expected[part])),
   };
 }

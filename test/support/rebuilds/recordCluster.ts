@@ -18,6 +18,8 @@ export interface RecordedCluster {
   readonly directories: readonly string[];
   readonly backup: string;
   readonly state: ClusterState;
+  /** The states since the last acknowledged write. With several members, the next election decides whether later ones are committed. */
+  readonly alsoValid?: readonly ClusterState[];
 }
 
 /** What happens to a cluster. Their number is odd, so that each meets both versions. */
@@ -68,7 +70,7 @@ export async function recordCluster(folder: string, seed: number, version: EtcdV
     const directories = etcd.members.map((_, index) => join(folder, `member${index}`));
     const copy = () => copyMembers(etcd, directories, life === 'purgedLog');
     const kill = random.pick([killWhileIdle, killWhileWriting]);
-    return { seed, version, life, directories, backup, state: await kill(etcd, workload, copy) };
+    return { seed, version, life, directories, backup, ...(await kill(etcd, workload, copy)) };
   } finally {
     await etcd.stop();
     await rm(join(folder, 'data'), { recursive: true, force: true });
@@ -80,20 +82,27 @@ async function killWhileIdle(etcd: RunningEtcd, workload: RefusedWorkload, copy:
   const state = await workload.client.readState();
   await etcd.kill();
   await copy();
-  return state;
+  return { state };
 }
 
 /** Only the restarted cluster knows which of the last requests it has committed. */
 async function killWhileWriting(etcd: RunningEtcd, workload: RefusedWorkload, copy: () => Promise<void>) {
   await workload.disarm();
+  const before = Number((await workload.client.readState()).revision);
   const inFlight = Array.from({ length: 10 }, () => workload.sendPut().catch(() => undefined));
   await Promise.race(inFlight);
   await etcd.kill();
-  await Promise.all(inFlight);
+  const answered = (await Promise.all(inFlight)).map(
+    answer => (answer?.header as { revision: string } | undefined)?.revision,
+  );
+  const acknowledged = Math.max(before, ...answered.map(revision => Number(revision ?? 0)));
   await copy();
   await etcd.restart();
   workload.client.logOut();
-  return workload.client.readState();
+  const state = await workload.client.readState();
+  const length = etcd.members.length > 1 ? Number(state.revision) - acknowledged : 0;
+  const earlier = Array.from({ length }, (_, index) => workload.client.readState(String(acknowledged + index)));
+  return { state, alsoValid: await Promise.all(earlier) };
 }
 
 async function saveBackup({ binaries, endpoints }: RunningEtcd, path: string): Promise<void> {

@@ -64,7 +64,7 @@ export class RefusedWorkload {
     }
   }
 
-  sendPut(): Promise<unknown> {
+  sendPut() {
     return this.send('kv/put', this.put(this.key()));
   }
 

@@ -276,6 +276,7 @@ function otherFindings(rebuilt: Rebuilt): readonly (ReportFinding | false)[] {
         lostEndText(rebuilt.lostEnd),
       ),
     (log?.uncommitted.requests ?? 0) > 0 &&
+      !log?.isRestUnacknowledged &&
       finding(
         'warning',
         l10n.t('Writes that may not have been committed are left out'),
@@ -393,12 +394,27 @@ function userChangesFinding(count: number): ReportFinding {
   );
 }
 
-function contentTexts({ keys, revision, compactRevision, isAuthEnabled, clearedAlarms }: Rebuilt): readonly string[] {
+function contentTexts({
+  keys,
+  revision,
+  compactRevision,
+  isAuthEnabled,
+  clearedAlarms,
+  log,
+}: Rebuilt): readonly string[] {
   return [
     compactRevision >= revision
       ? l10n.t('No history: it is compacted at its last revision.')
       : l10n.t('The history of the revisions {0}.', rangesText([{ from: Math.max(1, compactRevision), to: revision }])),
     ...(keys.omitted > 0 ? [l10n.t('Left out on request: {0}.', keysText(keys.omitted))] : []),
+    ...(log?.isRestUnacknowledged && log.uncommitted.requests > 0
+      ? [
+          l10n.t(
+            'Requests that are omitted because they never reached a majority of the members: {0}.',
+            numberText(log.uncommitted.requests),
+          ),
+        ]
+      : []),
     isAuthEnabled
       ? l10n.t('Leases, users and roles. Authentication is on.')
       : l10n.t('Leases, users and roles. Authentication is off.'),

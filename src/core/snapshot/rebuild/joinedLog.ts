@@ -29,6 +29,8 @@ const maxWrites = 2 ** 22;
 const maxEvents = 2 ** 21;
 
 export class JoinedLog {
+  /** True if the logs of all voters show that no majority has the entries after `last`, so that no client got an answer for them. */
+  isRestUnacknowledged = false;
   readonly requests: EntryRequests;
   /** The Raft index of the last entry that was certainly committed. */
   last: number;
@@ -177,6 +179,7 @@ export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Ge
       unused.push(other.source);
     }
   }
+  const recordedCommit = entries.committed;
   // An entry is committed once a majority has it from the leader of its own term (Ongaro and Ousterhout, 5.4.2).
   const used = read.filter(log => !unused.includes(log.source));
   const current = used.filter(log => termOf(log) === termOf(own));
@@ -193,6 +196,14 @@ export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Ge
     segments,
     memory,
     firstSource,
+  );
+  // A log that ends before what another knows to be committed can be an old copy.
+  const intact = current
+    .map(each => each.entries)
+    .filter(each => !each.isEndLost && each.corruptedFiles === 0 && each.last >= recordedCommit);
+  log.isRestUnacknowledged = entries.voters.areAll(
+    intact.map(({ memberId }) => memberId),
+    entries.committed,
   );
   yield* scaled(log.scan(), 1, 1);
   return log;

@@ -50,7 +50,10 @@ export function* matchSources(
     const database =
       isInLog && digest === 'right' && entries.holes.length === 0 ? yield* readIfPossible(tree.database) : undefined;
     const match = database && (yield* matchDatabase({ ...database, members: [] }, entries, requests));
-    if ((isInLog && !log.reaches(tree)) || match === 'foreign') {
+    // That comparison assumes that etcd has accepted most writes.
+    const hasRefusals = log.alarmEvents.length + log.authChanges.length > 0;
+    const isForeign = match === 'foreign' && !(hasRefusals && (yield* hasWritesOf(log, tree)));
+    if ((isInLog && !log.reaches(tree)) || isForeign) {
       throw otherHistory(log.source, source);
     }
   }

@@ -43,6 +43,8 @@ export interface LogAccount {
   readonly isCorrupted: boolean;
   /** The keys of requests at its end that may not have been committed. They are left out. */
   readonly uncommitted: KeyList & { readonly requests: number };
+  /** True if these requests were certainly never acknowledged. */
+  readonly isRestUnacknowledged: boolean;
   /** The keys of the requests after `missingEntries`. */
   readonly unapplied: KeyList;
   /** True if the cluster has removed the member, and has continued without it. */
@@ -195,6 +197,7 @@ function* planResult(
         (log.entries.voters.removed.has(log.entries.memberId) ||
           trees.some(({ facts }) => facts.removedMembers.includes(log.entries.memberId))),
       origin: history.isOriginAssumed ? origin?.tree.database.source : undefined,
+      isRestUnacknowledged: log.isRestUnacknowledged,
       others: log.others,
     },
     digest: undefined,
@@ -320,7 +323,7 @@ export function isCertain(account: RebuildAccount): boolean {
     account.usersFrom,
     account.usersWithoutPassword.length,
     log?.missingEntries,
-    log?.uncommitted.requests,
+    log?.uncommitted.requests && !log.isRestUnacknowledged,
     log?.isOfRemovedMember,
     log?.origin !== undefined,
   ];

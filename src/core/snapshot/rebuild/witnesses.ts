@@ -4,7 +4,7 @@
  */
 
 import { guardOf } from '../wal/guardedWrite';
-import type { LoggedKeys, LoggedOperation, LoggedRequest, Span } from '../wal/loggedRequest';
+import { type LoggedKeys, type LoggedOperation, type LoggedRequest, putsIn, type Span } from '../wal/loggedRequest';
 import type { RequestSource } from '../wal/replay';
 import type { Assumption, JoinedHistory } from './joinedHistory';
 
@@ -24,6 +24,8 @@ export class Witnesses {
   private entangledAt = Number.POSITIVE_INFINITY;
   /** By key: a client has named a revision that the replay has not given to it, and has not succeeded since. */
   private readonly objections = new Map<number, Assumption>();
+  /** After a restore: the keys that requests have tried to write since a database agreed, with the revision that all of them expected. */
+  private readonly attempts = new Map<number, number | 'various'>();
 
   constructor(private readonly history: JoinedHistory) {}
 
@@ -36,6 +38,11 @@ export class Witnesses {
 
   get hasAssumed(): boolean {
     return this.open.length + this.history.assumptions.length > 0;
+  }
+
+  /** Clients that outlive a restore name revisions of the discarded history. With an assumed origin, that can also show a wrong one. */
+  private get hasOutdatedClients(): boolean {
+    return this.history.log?.entries.restoredAt !== undefined && !this.history.origin;
   }
 
   assume(assumption: OpenAssumption): void {
@@ -59,6 +66,11 @@ export class Witnesses {
         confirmedUpTo,
       );
     }
+    for (const put of this.hasOutdatedClients ? putsIn(request) : []) {
+      const key = this.history.table.replay.keys.numberOf(source, put.key);
+      const expected = guard?.target === 'mod' ? Number(guard.number) : 'various';
+      this.attempts.set(key, (this.attempts.get(key) ?? expected) === expected ? expected : 'various');
+    }
     if (this.open.length > 0 && this.dependsOnOpen(request, source)) {
       this.entangledAt = Math.min(this.entangledAt, this.history.revision);
     }
@@ -67,6 +79,7 @@ export class Witnesses {
   /** Records that a database agrees with the current revision. */
   confirmByDatabase(): void {
     this.confirm(this.history.revision);
+    this.attempts.clear();
     this.giveUp();
   }
 
@@ -113,7 +126,8 @@ export class Witnesses {
     for (let steps = 0; steps < maxVersionsBehind && revisionOf(row) > named; steps++) {
       row = table.before[row] as number;
     }
-    if (named > confirmedUpTo && revisionOf(row) < named && !this.objections.has(key)) {
+    const canBeOfLog = !this.hasOutdatedClients || (this.attempts.get(key) ?? named) !== named;
+    if (canBeOfLog && named > confirmedUpTo && revisionOf(row) < named && !this.objections.has(key)) {
       this.objections.set(key, { index, revision: Math.min(named - 1, this.history.revision), keys: [key] });
     }
     if (revisionOf(last) > confirmedUpTo && offsets.size < maxOffsets) {

@@ -42,6 +42,11 @@ export class LoggedVoters {
     );
   }
 
+  /** Returns true if these are all who vote on the entries after a committed one. */
+  areAll(members: readonly bigint[], committed: number): boolean {
+    return this.areMajority(members, committed) && [...(this.ids ?? [])].every(id => members.includes(id));
+  }
+
   /** Returns true if the log changes the members after an entry. */
   changeAfter(index: number): boolean {
     return this.changedAt > index;
