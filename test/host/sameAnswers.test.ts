@@ -179,7 +179,7 @@ describe('a window and a terminal', function () {
     await eventually('the same number', () =>
       assert.equal(shownReport()?.verdict.sentence, `${page.total} deleted keys were found`),
     );
-    assert.match(String(shownReport()?.sections.map(({ title }) => title)), /Only in Unused Parts of the File/);
+    assert.match(String(shownReport()?.sections[0]?.table?.rows), /in an unused part of the file/);
     const restored = await inTerminal('restore', keys[0].key, '--from', path, '--yes');
     assert.match(restored.stdout, /CAN BE OUTDATED.*Restored/s);
   });

@@ -70,7 +70,7 @@ describe('a compressed backup from after a deletion and a compaction', () => {
     const found = Number(/(\d+) (deleted )?keys/.exec((await sentence.textContent()) ?? '')?.[1]);
     assert.ok(found > objects / 2 && found <= objects, `${found}`);
     await screenshot('recover from free pages');
-    await panel().getByText('Deleted Earlier').first().waitFor();
+    await panel().getByText('in an unused part of the file').first().waitFor();
     await panel()
       .getByRole('button', { name: /^Restore/ })
       .first()
