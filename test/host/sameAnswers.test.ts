@@ -167,6 +167,7 @@ describe('a window and a terminal', function () {
 
   it('find the same deleted keys, also in the unused pages of a snapshot', async () => {
     const prefix = '/registry/configmaps/unused/';
+    await cluster.put('/registry/namespaces/unused', kubeSystem.replace('kube-system', 'unused'));
     for (const { key, value } of ownedObjects('unused', 200)) {
       await cluster.put(key, value);
     }
