@@ -26,3 +26,13 @@ export class Limiter {
     });
   }
 }
+
+/** Returns the results in the order of the items, with a limited number of tasks running at once. After a failure, no further one starts. */
+export async function mapAtOnce<Item, Result>(
+  items: readonly Item[],
+  maxRunning: number,
+  task: (item: Item) => Promise<Result>,
+): Promise<Result[]> {
+  const limit = pLimit(maxRunning);
+  return Promise.all(items.map(item => limit(task, item))).finally(() => limit.clearQueue());
+}
