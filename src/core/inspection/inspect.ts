@@ -54,7 +54,7 @@ export interface Inspection {
 }
 
 /**
- * Reads a keyspace once and passes each key to all collectors. Keeps up to nine pages of at most about 2 MiB in memory.
+ * Reads a keyspace once and passes each key to all collectors.
  * @throws EtcdscopeError `cancelled`, `revision.compacted` for a requested revision, and whatever the reader throws.
  */
 export async function inspect(reader: KeyspaceReader, options: InspectOptions): Promise<Inspection> {
@@ -96,14 +96,7 @@ export function readPages(
   return revision === undefined && reader.scan && takesAnyOrder
     ? scannedPages(reader.scan({ signal }), prefixes)
     : withValues(
-        walkValues(reader, prefixes, {
-          revision,
-          signal,
-          sharesMemory: true,
-          freesValues,
-          allowsMissingValues: true,
-          readsAhead: true,
-        }),
+        walkValues(reader, prefixes, { revision, signal, sharesMemory: true, freesValues, allowsMissingValues: true }),
       );
 }
 

@@ -81,7 +81,7 @@ const maxResources = 2000;
 /**
  * Audits how the values below some prefixes are encrypted: counts them by resource, provider and key, and derives findings.
  *
- * Reads with one request at a time, about 2 MiB each, at one revision (see {@link walkValues}). Memory is bounded,
+ * Reads pages of about 2 MiB at one revision (see {@link walkValues}). Memory is bounded,
  * regardless of the keys' contents. The report contains keys, names and counts, never a value.
  * @throws EtcdscopeError `cancelled` when the signal fires, and any error of the reader.
  */

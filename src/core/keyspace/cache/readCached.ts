@@ -183,7 +183,6 @@ class RevisionRead {
       wholePages: !summarizer,
       sharesMemory: true,
       freesValues: true,
-      readsAhead: summarizer !== undefined,
     };
     for await (const { keyValues, walked, total } of walkSpans(reader, [gap], walk)) {
       const keys = await cachedKeysOf(keyValues, summarizer);

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { bytesFromText, textFromBytes } from '../../../../src/core/base/bytes';
 import { EtcdscopeError, hasCode } from '../../../../src/core/base/errors';
 import type { KeyspaceReader } from '../../../../src/core/keyspace/keyspaceReader';
 import { listLevel } from '../../../../src/core/keyspace/listLevel';
+import { Pace } from '../../../../src/core/keyspace/pace';
 import { PageSize } from '../../../../src/core/keyspace/pageSize';
 import { walkKeys } from '../../../../src/core/keyspace/walkKeys';
 import { type WalkValuesOptions, walkValues } from '../../../../src/core/keyspace/walkValues';
@@ -77,27 +79,25 @@ describe('walking over values', () => {
     assert.ok(reader.work.keysWalked < 7.5 * keys.length, String(reader.work.keysWalked / keys.length));
   });
 
-  it('has two requests under way if it reads ahead, otherwise one, and gives the same keys', async () => {
+  it('has several requests under way to a distant source, and gives the same keys', async () => {
     const keys = Array.from({ length: 30_000 }, (_, index) => `/app/${index % 7}/${index}`);
-    for (const readsAhead of [false, true]) {
-      const reader = new MemoryReader(keys);
-      let [running, most] = [0, 0];
-      reader.beforeCall = async () => {
-        most = Math.max(most, ++running);
-        await new Promise(setImmediate);
-        running--;
-      };
-      const walked: string[] = [];
-      for await (const { keyValues } of walkValues(reader, [new Uint8Array(0)], { readsAhead })) {
-        walked.push(...keyValues.map(({ key }) => Buffer.from(key).toString()));
-      }
-      assert.deepEqual([walked, most], [keys.toSorted(), readsAhead ? 2 : 1]);
-      assert.ok(reader.work.calls < 70, String(reader.work.calls));
-    }
-  });
+    const reader = new MemoryReader(keys);
+    let [running, most] = [0, 0];
+    reader.beforeCall = async () => {
+      most = Math.max(most, ++running);
+      await sleep(30);
+      running--;
+    };
+    assert.deepEqual((await walk(reader, [''])).keys, keys.toSorted());
+    assert.ok(most > 2 && most <= 16, String(most));
+    assert.ok(reader.work.calls < 70, String(reader.work.calls));
+  }).timeout(30_000);
 
-  it('reads at most nine pages ahead, however often a range is cut, and only one of large values @slow', async () => {
-    const aheadOf = async (keysEach: number, valueBytes: number) => {
+  it('holds at most 32 MiB and two pages for a slow caller, however often a range is cut @slow', async () => {
+    for (const [keysEach, valueBytes] of [
+      [300, 4096],
+      [2, 1024 * 1024],
+    ] as const) {
       const value = new Uint8Array(valueBytes);
       const names = ['a', 'n'].flatMap(letter => [...'0123'].map(digit => letter + digit));
       const reader = new MemoryReader();
@@ -107,17 +107,27 @@ describe('walking over values', () => {
           reader.put(...Array.from({ length: keysEach }, (_, index) => [prefix + index, value] as const));
         }
       }
+      reader.beforeCall = () => sleep(90);
       let most = 0;
-      for await (const { walked } of walkValues(reader, [new Uint8Array(0)], { readsAhead: true, wholePages: true })) {
-        await new Promise(setImmediate);
+      for await (const { walked } of walkValues(reader, [new Uint8Array(0)], { wholePages: true })) {
+        await sleep(40);
         // The first page has 64 keys, whatever their size.
-        most = Math.max(most, walked > 64 ? reader.work.valuesReturned - walked : 0);
+        most = Math.max(most, walked > 64 ? ((reader.work.valuesReturned - walked) * valueBytes) / 2 ** 20 : 0);
       }
-      return most;
+      assert.ok(most > 4 && most <= 36, `${most} MiB`);
+    }
+  }).timeout(60_000);
+
+  it('asks a narrow link for no more than it carries in some seconds, and a near source for two pages', () => {
+    const mebibytesAfter = (roundTrip: number, millisecondsOfPage: number) => {
+      const pace = new Pace();
+      pace.learn(0, 0, roundTrip);
+      for (let page = 1; page < 50; page++) {
+        pace.learn(2 ** 21, page * millisecondsOfPage, (page + 1) * millisecondsOfPage + roundTrip);
+      }
+      return Math.round(pace.bytes / 2 ** 20);
     };
-    const ofSmall = await aheadOf(1000, 1);
-    assert.ok(ofSmall > 1000 && ofSmall <= 9 * 1000, String(ofSmall));
-    assert.equal(await aheadOf(4, 1024 * 1024), 2);
+    assert.deepEqual([mebibytesAfter(80, 20), mebibytesAfter(80, 4000), mebibytesAfter(1, 20)], [32, 3, 4]);
   });
 
   it('reads at one revision, and goes on behind the last key where that is gone', async () => {
