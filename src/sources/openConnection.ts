@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { clusterSource } from '../capabilities/source';
-import { EtcdscopeError, hasCode, isOutage, throwIfAborted, throwUnless } from '../core/base/errors';
+import { EtcdscopeError, hasCode, isOutage, throwIfAborted } from '../core/base/errors';
 import { readRegularFile } from '../core/base/regularFile';
 import type { EtcdOptions, EtcdStore, Timeouts, TlsOptions } from '../core/etcd';
 import { collectMembers } from '../core/health/members/collectMembers';
@@ -102,6 +102,7 @@ function opening(tools: OpeningTools, { transport, credentials }: RemoteAccess):
       const passphrase = await secretFor('passphrase');
       throwIfAborted(signal);
       try {
+        let version = '';
         const store = await tools.openEtcd({
           endpoints: [...configuration.endpoints],
           metricsEndpoints: configuration.metricsEndpoints,
@@ -115,13 +116,19 @@ function opening(tools: OpeningTools, { transport, credentials }: RemoteAccess):
           signal,
           history,
           etcdPrefixes,
+          onVersion: reported => {
+            version = reported;
+          },
         });
-        const opened = await describeStore(configuration, store, signal);
         for (const [kind, secret] of typed) {
           tools.secrets.remember(configuration, kind, secret);
           tools.onSecretProved(configuration, kind, secret);
         }
-        return opened;
+        return {
+          source: clusterSource(configuration, store, version),
+          findCondition: during => findCondition(store, during),
+          close: () => store.close(),
+        };
       } catch (error) {
         const request = secretAskedBy(error, configuration, passphrase !== undefined);
         if (request === undefined || refusals >= maxRefusals || !(await ask(request))) {
@@ -149,23 +156,6 @@ function timeoutsOf(milliseconds: number): Timeouts {
   return { connect: Math.min(milliseconds, maxMillisecondsToDial), call: milliseconds, range: milliseconds };
 }
 
-async function describeStore(
-  configuration: ConnectionConfiguration,
-  store: EtcdStore,
-  signal: AbortSignal,
-): Promise<OpenedCluster> {
-  try {
-    return {
-      source: clusterSource(configuration, store, await versionOf(store, signal)),
-      findCondition: during => findCondition(store, during),
-      close: () => store.close(),
-    };
-  } catch (error) {
-    store.close();
-    throw error;
-  }
-}
-
 /**
  * Returns the condition of a cluster. An outage counts only if it outlasts an election. The second check asks all
  * members, including those that are not endpoints of the connection, so that the members that are down can be named.
@@ -185,19 +175,6 @@ async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<Clu
   }
   await sleep(electionMilliseconds);
   return conditionOf(await collectMembers(store, { isBrief: true, signal }));
-}
-
-/**
- * Returns an empty string if the user has no permission: with authentication, etcd 3.6.0 to 3.6.11 report the version
- * only to root.
- */
-async function versionOf(store: EtcdStore, signal: AbortSignal): Promise<string> {
-  try {
-    return (await store.status({ signal })).version;
-  } catch (error) {
-    throwUnless(error, 'auth.permissionDenied');
-    return '';
-  }
 }
 
 /** Adds the path of the file to a TLS error. `core` knows the purpose of the file, but not its path. */

@@ -3,6 +3,8 @@ import { directRequest } from './members/httpGet';
 import { requestAddressOf, type Target } from './transport';
 
 export interface ReachOptions {
+  /** Called when the TCP connection is established. */
+  readonly onAccepted?: (() => void) | undefined;
   readonly timeoutMilliseconds: number;
   readonly signal?: AbortSignal;
 }

@@ -1,7 +1,9 @@
 /** The connection to one member. It is opened when needed and again after it broke, always with a deadline. */
 
+import type { Socket } from 'node:net';
 import { checkServerIdentity } from 'node:tls';
 import {
+  type ChannelCredentials,
   Client,
   type ClientOptions,
   connectivityState,
@@ -182,19 +184,32 @@ export class MemberChannel {
   private async dial(target: Target): Promise<Client> {
     const { tls, connectMilliseconds: timeoutMilliseconds } = this.options;
     const { signal } = this.closing;
-    const check = () => reach(target, tls, { timeoutMilliseconds, signal });
+    const check = (onAccepted?: () => void) => reach(target, tls, { timeoutMilliseconds, signal, onAccepted });
     const deadline = Date.now() + timeoutMilliseconds;
-    // The check resets its connection, which can end a port forward (kubernetes/kubernetes#111825).
-    if (!target.address) {
-      await check();
-    }
     throwIfAborted(signal);
-    const client = createClient(target, this.options);
+    const failing = new AbortController();
+    const client = createClient(target, this.options, failing.signal);
+    const giveUp = () => {
+      client.close();
+      failing.abort();
+    };
+    try {
+      // The check resets its connection, which can end a port forward (kubernetes/kubernetes#111825).
+      if (!target.address) {
+        // The handshakes of both connections then take the same round trips.
+        await check(() => client.getChannel().getConnectivityState(true));
+      }
+      throwIfAborted(signal);
+    } catch (error) {
+      giveUp();
+      throw error;
+    }
     this.client = client;
     try {
       await untilReady(client, deadline);
     } catch (cause) {
-      this.hangUp();
+      this.client = undefined;
+      giveUp();
       if (target.address && Date.now() >= deadline) {
         throw new EtcdscopeError('connection.timeout', { endpoint: target.url });
       }
@@ -237,7 +252,29 @@ function untilReady(client: Client, deadline: number): Promise<void> {
   });
 }
 
-function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOptions): Client {
+/**
+ * Lets a signal destroy the last socket that these credentials have secured. Closing a client leaves one whose handshake hangs, and gRPC shows
+ * its sockets only to a `SecureConnector` (@grpc/grpc-js 1.14, transport.ts).
+ */
+function withDestroyedSocket(security: ChannelCredentials, signal: AbortSignal): ChannelCredentials {
+  const create = security._createSecureConnector.bind(security);
+  let last: Socket | undefined;
+  signal.addEventListener('abort', () => last?.destroy());
+  security._createSecureConnector = (...given) => {
+    const connector = create(...given);
+    const connect = connector.connect.bind(connector);
+    connector.connect = async socket => {
+      throwIfAborted(signal);
+      last = socket;
+      return connect(socket);
+    };
+    return connector;
+  };
+  return security;
+}
+
+/** @param failed Fires if the connection is given up before it is ready. */
+function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOptions, failed: AbortSignal): Client {
   const dialed = addressOf(endpoint);
   // The explicit resolver prevents gRPC from interpreting a host as the name of one.
   const address =
@@ -265,8 +302,8 @@ function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOption
     // The check before the connection goes directly to the endpoint, so the connection must too.
     'grpc.enable_http_proxy': 0,
     // The number of bytes in flight. With HTTP/2's default of 64 KiB, a large response over a connection with high
-    // latency would wait for a round trip after each 64 KiB.
-    'grpc-node.flow_control_window': 4 * 1024 * 1024,
+    // latency would wait for a round trip after each 64 KiB. Each stream that its consumer pauses can buffer this much.
+    'grpc-node.flow_control_window': 16 * 1024 * 1024,
     // In milliseconds. Detects a member that hangs during a long call. etcd refuses pings less than 5 s apart
     // (etcd-io/etcd, server/embed/config.go, DefaultGRPCKeepAliveMinTime).
     'grpc.keepalive_time_ms': 10_000,
@@ -274,5 +311,5 @@ function createClient(endpoint: Target, { tls, maxReceivedBytes }: ChannelOption
     'grpc.initial_reconnect_backoff_ms': 250,
     'grpc.max_reconnect_backoff_ms': 2000,
   };
-  return new Client(address, security, options);
+  return new Client(address, withDestroyedSocket(security, failed), options);
 }

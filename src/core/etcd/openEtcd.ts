@@ -5,7 +5,7 @@ import { withinDeadline } from './abort';
 import type { Credentials } from './authentication';
 import { Cluster } from './cluster';
 import { ClusterHistory, type HistoryMark } from './clusterHistory';
-import { memberListMethod } from './clusterMessages';
+import { memberListMethod, statusMethod } from './clusterMessages';
 import { type Endpoint, parseEndpoints } from './endpoint';
 import { EtcdStore, type Timeouts } from './etcdStore';
 import { rangeMethod } from './keyValueMessages';
@@ -38,6 +38,8 @@ export interface EtcdOptions extends CallOptions {
   readonly history?: HistoryMark;
   /** The set that becomes `etcdPrefixes` of the store, so that it outlasts the connection. The usual prefixes are added to it. */
   readonly etcdPrefixes?: Set<string>;
+  /** Gets the version of the member that answers, if it reports one. Asking now saves a round trip. */
+  readonly onVersion?: (version: string) => void;
 }
 
 const defaultTimeouts: Required<Timeouts> = { connect: 5000, call: 10_000, range: 60_000, watch: 5000 };
@@ -73,7 +75,16 @@ export async function openEtcd(options: EtcdOptions): Promise<EtcdStore> {
   const credentials = options.auth?.username ? options.auth : undefined;
   const cluster = new Cluster(channels, credentials, timeouts.call, new ClusterHistory(options.history));
   try {
-    const isKine = (await checkAnswer(cluster, timeouts.call, options.signal)) === 'kine';
+    const { signal, onVersion } = options;
+    const asking = onVersion && cluster.call(statusMethod, undefined, { timeoutMilliseconds: timeouts.call, signal });
+    // The other request explains a failure better.
+    asking?.catch(() => undefined);
+    const isKine = (await checkAnswer(cluster, timeouts.call, signal)) === 'kine';
+    // With authentication, etcd 3.6.0 to 3.6.11 report the version only to root.
+    await asking?.then(
+      ({ version }) => onVersion?.(version),
+      error => throwUnless(error, 'auth.permissionDenied'),
+    );
     const access = new MemberAccess(cluster, endpoints, channelOptions, credentials !== undefined, metricsEndpoints);
     const { etcdPrefixes = new Set<string>() } = options;
     for (const prefix of registryPrefixes) {

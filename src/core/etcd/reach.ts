@@ -1,6 +1,6 @@
 /**
- * Checks that an endpoint supports etcd's transport before gRPC connects to it. gRPC reports all failures alike and
- * cannot be forced to close a socket that hangs. Here, each failure has its own code, and there is a deadline.
+ * Checks that an endpoint supports etcd's transport while gRPC connects to it. gRPC reports all failures alike and
+ * cannot be forced to end a TCP handshake that hangs. Here, each failure has its own code, and there is a deadline.
  *
  * The check sends the HTTP/2 connection preface (RFC 9113, 3.4). A gRPC server responds with a SETTINGS frame.
  */
@@ -261,6 +261,7 @@ function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptio
     };
     tcp.on('error', (error: NodeJS.ErrnoException) => finish({ error }));
     tcp.once('connect', () => {
+      options.onAccepted?.();
       if (!tls) {
         stage = 'http2';
         listen(tcp);

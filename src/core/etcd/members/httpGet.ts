@@ -1,8 +1,9 @@
 /** Reads the HTTP endpoints on the client port of a member: /metrics, /livez, /version. */
 import { ClientRequest, Agent as HttpAgent, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, type RequestOptions } from 'node:https';
-import type { Duplex } from 'node:stream';
+import { type Duplex, pipeline } from 'node:stream';
 import { TLSSocket } from 'node:tls';
+import { createGunzip } from 'node:zlib';
 import { EtcdscopeError } from '../../base/errors';
 import type { TlsMaterial } from '../tlsMaterial';
 import { identityCheckOf, nameToAskFor, requestAddressOf, type Target } from '../transport';
@@ -116,17 +117,21 @@ export class HttpReader {
         const date = Date.parse(response.headers.date ?? '');
         const chunks: Buffer[] = [];
         let size = 0;
-        response.on('data', (chunk: Buffer) => {
+        // The limit applies to the unpacked bytes.
+        const body =
+          response.headers['content-encoding'] === 'gzip' ? pipeline(response, createGunzip(), () => {}) : response;
+        body.on('data', (chunk: Buffer) => {
           size += chunk.length;
           if (size > maxBytes) {
             reject(new EtcdscopeError('message.tooLarge', { endpoint: endpoint.url, limit: maxBytes }));
             call.destroy();
+            body.destroy();
             return;
           }
           chunks.push(chunk);
         });
-        response.once('error', error => reject(failure(error)));
-        response.once('end', () => {
+        body.once('error', error => reject(failure(error)));
+        body.once('end', () => {
           resolve({
             status: response.statusCode ?? 0,
             body: Buffer.concat(chunks),
@@ -150,7 +155,7 @@ export class HttpReader {
   }
 
   private open(endpoint: Target, path: string, { signal, isFresh, method }: HttpGetOptions): ClientRequest {
-    const target = { ...requestAddressOf(endpoint), path, method, signal };
+    const target = { ...requestAddressOf(endpoint), path, method, signal, headers: { 'accept-encoding': 'gzip' } };
     if (!endpoint.isSecure) {
       return directRequest({ ...target, agent: isFresh ? new HttpAgent() : this.plain });
     }

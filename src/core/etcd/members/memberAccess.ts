@@ -205,8 +205,8 @@ export class MemberAccess {
   /** Returns a reader that reads keys from one member. `options` is called for each call and returns its timeout. */
   reader(endpoint: string, options: () => MemberCallOptions): KeyspaceReader {
     return {
-      range: async request => {
-        const response = await this.call(endpoint, rangeMethod, request, options());
+      range: async (request, { signal } = {}) => {
+        const response = await this.call(endpoint, rangeMethod, request, { ...options(), ...(signal && { signal }) });
         return rangeResult(response, response.header.revision);
       },
       ranges: requests =>
