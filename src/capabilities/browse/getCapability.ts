@@ -54,7 +54,8 @@ async function run(source: Source, input: Input, context: RunContext): Promise<R
   }
   const key = keyFromInput(input.key);
   const reader = await readerAt(source.reader, input.at, context, key);
-  const { keyValues, revision } = await reader.range({ key }, context);
+  const current = input.at === undefined ? context.named?.read : undefined;
+  const { keyValues, revision } = current ?? (await reader.range({ key }, context));
   const [stored] = keyValues;
   if (!stored) {
     const below = countKeys(reader, prefixFromInput(input.key.replace(/\/?$/, '/')), context);

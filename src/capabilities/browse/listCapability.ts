@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { compareBytes } from '../../core/base/bytes';
-import { prefixRange } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import { countKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
 import { walkKeys } from '../../core/keyspace/walkKeys';
+import { usualDirectories } from '../../core/kubernetes/usualDirectories';
 import { keyFromInput, noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -44,11 +44,12 @@ export interface Listing {
 /** The maximum number of entries that `listLevel` returns at once. */
 const maxChildren = 10_000;
 
-function levelOf({ configuration }: Source, input: Input, { named }: RunContext) {
+function levelOf({ configuration, reader }: Source, input: Input, { named }: RunContext) {
   const prefix = prefixFromInput(input.prefix ?? '');
   const start = input.start === undefined ? undefined : keyFromInput(input.start);
   return {
     prefix,
+    likelyDirectories: usualDirectories(prefix, reader.etcdPrefixes),
     delimiter:
       input.recursive || named?.kind === 'directory' ? '' : (input.delimiter ?? configuration.delimiter ?? '/'),
     from: start && compareBytes(start, prefix) > 0 ? start : undefined,
@@ -66,13 +67,16 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
     const { prefix, ...level } = levelOf(source, input, context);
     const { signal } = context;
     const reader = await namedReader(source.reader, input.at, context);
-    const page = await listLevel(reader, prefix, { ...level, limit: input.limit ?? defaultLimit, signal });
-    const { count } = await reader.range({ ...prefixRange(prefix), countOnly: true }, { signal });
+    const [page, count, note] = await Promise.all([
+      listLevel(reader, prefix, { ...level, limit: input.limit ?? defaultLimit, signal }),
+      countKeys(reader, prefix, { signal }),
+      zeroDelimitedText(reader, prefix),
+    ]);
     return {
       source: sourceFacts(source, page.revision),
       prefix,
       count,
-      note: await zeroDelimitedText(reader, prefix),
+      note,
       entries: page.children.map(({ name: _, ...entry }) => entry),
       ...(page.next && { next: page.next.from }),
     };

@@ -1,5 +1,5 @@
 import { EtcdscopeError, throwUnless } from '../../core/base/errors';
-import type { CallOptions } from '../../core/base/keyValue';
+import type { CallOptions, RangeResult } from '../../core/base/keyValue';
 import { countKeys } from '../../core/keyspace/countKeys';
 import type { Deletion } from '../../core/keyspace/history/deletedKeys';
 import { keyText } from '../../core/keyspace/keyText';
@@ -30,6 +30,8 @@ export interface Named {
   readonly hidesObjects?: boolean;
   /** True if the text has no namespace, and only one has such an object. */
   readonly isNamespaceGuessed?: boolean;
+  /** The response that has shown that the object exists. Using it saves a round trip. */
+  readonly read?: RangeResult | undefined;
   /** For a deleted object, the revision that has its last value. */
   readonly lastRevision?: bigint | undefined;
 }
@@ -116,6 +118,10 @@ export async function resolveName(source: Source, text: string, options: NameOpt
   if (name === undefined) {
     const used = scopes.length > 1 ? await lookup.those(scopes, each => lookup.hasPrefix(each)) : scopes;
     return { kind: 'directory', key: onlyOf(used.length > 0 ? used : scopes, text) };
+  }
+  const read = keys.length === 1 && !lacksNamespace ? await lookup.readFromCluster(onlyOf(keys, text)) : undefined;
+  if (read?.count) {
+    return { kind: 'object', key: onlyOf(keys, text), read };
   }
   const found = await lookup.named(lacksNamespace ? scopes : keys, name);
   if (found.length > 0) {
@@ -273,6 +279,13 @@ class Lookup {
       }
     }
     return found;
+  }
+
+  async readFromCluster(key: Uint8Array): Promise<RangeResult | undefined> {
+    const { kind, reader } = this.sources[0] as Source;
+    return kind === 'cluster'
+      ? reader.range({ key }, this.options).catch(error => void throwUnless(error, 'auth.permissionDenied'))
+      : undefined;
   }
 
   async hasPrefix(prefix: string): Promise<boolean> {

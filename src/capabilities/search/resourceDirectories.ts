@@ -2,14 +2,14 @@ import { bytesFromText } from '../../core/base/bytes';
 import { throwUnless } from '../../core/base/errors';
 import { type CallOptions, type KeyValue, prefixRange } from '../../core/base/keyValue';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
-import { countKeys } from '../../core/keyspace/countKeys';
+import { registriesWithKeys } from '../../core/encryption/audit/storedResources';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { walkKeys } from '../../core/keyspace/walkKeys';
 import { walkValues } from '../../core/keyspace/walkValues';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { listAt, objectAt, textAt } from '../../core/kubernetes/json';
-import { describeRegistryKey, knownResources } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, knownResources, registryPrefixes } from '../../core/kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../core/kubernetes/search/objectQuery';
 import { knownRegistries } from '../knownRegistries';
 
@@ -59,14 +59,12 @@ export async function resourceDirectories(
 
 /** Returns the prefixes of API servers that have keys. The usual prefixes are known also in an etcd without Kubernetes. */
 export async function usedRegistries(reader: KeyspaceReader, options: CallOptions): Promise<readonly string[]> {
-  const used: string[] = [];
-  for (const registry of await knownRegistries(reader)) {
-    const count = await countKeys(reader, bytesFromText(`${registry}/`), options).catch(error =>
+  const withKeys = async (registries: readonly string[]) =>
+    (await registriesWithKeys(reader, registries, options).catch(error =>
       throwUnless(error, 'auth.permissionDenied'),
-    );
-    used.push(...(count ? [registry] : []));
-  }
-  return used;
+    )) ?? [];
+  const [known, usual] = await Promise.all([knownRegistries(reader), withKeys(registryPrefixes)]);
+  return known.length > registryPrefixes.length ? withKeys(known) : usual;
 }
 
 /** OpenShift stores its own resources without definitions, so only an object shows whether they have namespaces. */

@@ -2,9 +2,9 @@ import { hasCode, throwIfAborted } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
 import { endOfChild, isPart, type Level, type LevelChild, type LevelCursor, levelOf, requireSameLevel } from './level';
-import { findParts, resolveParts } from './resolveParts';
+import { findParts, type LevelHints, resolveParts } from './resolveParts';
 
-export interface ListLevelOptions extends CallOptions {
+export interface ListLevelOptions extends CallOptions, LevelHints {
   /** The delimiter of segments. Defaults to `/`. In a string, spaces separate several. If empty, all keys are listed flat. */
   readonly delimiter?: Uint8Array | string;
   /** The maximum number of children of a page, from 1 to 10,000. Defaults to 500. */
@@ -15,8 +15,6 @@ export interface ListLevelOptions extends CallOptions {
   readonly from?: Uint8Array | undefined;
   /** The revision to read at. Defaults to the current revision. */
   readonly revision?: bigint;
-  /** The number of keys below the prefix, if an earlier count is known. Changes only how the page is read, never the result. */
-  readonly expectedKeys?: number;
 }
 
 export interface LevelPage {
@@ -85,7 +83,7 @@ async function listFrom(
   position: Position,
   limit: number,
   isRevisionAsked: boolean,
-  { signal, expectedKeys = 0 }: ListLevelOptions,
+  { signal, ...hints }: ListLevelOptions,
 ): Promise<LevelPage> {
   const { rangeEnd } = prefixRange(level.prefix);
   const found =
@@ -95,7 +93,7 @@ async function listFrom(
           { reader, revision: position.revision, signal },
           level,
           { key: position.from, rangeEnd },
-          expectedKeys,
+          hints,
         );
   const { revision } = found;
   const items = await resolveParts({ reader, revision, signal }, level, found.items, limit);

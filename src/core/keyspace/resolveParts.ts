@@ -1,4 +1,6 @@
 /** Resolves the parts of a level into its children: many parts in one transaction, several transactions in parallel. */
+
+import { bytesFromText, compareBytes, concatBytes } from '../base/bytes';
 import { EtcdscopeError } from '../base/errors';
 import type { RangeResult } from '../base/keyValue';
 import { Limiter } from '../base/limiter';
@@ -28,6 +30,17 @@ const parallelFrom = 4 * maxKeysWalked;
 /** The maximum number of keys that one transaction returns, so that the response stays below gRPC's 4 MiB with keys of 1 kB. */
 const maxKeysReturned = 3_000;
 
+/** Splitting can take several more round trips, which are not worth it for this many keys. */
+const maxKeysOfLastRound = 400;
+
+/** They change only how a level is read, never the result. */
+export interface LevelHints {
+  /** The number of keys below the prefix, if an earlier count is known. */
+  readonly expectedKeys?: number;
+  /** Names, each with its delimiter. Those that exist are found with the first request. */
+  readonly likelyDirectories?: readonly string[];
+}
+
 type Item = LevelChild | Part;
 
 /** The reads that a part requires next, and the function that replaces the part with their results. */
@@ -38,21 +51,35 @@ interface Step {
 }
 
 /**
- * Returns the first children and parts of the level in `span`: cut at each possible next byte after the prefix. Takes one call, unless
+ * Returns the first children and parts of the level in `span`. Takes one call, unless
  * many keys are expected.
  */
 export async function findParts(
   context: ReadContext,
   level: Level,
   span: Span,
-  expectedKeys: number,
+  { expectedKeys = 0, likelyDirectories = [] }: LevelHints,
 ): Promise<{ readonly items: readonly Item[]; readonly revision: bigint }> {
-  const reads = peek(cutSpan(span, fanBoundaries(level.prefix)));
+  const reads = peek(cutSpan(span, firstBoundaries(level, likelyDirectories)));
   const results = await (expectedKeys < parallelFrom ? readCounted : readInParallel)(context, reads);
   return {
     items: groupResults(level, reads, results),
     revision: context.revision ?? (results[0] as RangeResult).revision,
   };
+}
+
+const letters = [...'abcdefghijklmnopqrstuvwxyz'];
+
+/** Returns where to cut a level before any key is known, for at most one transaction. A directory that ends at a boundary is counted at once. */
+function firstBoundaries(level: Level, likelyDirectories: readonly string[]): readonly Uint8Array[] {
+  const below = (name: string) => concatBytes(level.prefix, bytesFromText(name));
+  const ends = likelyDirectories
+    .map(name => childOfKey(level, below(name), 0))
+    .filter(({ isLeaf }) => !isLeaf)
+    .map(endOfChild);
+  const fan = [...fanBoundaries(level.prefix)];
+  const starts = fan.length + ends.length < maxRangesTogether ? fan : letters.map(below);
+  return [...starts, ...ends].slice(0, maxRangesTogether - 1).sort(compareBytes);
 }
 
 /**
@@ -121,13 +148,16 @@ export async function resolveParts(
 /** Returns steps for the parts that are expected to contain the first `most` children. */
 function nextSteps(level: Level, items: readonly Item[], most: number): Step[] {
   const steps: Step[] = [];
+  const isAlmostDone = items.reduce((sum, item) => sum + (isPart(item) ? item.count : 0), 0) <= maxKeysOfLastRound;
   let expected = 0;
   for (const item of items) {
     if (expected >= most) {
       break;
     }
     if (isPart(item)) {
-      steps.push(item.way === 'split' ? splitStep(level, item) : readStep(level, item, most - expected));
+      steps.push(
+        item.way === 'split' && !isAlmostDone ? splitStep(level, item) : readStep(level, item, most - expected),
+      );
       expected += item.expected;
     } else {
       expected++;

@@ -142,6 +142,7 @@ const loadedOnFirstUse = {
     'src/vscode/browse/levelPages',
     'src/vscode/browse/otherRows',
     'src/vscode/browse/rows',
+    'src/vscode/history/longReplays',
     'src/vscode/keys/unfinishedChanges',
     'src/vscode/shared/afterActivation',
     'src/vscode/shared/panels/reportTabs',

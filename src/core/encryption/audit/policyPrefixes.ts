@@ -3,7 +3,7 @@ import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import type { Registries } from '../../kubernetes/registryPath';
 import { wasReadWhole } from './auditReport';
 import { type EncryptionPolicy, policyRuleFor } from './policy';
-import { findResources, secretsPrefixes } from './storedResources';
+import { findResources, registriesWithKeys, secretsPrefixes } from './storedResources';
 
 /**
  * Returns the prefixes of everything that a policy is about, and the registries below which there are objects.
@@ -14,8 +14,11 @@ export async function policyPrefixes(
   policy: EncryptionPolicy,
   candidates: Registries,
 ): Promise<{ readonly prefixes: readonly Uint8Array[]; readonly registries: Registries }> {
-  const { resources, registries: used } = await findResources(reader, candidates);
-  const registries = used.found.length > 0 ? used : candidates;
+  const used = await registriesWithKeys(reader, candidates.found);
+  const registries = used.length > 0 ? { ...candidates, found: used } : candidates;
+  // The place of Secrets is known without a listing.
+  const hasOthers = Object.keys(policy).some(name => name !== 'secrets');
+  const resources = hasOthers ? (await findResources(reader, registries)).resources : [];
   const { found } = registries;
   const named = resources.filter(({ name }) => policyRuleFor(name, policy) !== undefined);
   const secrets = Object.hasOwn(policy, 'secrets') ? secretsPrefixes(found) : [];

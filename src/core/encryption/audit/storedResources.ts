@@ -1,5 +1,9 @@
 import { bytesFromText } from '../../base/bytes';
+import { type CallOptions, prefixRange } from '../../base/keyValue';
+import { mapAtOnce } from '../../base/limiter';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
+import type { LevelChild } from '../../keyspace/level';
+import { readTogether } from '../../keyspace/limitedReader';
 import { listLevel } from '../../keyspace/listLevel';
 import { describeGroupedKey } from '../../kubernetes/registryObjects';
 import { type Registries, registryPrefixes, resourceNameOf } from '../../kubernetes/registryPath';
@@ -30,6 +34,7 @@ export interface StoredResources {
 const maxChildren = 2000;
 /** The maximum number of API groups of custom resources whose directories are listed, one level each. */
 const maxGroups = 200;
+const groupsAtOnce = 8;
 
 /**
  * Lists the resources that have objects below the registries.
@@ -44,22 +49,37 @@ export async function findResources(reader: KeyspaceReader, registries: Registri
     const { children, next } = await listLevel(reader, bytesFromText(`${registry}/`), { limit: maxChildren });
     isComplete &&= next === undefined;
     used.push(...(children.length > 0 ? [registry] : []));
-    for (const { key, count } of children.filter(({ isLeaf }) => !isLeaf)) {
+    const resourcesIn = async ({ key, count }: LevelChild) => {
       const resource = resourceOf(key, count, registry);
-      // The directory of an API group has its resources one level below.
       if (resource) {
-        resources.push(resource);
-      } else if (groups++ >= maxGroups) {
-        isComplete = false;
-      } else {
-        const level = await listLevel(reader, key, { limit: maxChildren });
-        isComplete &&= level.next === undefined;
-        const directories = level.children.filter(({ isLeaf }) => !isLeaf);
-        resources.push(...directories.flatMap(child => resourceOf(child.key, child.count, registry) ?? []));
+        return [resource];
       }
+      // The directory of an API group has its resources one level below.
+      const level = groups++ < maxGroups ? await listLevel(reader, key, { limit: maxChildren }) : undefined;
+      isComplete &&= level !== undefined && level.next === undefined;
+      const directories = level?.children.filter(({ isLeaf }) => !isLeaf) ?? [];
+      return directories.flatMap(child => resourceOf(child.key, child.count, registry) ?? []);
+    };
+    for (const found of await mapAtOnce(
+      children.filter(({ isLeaf }) => !isLeaf),
+      groupsAtOnce,
+      resourcesIn,
+    )) {
+      resources.push(...found);
     }
   }
   return { resources, registries: { ...registries, found: used }, isComplete };
+}
+
+/** Returns those of some prefixes of API servers below which there are keys. @throws Any error of the reader. */
+export async function registriesWithKeys(
+  reader: KeyspaceReader,
+  registries: readonly string[],
+  options?: CallOptions,
+): Promise<readonly string[]> {
+  const requests = registries.map(registry => ({ ...prefixRange(bytesFromText(`${registry}/`)), countOnly: true }));
+  const results = await readTogether(reader, requests, options);
+  return registries.filter((_, index) => results[index]?.count);
 }
 
 /** Returns the resource of a directory, or undefined for the directory of an API group. */

@@ -7,6 +7,7 @@ import { isEncryptedAtRest } from '../../kubernetes/atRest/atRestNames';
 import { decodeValue } from '../../kubernetes/decodeValue';
 import { possibleRegistryOf } from '../../kubernetes/registryObjects';
 import { knownResources, type Registries, registryPrefixes } from '../../kubernetes/registryPath';
+import { usualDirectories } from '../../kubernetes/usualDirectories';
 import type { SamplingOptions } from './sampling';
 
 /** The maximum number of directories of a level to check. One etcd can serve many API servers, each with its own prefix. */
@@ -19,6 +20,9 @@ const maxParents = 10;
 const maxOtherKeys = 100_000;
 /** Together, values of the default maximum size, 1.5 MiB, then fit into one response. */
 const valuesTogether = 32;
+
+/** The last two have their resources one level below. */
+const knownDirectories: ReadonlySet<string> = new Set([...knownResources.keys(), 'services', 'ranges']);
 
 const root = bytesFromText('/');
 /** Directories that show an API server, and the kinds of their objects. What is left of an old one can be Secrets alone. */
@@ -33,10 +37,17 @@ const markers = { 'namespaces/': 'Namespace', 'secrets/': 'Secret' } as const;
  * @throws any error of the reader.
  */
 export async function findRegistries(reader: KeyspaceReader, options: SamplingOptions = {}): Promise<Registries> {
-  const { signal } = options;
-  const [inner, large] = await Promise.all([registriesInUsual(reader, signal), largeRegistries(reader, signal)]);
+  const [inner, { found, isComplete }] = await Promise.all([
+    registriesInUsual(reader, options.signal),
+    findOuterRegistries(reader, options),
+  ]);
   // The inner ones come first, because a key belongs to the first prefix that it has.
-  const known = [...inner, ...registryPrefixes, ...large];
+  return { found: [...inner, ...found], isComplete };
+}
+
+async function findOuterRegistries(reader: KeyspaceReader, options: SamplingOptions): Promise<Registries> {
+  const { signal } = options;
+  const known = [...registryPrefixes, ...(await largeRegistries(reader, signal))];
   const { directories, isComplete } = await directoriesWithMarkers(reader, known, options);
   const added = await registriesAmong(reader, directories, signal);
   // Encrypted objects of a namespace with the name `namespaces` look like one.
@@ -48,10 +59,15 @@ export async function findRegistries(reader: KeyspaceReader, options: SamplingOp
 async function registriesInUsual(reader: KeyspaceReader, signal: AbortSignal | undefined): Promise<readonly string[]> {
   const levels = await Promise.all(
     registryPrefixes.map(async registry => {
-      const { children } = await listLevel(reader, bytesFromText(`${registry}/`), { limit: maxResources, signal });
+      const prefix = bytesFromText(`${registry}/`);
+      const { children } = await listLevel(reader, prefix, {
+        limit: maxResources,
+        likelyDirectories: usualDirectories(prefix, reader.etcdPrefixes),
+        signal,
+      });
       // What has a dot is an API group.
       return children.flatMap(({ name, isLeaf }) =>
-        isLeaf || name.includes('.') || knownResources.has(name) ? [] : [`${registry}/${name}`],
+        isLeaf || name.includes('.') || knownDirectories.has(name) ? [] : [`${registry}/${name}`],
       );
     }),
   );
@@ -61,16 +77,17 @@ async function registriesInUsual(reader: KeyspaceReader, signal: AbortSignal | u
 /** Returns the registries with one or two segments, except the usual ones. Can miss some. */
 async function largeRegistries(reader: KeyspaceReader, signal: AbortSignal | undefined): Promise<readonly string[]> {
   const first = await registriesIn(reader, root, signal);
-  const second: string[] = [];
-  for (const directory of first.others) {
-    second.push(...(await registriesIn(reader, directory, signal)).registries);
-  }
-  return [...first.registries, ...second];
+  const second = await Promise.all(first.others.map(directory => registriesIn(reader, directory, signal)));
+  return [first, ...second].flatMap(({ registries }) => registries);
 }
 
 /** Returns the registries that are subdirectories, except the usual ones, and the largest of the other subdirectories. */
 async function registriesIn(reader: KeyspaceReader, directory: Uint8Array, signal: AbortSignal | undefined) {
-  const { children } = await listLevel(reader, directory, { limit: maxDirectories, signal });
+  const { children } = await listLevel(reader, directory, {
+    limit: maxDirectories,
+    likelyDirectories: usualDirectories(directory, reader.etcdPrefixes),
+    signal,
+  });
   const candidates = children.flatMap(({ key, isLeaf, count }) => {
     const prefix = isLeaf ? undefined : textFromBytes(key)?.replace(/\/$/, '');
     return prefix === undefined || prefix === '' || registryPrefixes.includes(prefix) ? [] : [{ key, prefix, count }];

@@ -9,6 +9,7 @@ import type { LevelChild } from '../../keyspace/level';
 import { readTogether } from '../../keyspace/limitedReader';
 import { listLevel } from '../../keyspace/listLevel';
 import { describeRegistryKey, registryPrefixes, resourceNameOf } from '../../kubernetes/registryPath';
+import { usualDirectories } from '../../kubernetes/usualDirectories';
 import type { KubernetesFacts, ResourceFacts } from '../healthFacts';
 import { findRegistries } from './findRegistries';
 import { type Directory, isSecrets, readsAtOnce, Sampling, type SamplingOptions } from './sampling';
@@ -144,7 +145,12 @@ async function listOthers(
 
 /** API groups of custom resources, and the two kinds of services, contain one directory per resource. */
 async function listResources(reader: KeyspaceReader, prefix: string, { signal }: SamplingOptions): Promise<Listing> {
-  const listing = await listLevel(reader, bytesFromText(prefix), { limit: maxResources, signal });
+  const registry = bytesFromText(prefix);
+  const listing = await listLevel(reader, registry, {
+    limit: maxResources,
+    likelyDirectories: usualDirectories(registry, reader.etcdPrefixes),
+    signal,
+  });
   const limiter = new Limiter(readsAtOnce);
   let isComplete = listing.next === undefined;
   const directories = await Promise.all(
