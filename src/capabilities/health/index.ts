@@ -3,9 +3,10 @@ export { healthCapability } from './checks/healthCapability';
 export {
   type HealthOutcome,
   isAnyMemberDown,
+  keysReadAt,
+  takenAtOf,
   type OutdatedReason,
   storesKubernetes,
-  takenAtOf,
   verdictOf,
 } from './checks/healthOutcome';
 export { healthPage } from './checks/healthReportView';

@@ -2,7 +2,10 @@ import { bytesFromText } from '../base/bytes';
 import { throwIfAborted } from '../base/errors';
 import type { EtcdStore } from '../etcd';
 import { withinDeadline } from '../etcd/abort';
+import type { MemberStatus } from '../etcd/clusterMessages';
+import { copyKeyspace } from '../keyspace/copiedKeyspace';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
+import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { mapFact } from './checks/checkTools';
 import {
   authenticationFacts,
@@ -12,14 +15,18 @@ import {
   type MemberStanding,
 } from './clusterFacts';
 import { factOf, type HealthFacts, known, notAsked } from './healthFacts';
-import { type SampledKeyspace, sampleKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
+import { type SampledKeyspace, sampleKeyspace, type UnsampledKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
 import { Deadline, type DeadlineOptions, sleep } from './members/deadline';
 import { MemberProbing } from './members/probeMember';
-import { withOtherPorts, withStartFlags } from './members/probePorts';
+import { probeOtherPorts, readStartFlags } from './members/probePorts';
 import { alarmType } from './members/statusAlarms';
 
 export interface CollectFactsOptions {
+  /** Takes no sample of the keyspace, so that the facts about it are absent. */
+  readonly skipsKeys?: boolean;
+  /** Gets the copy that a full check makes of a small keyspace, so that further checks need not read it again. */
+  readonly onCopy?: (copy: KeyspaceReader) => void;
   readonly signal?: AbortSignal;
   /**
    * The deadline for all requests together, 6000 by default, plus the time on the link. Requests that are unanswered by then are recorded as facts
@@ -61,13 +68,20 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   const standings = firstOne<readonly MemberStanding[]>();
   const asking = { access: store.memberAccess, deadline, signal };
   const probing = new MemberProbing(asking);
-  const sample = async (endpoint: string) => {
+  const sample = async ({ endpoint, status }: ReachedMember) => {
     // The samples would delay the reads of the members that are still being timed.
     await Promise.race([standings.wait, sleep(deadline.atMost(0))]);
     const reader = store.memberAccess.reader(endpoint, () => ({ timeoutMilliseconds: deadline.left, signal }));
-    return sampleKeyspace(reader, deadline, signal, isLight ? maxLightBytes : undefined);
+    if (options.skipsKeys) {
+      return { reader };
+    }
+    const copy = isLight ? undefined : await copyIfSmall(reader, status.value, asking);
+    if (copy) {
+      options.onCopy?.(copy);
+    }
+    return sampleKeyspace(copy ?? reader, deadline, signal, isLight ? maxLightBytes : undefined);
   };
-  let sampling: Promise<SampledKeyspace> | undefined;
+  let sampling: Promise<SampledKeyspace | UnsampledKeyspace> | undefined;
   const surveying = surveyMembers(store, {
     signal,
     deadlineMilliseconds: Math.min(maxForMembers, deadlineMilliseconds * shareForMembers),
@@ -77,7 +91,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
       // A learner neither reads keys for clients nor lists alarms.
       if (!sampling && !reached.status.value?.isLearner) {
         chosen.settle(reached);
-        sampling = sample(reached.endpoint);
+        sampling = sample(reached);
         // Awaited below, unless the signal has cancelled everything before.
         sampling.catch(() => undefined);
       }
@@ -105,8 +119,12 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   counting?.catch(() => undefined);
   const members = await Promise.all(
     cluster.members.map(async member => {
-      const probed = await withStartFlags(await probing.whole(member), asking);
-      return isLight ? probed : withOtherPorts(probed, asking);
+      const [probed, flags, ports] = await Promise.all([
+        probing.whole(member),
+        readStartFlags(member, asking),
+        isLight ? {} : probeOtherPorts(member, asking),
+      ]);
+      return { ...probed, ...flags, ...ports };
     }),
   );
   const leases = (await counting)?.value;
@@ -137,7 +155,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
  */
 export async function collectKineFacts(
   store: EtcdStore,
-  { signal, isLight }: CollectFactsOptions = {},
+  { signal, isLight, skipsKeys }: CollectFactsOptions = {},
 ): Promise<HealthFacts> {
   const [takenAt, started] = [Date.now(), performance.now()];
   const key = bytesFromText('/registry/health');
@@ -151,7 +169,7 @@ export async function collectKineFacts(
   const [status, oldest, sampled] = await Promise.all([
     factOf(store.status({ signal })),
     factOf(oldestRevision(store, key, currentRevision, { signal })),
-    sampleKeyspace(store, deadline, signal, isLight ? maxLightBytes : undefined),
+    skipsKeys ? { reader: store } : sampleKeyspace(store, deadline, signal, isLight ? maxLightBytes : undefined),
   ]);
   const absent = notAsked('notWanted');
   const facts: HealthFacts = {
@@ -171,6 +189,27 @@ export async function collectKineFacts(
     compaction: mapFact(oldest, revision => known({ currentRevision, compactRevision: revision > 1n ? revision : 0n })),
   };
   return withKeyspace(facts, sampled, signal);
+}
+
+/** Bytes in use. A full check reads this much anyway, and an API server lists as much at each start. */
+const maxCopiedBytes = 32n * 1024n * 1024n;
+/** If the link is too narrow for the copy, the rest of the time is enough for samples. */
+const shareForCopy = 0.3;
+
+/** Returns undefined if the keyspace is large, or could not be read at once. @throws {EtcdscopeError} `cancelled`. */
+async function copyIfSmall(
+  reader: KeyspaceReader,
+  status: MemberStatus | undefined,
+  { deadline, signal }: DeadlineOptions,
+): Promise<KeyspaceReader | undefined> {
+  if (!status?.databaseSizeInUse || status.databaseSizeInUse > maxCopiedBytes || status.leader === 0n) {
+    return undefined;
+  }
+  const timeoutMilliseconds = Math.ceil(deadline.left * shareForCopy);
+  const copying = withinDeadline('', { timeoutMilliseconds, signal }, limited =>
+    copyKeyspace(reader, { signal: limited }),
+  );
+  return (await factOf(copying)).value;
 }
 
 /** Requests facts about the whole cluster from one member. */

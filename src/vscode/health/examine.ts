@@ -13,6 +13,8 @@ export interface ExamineOptions {
   readonly signal: AbortSignal;
   /** See `CollectFactsOptions`. */
   readonly isLight?: boolean;
+  /** True to ask only the members, and to keep what the previous check has found in the keys. */
+  readonly keepsKeys?: boolean;
   /** The outcome of the last check of the connection. */
   readonly previous: HealthOutcome | undefined;
   /** The last report of the same cluster, which can be older than that outcome. */
@@ -27,7 +29,7 @@ export interface ExamineOptions {
 export async function examine(
   { atRest, connections }: Pick<Services, 'connections'> & Pick<RunContext, 'atRest'>,
   connectionId: string,
-  { changes, signal, isLight = false, previous, earlier }: ExamineOptions,
+  { changes, signal, isLight = false, keepsKeys, previous, earlier }: ExamineOptions,
 ): Promise<HealthOutcome> {
   const storedKubernetes = previous && storesKubernetes(previous);
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
@@ -44,7 +46,12 @@ export async function examine(
   return {
     ...(await healthCapability.run(
       source,
-      { thresholds: changes, isLight, earlier },
+      {
+        thresholds: changes,
+        isLight,
+        earlier,
+        keysFrom: keepsKeys && earlier && previous?.kind === 'examined' ? previous.facts : undefined,
+      },
       { signal, atRest, decrypt: atRest && decrypting({ atRest }, connectionId, signal) },
     )),
     ...known,

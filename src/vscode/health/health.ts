@@ -7,9 +7,9 @@ import {
   healthCapability,
   healthSummary,
   isAnyMemberDown,
+  keysReadAt,
   parseThresholds,
   recountedAudit,
-  takenAtOf,
   verdictOf,
   type Wording,
 } from '../../capabilities/health';
@@ -26,7 +26,7 @@ import { saveResult } from '../shared/dialogs/saveReport';
 import type { Services } from '../shared/services';
 import { healthThresholds } from '../shared/settings';
 import { examine } from './examine';
-import { type FinishedCheck, HealthChecks } from './healthChecks';
+import { type CheckScope, type FinishedCheck, HealthChecks } from './healthChecks';
 import { healthStatus, healthSubject, unopenedStatus } from './healthStatus';
 import { KnownProblems } from './knownProblems';
 import { notifyProblems, ThresholdNotice } from './notices';
@@ -70,17 +70,20 @@ export class Health extends DisposableOwner {
     const { connections } = services;
     this.wording = { connections };
     this.checks = this.disposables.add(
-      new HealthChecks((connectionId, signal) =>
+      new HealthChecks((connectionId, signal, scope) =>
         examine(services, connectionId, {
           changes: this.thresholds(),
           signal,
           isLight: !this.fullyChecked.has(connectionId),
+          keepsKeys: scope === 'members',
           previous: this.checks.last(connectionId),
           earlier: this.lastReport(connectionId),
         }),
       ),
     );
-    this.rechecks = this.disposables.add(new Rechecks(connections, id => this.recheck(connections.find(id))));
+    this.rechecks = this.disposables.add(
+      new Rechecks(connections, id => this.recheck(connections.find(id), 'members')),
+    );
     this.outdated = new OutdatedReports(connections, this.checks, async id => {
       const check = this.checkInBackground(id);
       this.changes.fire(id);
@@ -118,7 +121,7 @@ export class Health extends DisposableOwner {
   async glance(connectionId: string): Promise<void> {
     const connection = this.services.connections.find(connectionId);
     const last = this.checks.last(connectionId);
-    const isKnown = last && (this.fullyChecked.has(connectionId) || Date.now() - takenAtOf(last) < maxGlanceAge);
+    const isKnown = last && (this.fullyChecked.has(connectionId) || Date.now() - keysReadAt(last) < maxGlanceAge);
     if (connection && !isKnown) {
       await this.checkIfLive(connection);
     }
@@ -174,16 +177,16 @@ export class Health extends DisposableOwner {
   }
 
   /** Runs a new check if the last verdict may be outdated, or if there is none yet and checks are repeated. */
-  recheck(connection: Connection | undefined): void {
+  recheck(connection: Connection | undefined, scope?: CheckScope): void {
     const id = connection?.configuration.id ?? '';
     if (connection && !this.checks.isRunning(id) && (this.checks.last(id) || this.rounds.isRunning)) {
-      void this.checkIfLive(connection);
+      void this.checkIfLive(connection, scope);
     }
   }
 
-  private async checkIfLive(connection: Connection): Promise<void> {
+  private async checkIfLive(connection: Connection, scope?: CheckScope): Promise<void> {
     if (isLive(connection)) {
-      await this.checkInBackground(connection.configuration.id);
+      await this.checkInBackground(connection.configuration.id, scope);
     } else {
       this.noteFailure(connection);
     }
@@ -203,12 +206,12 @@ export class Health extends DisposableOwner {
   }
 
   /** Runs a check that the user did not ask for. Never rejects. */
-  private async checkInBackground(id: string): Promise<void> {
+  private async checkInBackground(id: string, scope?: CheckScope): Promise<void> {
     if (this.rounds.isRunning) {
       this.fullyChecked.add(id);
     }
     try {
-      const outcome = await this.checks.run(id);
+      const outcome = await this.checks.run(id, scope);
       if (this.rounds.isRunning) {
         notifyProblems(outcome, this.problems.take(id), this.wording);
       }

@@ -3,10 +3,14 @@ import type { Disposable } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { throwIfAborted } from '../../core/base/errors';
 
+/** With `members`, the facts about keys are those of the check before. */
+export type CheckScope = 'all' | 'members';
+
 /** Checks one connection. Rejects with `cancelled` once the signal is aborted. */
-export type Examine = (connectionId: string, signal: AbortSignal) => Promise<HealthOutcome>;
+export type Examine = (connectionId: string, signal: AbortSignal, scope: CheckScope) => Promise<HealthOutcome>;
 
 interface Running {
+  readonly scope: CheckScope;
   readonly controller: AbortController;
   readonly outcome: Promise<HealthOutcome>;
 }
@@ -36,8 +40,11 @@ export class HealthChecks implements Disposable {
   }
 
   /** Checks the connection, or joins the check that is running. Rejects like {@link Examine}. */
-  run(connectionId: string): Promise<HealthOutcome> {
-    const running = this.running.get(connectionId) ?? this.start(connectionId);
+  run(connectionId: string, scope: CheckScope = 'all'): Promise<HealthOutcome> {
+    if (scope === 'all' && this.running.get(connectionId)?.scope === 'members') {
+      this.stop(connectionId);
+    }
+    const running = this.running.get(connectionId) ?? this.start(connectionId, scope);
     return running.outcome;
   }
 
@@ -66,20 +73,20 @@ export class HealthChecks implements Disposable {
     this.finished.dispose();
   }
 
-  private start(connectionId: string): Running {
+  private start(connectionId: string, scope: CheckScope): Running {
     const controller = new AbortController();
-    const outcome = this.finish(connectionId, controller.signal).finally(() => {
+    const outcome = this.finish(connectionId, controller.signal, scope).finally(() => {
       if (this.running.get(connectionId) === running) {
         this.running.delete(connectionId);
       }
     });
-    const running = { controller, outcome };
+    const running = { controller, outcome, scope };
     this.running.set(connectionId, running);
     return running;
   }
 
-  private async finish(connectionId: string, signal: AbortSignal): Promise<HealthOutcome> {
-    const outcome = await this.examine(connectionId, signal);
+  private async finish(connectionId: string, signal: AbortSignal, scope: CheckScope): Promise<HealthOutcome> {
+    const outcome = await this.examine(connectionId, signal, scope);
     throwIfAborted(signal);
     this.take(connectionId, outcome);
     return outcome;

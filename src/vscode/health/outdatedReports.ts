@@ -39,7 +39,7 @@ export class OutdatedReports {
     }
     if (this.checks.isRunning(connectionId)) {
       this.waiting.add(connectionId);
-      await this.checks.run(connectionId).catch(() => undefined);
+      await this.checks.run(connectionId, 'members').catch(() => undefined);
       this.waiting.delete(connectionId);
     }
     if (this.checks.last(connectionId) && this.isConnected(connectionId)) {

@@ -74,9 +74,9 @@ export class Overviews extends DisposableOwner {
       new LiveMembers(services, { isShown: id => tabs.isVisible(id), changed: id => this.showReading(id) }),
     );
     for (const pages of [tabs, this.healthTabs]) {
-      // Connections with an open page are followed, so that changes of their condition are noticed.
+      // Connections with a visible page are followed, so that changes of their condition are noticed.
       const followed = own(new FollowedConnections(connections));
-      own(pages.onDidChangeTabs(ids => followed.set(ids)));
+      own(pages.onDidChangeVisibleTabs(ids => followed.set(ids)));
       const updateAll = () => connections.all.map(({ configuration }) => pages.update(configuration.id));
       own(status.onDidChange(updateAll));
       own(writes.onDidChange(updateAll));

@@ -2,7 +2,9 @@ import * as l10n from '@vscode/l10n';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectFacts, collectKineFacts } from '../../../core/health/collectFacts';
 import { evaluateHealth } from '../../../core/health/evaluateHealth';
+import type { HealthFacts } from '../../../core/health/healthFacts';
 import type { HealthReport } from '../../../core/health/healthReport';
+import { reusableKeyFacts } from '../../../core/health/kubernetes/keyspaceFacts';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { type Capability, field, inputOf } from '../../capability';
 import { type HealthOutcome, healthExport } from './healthOutcome';
@@ -30,27 +32,37 @@ const input = inputOf({
   all: field.flag(l10n.t('Also lists the checks that have passed.')),
 });
 
-export const healthCapability: Capability<
-  'cluster',
-  ShapeType<typeof input> & { readonly isLight?: boolean; readonly earlier?: HealthReport | undefined },
-  HealthOutcome
-> = {
+/** The input of a front end that stays connected. */
+interface RepeatedCheck {
+  readonly isLight?: boolean;
+  readonly earlier?: HealthReport | undefined;
+  /** The facts of an earlier check, whose sample of the keyspace is used again. */
+  readonly keysFrom?: HealthFacts | undefined;
+}
+
+export const healthCapability: Capability<'cluster', ShapeType<typeof input> & RepeatedCheck, HealthOutcome> = {
   title: l10n.t('Run Health Check'),
   description: l10n.t('Checks all members, and says what needs attention and how to fix it.'),
   needs: 'cluster',
   effect: 'reads',
   input,
-  run: async (source, { thresholds, only, isLight = false, earlier }, context) => {
+  run: async (source, { thresholds, only, isLight = false, earlier, keysFrom }, context) => {
     const { configuration, store } = source;
+    const reused = keysFrom && reusableKeyFacts(keysFrom);
+    let { reader } = source;
     const collected = await (store.isKine ? collectKineFacts : collectFacts)(store, {
       signal: context.signal,
       isLight,
+      skipsKeys: reused !== undefined,
+      onCopy: copy => {
+        reader = { ...copy, etcdPrefixes: source.etcdPrefixes };
+      },
     });
     const objectProblems =
-      isLight || only === 'security' ? undefined : await findObjectProblems(source, collected, context);
+      isLight || only === 'security' ? undefined : await findObjectProblems({ ...source, reader }, collected, context);
     const facts = objectProblems
       ? { ...collected, objectProblems, durationMilliseconds: Date.now() - collected.takenAt }
-      : collected;
+      : { ...collected, ...reused };
     return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, thresholds, only, earlier) };
   },
   report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),

@@ -57,6 +57,11 @@ export function takenAtOf(outcome: HealthOutcome): number {
   return outcome.kind === 'unreached' ? outcome.takenAt : outcome.report.takenAt;
 }
 
+/** Returns the time of what a check knows about keys, in milliseconds since 1970. A repeated check asks only the members. */
+export function keysReadAt(outcome: HealthOutcome): number {
+  return (outcome.kind === 'examined' ? outcome.facts.keysReadAt : undefined) ?? takenAtOf(outcome);
+}
+
 /** Returns true if a member did not respond. Members that were not contacted do not count. */
 export function isAnyMemberDown(outcome: HealthOutcome): boolean {
   return outcome.kind === 'unreached' || outcome.facts.members.some(isDown);

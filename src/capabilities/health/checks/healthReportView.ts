@@ -117,6 +117,7 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
       ...(facts.kine ? ['kine'] : clusterText(facts)),
       ...linkText(facts),
       dateTimeText(report.takenAt, textLanguage),
+      ...(facts.keysReadAt ? [l10n.t('keys read {0}', dateTimeText(facts.keysReadAt, textLanguage))] : []),
       l10n.t('took {time}', { time: millisecondsText(report.durationMilliseconds) }),
     ],
     takenAt: report.takenAt,

@@ -13,7 +13,13 @@ import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import { healthHeadlines } from '../checks/healthHeadlines';
-import { type HealthOutcome, type OutdatedReason, storesKubernetes, takenAtOf } from '../checks/healthOutcome';
+import {
+  type HealthOutcome,
+  keysReadAt,
+  type OutdatedReason,
+  storesKubernetes,
+  takenAtOf,
+} from '../checks/healthOutcome';
 import { healthReport } from '../checks/healthReportView';
 import { clusterText, linkText } from '../checks/healthVerdict';
 import { checkViews, threatsToService, type Wording } from '../checks/healthView';
@@ -78,7 +84,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
       ...(state === 'kine' ? ['kine'] : facts ? clusterText(facts) : []),
       ...keyCount(health),
       ...(health?.kind === 'examined' ? linkText(health.facts) : []),
-      ...(health ? [l10n.t('checked {0}', ageText(takenAtOf(health), now))] : []),
+      ...(health ? [l10n.t('checked {0}', ageText(keysReadAt(health), now))] : []),
     ],
     ...(report?.notice && { notice: report.notice }),
     finder: finderField(),

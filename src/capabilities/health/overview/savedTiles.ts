@@ -10,7 +10,7 @@ import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
 import { countText } from '../../encryption/audit/atRestState';
 import { concernVerdict } from '../checks/concernVerdict';
-import { type HealthOutcome, takenAtOf } from '../checks/healthOutcome';
+import { type HealthOutcome, keysReadAt } from '../checks/healthOutcome';
 import type { JudgedTile } from './liveTiles';
 import type { ResultsOfCluster, SavedCheck } from './savedResults';
 
@@ -54,7 +54,7 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
   const tile = { title: l10n.t('Encryption'), actions, checks: ['secretsEncryption'] } as const;
   const facts = health?.kind === 'examined' ? health.facts : undefined;
   const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
-  const lag = (facts?.takenAt ?? 0) - (encryption?.at ?? 0);
+  const lag = (facts?.keysReadAt ?? facts?.takenAt ?? 0) - (encryption?.at ?? 0);
   // The check that follows each audit usually knows nothing new.
   const isRecounted = sampled === count && lag > 60_000;
   const isAuditBetter = encryption && (plaintext === 0 || (encryption.level === 'bad' && !isRecounted) || lag < 0);
@@ -70,7 +70,11 @@ export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | u
       ? { ...saved, detail: '' }
       : saved;
   }
-  return { ...tile, ...countedSecrets({ count, sampled, plaintext }), age: ageText(facts.takenAt, now) };
+  return {
+    ...tile,
+    ...countedSecrets({ count, sampled, plaintext }),
+    age: ageText(facts.keysReadAt ?? facts.takenAt, now),
+  };
 }
 
 /** It has no `problem`, because the health check already reports plaintext. */
@@ -92,7 +96,7 @@ function countedSecrets({
 /** Returns the result that replaces a saved audit if a later health check has read all Secrets, and found a different number in plaintext. */
 export function recountedAudit({ encryption }: ResultsOfCluster, health: HealthOutcome): SavedCheck | undefined {
   const secrets = health.kind === 'examined' ? health.facts.kubernetes?.value?.secrets : undefined;
-  const at = takenAtOf(health);
+  const at = keysReadAt(health);
   if (!encryption || at <= encryption.at || !secrets?.plaintext || secrets.sampled !== secrets.count) {
     return undefined;
   }
@@ -136,8 +140,7 @@ export function leftoversTile(
 ): JudgedTile {
   const actions = [{ id: 'findLeftovers', label: l10n.t('Find Leftovers') }];
   const tile = { title: l10n.t('Leftovers'), actions, checks: ['undecodableObjects', 'stuckDeletions'] } as const;
-  const report =
-    health?.kind === 'examined' && health.report.takenAt > (leftovers?.at ?? 0) ? health.report : undefined;
+  const report = health?.kind === 'examined' && keysReadAt(health) > (leftovers?.at ?? 0) ? health.report : undefined;
   const concern = report?.checks.find(({ id, status }) => tile.checks.some(each => each === id) && isProblem(status));
   return savedTile(
     tile,

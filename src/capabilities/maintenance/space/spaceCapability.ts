@@ -31,11 +31,16 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
     const { configuration, reader, kept } = source;
     const { name } = configuration;
     const store = currentStore(source);
-    const report = await measureSpace(reader, { ...readOptions(context), kept, delimiter });
-    const takenAt = Date.now();
-    const facts =
+    const [report, facts] = await Promise.all([
+      measureSpace(reader, { ...readOptions(context), kept, delimiter }),
       store &&
-      (await (store.isKine ? collectKineFacts : collectFacts)(store, { signal: context.signal, isLight: true }));
+        (store.isKine ? collectKineFacts : collectFacts)(store, {
+          signal: context.signal,
+          isLight: true,
+          skipsKeys: true,
+        }),
+    ]);
+    const takenAt = Date.now();
     const [database, concern] = facts ? [databaseSpace(facts), spaceConcern(facts, [valuesAtLimit(report.root)])] : [];
     const time = dateTimeText(takenAt, textLanguage);
     const registries = [...prefixesOfBoth(source)];

@@ -9,6 +9,7 @@ import { unavailableApis } from '../../kubernetes/apiServices';
 import { decodeValue } from '../../kubernetes/decodeValue';
 import { timeAt } from '../../kubernetes/json';
 import { largestField } from '../../kubernetes/largestField';
+import { registryPrefixes } from '../../kubernetes/registryPath';
 import {
   type Fact,
   factOf,
@@ -37,6 +38,8 @@ export interface SampledKeyspace {
   readonly otherPrefixes: Fact<readonly ResourceFacts[]>;
   readonly valueSizes: Fact<ValueSizeFacts>;
 }
+
+export type UnsampledKeyspace = Pick<SampledKeyspace, 'reader'>;
 
 /**
  * Reads samples of the keyspace within the deadline.
@@ -67,9 +70,13 @@ export async function sampleKeyspace(
 /** Adds the sampled facts to those of the members. */
 export async function withKeyspace(
   known: HealthFacts,
-  sampled: SampledKeyspace,
+  sampled: SampledKeyspace | UnsampledKeyspace,
   signal?: AbortSignal,
 ): Promise<HealthFacts> {
+  if (!('kubernetes' in sampled)) {
+    const registries = registryPrefixes.map(registry => `${registry}/`);
+    return { ...known, compaction: await withAge(known.compaction, sampled.reader, registries, signal) };
+  }
   const { kubernetes, reader } = sampled;
   const facts = { ...known, valueSizes: sampled.valueSizes, otherPrefixes: sampled.otherPrefixes };
   if (kubernetes.problem) {
@@ -99,6 +106,36 @@ export async function withKeyspace(
     valueSizes: sizes,
     compaction,
   };
+}
+
+/** Returns all that a check knows from the keys, for a later check that skips them. Undefined if they could not be read. */
+export function reusableKeyFacts(facts: HealthFacts): Partial<HealthFacts> | undefined {
+  const {
+    kubernetes,
+    valueSizes,
+    otherPrefixes,
+    membersWithoutNode,
+    unavailableApis,
+    webhooks,
+    apiServersSince,
+    objectProblems,
+    keysReadAt = facts.takenAt,
+  } = facts;
+  const isOutdated =
+    !valueSizes || [kubernetes, valueSizes].some(fact => fact?.problem && !fact.problem.code.startsWith('auth.'));
+  return isOutdated
+    ? undefined
+    : {
+        kubernetes,
+        valueSizes,
+        otherPrefixes,
+        membersWithoutNode,
+        unavailableApis,
+        webhooks,
+        apiServersSince,
+        objectProblems,
+        keysReadAt,
+      };
 }
 
 const maxApiServers = 100;

@@ -9,13 +9,13 @@ import type { DeadlineOptions } from './deadline';
 const maxMilliseconds = 1500;
 
 /**
- * Adds the state of the JSON gateway and the peer certificate to the facts of a member, as far as they answer from here.
+ * Returns the state of the JSON gateway and the peer certificate of a member, as far as they answer from here.
  * @throws {EtcdscopeError} `cancelled`.
  */
-export async function withOtherPorts(
+export async function probeOtherPorts(
   member: MemberFacts,
   { access, deadline, signal }: DeadlineOptions,
-): Promise<MemberFacts> {
+): Promise<Pick<MemberFacts, 'gateway' | 'peerCertificate'>> {
   const { endpoint, isEndpointShared, isStarted } = member;
   const [peerUrl] = member.peerUrls;
   const options = { timeoutMilliseconds: deadline.atMost(maxMilliseconds), signal };
@@ -27,20 +27,20 @@ export async function withOtherPorts(
     isStarted && peerUrl !== undefined ? factOf(access.peerCertificate(peerUrl, options)) : undefined,
   ]);
   const gateway = answer?.problem?.code === 'call.timeout' ? 'silent' : answer?.value && gatewayState(answer.value);
-  return { ...member, ...(gateway && { gateway }), ...(peer?.value && { peerCertificate: peer.value }) };
+  return { ...(gateway && { gateway }), ...(peer?.value && { peerCertificate: peer.value }) };
 }
 
 /**
- * Adds what the HTTP handlers of a member show about how it was started. Also a light check asks, so that it is not green over them.
+ * Returns what the HTTP handlers of a member show about how it was started. Also a light check asks, so that it is not green over them.
  * @throws {EtcdscopeError} `cancelled`.
  */
-export async function withStartFlags(
+export async function readStartFlags(
   member: MemberFacts,
   { access, deadline, signal }: DeadlineOptions,
-): Promise<MemberFacts> {
+): Promise<Pick<MemberFacts, 'forcesNewCluster' | 'hasOnlyV2Keys'>> {
   const { endpoint, isEndpointShared, metrics, metricsUrl, status } = member;
   if (endpoint === undefined || isEndpointShared || metricsUrl !== undefined || !metrics.value) {
-    return member;
+    return {};
   }
   const read = async (path: string) => {
     const { value } = await factOf(
@@ -56,7 +56,6 @@ export async function withStartFlags(
     word => typeof word === 'string' && /^--?force-new-cluster(=(1|t|true))?$/i.test(word),
   );
   return {
-    ...member,
     ...(isForced && { forcesNewCluster: true }),
     ...(listAt(v2, 'node', 'nodes').length > 0 && { hasOnlyV2Keys: true }),
   };

@@ -1,6 +1,7 @@
 import { bytesFromText, emptyBytes, startsWithBytes } from '../../base/bytes';
 import { throwUnless } from '../../base/errors';
 import { type KeyValue, prefixRange, type RangeRequest } from '../../base/keyValue';
+import { mapAtOnce } from '../../base/limiter';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import { type Delimiters, delimitersFrom } from '../../keyspace/delimiters';
 import { type KeyspaceReader, readerAtRevision } from '../../keyspace/keyspaceReader';
@@ -45,6 +46,8 @@ export interface RankedPrefix extends PrefixTotals {
 const maxRanked = 100;
 /** Keys and prefixes for which a value is read again to learn who wrote it. */
 const maxWithWriter = 20;
+/** Each reads a value of up to 1.5 MiB. */
+const writersAtOnce = 10;
 
 /**
  * Measures which prefixes and keys take the most space, and which are written most often. The sums are those of keys and values, to the
@@ -67,13 +70,12 @@ export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions
   const at = readerAtRevision(reader, inspection.revision);
   const writerOfKey = ({ key }: RankedKey) => writerOf(at, { key }, options);
   const writerOfPrefix = ({ prefix }: RankedPrefix) => writerOf(at, prefixRange(prefix), options);
-  return {
-    ...inspection,
-    ...rest,
-    largest: await withWriters(largest, writerOfKey),
-    mostWritten: await withWriters(mostWritten, writerOfKey),
-    largestPrefixes: await withWriters(largestPrefixes(rest.prefixes), writerOfPrefix),
-  };
+  const ranked = await Promise.all([
+    withWriters(largest, writerOfKey),
+    withWriters(mostWritten, writerOfKey),
+    withWriters(largestPrefixes(rest.prefixes), writerOfPrefix),
+  ]);
+  return { ...inspection, ...rest, largest: ranked[0], mostWritten: ranked[1], largestPrefixes: ranked[2] };
 }
 
 class SpaceCollector implements SummaryCollector {
@@ -192,12 +194,8 @@ async function withWriters<Entry extends RankedKey | RankedPrefix>(
   ranked: readonly Entry[],
   findWriter: (entry: Entry) => Promise<string | undefined>,
 ): Promise<readonly Entry[]> {
-  const found: Entry[] = [];
-  for (const [index, entry] of ranked.entries()) {
-    const writer = index < maxWithWriter ? await findWriter(entry) : undefined;
-    found.push(writer === undefined ? entry : { ...entry, writer });
-  }
-  return found;
+  const writers = await mapAtOnce(ranked.slice(0, maxWithWriter), writersAtOnce, findWriter);
+  return ranked.map((entry, index) => (writers[index] === undefined ? entry : { ...entry, writer: writers[index] }));
 }
 
 /** Returns the prefixes with the most bytes whose keys are on one level, such as namespaces. */

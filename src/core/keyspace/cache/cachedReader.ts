@@ -1,8 +1,8 @@
-import { compareBytes, emptyBytes } from '../../base/bytes';
+import { emptyBytes } from '../../base/bytes';
 import { firstNotBefore } from '../../base/collections';
-import { type KeyValue, nextKey, type RangeRequest, type RangeResult } from '../../base/keyValue';
+import type { KeyValue, RangeRequest, RangeResult } from '../../base/keyValue';
+import { findInSorted } from '../copiedKeyspace';
 import type { KeyspaceReader } from '../keyspaceReader';
-import { isBelow } from '../partition';
 import type { DatedPage } from './keyCache';
 
 const unknown = { value: emptyBytes, createRevision: 0n, modRevision: 0n, version: 0n, lease: 0n };
@@ -24,12 +24,10 @@ export function cachedReader(
     const at = firstNotBefore(each => (starts[each + 1] as number) <= index, pages.length);
     return (pages[at] as DatedPage).page.keyAt(index - (starts[at] as number));
   };
-  const answer = ({ key, rangeEnd = nextKey(key), limit, countOnly }: RangeRequest): RangeResult => {
-    const from = firstNotBefore(index => compareBytes(keyAt(index), key) < 0, total);
-    const count = firstNotBefore(index => isBelow(keyAt(index), rangeEnd), total, from) - from;
-    const length = countOnly ? 0 : Math.min(count, limit || count);
+  const answer = (request: RangeRequest): RangeResult => {
+    const { from, length, ...counted } = findInSorted(request, keyAt, total);
     const keyValues = Array.from({ length }, (_, index): KeyValue => ({ ...unknown, key: keyAt(from + index) }));
-    return { keyValues, count, more: !countOnly && length < count, revision: 1n };
+    return { keyValues, ...counted, revision: 1n };
   };
   return { etcdPrefixes, range: async request => answer(request), ranges: async requests => requests.map(answer) };
 }

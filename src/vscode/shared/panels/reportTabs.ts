@@ -102,8 +102,8 @@ export class ReportTabs<T> extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<ReadonlySet<string>>());
   private readonly open = new Map<string, OpenTab<T>>();
 
-  /** Fires with the ids of the connections that have a tab, when a tab opens or closes. */
-  readonly onDidChangeTabs = this.changes.event;
+  /** Fires with the ids of the connections whose tab is visible, whenever these can have changed. */
+  readonly onDidChangeVisibleTabs = this.changes.event;
 
   constructor(
     private readonly services: Services,
@@ -242,15 +242,17 @@ export class ReportTabs<T> extends DisposableOwner {
     const entry: OpenTab<T> = { panel, tab };
     this.open.set(connectionId, entry);
     this.disposables.add(panel);
+    const announce = () => this.changes.fire(new Set([...this.open.keys()].filter(id => this.isVisible(id))));
+    panel.onDidChangeVisibility(announce);
     panel.onDidDispose(() => {
       this.open.delete(connectionId);
       if (hasContent(entry.tab)) {
         kind.closed?.(entry.tab);
       }
-      this.changes.fire(new Set(this.open.keys()));
+      announce();
       this.disposables.delete(panel);
     });
-    this.changes.fire(new Set(this.open.keys()));
+    announce();
   }
 
   private change(entry: OpenTab<T>, tab: ReportTab<T>): void {
