@@ -27,7 +27,7 @@ import {
   type TreeLayout,
 } from './treeNode';
 
-export interface ConnectionTreeOptions extends Pick<PageSource, 'delimiter' | 'readableParts'> {
+export interface ConnectionTreeOptions extends Pick<PageSource, 'delimiter' | 'isLimited' | 'readableParts'> {
   /** The revision to show; absent for the current revision. */
   readonly revision?: bigint | undefined;
   /** Returns the number of rows per page. */
@@ -322,9 +322,9 @@ export class ConnectionTree implements Disposable {
   }
 
   private pageSource(): PageSource {
-    const { delimiter, readableParts } = this.options;
+    const { delimiter, isLimited, readableParts } = this.options;
     const { reader, signal, layout } = this;
-    return { reader, signal, layout, delimiter, limit: this.options.pageSize(), readableParts };
+    return { reader, signal, layout, delimiter, limit: this.options.pageSize(), isLimited, readableParts };
   }
 
   /** Makes rows children of a level. The caller adds them to its rows. */

@@ -190,6 +190,7 @@ export class KeyspaceModel implements Disposable {
     const tree: ConnectionTree = new ConnectionTree(this.connectionNode(connectionId), connection.source.reader, {
       delimiter,
       revision,
+      isLimited: () => readable?.knownParts !== undefined,
       readableParts: async options => readable?.parts(options),
       pageSize: () => this.options.pageSize(),
       listed: (parent, rows) => this.details.followListing(tree, parent, rows),

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { type Disposable, DisposableOwner } from '../../core/base/disposable';
 import { contextKeys, views } from '../../manifest/ids';
@@ -44,6 +45,16 @@ function dragAndDrop(services: Services): vscode.TreeDragAndDropController<TreeN
   };
 }
 
+/** The milliseconds that VS Code gets to fetch rows, before loading code blocks the extension host. */
+const drawingTime = 200;
+
+/** Loads the code that a click on a cluster needs. That takes as long as several round trips over a VPN. */
+async function preloadFirstRows(): Promise<void> {
+  await sleep(drawingTime);
+  await import('../shared/connections/openClusterConnection');
+  await Promise.all([import('./levelPages'), import('./rows')]);
+}
+
 const maxRevealAttempts = 4;
 
 interface RevealOptions {
@@ -77,6 +88,8 @@ export class KeyspaceView extends DisposableOwner {
     this.followed = this.disposables.add(new FollowedConnections(connections));
     const plain = this.disposables.add(
       new PlainKeyspaces(connections, {
+        untilListed: async id =>
+          this.view.visible && this.listFirstRows(model.connectionNode(id)).then(() => sleep(drawingTime)),
         changed: areAll => setContext(contextKeys.onlyPlainKeyspaces, areAll),
         changedOne: id => model.show(model.connectionNode(id)),
         logProblem: error => services.log.error('Looking for Kubernetes', error),
@@ -120,6 +133,9 @@ export class KeyspaceView extends DisposableOwner {
   private followShown(): void {
     const shown = this.view.visible ? this.services.connections.all.filter(isCluster) : [];
     this.followed.set(new Set(shown.map(({ configuration }) => configuration.id)));
+    if (shown.length > 0) {
+      preloadFirstRows().catch(error => this.services.log.error('Loading the code of the tree', error));
+    }
   }
 
   private connectOnceVisible(whenShown: Disposable): void {
@@ -209,18 +225,20 @@ export class KeyspaceView extends DisposableOwner {
    * sight.
    */
   private async scrollBelow(node: ConnectionNode): Promise<void> {
-    if (this.services.connections.find(node.connectionId)?.state.kind !== 'connected') {
-      return;
-    }
-    let rows = await this.model.children(node);
-    const [only] = rows;
-    if (only?.kind === 'prefix' && rows.length === 1) {
-      rows = await this.model.children(only);
-    }
-    const last = rows.slice(0, rowsBelow).at(-1);
+    const last = (await this.listFirstRows(node)).slice(0, rowsBelow).at(-1);
     if (last) {
       await this.show(last, { select: false, focus: false });
     }
+  }
+
+  /** Returns the rows below a row, or below its only directory, which is expanded with it. Never connects, and never rejects. */
+  private async listFirstRows(node: ParentNode): Promise<readonly TreeNode[]> {
+    if (this.services.connections.find(node.connectionId)?.state.kind !== 'connected') {
+      return [];
+    }
+    const rows = await this.model.children(node);
+    const [only] = rows;
+    return node.kind === 'connection' && only?.kind === 'prefix' && rows.length === 1 ? this.listFirstRows(only) : rows;
   }
 
   /** Selects a row, and gives it the focus unless the focus must be preserved. */

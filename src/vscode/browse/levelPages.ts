@@ -9,6 +9,7 @@ import { listPageBefore, type PageBefore, startOfPageBefore } from '../../core/k
 import type { Span } from '../../core/keyspace/partition';
 import { possibleRegistryOf } from '../../core/kubernetes/registryObjects';
 import { registryOfKey } from '../../core/kubernetes/registryPath';
+import { usualDirectories } from '../../core/kubernetes/usualDirectories';
 import type { AdjacentPage } from './adjacentPages';
 import { listTopLevel } from './topLevel';
 import { bytesOfNode, type LevelNode, type LoadedLevel, type ParentNode, type TreeLayout } from './treeNode';
@@ -31,6 +32,8 @@ export interface PageSource {
   readonly limit: number;
   readonly signal: AbortSignal;
   readonly layout?: TreeLayout | undefined;
+  /** Returns true if the user could read only parts of the keyspace at the last request. */
+  isLimited?(): boolean;
   /** Returns the parts of the keyspace that the user can currently read; undefined for the whole keyspace. */
   readableParts?(options: CallOptions): Promise<readonly Span[] | undefined>;
 }
@@ -64,14 +67,21 @@ async function listChildren(
   const { reader, delimiter, limit, signal } = source;
   const options = { delimiter, limit, from, signal, next };
   if (parent.kind === 'prefix') {
-    return listLevel(reader, parent.prefix, { ...options, expectedKeys: parent.count });
+    return listLevel(reader, parent.prefix, {
+      ...options,
+      expectedKeys: parent.count,
+      likelyDirectories: usualDirectories(parent.prefix, reader.etcdPrefixes),
+    });
   }
   const grouped = next || from ? undefined : await source.layout?.listTop(reader);
   if (grouped) {
     return grouped;
   }
+  // Most users can read everything, so the listing does not wait for their permissions.
+  const listing = source.isLimited?.() ? undefined : listTopLevel(reader, options);
+  listing?.catch(() => undefined);
   const parts = next || from ? undefined : await source.readableParts?.({ signal });
-  return listTopLevel(reader, { ...options, parts });
+  return listing && !parts ? listing : listTopLevel(reader, { ...options, parts });
 }
 
 /** Returns the page before or after the rows of a level. */

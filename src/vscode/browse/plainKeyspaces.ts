@@ -3,6 +3,8 @@ import { hasCode } from '../../core/base/errors';
 import type { Connection, Connections } from '../shared/connections/connection';
 
 export interface PlainKeyspacesOptions {
+  /** Resolves when the first rows are listed. The search would delay them, with its requests and by loading the schema. */
+  untilListed(connectionId: string): Promise<unknown>;
   /** @param areAll True if there are connections, and all of them are without Kubernetes data. */
   changed(areAll: boolean): void;
   /** Called if a connection turns out to be without Kubernetes data, or no longer to be. */
@@ -42,6 +44,7 @@ export class PlainKeyspaces extends DisposableOwner {
     }
     const wasFound = this.found.delete(id);
     try {
+      await this.options.untilListed(id);
       const { storesKubernetes } = await import('../../capabilities/knownRegistries');
       if ((await storesKubernetes(source.reader)) === false) {
         this.found.add(id);

@@ -11,6 +11,7 @@ describe('connections without anything of Kubernetes', () => {
     const reader = new MemoryReader(['/app/config']);
     const connections = new FakeConnections(reader);
     const plain = new PlainKeyspaces(connections, {
+      untilListed: async () => {},
       changed: areAll => changes.emit('change', areAll),
       changedOne: id => changedOnes.push(id),
       logProblem: assert.fail,
