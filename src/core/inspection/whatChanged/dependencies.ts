@@ -2,6 +2,7 @@
 
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
+import { mapAtOnce } from '../../base/limiter';
 import { fieldAt, type JsonObject, type JsonValue, listAt, objectAt, textAt } from '../../kubernetes/json';
 import { placesOf } from '../../kubernetes/references/objectKinds';
 import { isExpected, type Reference, referencesOf } from '../../kubernetes/references/referencesOf';
@@ -9,7 +10,7 @@ import { matchesSelector } from '../../kubernetes/references/selectors';
 import { shownMessage } from '../../kubernetes/secrets/shownValue';
 import { canPrecede, elapsed } from './change';
 import type { StoryObject, Symptom } from './changeStory';
-import type { ObjectReader } from './objectReader';
+import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { hasEndpoints, signsOf } from './signs';
 import { type Harm, idOf, kindOf, placeOf, rootOf, type StoryFacts, type Warning } from './storyFacts';
 import { addMessage } from './symptoms';
@@ -84,10 +85,13 @@ export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Pro
   });
   /** The harms that only Events show. */
   const reported = new Set<Harm>();
-  for (const { warning } of ranked.sort((a, b) => a.rank - b.rank).slice(0, maxResolved)) {
+  const chosen = ranked.sort((a, b) => a.rank - b.rank).slice(0, maxResolved);
+  const resolved = await mapAtOnce(chosen, objectsAtOnce, async ({ warning }) => {
+    const key = keyOf(warning.registry, warning.about);
+    return { warning, key, object: key && (await rootAt(facts, objects, key, warning.revision, warning.about)) };
+  });
+  for (const { warning, key, object } of resolved) {
     const { registry, about, reason, message, related, revision, first, last } = warning;
-    const key = keyOf(registry, about);
-    const object = key && (await rootAt(facts, objects, key, revision, about));
     if (!key || !object) {
       continue;
     }
@@ -186,11 +190,31 @@ async function rootAt(
 const maxUsed = 30;
 const maxSearched = 256 * 1024;
 
-/** Returns undefined if what was read shows that it is no harm. */
-export async function dependentOf(
+/** Adds a change to the facts. */
+type Addition = () => void | Promise<void>;
+
+/** Returns the harms with what they depend on, except those that turn out to be none. Adds missing and rewritten objects to the facts. */
+export async function readDependencies(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  harms: readonly Harm[],
+): Promise<Dependent[]> {
+  const results = await mapAtOnce(harms, objectsAtOnce, async harm => {
+    const additions: Addition[] = [];
+    return { dependent: await readDependent(facts, objects, harm, additions), additions };
+  });
+  // The report must not depend on the order in which the responses arrive.
+  for (const add of results.flatMap(({ additions }) => additions)) {
+    await add();
+  }
+  return results.flatMap(({ dependent }) => dependent ?? []);
+}
+
+async function readDependent(
   facts: StoryFacts,
   objects: ObjectReader,
   harm: Harm,
+  additions: Addition[],
 ): Promise<Dependent | undefined> {
   const { registry, object, sample, symptom } = harm;
   const { namespace } = object;
@@ -236,20 +260,22 @@ export async function dependentOf(
       const key = isNew && isRead && path[0] !== 'metadata' ? keys[0] : undefined;
       const used = key && (await objects.read({ key, revision: sample.revision }));
       if (key && used && settingKinds.test(kind) && use !== 'pull' && symptom === 'crash' && state?.kind === 'Pod') {
-        await addRewritten(facts, objects, harm, key);
+        additions.push(() => addRewritten(facts, objects, harm, key));
       }
       if (key && used === null && !isGuess && (words.has(name) || isNeeded)) {
-        const known = facts.changes.findLast(each => each.id === id);
-        const neededBy = isNeeded ? object : undefined;
-        if (!known && (words.has(name) || !facts.options.lacksKeys)) {
-          facts.record(
-            place,
-            { key, revision: sample.revision },
-            { action: 'missing', kind, isRecorded: true, neededBy },
-          );
-        } else if (known?.cause.action === 'deleted' && neededBy) {
-          known.cause.neededBy = neededBy;
-        }
+        additions.push(() => {
+          const known = facts.changes.findLast(each => each.id === id);
+          const neededBy = isNeeded ? object : undefined;
+          if (!known && (words.has(name) || !facts.options.lacksKeys)) {
+            facts.record(
+              place,
+              { key, revision: sample.revision },
+              { action: 'missing', kind, isRecorded: true, neededBy },
+            );
+          } else if (known?.cause.action === 'deleted' && neededBy) {
+            known.cause.neededBy = neededBy;
+          }
+        });
       } else if (key && used && kind === 'PersistentVolumeClaim' && visits.length < maxUsed) {
         visits.push({ key, state: used });
       } else if (kind === 'Secret' && used && harm.messages.length > 0) {

@@ -3,7 +3,7 @@ import { equalBytes } from '../../base/bytes';
 import { fieldAt, type JsonObject, type JsonValue, numberAt, textAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import type { Change } from './change';
-import { type Dependent, dependentOf } from './dependencies';
+import { type Dependent, readDependencies } from './dependencies';
 import type { ObjectReader } from './objectReader';
 import { idOf, kindOf, placeOf, rootOf, type StoryFacts } from './storyFacts';
 import { podLabelsOf, serviceSelectors, without } from './writtenObject';
@@ -31,7 +31,8 @@ export async function focusOf(
     count: 0,
     open: 0,
   };
-  return dependentOf(facts, objects, { ...well, symptom: 'warning', messages: [] });
+  const [dependent] = await readDependencies(facts, objects, [{ ...well, symptom: 'warning', messages: [] }]);
+  return dependent;
 }
 
 /** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */

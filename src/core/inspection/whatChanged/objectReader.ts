@@ -10,6 +10,8 @@ import { matchesSelector } from '../../kubernetes/references/selectors';
 import type { Sample } from './storyFacts';
 import { objectIn, podLabelsOf } from './writtenObject';
 
+/** A report can need thousands of objects, and each takes a round trip. */
+export const objectsAtOnce = 16;
 const maxListed = 500;
 /** An API server cuts `generateName` to this length (k8s.io/apiserver, storage/names). */
 const maxGeneratedName = 58;
@@ -18,7 +20,7 @@ const maxGeneratedName = 58;
 export class ObjectReader {
   /** The newest revision that could not be read because of a compaction; 0n if there is none. */
   compacted = 0n;
-  private readonly lists = new LRUCache<string, readonly (JsonObject | undefined)[]>({ max: 20 });
+  private readonly lists = new LRUCache<string, Promise<readonly (JsonObject | undefined)[]>>({ max: 20 });
 
   constructor(
     private readonly reader: KeyspaceReader,
@@ -58,7 +60,8 @@ export class ObjectReader {
   private async entries(prefix: string, revision: bigint): Promise<readonly (JsonObject | undefined)[]> {
     const id = `${revision} ${prefix}`;
     const request = { ...prefixRange(bytesFromText(prefix)), revision, limit: maxListed };
-    const entries = this.lists.get(id) ?? (await this.values(request))?.map(({ value }) => objectIn(value)) ?? [];
+    const entries =
+      this.lists.get(id) ?? this.values(request).then((found = []) => found.map(({ value }) => objectIn(value)));
     this.lists.set(id, entries);
     return entries;
   }

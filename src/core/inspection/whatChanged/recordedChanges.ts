@@ -6,6 +6,7 @@
 import { bytesFromText, equalBytes, latin1FromBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import type { KeyValue } from '../../base/keyValue';
+import { mapAtOnce } from '../../base/limiter';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { walkValues } from '../../keyspace/walkValues';
 import { type AuditEntry, keyPathOf } from '../../kubernetes/audit/auditLog';
@@ -15,7 +16,7 @@ import { fieldAt, isJsonObject, type JsonObject, numberAt, objectAt, textAt, tim
 import { pathText } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary } from './change';
 import { systemWriter } from './concern';
-import type { ObjectReader } from './objectReader';
+import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
 import { requestedScalings, rollbackTime, type Scaling, takeScaling } from './scalings';
@@ -114,14 +115,13 @@ export async function addRecorded(
   }));
   const recent = candidates.filter(({ time }) => time >= from).length;
   facts.pruned += Math.max(0, recent - maxCandidates);
-  const found: (readonly [Candidate, Opening])[] = [];
-  for (const candidate of newest().slice(0, recent)) {
+  const found = await mapAtOnce(newest().slice(0, recent), objectsAtOnce, async candidate => {
     const object = await objects.read(candidate, without.nothing);
     const openings = object ? await openingsOf(facts, objects, candidate, object, scaledAt(candidate)) : [];
-    found.push(...openings.map(opening => [candidate, opening] as const));
-  }
+    return openings.map(opening => [candidate, opening] as const);
+  });
   const isCompacted = (time = 0) => time >= from - 1000 && time <= (facts.clock.first ?? time) + tolerance;
-  for (const [candidate, opening] of found.sort(([, a], [, b]) => (a.time ?? 0) - (b.time ?? 0))) {
+  for (const [candidate, opening] of found.flat().sort(([, a], [, b]) => (a.time ?? 0) - (b.time ?? 0))) {
     const { place } = candidate;
     const id = idOf(place.registry, { ...place, kind: kindOf(place, opening.kind) });
     const same = known.get(id)?.find(each => each.moment.time === opening.time || isUndated(facts, each, opening));

@@ -1,9 +1,10 @@
 /** Finds what can make requests fail while every Pod is ready. etcd has no sign of that harm. */
+import { mapAtOnce } from '../../base/limiter';
 import { type JsonValue, listAt, numberAt, objectAt } from '../../kubernetes/json';
 import { registryOfKey } from '../../kubernetes/registryPath';
 import { type Change, inOrder } from './change';
 import type { StoryCause } from './changeStory';
-import type { ObjectReader } from './objectReader';
+import { type ObjectReader, objectsAtOnce } from './objectReader';
 import type { StoryFacts } from './storyFacts';
 import { serviceSelectors } from './writtenObject';
 
@@ -24,9 +25,9 @@ export async function markTrafficRisks(facts: StoryFacts, objects: ObjectReader,
       .sort(inOrder)
       .map(({ id, cause }) => [id, cause]),
   );
-  for (const cause of [...last.values()].slice(-maxChecked)) {
+  await mapAtOnce([...last.values()].slice(-maxChecked), objectsAtOnce, async cause => {
     cause.trafficRisk = await trafficRiskOf(facts, objects, cause);
-  }
+  });
 }
 
 async function trafficRiskOf({ source, until }: StoryFacts, objects: ObjectReader, { key, object }: StoryCause) {

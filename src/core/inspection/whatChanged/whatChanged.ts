@@ -5,6 +5,7 @@
 
 import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
+import { mapAtOnce } from '../../base/limiter';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
 import { objectAt, textAt } from '../../kubernetes/json';
@@ -12,10 +13,10 @@ import { internalRecords } from '../../kubernetes/registryObjects';
 import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
 import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
-import { addWarnings, type Dependent, dependentOf, keyOf, markUsers } from './dependencies';
+import { addWarnings, type Dependent, keyOf, markUsers, readDependencies } from './dependencies';
 import { focusOf, governs, nodesOf, servicesOf } from './focus';
 import { takeObject } from './objectChanges';
-import { ObjectReader } from './objectReader';
+import { ObjectReader, objectsAtOnce } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
 import { type RankedChange, type Relation, rank, weightOf } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
@@ -86,10 +87,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     // Events stay for an hour, also those of an earlier incident.
     .filter(({ end }) => !end || canPrecede({ time: recordedSince }, end))
     .sort((a, b) => weight(b) - weight(a) || (elapsed(b.start, a.start) ?? 0));
-  const harms: Dependent[] = [];
-  for (const harm of found.slice(0, maxExplained)) {
-    harms.push(...[await dependentOf(facts, objects, harm)].filter(each => each !== undefined).filter(isHarm));
-  }
+  const harms = (await readDependencies(facts, objects, found.slice(0, maxExplained))).filter(isHarm);
   await markUsers(facts, objects);
   const deletions = facts.changes.filter(
     ({ cause }) => cause.action === 'deleted' && (cause.isRecorded || isStoppedController(cause)),
@@ -142,10 +140,11 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
 
 /** Notes whether deleted objects exist again. A restore is in no audit log, and has the old times. */
 async function markExisting({ until }: StoryFacts, objects: ObjectReader, all: readonly Pick<Change, 'cause'>[]) {
-  for (const { cause } of all.filter(({ cause }) => cause.action === 'deleted')) {
+  const deletions = all.filter(({ cause }) => cause.action === 'deleted');
+  await mapAtOnce(deletions, objectsAtOnce, async ({ cause }) => {
     const now = await objects.read({ key: cause.key, revision: until }, without.content);
     cause.existsAgain = now === undefined ? undefined : now !== null && !textAt(now, 'metadata', 'deletionTimestamp');
-  }
+  });
 }
 
 function linesOf(
