@@ -24,6 +24,7 @@ import { replacePrivateFile } from '../core/base/partialFiles';
 import { withProtectedOutputs } from '../core/base/protectedOutputs';
 import { tryParseJson } from '../core/kubernetes/json';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
+import { longReplaySentence } from '../report/longReplaySentence';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import { verdictsOf } from '../report/reportView';
 import type { Level } from '../report/verdict';
@@ -258,6 +259,7 @@ async function run(
     ? sources.files(files)
     : sources.main(capability.effect !== 'changes', capability.skipsDigest && !isBareObject));
   const source = neededSource(capability.needs, opened);
+  opened.store?.onWillReplay(revisions => terminal.warn(longReplaySentence(revisions)));
   const completeness = completenessOf(capability, opened, input);
   if (opened.kind === 'snapshot' && opened.integrity.isDigestSkipped) {
     terminal.warn('The digest of the snapshot was not checked. To check it, run: etcdscope snapshot status FILE');

@@ -48,6 +48,7 @@ export type ErrorCode =
   | 'lease.notFound'
   | 'revision.compacted'
   | 'revision.future'
+  | 'revision.tooFarBack'
   | 'cluster.noSpace'
   | 'cluster.corrupt'
   | 'cluster.noLeader'

@@ -113,3 +113,8 @@ export function leaseText(id: bigint): string {
 export function withoutBytes({ createRevision, modRevision, version, lease }: KeyValue) {
   return { createRevision, modRevision, version, lease };
 }
+
+/** Returns the higher of two revisions. */
+export function later<Revision extends bigint | undefined>(one: Revision, other: Revision): Revision {
+  return other === undefined || (one !== undefined && one > other) ? one : other;
+}

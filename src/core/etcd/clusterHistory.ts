@@ -8,6 +8,7 @@
 import { Emitter } from '../base/emitter';
 import { EtcdscopeError, hasCode, throwUnless } from '../base/errors';
 import type { KeyValue } from '../base/keyValue';
+import { later } from '../base/keyValue';
 import { digestOf } from '../base/valueDigest';
 import { RevisionClock } from '../keyspace/history/revisionClock';
 import { withSignal } from './abort';
@@ -317,8 +318,4 @@ async function readLog(ask: Send): Promise<RaftLog | undefined> {
     throwUnless(error, 'auth.permissionDenied', 'call.unsupported', 'connection.notEtcd');
     return undefined;
   }
-}
-
-export function later<Revision extends bigint | undefined>(one: Revision, other: Revision): Revision {
-  return other === undefined || (one !== undefined && one > other) ? one : other;
 }

@@ -4,7 +4,8 @@ import { hasCode } from '../base/errors';
 import { prefixRange } from '../base/keyValue';
 import type { Deletion, Deletions, DeletionsOptions } from '../keyspace/history/deletedKeys';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
-import { maxPastRevisions, type PastSource, readEvents } from './pastEvents';
+import { maxPastRevisions } from '../keyspace/history/replayLimits';
+import { type PastSource, readEvents } from './pastEvents';
 
 /** The maximum number of keys to remember, the last deleted ones. */
 const maxDeletions = 50_000;

@@ -1,8 +1,9 @@
 import { emptyBytes, latin1FromBytes } from '../base/bytes';
-import { prefixRange } from '../base/keyValue';
+import { later, prefixRange } from '../base/keyValue';
 import { oldestRevision } from '../keyspace/history/oldestRevision';
+import { maxPastRevisions } from '../keyspace/history/replayLimits';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
-import { maxPastRevisions, type PastSource, readEvents } from './pastEvents';
+import { type PastSource, readEvents } from './pastEvents';
 import type { WatchEvent } from './watch/watchUpdate';
 
 /** Reads the history of a cluster with a watch. If the span is too long, only its end is read. */
@@ -16,7 +17,9 @@ export async function liveWrites(
   const until = asked.until !== undefined && asked.until < revision ? asked.until : revision;
   const oldest = await oldestRevision(source, range.key, revision, { signal });
   const readable = asked.since !== undefined && asked.since > oldest ? asked.since : oldest;
-  const since = until - readable > maxPastRevisions ? until - maxPastRevisions : readable;
+  // The server reads up to its newest revision, wherever the span ends.
+  const affordable = revision - maxPastRevisions;
+  const since = later(readable, affordable < until ? affordable : until);
   const takeEvent = ({ type, key, value, modRevision, createRevision, lease, previous }: WatchEvent): void => {
     take({
       key,

@@ -8,12 +8,6 @@ import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { isInRange } from '../keyspace/partition';
 import type { WatchEvent, WatchOptions, WatchUpdate } from './watch/watchUpdate';
 
-/**
- * The maximum number of revisions to search. For a watch in the past, a server reads all of them, of all keys, into memory
- * (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers): a cluster that is never compacted has millions.
- */
-export const maxPastRevisions = 50_000n;
-
 export interface PastRange extends KeyRange {
   readonly startRevision: bigint;
   readonly onlyDeletions?: boolean;

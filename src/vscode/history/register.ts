@@ -17,7 +17,10 @@ const historyCommands = ['showHistory', 'openRevision', 'compareWithPrevious', '
 /** Registers the history of keys, the keyspace at an earlier revision, What Changed, and why an object is unhealthy. */
 export function register(services: Services): Disposable {
   const view = onFirstUse(async () => new (await load()).HistoryView(services));
+  const replays = onFirstUse(async () => (await import('./longReplays')).announceLongReplays(services));
+  void replays.get();
   return vscode.Disposable.from(
+    replays,
     view,
     registerCommand(services, commands.refreshHistory, async () => (await view.get()).refresh()),
     registerCommand(services, commands.closeHistory, async () => (await view.get()).close()),

@@ -56,6 +56,9 @@ function nextOf({ error, compactRevision }: Extract<RunState, { readonly kind: '
   if (compactRevision !== undefined) {
     return 'continueFromOldest';
   }
+  if (hasCode(error, 'revision.tooFarBack')) {
+    return undefined;
+  }
   return hasCode(error, 'auth.permissionDenied') ? 'tryAgain' : 'continue';
 }
 

@@ -220,7 +220,12 @@ function notCheckedTexts({ total, plaintext: plain, earlier }: AuditReport): rea
     return [];
   }
   if (earlier.problem) {
-    return [l10n.t('Not checked: older revisions, free pages of the database files, write-ahead logs, backups.')];
+    return [
+      l10n.t('Not checked: older revisions, free pages of the database files, write-ahead logs, backups.'),
+      ...(earlier.problem === 'revision.tooFarBack'
+        ? [l10n.t('The history is too long to read without slowing the cluster down. Audit a snapshot instead.')]
+        : []),
+    ];
   }
   return [
     ...(earlier.isConfirmed ? [] : [l10n.t('This version of etcd cannot confirm that all older revisions were read.')]),

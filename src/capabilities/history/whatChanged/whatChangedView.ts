@@ -425,7 +425,9 @@ export function gapTexts(story: Story): readonly string[] {
     limit:
       isDifference || source.isKine
         ? l10n.t('There were too many changes to read all of them. Choose a prefix.')
-        : l10n.t('There were too many writes to read all of them. Choose a shorter span, or open a write-ahead log.'),
+        : l10n.t(
+            'There were too many writes to read all of them. Choose a more recent span, or open a snapshot or a write-ahead log.',
+          ),
     overtaken: l10n.t('The history was compacted while it was being read, so causes can be missing. Try again.'),
     unconfirmed: l10n.t('The server did not confirm that it has sent all writes.'),
   };

@@ -1,8 +1,8 @@
 import { setImmediate as othersRun } from 'node:timers/promises';
 import { EtcdscopeError, hasCode } from '../../base/errors';
+import { later } from '../../base/keyValue';
 import { onAbort } from '../../base/onAbort';
 import type { Cluster } from '../cluster';
-import { later } from '../clusterHistory';
 import type { ResponseHeader } from '../header';
 import { rangeMethod } from '../keyValueMessages';
 import { translateUnreadable, translateWords } from '../translateError';
@@ -17,6 +17,8 @@ export interface WatchTimeouts {
    * its response.
    */
   readonly silent: number;
+  /** The time, in milliseconds, that the member then has to return its status. */
+  readonly answer: number;
   /** The timeout of a call to the cluster, in milliseconds. */
   readonly call: number;
 }
@@ -86,6 +88,7 @@ export class WatchSession {
       previous: previous === 'recent' ? this.bareUntil === undefined : previous === true,
       isFragmented: this.isFragmented,
       silentMilliseconds: this.timeouts.silent,
+      answerMilliseconds: this.timeouts.answer,
     });
     const forget = onAbort(signal, () => stream.fail(new EtcdscopeError('cancelled')));
     const reading: Reading = { stream, isProgressReliable: false };

@@ -16,6 +16,8 @@ export interface WatchStreamOptions extends Omit<WatchOptions, 'previous'> {
   readonly isFragmented: boolean;
   /** The time without a message, in milliseconds, after which the member is checked. It has the same time to respond. */
   readonly silentMilliseconds: number;
+  /** The time that the member has to return its status. A replay asks early, while the member is at its busiest. */
+  readonly answerMilliseconds: number;
 }
 
 export class WatchStream {
@@ -42,14 +44,17 @@ export class WatchStream {
    */
   private lastCheckAt = Date.now();
 
-  private constructor(private readonly silentMilliseconds: number) {
+  private constructor(
+    private readonly silentMilliseconds: number,
+    private readonly answerMilliseconds: number,
+  ) {
     this.clock = setInterval(() => this.look(), Math.min(checkMilliseconds, silentMilliseconds / 2));
     this.clock.unref();
   }
 
   /** @throws {EtcdscopeError} if the member cannot be reached, or the user cannot sign in. */
   static async open(cluster: Cluster, member: number, options: WatchStreamOptions): Promise<WatchStream> {
-    const watch = new WatchStream(options.silentMilliseconds);
+    const watch = new WatchStream(options.silentMilliseconds, options.answerMilliseconds);
     try {
       const stream = await cluster.openStream(member, watchPath, {
         signal: options.signal,
@@ -81,7 +86,7 @@ export class WatchStream {
 
   /** Returns true if the member answers a progress request only after it has sent all events up to that revision. */
   async isProgressReliable(): Promise<boolean> {
-    const answer = await this.stream?.ask(this.silentMilliseconds);
+    const answer = await this.stream?.ask(this.answerMilliseconds);
     return answer !== undefined && hasReliableProgress(answer.version);
   }
 
@@ -180,7 +185,7 @@ export class WatchStream {
   private async askAgain(stream: ClusterStream): Promise<void> {
     this.isAskingAgain = true;
     const asked = performance.now();
-    const answer = await stream.ask(this.silentMilliseconds);
+    const answer = await stream.ask(this.answerMilliseconds);
     this.isAskingAgain = false;
     if (this.isOver || this.receivedAt > asked) {
       return;
@@ -203,7 +208,7 @@ export class WatchStream {
  * they have not sent yet, or not report any (etcd-io/etcd, issues 15220 and 17507). Kubernetes uses the same versions
  * (kubernetes/kubernetes, apiserver/pkg/storage/feature/feature_support_checker.go).
  */
-function hasReliableProgress(version: string): boolean {
+export function hasReliableProgress(version: string): boolean {
   const [major = 0, minor = 0, patch = 0] = version.split(/[.-]/).map(Number);
   const firstPatch = major === 3 ? [Infinity, Infinity, Infinity, Infinity, 31, 13][minor] : undefined;
   return firstPatch === undefined ? major >= 3 : patch >= firstPatch;

@@ -47,6 +47,8 @@ export interface WatchOptions extends KeyRange, CallOptions {
    * speed of a long replay. `recent` omits it for events before the start of a stream if there are many.
    */
   readonly previous?: boolean | 'recent';
+  /** True if the caller stops after the first events, so that a start far in the past is not worth a warning. */
+  readonly isBrief?: boolean;
   /** Returns no puts. The server filters them, so their values are not sent. */
   readonly onlyDeletions?: boolean;
   /**

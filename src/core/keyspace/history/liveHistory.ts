@@ -1,14 +1,16 @@
 /**
  * Reads the history of a key in a live cluster. etcd has no call for this, so the history is read backwards: the state of
  * the key just before its last write is the result of the previous write. This ends at the creation of the key. Earlier
- * revisions are available only as watch events, and for these a server reads all revisions in the requested range, of all
- * keys (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers). Therefore only a few thousand revisions are
- * requested.
+ * revisions are available only as watch events, and for these a server reads all later revisions, of all keys. So only
+ * recent ones are searched (see replayLimits.ts).
  */
+
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
+import { later } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { readPast } from '../readKey';
+import { maxPastRevisions } from './replayLimits';
 /** The fields of the updates of `EtcdStore.watch` that are used here. */
 export type HistoryUpdate =
   | (Pick<KeyRevision, 'modRevision' | 'createRevision' | 'version'> & {
@@ -22,6 +24,7 @@ export interface HistorySource extends KeyspaceReader {
   watch(options: {
     readonly key: Uint8Array;
     readonly startRevision: bigint;
+    readonly isBrief: boolean;
     readonly signal: AbortSignal;
   }): AsyncIterable<readonly HistoryUpdate[]>;
 }
@@ -77,6 +80,7 @@ class HistoryWalk {
 
   /** Reads the key at a revision, and its history before it. */
   async run(from: bigint): Promise<HistoryEnd> {
+    const oldestSearched = later(1n, from - maxPastRevisions);
     let at = from;
     for (let windows = 0; at > 0n; ) {
       if (this.found.length >= this.most) {
@@ -93,10 +97,10 @@ class HistoryWalk {
         at = keyValue.modRevision - 1n;
         continue;
       }
-      if (windows++ === maxWindows) {
+      if (windows++ === maxWindows || at < oldestSearched) {
         return 'limit';
       }
-      const earlier = await this.eventsUpTo(at);
+      const earlier = await this.eventsUpTo(at, oldestSearched);
       this.found.push(...earlier.events);
       const oldest = earlier.events.at(-1);
       if (!oldest) {
@@ -120,8 +124,11 @@ class HistoryWalk {
    * Returns the events of the key, newest first, in the window that ends with `last`, a revision at which the key did not
    * exist.
    */
-  private async eventsUpTo(last: bigint): Promise<{ events: readonly KeyRevision[]; end: HistoryEnd }> {
-    let start = last >= this.window ? last - this.window + 1n : 1n;
+  private async eventsUpTo(
+    last: bigint,
+    oldestSearched: bigint,
+  ): Promise<{ events: readonly KeyRevision[]; end: HistoryEnd }> {
+    let start = later(oldestSearched, last - this.window + 1n);
     let end: HistoryEnd = start === 1n ? 'beginning' : 'limit';
     for (let attempts = 0; attempts < maxAttempts; attempts++) {
       try {
@@ -154,7 +161,7 @@ class HistoryWalk {
     let timer = setTimeout(() => controller.abort(), maxMilliseconds);
     const signal = this.signal ? AbortSignal.any([this.signal, controller.signal]) : controller.signal;
     try {
-      for await (const updates of this.source.watch({ key: this.key, startRevision, signal })) {
+      for await (const updates of this.source.watch({ key: this.key, startRevision, isBrief: true, signal })) {
         for (const update of updates) {
           if (isPast(update, last)) {
             return { events: newestFirst(events, this.most), isProven: true };

@@ -2,9 +2,11 @@ import type { CallOptions } from '../../base/keyValue';
 import type { KeyspaceReader } from '../keyspaceReader';
 import { readPast } from '../readKey';
 
+const readsAtOnce = 8;
+
 /**
  * Returns the oldest revision that can be read: that of the last compaction, or 1n. etcd has no call for this, so it is searched for
- * with about 25 small reads.
+ * with small reads, in about eight round trips.
  * @param key Any key that the user can read. It need not exist.
  * @param newest The current revision.
  * @throws {EtcdscopeError} whatever reading throws; `cancelled`.
@@ -18,12 +20,17 @@ export async function oldestRevision(
   let low = 1n;
   let high = newest;
   while (low < high) {
-    const middle = (low + high) / 2n;
-    if ((await readPast(reader, key, { ...options, revision: middle, keysOnly: true })) === 'compacted') {
-      low = middle + 1n;
-    } else {
-      high = middle;
-    }
+    const tried = [
+      ...new Set(
+        Array.from({ length: readsAtOnce }, (_, index) => low + ((high - low) * BigInt(index)) / BigInt(readsAtOnce)),
+      ),
+    ];
+    const answers = await Promise.all(
+      tried.map(revision => readPast(reader, key, { ...options, revision, keysOnly: true })),
+    );
+    const compacted = answers.lastIndexOf('compacted');
+    low = (tried[compacted] ?? low - 1n) + 1n;
+    high = tried[compacted + 1] ?? high;
   }
   return high;
 }

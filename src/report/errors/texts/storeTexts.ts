@@ -119,6 +119,19 @@ export function storeTexts(): ErrorTexts<
             l10n.t('It may have been restored from a backup. Refresh the view.'),
         ),
     },
+    'revision.tooFarBack': {
+      summary: l10n.t('too much history'),
+      sentence: ({ cluster, fact }) =>
+        sentences(
+          l10n.t(
+            'The history was not read: so many revisions would block the writes of a member of {0}, and can exhaust its memory.',
+            cluster,
+          ),
+          ending(fact('revision'), revision =>
+            l10n.t('Start at revision {0} or later, or save a snapshot and read that.', revision),
+          ) ?? l10n.t('Start at a later revision, or save a snapshot and read that.'),
+        ),
+    },
     'key.tooMany': {
       summary: l10n.t('too many keys'),
       sentence: ({ cluster, fact }) =>

@@ -16,7 +16,7 @@ import { readPast } from '../../../core/keyspace/readKey';
 import { knownStatesOf } from '../../../core/writes/knownStates';
 import { quoted } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
-import type { Connection } from '../connections/connection';
+import { forEachStore } from '../connections/forEachStore';
 import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
 import type { RecentWrite } from './recentWrites';
@@ -54,24 +54,17 @@ export async function untilSettled(connectionId: string, store: EtcdStore): Prom
 
 /** Follows the writes of all connections to clusters. */
 export function followLostWrites(services: Services): Disposable {
-  const followed = new WeakSet<EtcdStore>();
-  const follow = ({ configuration: { id }, source }: Connection) => {
-    const store = source?.store;
-    if (store && !followed.has(store)) {
-      followed.add(store);
-      store.onDidLoseWrite(write => {
-        settle(services, { connectionId: id, store, write }).catch(error => {
-          services.log.error('Finding out what became of a write', error);
-          // Whoever closes the connection, or restores the cluster, expects no more about it.
-          if (!write.isReported && !hasCode(error, 'connection.closed', 'cluster.replaced')) {
-            void showWarningMessage(l10n.t('It is still unknown whether this went through: {0}.', nameOf(write)));
-          }
-        });
+  return forEachStore(services.connections, (store, id) => {
+    store.onDidLoseWrite(write => {
+      settle(services, { connectionId: id, store, write }).catch(error => {
+        services.log.error('Finding out what became of a write', error);
+        // Whoever closes the connection, or restores the cluster, expects no more about it.
+        if (!write.isReported && !hasCode(error, 'connection.closed', 'cluster.replaced')) {
+          void showWarningMessage(l10n.t('It is still unknown whether this went through: {0}.', nameOf(write)));
+        }
       });
-    }
-  };
-  services.connections.all.forEach(follow);
-  return services.connections.onDidChangeState(follow);
+    });
+  });
 }
 
 interface Lost {

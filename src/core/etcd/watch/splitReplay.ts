@@ -1,0 +1,179 @@
+/**
+ * Replays a long history with less work for the server. etcd sends a watch that is behind 1,000 revisions in each pass, and each pass decodes
+ * everything up to the newest revision under the lock of all writes (etcd-io/etcd, server/storage/mvcc/watchable_store.go, syncWatchers).
+ * All watches share a pass, so eight ranges of keys need an eighth of the passes.
+ */
+
+import { compareBytes } from '../../base/bytes';
+import { throwIfUnexpected } from '../../base/errors';
+import type { Span } from '../../keyspace/partition';
+import { cutSpan } from '../../keyspace/partition';
+import type { WatchEvent, WatchOptions, WatchUpdate } from './watchUpdate';
+
+type Watch = (options: WatchOptions) => AsyncIterable<readonly WatchUpdate[]>;
+
+/** etcd's watchBatchMaxRevs. */
+const revisionsOfPass = 1000;
+/** A shorter replay takes no more passes than finding out how to split it. */
+export const minSplitRevisions = 4 * revisionsOfPass;
+/** Each can buffer a flow-control window and a response. */
+const maxParts = 8;
+/** The others wait for a part without events until it has asked for its progress. */
+const silentMilliseconds = 250;
+const maxInBatch = 1000;
+/** A thousand large transactions can have gigabytes. */
+const maxSamplingMilliseconds = 3000;
+
+/**
+ * Yields what `watch` would, except that the events of one revision can be in the order of their keys.
+ * @param newest The revision up to which the replay is split. The server must report its progress reliably.
+ */
+export async function* splitReplay(
+  watch: Watch,
+  options: WatchOptions & Span & { readonly startRevision: bigint },
+  newest: bigint,
+): AsyncGenerator<readonly WatchUpdate[], void, undefined> {
+  const { key, rangeEnd, startRevision, previous } = options;
+  const recent = { key, rangeEnd, signal: options.signal, startRevision: newest - BigInt(revisionsOfPass) + 1n };
+  const boundaries = chooseBoundaries(await sampleKeys(watch, recent, newest), Number(newest - startRevision));
+  const spans = cutSpan({ key, rangeEnd }, boundaries);
+  if (spans.length === 1) {
+    yield* watch(options);
+    return;
+  }
+  yield* mergeWatches(
+    watch,
+    spans.map(span => ({ ...options, ...span, previous: previous === true })),
+    newest,
+  );
+  let isContinued = false;
+  for await (const updates of watch({ ...options, startRevision: newest + 1n })) {
+    const shown: readonly WatchUpdate[] = !isContinued && updates[0]?.type === 'live' ? updates.slice(1) : updates;
+    isContinued = true;
+    yield* shown.length > 0 ? [shown] : [];
+  }
+}
+
+/** Returns one key of each recent revision, in key order. They stand for the earlier ones, which cannot be read as cheaply. */
+async function sampleKeys(watch: Watch, recent: WatchOptions, newest: bigint): Promise<readonly Uint8Array[]> {
+  const keys = new Map<bigint, Uint8Array>();
+  const deadline = performance.now() + maxSamplingMilliseconds;
+  try {
+    for await (const updates of mergeWatches(watch, [recent], newest)) {
+      if (updates.some(update => update.type === 'reconnecting') || performance.now() > deadline) {
+        break;
+      }
+      for (const { modRevision, key } of updates.filter(isEvent)) {
+        keys.set(modRevision, key);
+      }
+    }
+  } catch (error) {
+    // The replay itself reports the error, with its own revision.
+    throwIfUnexpected(error);
+  }
+  return [...keys.values()].sort(compareBytes);
+}
+
+function chooseBoundaries(sample: readonly Uint8Array[], revisions: number): readonly Uint8Array[] {
+  const passes = (revisions / revisionsOfPass) * (sample.length / revisionsOfPass);
+  const parts = Math.max(1, Math.min(maxParts, Math.floor(passes)));
+  return Array.from(
+    { length: parts - 1 },
+    (_, index) => sample[Math.floor(((index + 1) * sample.length) / parts)] as Uint8Array,
+  );
+}
+
+interface Part {
+  readonly updates: AsyncIterator<readonly WatchUpdate[]>;
+  /** Asked for early, so that all parts join the same pass. */
+  coming: Promise<IteratorResult<readonly WatchUpdate[]>>;
+  /** Those that wait for their turn, the next one last. */
+  events: WatchEvent[];
+  /** No earlier event can still arrive. */
+  reached: bigint;
+}
+
+/** Yields the events of disjoint ranges up to a revision in their order, with the states of the connection, and at last that progress. */
+async function* mergeWatches(
+  watch: Watch,
+  all: readonly WatchOptions[],
+  last: bigint,
+): AsyncGenerator<readonly WatchUpdate[], void, undefined> {
+  const ending = new AbortController();
+  const parts = all.map((options): Part => {
+    const signal = AbortSignal.any([ending.signal, ...(options.signal ? [options.signal] : [])]);
+    const updates = watch({ ...options, silentMilliseconds, signal })[Symbol.asyncIterator]();
+    return { updates, coming: askNext(updates), events: [], reached: options.startRevision ?? 0n };
+  });
+  let isLive = false;
+  try {
+    for (let part = earliest(parts); positionOf(part) <= last; part = earliest(parts)) {
+      if (part.events.length > 0) {
+        yield takeEvents(parts, last);
+        continue;
+      }
+      const { done, value: updates } = await part.coming;
+      if (done) {
+        return;
+      }
+      const complete = part.reached - 1n;
+      receive(part, updates);
+      for (const update of updates) {
+        if (update.type === 'reconnecting' || (update.type === 'live' && !isLive)) {
+          isLive = update.type === 'live';
+          yield [update];
+        } else if (update.type === 'progress' && update.isBusy) {
+          yield [{ ...update, revision: complete }];
+        }
+      }
+    }
+    ending.abort();
+    yield [{ type: 'progress', revision: last }];
+  } finally {
+    ending.abort();
+    await Promise.allSettled(parts.map(({ updates }) => updates.return?.()));
+  }
+}
+
+function askNext(updates: Part['updates']): Part['coming'] {
+  const coming = updates.next();
+  // It can fail before it is awaited, or after the consumer has stopped.
+  coming.catch(() => undefined);
+  return coming;
+}
+
+function receive(part: Part, updates: readonly WatchUpdate[]): void {
+  part.coming = askNext(part.updates);
+  part.events = updates.filter(isEvent).reverse();
+  for (const update of updates) {
+    // A batch can end in the middle of a revision.
+    const reached = update.type === 'progress' ? update.revision + 1n : isEvent(update) && update.modRevision;
+    part.reached = reached && reached > part.reached ? reached : part.reached;
+  }
+}
+
+/** Removes the events that no part can precede anymore. */
+function takeEvents(parts: readonly Part[], last: bigint): readonly WatchEvent[] {
+  const events: WatchEvent[] = [];
+  while (events.length < maxInBatch) {
+    const part = earliest(parts);
+    const event = positionOf(part) <= last ? part.events.pop() : undefined;
+    if (!event) {
+      break;
+    }
+    events.push(event);
+  }
+  return events;
+}
+
+function positionOf({ events, reached }: Part): bigint {
+  return events.at(-1)?.modRevision ?? reached;
+}
+
+function earliest(parts: readonly Part[]): Part {
+  return parts.reduce((first, part) => (positionOf(part) < positionOf(first) ? part : first));
+}
+
+function isEvent(update: WatchUpdate): update is WatchEvent {
+  return update.type === 'put' || update.type === 'delete';
+}

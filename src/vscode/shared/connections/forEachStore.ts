@@ -1,0 +1,19 @@
+import type { Disposable } from '../../../core/base/disposable';
+import type { EtcdStore } from '../../../core/etcd/etcdStore';
+import type { Connection, Connections } from './connection';
+
+/** Calls a function once for each cluster that is connected, now or later. Its listeners end with the store. */
+export function forEachStore(
+  connections: Connections,
+  use: (store: EtcdStore, connectionId: string) => void,
+): Disposable {
+  const seen = new WeakSet<EtcdStore>();
+  const visit = ({ configuration, source }: Connection) => {
+    if (source?.store && !seen.has(source.store)) {
+      seen.add(source.store);
+      use(source.store, configuration.id);
+    }
+  };
+  connections.all.forEach(visit);
+  return connections.onDidChangeState(visit);
+}
