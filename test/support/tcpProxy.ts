@@ -9,6 +9,8 @@ export interface TcpProxy {
   readonly targetPort: number;
   /** Connections taken so far. */
   readonly accepted: number;
+  /** Bytes that the server has sent so far. */
+  readonly answeredBytes: number;
   /** Bytes wait this long, in milliseconds, before they go on. */
   delay(milliseconds: number): void;
   /** Nothing goes on any more, in either direction; connections stay open and new ones are taken. */
@@ -39,6 +41,7 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
   let milliseconds = 0;
   let isStalled = false;
   let accepted = 0;
+  let answeredBytes = 0;
   let bytesUntilCut = Number.POSITIVE_INFINITY;
   let losing: { readonly matches: (request: Buffer) => boolean; readonly isLost: boolean } | undefined;
   const silenced = new WeakSet<Socket>();
@@ -68,6 +71,7 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
         chunk.write(replacing[1], chunk.indexOf(replacing[0]));
         replacing = undefined;
       }
+      answeredBytes += isAnswer ? chunk.length : 0;
       const due = performance.now() + milliseconds;
       // One after another, so that the order holds while the delay changes.
       previous = previous.then(async () => {
@@ -114,6 +118,9 @@ export async function startTcpProxy(targetPort: number, host = '127.0.0.1'): Pro
     targetPort,
     get accepted() {
       return accepted;
+    },
+    get answeredBytes() {
+      return answeredBytes;
     },
     delay: value => {
       milliseconds = value;

@@ -10,10 +10,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { plainEnvironment } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
-import { compare, type Figures, type Work } from '../../support/sideBySide';
+import { compare, type Work } from '../../support/sideBySide';
 import { fillLargeCluster } from './largeCluster';
+import { measureNode, measureProgram } from './measureProgram';
 
 const key = '/registry/deployments/shop/web';
 /** Few objects match, so that both searches read all of them. */
@@ -31,11 +31,11 @@ export async function run(args: string[]): Promise<void> {
   const [endpoint = ''] = etcd.endpoints;
   const [file, saved] = [join(folder, 'large.db'), join(folder, 'saved.db')];
   const cluster = [`--endpoints=${endpoint}`, '--command-timeout=600s'];
-  const etcdctl = (...words: string[]) => measure(etcd.binaries.etcdctl, ...cluster, ...words);
+  const etcdctl = (...words: string[]) => measureProgram(etcd.binaries.etcdctl, ...cluster, ...words);
   const own = (name: string, aim: Work['aim'], source = cluster): Work => ({
     name,
     aim,
-    run: build => node(join(build, 'dist/etcdscope.mjs'), ...name.split(' '), ...source),
+    run: build => measureNode(join(build, 'dist/etcdscope.mjs'), ...name.split(' '), ...source),
   });
   const ofFile = (name: string, aim: Work['aim']) => own(`${name} --snapshot`, aim, [file]);
   const beside = async (name: string, run: () => Promise<unknown>, all: readonly Work[], times = Number(rounds)) => {
@@ -53,7 +53,7 @@ export async function run(args: string[]): Promise<void> {
     }
     await beside(
       'etcdutl snapshot status',
-      () => measure(etcd.binaries.etcdutl ?? 'etcdutl', 'snapshot', 'status', file),
+      () => measureProgram(etcd.binaries.etcdutl ?? 'etcdutl', 'snapshot', 'status', file),
       [
         ...[`get ${key}`, 'list /registry/'].map(name => ofFile(name, { ratio: 3 })),
         ...[inValues, 'space', 'leftovers', 'export'].map(name => ofFile(name, { toBeside: 0.35 })),
@@ -73,30 +73,9 @@ export async function run(args: string[]): Promise<void> {
       own('--help', { ratio: 2 }, []),
       own(`get ${key}`, { ratio: 3.5 }),
     ];
-    await beside('an empty Node.js', () => node('-e', ''), short, 11);
+    await beside('an empty Node.js', () => measureNode('-e', ''), short, 11);
   } finally {
     await etcd.stop();
     await rm(folder, { recursive: true, force: true });
   }
-}
-
-function node(...args: string[]): Promise<Figures> {
-  return measure(process.execPath, '--require', join(__dirname, 'peakMemory.js'), ...args);
-}
-
-async function measure(program: string, ...args: string[]): Promise<Figures> {
-  const start = performance.now();
-  const child = spawn(program, args, { env: plainEnvironment(), stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
-  const [errors, peaks]: [string[], string[]] = [[], []];
-  child.stderr?.on('data', part => errors.push(part));
-  child.stdio[3]?.on('data', part => peaks.push(part));
-  const [code] = await once(child, 'close');
-  // A check that finds something ends with 1. So does Node.js after an exception, which it follows with its version.
-  if (code !== 0 && (code !== 1 || program !== process.execPath || errors.join('').includes(process.version))) {
-    throw new Error(`${args.join(' ')} ended with ${code}: ${errors.join('')}`);
-  }
-  return {
-    milliseconds: performance.now() - start,
-    megabytes: Math.max(...peaks.join('').split('\n').map(Number)) / 1024,
-  };
 }

@@ -1,0 +1,22 @@
+/** Writes a key every 50 ms until its input closes, then prints the 99th percentile in milliseconds. The link would delay it in the same process. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
+import { openEtcd } from '../../../src/core/etcd/openEtcd';
+
+async function main(): Promise<void> {
+  const store = await openEtcd({ endpoints: process.argv.slice(2) });
+  const times: number[] = [];
+  process.stdin.resume();
+  console.log('ready');
+  while (!process.stdin.readableEnded) {
+    const started = performance.now();
+    await store.put(bytesFromText('/other'), emptyBytes);
+    times.push(performance.now() - started);
+    await sleep(50);
+  }
+  store.close();
+  console.log(times.sort((a, b) => a - b)[Math.floor(times.length * 0.99)]);
+}
+
+void main();
