@@ -6,8 +6,7 @@
 
 import { compareBytes } from '../../base/bytes';
 import { throwIfUnexpected } from '../../base/errors';
-import type { Span } from '../../keyspace/partition';
-import { cutSpan } from '../../keyspace/partition';
+import { cutSpan, isInRange, type Span } from '../../keyspace/partition';
 import type { WatchEvent, WatchOptions, WatchUpdate } from './watchUpdate';
 
 type Watch = (options: WatchOptions) => AsyncIterable<readonly WatchUpdate[]>;
@@ -18,6 +17,8 @@ const revisionsOfPass = 1000;
 export const minSplitRevisions = 4 * revisionsOfPass;
 /** Each can buffer a flow-control window and a response. */
 const maxParts = 8;
+/** The values of one pass, in all parts together. With their earlier values and the next pass, they take four times as much memory. */
+const maxBytesOfPass = 48 * 1024 * 1024;
 /** The others wait for a part without events until it has asked for its progress. */
 const silentMilliseconds = 250;
 const maxInBatch = 1000;
@@ -41,42 +42,91 @@ export async function* splitReplay(
     yield* watch(options);
     return;
   }
-  yield* mergeWatches(
-    watch,
-    spans.map(span => ({ ...options, ...span, previous: previous === true })),
-    newest,
-  );
-  let isContinued = false;
-  for await (const updates of watch({ ...options, startRevision: newest + 1n })) {
-    const shown: readonly WatchUpdate[] = !isContinued && updates[0]?.type === 'live' ? updates.slice(1) : updates;
-    isContinued = true;
-    yield* shown.length > 0 ? [shown] : [];
+  const parts = spans.map(span => ({ ...options, ...span, previous: previous === true }));
+  const delivered = new DeliveredEvents(spans, startRevision);
+  let isInterrupted = false;
+  for await (const updates of mergeWatches(watch, parts, newest)) {
+    isInterrupted = updates[0]?.type === 'reconnecting';
+    delivered.add(updates.filter(isEvent));
+    yield updates;
+  }
+  // One watch also finishes an interrupted replay: the cause can be a server or a proxy that permits only a few streams.
+  let isKnownLive = !isInterrupted;
+  for await (const updates of watch({ ...options, startRevision: isInterrupted ? delivered.revision : newest + 1n })) {
+    const fresh = updates
+      .slice(isKnownLive && updates[0]?.type === 'live' ? 1 : 0)
+      .filter(update => !(isEvent(update) && delivered.skip(update)));
+    isKnownLive = false;
+    yield* fresh.length > 0 ? [fresh] : [];
   }
 }
 
-/** Returns one key of each recent revision, in key order. They stand for the earlier ones, which cannot be read as cheaply. */
-async function sampleKeys(watch: Watch, recent: WatchOptions, newest: bigint): Promise<readonly Uint8Array[]> {
+/** Counts the delivered events of the last revision in each span. Within a span, every watch has them in the same order. */
+class DeliveredEvents {
+  private readonly counts = new Map<Span | undefined, number>();
+
+  constructor(
+    private readonly spans: readonly Span[],
+    public revision: bigint,
+  ) {}
+
+  add(events: readonly WatchEvent[]): void {
+    const last = events.at(-1)?.modRevision ?? this.revision;
+    if (last > this.revision) {
+      this.revision = last;
+      this.counts.clear();
+    }
+    for (const event of events.filter(({ modRevision }) => modRevision === last)) {
+      this.count(event, 1);
+    }
+  }
+
+  /** Returns true as often as an event of that revision and span was added. */
+  skip(event: WatchEvent): boolean {
+    return event.modRevision === this.revision && this.count(event, -1) >= 0;
+  }
+
+  private count({ key }: WatchEvent, step: number): number {
+    const span = this.spans.find(each => isInRange(key, each));
+    const count = (this.counts.get(span) ?? 0) + step;
+    this.counts.set(span, count);
+    return count;
+  }
+}
+
+interface Sample {
+  /** One of each revision, in key order. */
+  readonly keys: readonly Uint8Array[];
+  /** Of all values. */
+  readonly bytes: number;
+}
+
+/** Reads the recent revisions. They represent the earlier ones, which cannot be read as cheaply. */
+async function sampleKeys(watch: Watch, recent: WatchOptions, newest: bigint): Promise<Sample> {
+  let bytes = 0;
   const keys = new Map<bigint, Uint8Array>();
   const deadline = performance.now() + maxSamplingMilliseconds;
   try {
     for await (const updates of mergeWatches(watch, [recent], newest)) {
-      if (updates.some(update => update.type === 'reconnecting') || performance.now() > deadline) {
-        break;
-      }
-      for (const { modRevision, key } of updates.filter(isEvent)) {
+      for (const { modRevision, key, value } of updates.filter(isEvent)) {
         keys.set(modRevision, key);
+        bytes += value?.length ?? 0;
+      }
+      if (performance.now() > deadline) {
+        break;
       }
     }
   } catch (error) {
     // The replay itself reports the error, with its own revision.
     throwIfUnexpected(error);
   }
-  return [...keys.values()].sort(compareBytes);
+  return { keys: [...keys.values()].sort(compareBytes), bytes };
 }
 
-function chooseBoundaries(sample: readonly Uint8Array[], revisions: number): readonly Uint8Array[] {
+function chooseBoundaries({ keys: sample, bytes }: Sample, revisions: number): readonly Uint8Array[] {
   const passes = (revisions / revisionsOfPass) * (sample.length / revisionsOfPass);
-  const parts = Math.max(1, Math.min(maxParts, Math.floor(passes)));
+  const bytesOfPart = (bytes / Math.max(1, sample.length)) * revisionsOfPass;
+  const parts = Math.max(1, Math.floor(Math.min(maxParts, passes, maxBytesOfPass / bytesOfPart)));
   return Array.from(
     { length: parts - 1 },
     (_, index) => sample[Math.floor(((index + 1) * sample.length) / parts)] as Uint8Array,
@@ -93,7 +143,7 @@ interface Part {
   reached: bigint;
 }
 
-/** Yields the events of disjoint ranges up to a revision in their order, with the states of the connection, and at last that progress. */
+/** Yields the events of disjoint ranges up to a revision in their order, and at last that progress. Ends early with `reconnecting`. */
 async function* mergeWatches(
   watch: Watch,
   all: readonly WatchOptions[],
@@ -119,8 +169,12 @@ async function* mergeWatches(
       const complete = part.reached - 1n;
       receive(part, updates);
       for (const update of updates) {
-        if (update.type === 'reconnecting' || (update.type === 'live' && !isLive)) {
-          isLive = update.type === 'live';
+        if (update.type === 'reconnecting') {
+          yield [update];
+          return;
+        }
+        if (update.type === 'live' && !isLive) {
+          isLive = true;
           yield [update];
         } else if (update.type === 'progress' && update.isBusy) {
           yield [{ ...update, revision: complete }];
