@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '../../core/base/errors';
-import { prefixRange } from '../../core/base/keyValue';
+import { later, prefixRange } from '../../core/base/keyValue';
 import { count, type Shape, type ShapeType } from '../../core/base/shape';
 import { factOf } from '../../core/health/healthFacts';
 import { keyText } from '../../core/keyspace/keyText';
@@ -52,11 +52,15 @@ export interface Watched {
   readonly notes: readonly string[];
 }
 
+/** Milliseconds of silence after which a watch with an end asks whether its replay is complete. */
+const replaySilence = 400;
+
 /** Yields writes and states of the connection: an error sentence when the watch is interrupted, an empty string when it is established. */
 async function* watch(
   { store, configuration }: ClusterSource,
   input: Input,
   context: RunContext,
+  onUnfinished: () => void,
 ): AsyncGenerator<Write | string> {
   throwIfAborted(context.signal);
   const key = prefixFromInput(input.prefix ?? '');
@@ -68,6 +72,8 @@ async function* watch(
   }
   const since =
     input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
+  const newest = store.history.known?.revision ?? 0n;
+  let reached = since ?? newest;
   const ended = new AbortController();
   const timer = input.seconds === undefined ? undefined : setTimeout(() => ended.abort(), input.seconds * 1000);
   const signal = AbortSignal.any([ended.signal, ...(context.signal ? [context.signal] : [])]);
@@ -77,20 +83,27 @@ async function* watch(
       previous: true,
       signal,
       ...(since && { startRevision: since + 1n }),
+      ...(since && timer && { silentMilliseconds: replaySilence }),
     })) {
       for (const update of updates) {
         if (update.type === 'put' || update.type === 'delete') {
           const { type, key, value, previous, modRevision: revision, version } = update;
+          reached = later(reached, revision);
           const isKnown = previous !== undefined || version === 1n;
           const described = isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context));
           // A restored object has the manager and the time of an earlier write.
           const time = described && described.origin?.kind === 'writer' ? described.origin.time : undefined;
           const isRestored = since === undefined && time !== undefined && time < Date.now() - maxCreationDelay;
           yield { type, key, revision, ...described, ...(isRestored && { origin: { kind: 'unknown' } }) };
-        } else if (update.type !== 'progress') {
+        } else if (update.type === 'progress') {
+          reached = later(reached, update.revision);
+        } else {
           yield update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
         }
       }
+    }
+    if (ended.signal.aborted && reached < newest) {
+      onUnfinished();
     }
   } finally {
     clearTimeout(timer);
@@ -98,10 +111,14 @@ async function* watch(
   }
 }
 
+function unfinishedText(): string {
+  return l10n.t('Writes can be missing: the watch ended before the member confirmed that it had sent its history.');
+}
+
 function streamOf(lineOf: (write: Write) => string) {
   return async function* (source: ClusterSource, input: Input, context: RunContext) {
     let [written, isInterrupted] = [0, false];
-    for await (const each of watch(source, input, context)) {
+    for await (const each of watch(source, input, context, () => context.warn?.(unfinishedText()))) {
       if (typeof each !== 'string') {
         yield lineOf(each);
         if (++written === input.limit) {
@@ -125,9 +142,10 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
   input,
   run: async (source, { seconds = defaultSeconds, ...input }, context) => {
     let isInterrupted = true;
-    const notes: string[] = [];
+    const [notes, gaps]: [string[], string[]] = [[], []];
     async function* writes(): AsyncGenerator<Write> {
-      for await (const each of watch(source, { ...input, seconds }, { ...context, warn: note => notes.push(note) })) {
+      const noting = { ...context, warn: (note: string) => notes.push(note) };
+      for await (const each of watch(source, { ...input, seconds }, noting, () => gaps.push(unfinishedText()))) {
         if (typeof each === 'string') {
           isInterrupted = each !== '';
         } else {
@@ -142,7 +160,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
       seconds,
       writes: listed,
       isInterrupted,
-      notes: listed.total === 0 ? notes : [],
+      notes: listed.total === 0 ? [...gaps, ...notes] : gaps,
     };
   },
   report: watchedReport,
