@@ -191,23 +191,21 @@ export async function collectKineFacts(
   return withKeyspace(facts, sampled, signal);
 }
 
-/** Bytes in use. A full check reads this much anyway, and an API server lists as much at each start. */
-const maxCopiedBytes = 32n * 1024n * 1024n;
 /** If the link is too narrow for the copy, the rest of the time is enough for samples. */
 const shareForCopy = 0.3;
 
-/** Returns undefined if the keyspace is large, or could not be read at once. @throws {EtcdscopeError} `cancelled`. */
+/** Returns undefined if the keyspace is large, or could not be read in time. @throws {EtcdscopeError} `cancelled`. */
 async function copyIfSmall(
   reader: KeyspaceReader,
   status: MemberStatus | undefined,
   { deadline, signal }: DeadlineOptions,
 ): Promise<KeyspaceReader | undefined> {
-  if (!status?.databaseSizeInUse || status.databaseSizeInUse > maxCopiedBytes || status.leader === 0n) {
+  if (!status?.databaseSizeInUse || status.leader === 0n) {
     return undefined;
   }
   const timeoutMilliseconds = Math.ceil(deadline.left * shareForCopy);
   const copying = withinDeadline('', { timeoutMilliseconds, signal }, limited =>
-    copyKeyspace(reader, { signal: limited }),
+    copyKeyspace(reader, status.databaseSizeInUse, { signal: limited }),
   );
   return (await factOf(copying)).value;
 }

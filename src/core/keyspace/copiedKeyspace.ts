@@ -1,5 +1,5 @@
 import { compareBytes, emptyBytes } from '../base/bytes';
-import { firstNotBefore } from '../base/collections';
+import { firstNotBefore, sumOf } from '../base/collections';
 import {
   type CallOptions,
   type KeyValue,
@@ -11,18 +11,57 @@ import {
 import { checkOrder, checkSameCount } from './countedRead';
 import type { KeyspaceReader } from './keyspaceReader';
 import { isBelow } from './partition';
+import { walkSpans } from './walkValues';
+
+/** A health check reads this much anyway, and an API server lists as much at each start. */
+const maxBytes = 32 * 1024 * 1024;
+/** More objects of Kubernetes than this do not fit. */
+const maxKeys = 12_000;
+const everything = prefixRange(emptyBytes);
+
+type Copy = Pick<RangeResult, 'keyValues' | 'revision'>;
 
 /**
- * Reads all keys in one request, and returns a reader that answers from that copy. Only requests for other revisions still reach the
- * source. The caller must know that the keyspace is small.
+ * Reads all keys, and returns a reader that answers from that copy. Only requests for other revisions still reach the source.
+ * @param bytesInUse Of the database, including its history.
+ * @returns undefined for a keyspace of more than about 32 MiB.
  * @throws EtcdscopeError `call.failed` for a response that no store gives, and whatever the source throws.
  */
-export async function copyKeyspace(source: KeyspaceReader, options: CallOptions): Promise<KeyspaceReader> {
-  const everything = prefixRange(emptyBytes);
+export async function copyKeyspace(
+  source: KeyspaceReader,
+  bytesInUse: bigint,
+  options: CallOptions,
+): Promise<KeyspaceReader | undefined> {
+  const copy = await (bytesInUse <= maxBytes ? readAtOnce : readInPages)(source, options);
+  return copy && readerOfCopy(copy, source);
+}
+
+async function readAtOnce(source: KeyspaceReader, options: CallOptions): Promise<Copy> {
   const copy = await source.range({ ...everything, sharesMemory: true }, options);
-  const { keyValues, revision } = copy;
-  checkOrder(keyValues, everything);
-  checkSameCount(copy, keyValues.length);
+  checkOrder(copy.keyValues, everything);
+  checkSameCount(copy, copy.keyValues.length);
+  return copy;
+}
+
+/** In a busy cluster, most of the database is history, so only reading shows the size of the values. */
+async function readInPages(source: KeyspaceReader, options: CallOptions): Promise<Copy | undefined> {
+  const { count, revision } = await source.range({ ...everything, countOnly: true }, options);
+  if (count > maxKeys) {
+    return undefined;
+  }
+  const keyValues: KeyValue[] = [];
+  let bytes = 0;
+  for await (const page of walkSpans(source, [everything], { ...options, revision, sharesMemory: true })) {
+    keyValues.push(...page.keyValues);
+    bytes += sumOf(page.keyValues, ({ key, value }) => key.length + value.length);
+    if (bytes > maxBytes || keyValues.length > maxKeys) {
+      return undefined;
+    }
+  }
+  return { keyValues, revision };
+}
+
+function readerOfCopy({ keyValues, revision }: Copy, source: KeyspaceReader): KeyspaceReader {
   const keyAt = (index: number) => (keyValues[index] as KeyValue).key;
   const isCopied = (request: RangeRequest) =>
     (request.revision ?? revision) === revision && request.minModRevision === undefined;
