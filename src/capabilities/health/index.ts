@@ -4,9 +4,9 @@ export {
   type HealthOutcome,
   isAnyMemberDown,
   keysReadAt,
-  takenAtOf,
   type OutdatedReason,
   storesKubernetes,
+  takenAtOf,
   verdictOf,
 } from './checks/healthOutcome';
 export { healthPage } from './checks/healthReportView';

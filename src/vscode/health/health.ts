@@ -117,11 +117,14 @@ export class Health extends DisposableOwner {
     });
   }
 
-  /** Runs a light check of a connected cluster, unless it has a recent one or a full one. Never connects, and never rejects. */
+  /** Checks a connected cluster, unless its last check is recent or complete. Never connects, and never rejects. */
   async glance(connectionId: string): Promise<void> {
     const connection = this.services.connections.find(connectionId);
     const last = this.checks.last(connectionId);
-    const isKnown = last && (this.fullyChecked.has(connectionId) || Date.now() - keysReadAt(last) < maxGlanceAge);
+    // Repeated checks skip the keys, so a finding about them would outlast its repair.
+    const hasSkippedKeys = last?.kind === 'examined' && last.facts.keysReadAt !== undefined;
+    const isFull = this.fullyChecked.has(connectionId) && !hasSkippedKeys;
+    const isKnown = last && (isFull || Date.now() - keysReadAt(last) < maxGlanceAge);
     if (connection && !isKnown) {
       await this.checkIfLive(connection);
     }

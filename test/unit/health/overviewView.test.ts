@@ -40,6 +40,15 @@ describe('the Overview', () => {
     assert.equal(viewOf({ health: partial }).verdict.level, 'information');
   });
 
+  it('points out that a repeated check has not read the keys', () => {
+    const noticeAfter = (age: number) => {
+      const facts = { ...healthy.facts, keysReadAt: takenAt - age };
+      return viewOf({ health: { ...healthy, facts }, now: takenAt }).notice?.join();
+    };
+    assert.equal(noticeAfter(1000), undefined);
+    assert.match(noticeAfter(600_000) ?? '', /last checked 10.min/);
+  });
+
   it('has kept results before any answer, and figures without a verdict after the first ones', () => {
     const before = { health: undefined, kept: { leftovers: result('good', 1) } };
     assert.equal(tileOf('Leftovers', before)?.level, 'good');

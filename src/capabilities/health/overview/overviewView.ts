@@ -61,6 +61,8 @@ export interface ClusterKnowledge {
 
 /** Milliseconds for which a reading of the members counts as live. */
 const liveAge = 30_000;
+/** Milliseconds after which the page points out that it does not follow the keys. */
+const recentKeysAge = 120_000;
 
 /**
  * Returns the Overview of a cluster. It states each problem once: the worst in the headline, the others in a list or in their tile. The checks
@@ -74,6 +76,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   const tiles = tilesOf(known, facts, isBlocked);
   const findings = readFindings(known, report, tiles);
   const head = headline(known, report, findings, tiles);
+  const notice = report?.notice ?? oldKeysNotice(known);
   const subject = state === 'kine' ? 'kine' : 'etcd';
   const steppingBack = [taskSection(subject), changeSection(known)].map(each => ({ ...each, isDimmed: isBlocked }));
   // If no member is reachable, the sections of the report contain the remedy.
@@ -86,7 +89,7 @@ export function overviewView(known: ClusterKnowledge): ReportView {
       ...(health?.kind === 'examined' ? linkText(health.facts) : []),
       ...(health ? [l10n.t('checked {0}', ageText(keysReadAt(health), now))] : []),
     ],
-    ...(report?.notice && { notice: report.notice }),
+    ...(notice && { notice }),
     finder: finderField(),
     ...head,
     sections: [
@@ -98,6 +101,19 @@ export function overviewView(known: ClusterKnowledge): ReportView {
       action.isRefresh ? { ...action, label: l10n.t('Run Health Check') } : action,
     ),
   };
+}
+
+/** The headline follows the members within seconds, so all of it would seem to be current. */
+function oldKeysNotice({ health, now }: ClusterKnowledge): ReportView['notice'] {
+  if (health?.kind !== 'examined' || now - keysReadAt(health) < recentKeysAge) {
+    return undefined;
+  }
+  return [
+    l10n.t(
+      'Keys and values were last checked {0}. Run Health Check to read them again.',
+      ageText(keysReadAt(health), now),
+    ),
+  ];
 }
 
 interface CheckFinding extends ReportFinding {
