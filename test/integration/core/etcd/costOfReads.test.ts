@@ -6,8 +6,10 @@ import { clusterSource } from '../../../../src/capabilities/source';
 import { bytesFromText, emptyBytes } from '../../../../src/core/base/bytes';
 import { sumOf } from '../../../../src/core/base/collections';
 import { prefixRange } from '../../../../src/core/base/keyValue';
+import { mapAtOnce } from '../../../../src/core/base/limiter';
 import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
+import { readEvents } from '../../../../src/core/etcd/pastEvents';
 import { watchKeys } from '../../../../src/core/etcd/watch/watchKeys';
 import type { HealthFacts } from '../../../../src/core/health/healthFacts';
 import { liveHistory } from '../../../../src/core/keyspace/history/liveHistory';
@@ -15,6 +17,7 @@ import { maxReplayedRevisions } from '../../../../src/core/keyspace/history/repl
 import { keyText } from '../../../../src/core/keyspace/keyText';
 import { runCommandLine } from '../../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd/startEtcd';
+import { eventually } from '../../../support/eventually';
 import { putKubernetesKeys } from '../../../support/overviewKnowledge';
 import { startTcpProxy, type TcpProxy } from '../../../support/tcpProxy';
 
@@ -81,6 +84,45 @@ describe('what reads cost a cluster and a link', function () {
       result.report.checks.filter(({ id, theme }) => theme === 'kubernetes' || id === 'secretsEncryption');
     assert.deepEqual(aboutKeys(again), aboutKeys(first));
     assert.equal(again.result.facts.keysReadAt, first.result.facts.takenAt);
+  });
+
+  it('a health check reads each value once also if most of the database is history', async () => {
+    const key = bytesFromText('/rewritten');
+    for (let count = 0; count < 40; count++) {
+      await store.put(key, new Uint8Array(1_000_000));
+    }
+    await store.put(key, emptyBytes);
+    await eventually('the commit', async () => (await store.status()).databaseSizeInUse > 35_000_000n);
+    const data = await measure(() => store.range(prefixRange(emptyBytes)));
+    const { bytes } = await measure(() => runCommandLine(['health', `--endpoints=${far()}`]));
+    assert.ok(bytes < 1.2 * data.bytes + 40_000, `${bytes} ${data.bytes}`);
+  });
+
+  it('a replay is complete if the server permits only a few streams, and says if it ends early @slow @newEtcd', async () => {
+    const narrow = await startEtcd({ arguments: ['--max-concurrent-streams=4'] });
+    const own = await openEtcd({ endpoints: narrow.endpoints, timeouts: { watch: 1000 } });
+    try {
+      const keys = Array.from({ length: 7000 }, (_, index) => bytesFromText(`/${index % 10}/${index}`));
+      await mapAtOnce(keys, 4, key => own.put(key, emptyBytes));
+      const seen: bigint[] = [];
+      const past = { ...prefixRange(emptyBytes), startRevision: 2n };
+      assert.ok(await readEvents(own, past, 7001n, ({ modRevision }) => seen.push(modRevision)));
+      assert.deepEqual(
+        seen,
+        keys.map((_, index) => BigInt(index + 2)),
+      );
+      const { stderr } = await runCommandLine([
+        'watch',
+        '/',
+        '--since=1',
+        '--seconds=1',
+        `--endpoints=${narrow.endpoints[0]}`,
+      ]);
+      assert.match(stderr, /Writes can be missing/);
+    } finally {
+      own.close();
+      await narrow.stop();
+    }
   });
 
   it('a long replay is announced, costs a part of one watch, and has each event once and in order @slow @newEtcd', async () => {
@@ -167,7 +209,7 @@ describe('what reads cost a cluster and a link', function () {
         '--seconds=20',
         `--endpoints=${far()}`,
       ]);
-      assert.match(stderr, /Start at revision \d+ or later, or save a snapshot/);
+      assert.match(stderr, /Start at revision [\d,]+ or later, or save a snapshot/);
     });
     // One pass takes more than 100 bytes for each revision.
     assert.ok(allocated < 100n * maxReplayedRevisions, String(allocated));
