@@ -17,7 +17,7 @@ const revisionsOfPass = 1000;
 export const minSplitRevisions = 4 * revisionsOfPass;
 /** Each can buffer a flow-control window and a response. */
 const maxParts = 8;
-/** The values of one pass, in all parts together. With their earlier values and the next pass, they take four times as much memory. */
+/** The values of one pass, in all parts together. The member holds them until they are read, with their earlier values. */
 const maxBytesOfPass = 48 * 1024 * 1024;
 /** The others wait for a part without events until it has asked for its progress. */
 const silentMilliseconds = 250;
@@ -42,7 +42,9 @@ export async function* splitReplay(
     yield* watch(options);
     return;
   }
-  const parts = spans.map(span => ({ ...options, ...span, previous: previous === true }));
+  // Without fragments, each part would hold a thousand values, however large they are.
+  const isFragmented = !options.onlyDeletions;
+  const parts = spans.map(span => ({ ...options, ...span, previous: previous === true, isFragmented }));
   const delivered = new DeliveredEvents(spans, startRevision);
   let isInterrupted = false;
   for await (const updates of mergeWatches(watch, parts, newest)) {

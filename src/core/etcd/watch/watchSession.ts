@@ -51,8 +51,8 @@ export class WatchSession {
   private readonly position: WatchPosition;
   /** True if the watch signed in again since the last stream that the server accepted. */
   private hasSignedInAgain = false;
-  /** Set only after a response was too large: fragments take the server a long time. */
-  private isFragmented = false;
+  /** Set only on request, or after a response was too large: fragments take the server a long time. */
+  private isFragmented: boolean;
   /** True if the stream must replay history and has not returned any of it yet. */
   private isBehind = false;
   /** The revision up to which events are read without the previous state of their keys, although recent events must have it. */
@@ -66,6 +66,7 @@ export class WatchSession {
     private readonly timeouts: WatchTimeouts,
   ) {
     this.position = new WatchPosition(options.startRevision);
+    this.isFragmented = options.isFragmented ?? false;
   }
 
   /** Yields the updates from one member. Ends only with an error, or without one when the signal fires. */

@@ -49,6 +49,8 @@ export interface WatchOptions extends KeyRange, CallOptions {
   readonly previous?: boolean | 'recent';
   /** True if the caller stops after the first events, so that a start far in the past is not worth a warning. */
   readonly isBrief?: boolean;
+  /** Makes the server divide large responses from the start. That bounds the memory here, and costs time there. */
+  readonly isFragmented?: boolean;
   /** Returns no puts. The server filters them, so their values are not sent. */
   readonly onlyDeletions?: boolean;
   /**
