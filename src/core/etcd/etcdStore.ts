@@ -108,7 +108,7 @@ type WriteSettings = Pick<CallSettings, 'signal' | 'isCritical'> & {
 };
 
 /** Milliseconds. One command can replay the same history for several ranges. */
-const announcementPause = 60_000;
+const announcementPause = 10_000;
 
 /** Keys that a slow cluster deletes in a millisecond. */
 const minDeletedPerMillisecond = 5;
@@ -143,7 +143,7 @@ export class EtcdStore {
   private readonly longReplays = new Emitter<number>();
   private replayAnnouncedAt = 0;
 
-  /** Fires with the number of revisions before a watch begins that delays the writes of its member. At most once a minute. */
+  /** Fires with the number of revisions before a watch begins that delays the writes of its member. */
   readonly onWillReplay = this.longReplays.event;
 
   /** Fires when a conditional write fails because the cluster did not confirm it in time. */
