@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import { Emitter } from '../base/emitter';
-import { EtcdscopeError, throwIfUnexpected } from '../base/errors';
+import { EtcdscopeError } from '../base/errors';
 import {
   type CallOptions,
   type KeyRange,
@@ -11,7 +11,6 @@ import {
 } from '../base/keyValue';
 import type { Deletions, DeletionsOptions } from '../keyspace/history/deletedKeys';
 import type { PastValues, PastValuesOptions } from '../keyspace/history/pastValues';
-import { maxPastRevisions, maxReplayedRevisions, minCostlyRevisions } from '../keyspace/history/replayLimits';
 import type { RevisionClock } from '../keyspace/history/revisionClock';
 import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHistory';
 import { keyText } from '../keyspace/keyText';
@@ -41,9 +40,8 @@ import type { MemberAccess } from './members/memberAccess';
 import { maxOperations } from './operationLimit';
 import { streamRange } from './rangeStream';
 import { readUserPermissions, type UserPermissions } from './userPermissions';
-import { minSplitRevisions, splitReplay } from './watch/splitReplay';
+import { Replays } from './watch/replays';
 import { watchCluster } from './watch/watchCluster';
-import { hasReliableProgress } from './watch/watchStream';
 import type { WatchOptions, WatchUpdate } from './watch/watchUpdate';
 
 /** All values are in milliseconds. */
@@ -107,9 +105,6 @@ type WriteSettings = Pick<CallSettings, 'signal' | 'isCritical'> & {
   readonly allowance?: number;
 };
 
-/** Milliseconds. One command can replay the same history for several ranges. */
-const announcementPause = 10_000;
-
 /** Keys that a slow cluster deletes in a millisecond. */
 const minDeletedPerMillisecond = 5;
 
@@ -140,11 +135,10 @@ export class EtcdStore {
   private readonly written = new LRUCache<bigint, true>({ max: maxWritten });
   private readonly guardedWrites: GuardedWrites;
   private readonly lostWrites = new Emitter<LostWrite>();
-  private readonly longReplays = new Emitter<number>();
-  private replayAnnouncedAt = 0;
+  private readonly replays = new Replays(this, options => this.watchWhole(options));
 
   /** Fires with the number of revisions before a watch begins that delays the writes of its member. */
-  readonly onWillReplay = this.longReplays.event;
+  readonly onWillReplay = this.replays.onWillReplay;
 
   /** Fires when a conditional write fails because the cluster did not confirm it in time. */
   readonly onDidLoseWrite = this.lostWrites.event;
@@ -467,46 +461,12 @@ export class EtcdStore {
    */
   watch(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]> {
     checkKey(options.key);
-    const { startRevision } = options;
-    const behind = startRevision === undefined ? 0 : Number((this.history.known?.revision ?? 0n) - startRevision);
-    return startRevision === undefined || behind < minSplitRevisions || this.isKine
-      ? this.watchWhole(options)
-      : this.replay({ ...options, startRevision });
+    return this.isKine ? this.watchWhole(options) : this.replays.watch(options);
   }
 
   private watchWhole(options: WatchOptions): AsyncIterable<readonly WatchUpdate[]> {
     const { watch, call } = this.timeouts;
     return watchCluster(this.cluster, options, { silent: options.silentMilliseconds ?? watch, answer: watch, call });
-  }
-
-  private async *replay(
-    options: WatchOptions & { readonly startRevision: bigint },
-  ): AsyncGenerator<readonly WatchUpdate[], void, undefined> {
-    const { key, rangeEnd, startRevision, signal } = options;
-    // If one of these fails, as for a compacted revision, the watch itself reports why.
-    const [status, isProxied] =
-      (await Promise.all([
-        this.status({ signal }),
-        this.isBehindGrpcProxy({ signal }),
-        this.range({ key, countOnly: true, revision: startRevision }, { signal }),
-      ]).catch(error => throwIfUnexpected(error))) ?? [];
-    const newest = status?.header.revision ?? 0n;
-    const revisions = newest - startRevision;
-    if (revisions > maxReplayedRevisions) {
-      throw new EtcdscopeError('revision.tooFarBack', { revision: newest - maxPastRevisions });
-    }
-    if (
-      revisions >= minCostlyRevisions &&
-      !options.isBrief &&
-      Date.now() - this.replayAnnouncedAt > announcementPause
-    ) {
-      this.replayAnnouncedAt = Date.now();
-      this.longReplays.fire(Number(revisions));
-    }
-    const canSplit = status && rangeEnd && newest > startRevision && !isProxied && hasReliableProgress(status.version);
-    yield* canSplit
-      ? splitReplay(part => this.watchWhole(part), { ...options, rangeEnd }, newest)
-      : this.watchWhole(options);
   }
 
   /** Returns true if the endpoint that calls go to is a gRPC proxy of etcd. */
@@ -534,7 +494,7 @@ export class EtcdStore {
   /** Closes all connections. Pending calls reject with `connection.closed`. */
   close(): void {
     this.lostWrites.dispose();
-    this.longReplays.dispose();
+    this.replays.dispose();
     this.memberAccess.close();
     this.cluster.close();
   }
