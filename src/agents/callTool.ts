@@ -24,6 +24,7 @@ import { count } from '../core/base/shape';
 import type { EtcdStore } from '../core/etcd';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
+import { longReplaySentence } from '../report/longReplaySentence';
 import { shortened } from '../report/messageText';
 import { textOfReport } from '../report/writers/reportText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
@@ -175,7 +176,12 @@ async function run(
     auditLog,
     warn: sentence => notes.push(sentence),
   }).catch(explain);
-  const result = await capability.run(needed, input, { ...context, warn: undefined }).catch(explain);
+  // An agent reads this only afterwards, but then knows not to repeat the call.
+  const replays = source.store?.onWillReplay(revisions => notes.push(longReplaySentence(revisions)));
+  const result = await capability
+    .run(needed, input, { ...context, warn: undefined })
+    .catch(explain)
+    .finally(() => replays?.dispose());
   const gaps = completeness?.sentences ?? (isCorruptedSnapshot(source) ? [corruptionSentence()] : []);
   const view = withGaps(capability.report(result), gaps);
   const answer = conceal.answer({ ...view, facts: [...view.facts, ...notes] }, input);
