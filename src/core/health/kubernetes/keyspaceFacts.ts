@@ -108,34 +108,27 @@ export async function withKeyspace(
   };
 }
 
+const keyFactNames = [
+  'kubernetes',
+  'valueSizes',
+  'otherPrefixes',
+  'membersWithoutNode',
+  'unavailableApis',
+  'webhooks',
+  'apiServersSince',
+  'objectProblems',
+] as const satisfies readonly (keyof HealthFacts)[];
+
 /** Returns all that a check knows from the keys, for a later check that skips them. Undefined if they could not be read. */
 export function reusableKeyFacts(facts: HealthFacts): Partial<HealthFacts> | undefined {
-  const {
-    kubernetes,
-    valueSizes,
-    otherPrefixes,
-    membersWithoutNode,
-    unavailableApis,
-    webhooks,
-    apiServersSince,
-    objectProblems,
-    keysReadAt = facts.takenAt,
-  } = facts;
-  const isOutdated =
-    !valueSizes || [kubernetes, valueSizes].some(fact => fact?.problem && !fact.problem.code.startsWith('auth.'));
-  return isOutdated
-    ? undefined
-    : {
-        kubernetes,
-        valueSizes,
-        otherPrefixes,
-        membersWithoutNode,
-        unavailableApis,
-        webhooks,
-        apiServersSince,
-        objectProblems,
-        keysReadAt,
-      };
+  const hasFailed = (fact?: Fact<unknown>) => fact?.problem && !fact.problem.code.startsWith('auth.');
+  if (!facts.valueSizes || hasFailed(facts.kubernetes) || hasFailed(facts.valueSizes)) {
+    return undefined;
+  }
+  return {
+    ...Object.fromEntries(keyFactNames.map(name => [name, facts[name]])),
+    keysReadAt: facts.keysReadAt ?? facts.takenAt,
+  };
 }
 
 const maxApiServers = 100;
