@@ -1,18 +1,15 @@
 /** Shell commands for one member, as its distribution runs it. All are for root. What comes from the material is quoted, or is not used. */
+
 import * as l10n from '@vscode/l10n';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import { flagOf, hostOf, idOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
+import { type DistributionId, distributions, isRancher, usualDataDirectory } from '../../core/nodes/distributions';
 import { shellWord } from '../../report/etcdctlCommand';
 import { nameText } from '../../report/messageText';
-import {
-  manifests,
-  type RestoreSystem,
-  stoppedManifests,
-  usualDataDirectory,
-} from '../backups/restoreGuide/restoreSteps';
+import { manifests, stoppedManifests } from '../backups/restoreGuide/restoreSteps';
 
 /** `other` is Docker, a Helm chart, or anything that the material does not show. */
-export type System = Extract<RestoreSystem, 'kubeadm' | 'systemd' | 'k3s' | 'rke2'> | 'other';
+export type System = Extract<DistributionId, 'kubeadm' | 'systemd' | 'k3s' | 'rke2'> | 'other';
 
 /** What can be put into an expression of sed as it is. */
 const simpleValue = /^[\w.:/=,[\]-]+$/;
@@ -41,13 +38,12 @@ export class MemberCommands {
   }
 
   get isRancher(): boolean {
-    return this.system === 'k3s' || this.system === 'rke2';
+    return isRancher(this.system);
   }
 
   /** Quoted. */
   get dataDirectory(): string {
-    const elsewhere = this.system === 'other' ? 'DATA_DIRECTORY' : usualDataDirectory;
-    const usual = this.isRancher ? `/var/lib/rancher/${this.system}/server/db/etcd` : elsewhere;
+    const usual = this.system === 'other' ? 'DATA_DIRECTORY' : distributions[this.system].dataDirectory;
     const given = this.flag('data-dir')?.replace(/\/+$/, '');
     return shellWord(given?.startsWith('/') ? given : usual);
   }
@@ -59,7 +55,7 @@ export class MemberCommands {
   }
 
   get service(): string {
-    return { k3s: 'k3s', rke2: 'rke2-server' }[this.system as string] ?? 'etcd';
+    return distributions[isRancher(this.system) ? this.system : 'systemd'].service;
   }
 
   flag(name: string): string | undefined {
@@ -127,11 +123,11 @@ export class MemberCommands {
 
   /** Like {@link on}, with the certificates for {@link etcdctl}. They are variables, because etcdctl refuses a flag whose variable is set. */
   onWithEtcdctl(): readonly string[] {
-    const tls = `/var/lib/rancher/${this.system}/server/tls/etcd`;
+    const client = isRancher(this.system) && distributions[this.system].client;
     // A peer certificate always permits calling, which a server certificate need not.
     const pair = this.flag('peer-trusted-ca-file') === this.flag('trusted-ca-file') ? 'peer-' : '';
-    const files = this.isRancher
-      ? [`${tls}/server-ca.crt`, `${tls}/client.crt`, `${tls}/client.key`]
+    const files = client
+      ? [client.caFile, client.certificateFile, client.keyFile]
       : [this.flag('trusted-ca-file'), this.flag(`${pair}cert-file`), this.flag(`${pair}key-file`)];
     const variables = ['CACERT', 'CERT', 'KEY'].flatMap((name, at) =>
       files[at] ? `ETCDCTL_${name}=${shellWord(files[at])}` : [],

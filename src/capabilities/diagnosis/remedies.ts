@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
 import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
+import { distributions, isRancher } from '../../core/nodes/distributions';
 import { shellWord } from '../../report/etcdctlCommand';
 import { firstNames, nameText } from '../../report/messageText';
 import { setMemberAside } from '../backups/restoreGuide/restoreCommands';
@@ -80,9 +81,9 @@ export function rejoin(
 ): readonly string[] {
   const on = new MemberCommands(cluster, member);
   const others = othersOf(cluster, member);
-  if (on.isRancher) {
+  if (isRancher(on.system)) {
     // Their controller removes the member of a node that is deleted, and a server without data joins as a new one.
-    const folder = `/var/lib/rancher/${on.system}/server/db`;
+    const folder = `${distributions[on.system].serverFolder}/db`;
     const node = shellWord(nameOf(member).replace(/-[\da-f]{8}$/, ''));
     const elsewhere = [comment(l10n.t('On a healthy server:')), `kubectl delete node ${node}`];
     const again = comment(

@@ -1,17 +1,19 @@
 /** Copies the write-ahead log of a member through ssh, with commands that only read. */
+
 import { replacePrivateFile } from '../../core/base/partialFiles';
+import { collectFromDistributions } from '../../core/nodes/distributions';
 import { type ProgramTools, programError } from './programs';
 import { streamFromHost } from './ssh';
 
 /**
  * Packs the first data directory that has a log: that of a running etcd, or one of the usual ones. For `ETCDSCOPE_ROOT`, see
- * `remoteMaterial.ts`. `tar` ends with 1 if etcd writes in the meantime, which does no harm.
+ * `probeScript.ts`. `tar` ends with 1 if etcd writes in the meantime, which does no harm.
  */
 const script = String.raw`
 as=; [ "$(id -u)" = 0 ] || { sudo -n true && as='sudo -n'; } 2>/dev/null
 running=$([ -n "$ETCDSCOPE_ROOT" ] || ps -eo user:32,args 2>/dev/null | sed -nE 's,^(root|etcd) +([^ ]*/)?etcd (.* )?--data-dir[= ](/[A-Za-z0-9_./-]+).*,\4,p')
 configured=$($as sed -nE "s,^ETCD_DATA_DIR=[\"']?(/[A-Za-z0-9_./-]+).*,\1,p" "$ETCDSCOPE_ROOT/etc/default/etcd" "$ETCDSCOPE_ROOT/etc/etcd.env" "$ETCDSCOPE_ROOT/etc/etcd/etcd.conf" 2>/dev/null </dev/null)
-for data in $running $configured /var/lib/etcd /var/lib/etcd/default /var/lib/rancher/k3s/server/db/etcd /var/lib/rancher/rke2/server/db/etcd; do
+for data in $running $configured ${collectFromDistributions('dataDirectory').join(' ')} /var/lib/etcd/default; do
   if $as test -d "$ETCDSCOPE_ROOT$data/member/wal" </dev/null; then
     $as tar -C "$ETCDSCOPE_ROOT$data" -czf - --exclude='*.tmp' member/snap member/wal </dev/null
     [ $? -le 1 ] || exit 1

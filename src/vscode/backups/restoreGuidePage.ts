@@ -9,8 +9,8 @@ import {
   restoreActions,
   restoreGuideOf,
   restoreGuideView,
-  usualDataDirectory,
 } from '../../capabilities/backups';
+import { usualDataDirectory } from '../../core/nodes/distributions';
 import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';

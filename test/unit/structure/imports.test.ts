@@ -21,6 +21,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/base': [],
   'src/core/keyspace': base,
   'src/core/kubernetes': base,
+  'src/core/nodes': base,
   'src/core/etcd': sources,
   'src/core/snapshot': sources,
   'src/core/writes': judges,
@@ -28,7 +29,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/health': judges,
   'src/core/inspection': [...judges, 'src/core/encryption', 'src/core/health'],
   'src/core/operations': [...judges, 'src/core/encryption', 'src/core/health'],
-  'src/core/diagnosis': [...judges, 'src/core/health', 'src/core/operations'],
+  'src/core/diagnosis': [...judges, 'src/core/health', 'src/core/nodes', 'src/core/operations'],
   // Only index.ts, the public API, is here.
   'src/core': ['src/core'],
   'src/report': ['src/core'],

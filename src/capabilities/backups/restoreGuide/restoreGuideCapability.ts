@@ -7,6 +7,7 @@ import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { hasAlarm, highestOf } from '../../../core/health/members/quorum';
+import { usualDataDirectory } from '../../../core/nodes/distributions';
 import { findMemberFiles } from '../../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
 import type { JobOptions } from '../../../core/snapshot/jobs/runJob';
@@ -19,7 +20,7 @@ import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
 import { filesOf } from '../rebuild/earlierMoment';
 import { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuideView';
-import { restoreSystems, usualDataDirectory } from './restoreSteps';
+import { restoreSystems } from './restoreSteps';
 
 /** Accepts only simple absolute paths, because the path becomes a part of shell commands. */
 export const isDataDirectory: Shape<string> = (value): value is string =>

@@ -2,13 +2,22 @@
  * The steps that restore a cluster from a snapshot, with their commands. Sources: etcd.io, "Disaster recovery"; kubernetes.io,
  * "Operating etcd clusters for Kubernetes"; the documentation of k3s, RKE2, OpenShift and Talos.
  */
+
 import * as l10n from '@vscode/l10n';
+import { type DistributionId, distributions, isRancher, usualDataDirectory } from '../../../core/nodes/distributions';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { nameText } from '../../../report/messageText';
 import { type RestoredCluster, restoreMemberCommands, setMemberAside } from './restoreCommands';
 
-/** What runs etcd. */
-export const restoreSystems = ['kubeadm', 'systemd', 'k3s', 'rke2', 'openshift', 'talos'] as const;
+/** The distributions for which there is a plan. */
+export const restoreSystems = [
+  'kubeadm',
+  'systemd',
+  'k3s',
+  'rke2',
+  'openshift',
+  'talos',
+] as const satisfies readonly DistributionId[];
 export type RestoreSystem = (typeof restoreSystems)[number];
 
 /** How a snapshot file is packed. k3s and RKE2 write and restore zip files. */
@@ -37,9 +46,6 @@ export interface RestoreStep {
   readonly commands: readonly string[];
 }
 
-/** Where kubeadm, and most units of etcd, keep the data. */
-export const usualDataDirectory = '/var/lib/etcd';
-
 /** Returns the steps in their order. Every command is to be run as root. */
 export function restoreSteps(facts: RestoreFacts): readonly RestoreStep[] {
   const { compression, isOfMember, system, rebuild, folder, hasNoDigest } = facts;
@@ -56,7 +62,7 @@ export function restoreSteps(facts: RestoreFacts): readonly RestoreStep[] {
     };
     return [step, ...systemSteps({ ...facts, fileName })];
   }
-  const isRestoredPacked = compression === 'zip' && !isOfMember && (system === 'k3s' || system === 'rke2');
+  const isRestoredPacked = compression === 'zip' && !isOfMember && isRancher(system);
   if (compression === undefined || isRestoredPacked) {
     return systemSteps(facts);
   }
@@ -116,7 +122,7 @@ function systemSteps(facts: RestoreFacts): readonly RestoreStep[] {
       return [...stopPods(facts), ...restoreMembers(facts), ...startPods(facts)];
     case 'k3s':
     case 'rke2':
-      return resetCluster(facts);
+      return resetCluster(facts.system, facts.fileName);
     case 'openshift':
       return restoreOpenShift();
     case 'talos':
@@ -152,7 +158,7 @@ function moveManifests(from: string, to: string, names: readonly string[]): stri
   return `for name in ${names.join(' ')}; do [ ! -e ${from}/$name.yaml ] || mv ${from}/$name.yaml ${to}/; done`;
 }
 
-export const manifests = '/etc/kubernetes/manifests';
+export const { manifests } = distributions.kubeadm;
 export const stoppedManifests = '/etc/kubernetes/stopped';
 
 function startServices(facts: RestoreFacts): readonly RestoreStep[] {
@@ -266,9 +272,8 @@ function hostOf([url = '']: readonly string[]): string {
 }
 
 /** The documentation of k3s and RKE2, "Snapshot Restore in new nodes": the token decrypts the certificates in the snapshot. */
-function resetCluster({ system, fileName }: RestoreFacts): readonly RestoreStep[] {
-  const service = system === 'k3s' ? 'k3s' : 'rke2-server';
-  const folder = `/var/lib/rancher/${system}/server`;
+function resetCluster(system: 'k3s' | 'rke2', fileName: string): readonly RestoreStep[] {
+  const { service, serverFolder: folder } = distributions[system];
   const [snapshot, token] = [fileName, `${fileName}.token`].map(name => shellWord(`./${name}`));
   return [
     {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { distributions } from '../../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { shellWord } from '../../../report/etcdctlCommand';
 import { nameText } from '../../../report/messageText';
@@ -249,7 +250,7 @@ function copyToken(): readonly string[] {
         'k3s and RKE2 cannot restore a snapshot on a new machine without the token of the cluster. It is saved beside the snapshot, for root only. Whoever has both can read the keys of the cluster.',
       ),
     ),
-    'for token in /var/lib/rancher/k3s/server/token /var/lib/rancher/rke2/server/token; do',
+    `for token in ${distributions.k3s.serverFolder}/token ${distributions.rke2.serverFolder}/token; do`,
     '  [ ! -s "$token" ] || {',
     '    cat "$token" >"$snapshot.token"',
     '    copy_off_machine "$PWD/$snapshot.token" || fail "the token of the cluster could not be copied off this machine"',
