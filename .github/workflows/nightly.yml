@@ -15,12 +15,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [unit, integration, versions, kubernetes, host, journeys, release]
+        part: [unit, integration, versions, kubernetes, nodes, host, journeys, release]
     runs-on: ubuntu-latest
     # etcd 3.4, sshd, kubectl and the test data of Kubernetes come from Debian's archive.
     container:
       image: node:20-bookworm
-      options: --init --shm-size=1g
+      # Nodes require namespaces, and an overlay cannot be written on the container's own overlay.
+      options: --init --shm-size=1g ${{ matrix.part == 'nodes' && '--privileged --volume /tmp' || '' }}
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -34,7 +35,10 @@ jobs:
       - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
         with:
           init-shell: none
+      - if: matrix.part == 'nodes'
+        run: apt-get update && apt-get install --yes mmdebstrap iproute2
       - name: Cache the servers
+        if: matrix.part != 'nodes'
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ~/.cache/etcdscope

@@ -37,7 +37,7 @@ export const logFolder = join(root, 'test-results/logs');
 const support = 'dist/tests/test/support';
 const withoutSlow = { except: '@slow' };
 /** Go compiles these on all processors, so no test starts before they are built. */
-const compiled = ['etcd-3.7', 'etcd-3.6', 'kine-0.17', 'kine-0.13'];
+const compiled = ['etcd-3.7', 'etcd-3.6', 'kine-0.17', 'kine-0.13', 'node-disks'];
 const inWindow = ['package', 'build', 'etcd-3.5', 'vscode'];
 
 /** In the order in which they start. Each comes after those that it waits for. @type {readonly Suite[]} */
@@ -66,6 +66,7 @@ const suites = [
   mocha('unit', { quick: withoutSlow, needs: ['package', 'build'], load: loads.computing }),
   mocha('translations', { quick: { except: 'are complete' }, needs: ['build'], load: loads.waiting }),
   mocha('control-plane', { folder: 'controlPlane', needs: ['build', 'etcd-3.5', 'kubernetes'], load: loads.servers }),
+  mocha('nodes', { needs: ['build', 'etcd-3.5', 'node-disks'], load: loads.all, maxProcesses: 1 }, 600_000),
   integration('3.5', { quick: { ...withoutSlow, paths: quickPaths } }),
   integration('3.4', { selection: { only: '@oldEtcd|@newEtcd' } }),
   integration('3.7', { selection: { only: '@newEtcd' } }),
@@ -88,6 +89,7 @@ const parts = {
   integration: ['integration-3.5'],
   versions: ['integration-3.4', 'integration-3.6', 'integration-3.7', 'kine'],
   kubernetes: ['control-plane'],
+  nodes: ['nodes'],
   host: ['host'],
   journeys: ['e2e'],
   release: ['release'],

@@ -2,10 +2,12 @@
  * Fetches or builds a program into the cache, so that no test waits for it: `node prepare.js etcd-3.7`. If this machine cannot have it, the
  * report says why, and the suites that need it are skipped. In CI, where nobody reads a green run, that is a failure.
  */
+
 import { findChromium } from './browser/chromium';
 import { findKubernetes } from './controlPlane/findKubernetes';
 import { findEtcd } from './etcd/findEtcd';
 import { buildKine } from './etcd/startKine';
+import { buildNodes } from './nodes/startNodes';
 import { writeSuiteReport } from './suiteReport';
 import { unavailableExitCode } from './unavailableError';
 import { installVscodeServer } from './vscode/vscodeInstallation';
@@ -18,6 +20,7 @@ const preparations: Readonly<Record<string, () => Promise<unknown>>> = {
   'kine-0.13': () => buildKine('0.13'),
   'kine-0.17': () => buildKine('0.17'),
   kubernetes: findKubernetes,
+  'node-disks': buildNodes,
   vscode: () => findWindow('current'),
   'vscode-minimum': () => findWindow('minimum'),
 };

@@ -15,20 +15,38 @@ export type KubernetesProgram = (typeof programs)[number];
  * @throws {UnavailableError} if they cannot be fetched.
  */
 export async function findKubernetes(): Promise<string> {
-  return process.env.KUBERNETES_BIN || (await cachedDirectory(`kubernetes-${version}`, fetchPrograms));
+  return (
+    process.env.KUBERNETES_BIN ||
+    (await cachedDirectory(`kubernetes-${version}`, folder => fetchPrograms(folder, ['server'], programs)))
+  );
 }
 
-async function fetchPrograms(folder: string): Promise<void> {
+/** As {@link findKubernetes}, with the programs that set up and run a node. */
+export function findNodePrograms(): Promise<string> {
+  return cachedDirectory(`kubernetes-node-${version}`, folder =>
+    fetchPrograms(folder, ['server', 'client', 'node'], [...programs, 'kubeadm', 'kubectl', 'kubelet']),
+  );
+}
+
+async function fetchPrograms(folder: string, parts: readonly string[], wanted: readonly string[]): Promise<void> {
   const prefix = join(folder, 'environment');
   const packages = join(folder, 'packages');
-  const args = ['create', '--yes', '--prefix', prefix, '--channel', 'conda-forge', `kubernetes-server=${version}`];
+  const args = [
+    'create',
+    '--yes',
+    '--prefix',
+    prefix,
+    '--channel',
+    'conda-forge',
+    ...parts.map(part => `kubernetes-${part}=${version}`),
+  ];
   try {
     await run('micromamba', args, { environment: { ...process.env, CONDA_PKGS_DIRS: packages }, isEchoed: true });
   } catch (cause) {
     const advice = 'install micromamba, or set KUBERNETES_BIN to the folder of kube-apiserver';
     throw new UnavailableError(`Kubernetes ${version} could not be fetched from conda-forge: ${advice}`, { cause });
   }
-  for (const program of programs) {
+  for (const program of wanted) {
     await rename(join(prefix, 'bin', program), join(folder, program));
   }
   await rm(prefix, { recursive: true });
