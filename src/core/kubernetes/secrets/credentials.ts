@@ -18,6 +18,8 @@ const formats: readonly RegExp[] = [
   // A bootstrap token of Kubernetes, which differs from the name of an Event by not being hexadecimal. A line of .netrc.
   /(?<![\w./-])([a-z\d]{6}\.(?=[a-z]*\d)(?![\da-f]{16})[a-z\d]{16})(?![\w./-])/g,
   /\blogin \S{1,200} password (\S+)/g,
+  // The token of k3s and RKE2.
+  /\bK10[\da-f]{0,64}::(\S{1,300})/g,
   // Commands and statements that take a password without a word that says so.
   /\b(?:mysql|mariadb)[\w-]{0,10} (?:[^\n]{0,200}? )?-p["']?([^\s"']{3,300})/g,
   /\b(?:(?:redis|valkey)-cli (?:[^\n]{0,200}? )?-a|sshpass -p|sqlcmd (?:[^\n]{0,200}? )?-P) ?["']?([^\s"']{3,300})/g,
