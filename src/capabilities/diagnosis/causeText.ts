@@ -14,7 +14,9 @@ export interface CauseText extends Remedy {
 }
 
 /** What the text of a finding is made from. */
-export interface Words extends Pick<Finding<string>, 'members' | 'subject'>, Pick<Diagnosis, 'cluster' | 'causes'> {
+export interface Words
+  extends Pick<Finding<string>, 'members' | 'subject' | 'message' | 'reason' | 'periods' | 'evidence'>,
+    Pick<Diagnosis, 'cluster' | 'causes'> {
   /** The names of its members. */
   readonly names: string;
   /** The subject for a sentence, in quotes. */
@@ -26,12 +28,12 @@ export interface Words extends Pick<Finding<string>, 'members' | 'subject'>, Pic
   each(commands: (on: MemberCommands, member: Member) => readonly string[]): readonly string[];
 }
 
-export function wordsOf({ cluster, causes }: Diagnosis, { members, subject, time }: Finding<string>): Words {
+export function wordsOf({ cluster, causes }: Diagnosis, finding: Finding<string>): Words {
+  const { members, subject, time } = finding;
   return {
+    ...finding,
     cluster,
     causes,
-    members,
-    subject,
     names: namesOfMembers(members),
     quoted: quotedText(shortened(subject ?? '')),
     time: time ? dateTimeText(time, textLanguage) : undefined,

@@ -2,11 +2,13 @@ import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
 import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
-import type { Evidence } from '../../core/diagnosis/evidence';
-import type { CauseId, Finding, SymptomId } from '../../core/diagnosis/finding';
+import { type Evidence, factIn, second } from '../../core/diagnosis/evidence';
+import type { CauseId, Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
 import { idOf } from '../../core/diagnosis/findMembers';
 import type { Run } from '../../core/diagnosis/logs/run';
+import type { UnreadReason } from '../../core/diagnosis/readMaterial';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
+import { countOf } from '../../core/health/metrics/histogram';
 import { plainSentence } from '../../report/errors/plainSentence';
 import { andMore, bytesText, millisecondsText, numberText, shortened, withoutControls } from '../../report/messageText';
 import {
@@ -24,13 +26,18 @@ import { directoriesOf, directorySection } from './directorySection';
 import { hostCauseTexts } from './hostCauseTexts';
 import { lanesOf } from './lanesView';
 import { memberCauseTexts } from './memberCauseTexts';
+import { nodeCauseTexts } from './nodeCauseTexts';
+import { nodeData, nodeSection } from './nodeSection';
 import { type OtherText, remarkTexts, symptomTexts, unreadText } from './otherTexts';
+import { programText } from './programTexts';
 import { refusedRequestText } from './refusalTexts';
 import { namesOfMembers, type Remedy } from './remedies';
 
 const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = {
   ...memberCauseTexts,
   ...hostCauseTexts,
+  ...nodeCauseTexts,
+  'program-error': programText,
   'request-refused': refusedRequestText,
 };
 
@@ -45,7 +52,7 @@ export function evidenceOf({ causes, symptoms, remarks }: Diagnosis): readonly E
 }
 
 function textOf(diagnosis: Diagnosis, cause: Finding): CauseText & { readonly danger: string } {
-  const text = causeTexts[cause.id](wordsOf(diagnosis, cause));
+  const text = (cause.message ? programText : causeTexts[cause.id])(wordsOf(diagnosis, cause));
   return {
     ...text,
     title: cause.certainty === 'likely' ? l10n.t('Probably: {0}', text.title) : text.title,
@@ -100,15 +107,16 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
       action: plan && planAction(plan),
     };
   });
-  const lanes = lanesOf(cluster);
+  const lanes = lanesOf(cluster, findOnlyStall(diagnosis)?.periods?.find(({ from }) => from > 0)?.from);
   const isSlow = [...causes, ...symptoms].some(({ id }) => /slow|expensive|paused/.test(id));
   const sections: readonly (ReportSection | false | undefined)[] = [
     findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
     symptoms.length > 0 && {
-      title: l10n.t('Not Explained'),
+      title: l10n.t('Problems'),
       findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
     },
     ...directorySection(cluster),
+    nodeSection(cluster),
     lanes && { title: l10n.t('Timeline'), lanes },
     isSlow && costSection(cluster, l10n.t('Slowest Ranges'), run => run.ranges),
     isSlow && costSection(cluster, l10n.t('Slowest Clients'), run => run.callers),
@@ -161,17 +169,37 @@ function planAction(plan: NonNullable<Remedy['plan']>) {
   return { id: plan, label: labels[plan] };
 }
 
+const outages: readonly SymptomId[] = [
+  'member-down',
+  'not-running',
+  'no-leader',
+  'no-answer',
+  'host-silent',
+  'client-failed',
+  'program-waits',
+];
+
 /** An outage is a failure, even if its cause is unknown. */
 function symptomLevel({ quorum }: Cluster, id: SymptomId): 'bad' | 'warning' {
-  return quorum !== 'kept' && ['member-down', 'not-running', 'no-leader'].includes(id) ? 'bad' : 'warning';
+  return id === 'program-ended' || (quorum !== 'kept' && outages.includes(id)) ? 'bad' : 'warning';
 }
 
 function worstSymptom({ cluster, symptoms }: Diagnosis): Finding<SymptomId> | undefined {
-  return symptoms.find(({ id }) => symptomLevel(cluster, id) === 'bad') ?? symptoms[0];
+  const bad = symptoms.filter(({ id }) => symptomLevel(cluster, id) === 'bad');
+  // The last words of the program that runs etcd say more than that it is down.
+  const end = bad.find(
+    ({ id, evidence }) => id.startsWith('program') && evidence[0]?.file === bad[0]?.evidence[0]?.file,
+  );
+  return (bad[0]?.id === 'member-down' ? end : undefined) ?? bad[0] ?? symptoms[0];
+}
+
+/** Returns the stalls that have ended, if nothing else is wrong. They are then probably why somebody asks. */
+function findOnlyStall({ causes, symptoms, remarks }: Diagnosis): Finding<RemarkId> | undefined {
+  return causes.length + symptoms.length === 0 ? remarks.find(({ id }) => id === 'past-stall') : undefined;
 }
 
 function verdictOf(diagnosis: Diagnosis): Verdict {
-  const { cluster, causes, consequences, unread } = diagnosis;
+  const { cluster, causes, consequences } = diagnosis;
   const [cause] = causes;
   const symptom = worstSymptom(diagnosis);
   const state = quorumText(cluster);
@@ -196,36 +224,68 @@ function verdictOf(diagnosis: Diagnosis): Verdict {
       detail: state,
     };
   }
-  const sentence = l10n.t('No fault found');
-  const unseen = cluster.members.filter(member => cluster.states.get(member) !== 'serving');
-  const hasLogs = cluster.members.some(({ runs }) => runs.length > 0);
+  const stall = findOnlyStall(diagnosis);
+  return stall
+    ? {
+        level: 'warning',
+        sentence: l10n.t('No fault now, but {0}', remarkTexts[stall.id](wordsOf(diagnosis, stall)).title),
+        detail: state,
+      }
+    : faultlessVerdict(diagnosis, state);
+}
+
+/** Says what was not seen, and is green only if that is nothing. */
+function faultlessVerdict({ cluster, unread, remarks }: Diagnosis, state: string): Verdict {
+  const { main, states, files } = cluster;
+  const members = cluster.members.filter(
+    ({ listed, node }) => !main || node || (listed && main.members.includes(listed)),
+  );
+  const unseen = members.filter(member => states.get(member) !== 'serving');
+  const isAnySeen = members.some(member => states.get(member) !== 'unknown');
   const isAllRead = unread.every(({ reason }) => ['unknown', 'privateKey', 'snapshot'].includes(reason));
+  const hasAllAnswers = files.every(({ inquiry }) => !inquiry?.error);
   // Since 3.6, etcd raises the alarm NOSPACE without a line in its log. No release repeats an alarm at its start.
-  const logsAlarms = cluster.members.every(member => /^3\.[45]\./.test(currentRun(member)?.version ?? ''));
-  const isAllSeen = hasLogs && unseen.length === 0 && isAllRead && logsAlarms;
-  const alarms = hasLogs && l10n.t('A log need not show an alarm: check with etcdctl alarm list.');
-  const missing = hasLogs
-    ? unseen.length > 0 && l10n.t('Nothing shows the state of {0}.', namesOfMembers(unseen))
-    : l10n.t('There is no log of etcd in it, so it is unknown whether etcd is running.');
+  const knowsAlarms =
+    main !== undefined || members.every(member => /^3\.[45]\./.test(currentRun(member)?.version ?? ''));
+  const isAllSeen = isAnySeen && unseen.length === 0 && isAllRead && knowsAlarms && hasAllAnswers;
+  const detail = [
+    state,
+    syncText(cluster),
+    !isAnySeen && l10n.t('There is no log of etcd in it, so it is unknown whether etcd is running.'),
+    isAnySeen && unseen.length > 0 && l10n.t('Nothing shows the state of {0}.', namesOfMembers(unseen)),
+    !hasAllAnswers && l10n.t('Not all members could be asked.'),
+    !isAllRead && l10n.t('Some files were not read.'),
+    remarks.some(({ periods }) => periods?.length) && l10n.t('Earlier trouble is listed below.'),
+    isAllSeen &&
+      !main &&
+      l10n.t('This holds up to the end of the logs. A killed process logs nothing: check that etcd is still running.'),
+    isAnySeen && !main && l10n.t('A log need not show an alarm: check with etcdctl alarm list.'),
+  ]
+    .filter(Boolean)
+    .join(' ');
   return goodIfSeen(
     isAllSeen,
-    {
-      sentence,
-      detail: `${state} ${l10n.t('This holds up to the end of the logs. A killed process logs nothing: check that etcd is still running.')} ${alarms}`,
-    },
-    {
-      level: 'information',
-      sentence: l10n.t('No fault found in this material'),
-      detail: [state, missing, !isAllRead && l10n.t('Some files were not read.'), alarms].filter(Boolean).join(' '),
-    },
+    { sentence: l10n.t('No fault found'), detail },
+    { level: 'information', sentence: l10n.t('No fault found in what was read'), detail },
   );
 }
 
-function quorumText({ quorum, members, states, voters }: Cluster): string {
-  const serving = members.filter(member => states.get(member) === 'serving');
+/** Returns the figure of the slowest disk in dumps of the metrics. */
+function syncText({ files }: Cluster): string | false {
+  const averages = files
+    .flatMap(({ metrics }) => metrics?.walFsync ?? [])
+    .map(syncs => (syncs.sum * second) / countOf(syncs))
+    .filter(Number.isFinite);
+  return averages.length > 0 && l10n.t('A sync takes {0} on average.', millisecondsText(Math.max(...averages)));
+}
+
+function quorumText({ quorum, members, states, voters, main }: Cluster): string {
   if (quorum === 'lost') {
     return voters?.length === 1 ? l10n.t('The only member is down.') : l10n.t('There is no quorum.');
   }
+  const serving = members.filter(
+    member => states.get(member) === 'serving' && (!member.answer || member.answer.clusterId === main?.clusterId),
+  );
   return quorum === 'kept' ? l10n.t('Running, with a leader: {0}.', namesOfMembers(serving)) : '';
 }
 
@@ -242,27 +302,36 @@ function costSection(cluster: Cluster, title: string, costs: (run: Run) => Run['
   return rows.length > 0 && { title, table: { head, rows, numbers: [1, 2, 3] } };
 }
 
-/** Returns a sentence for each file that was not used. */
-export function unreadLines({ unread }: Pick<Diagnosis, 'unread'>): readonly string[] {
-  // What could not be read comes before what is irrelevant.
-  const ordered = unread.toSorted((a, b) => Number(a.reason === 'unknown') - Number(b.reason === 'unknown'));
-  const lines = ordered
+/** Returns a sentence for each member that could not be asked and each file that could not be read, and one for all unrelated files. */
+export function unreadLines({ unread, cluster }: Diagnosis): readonly string[] {
+  const unrelated = unread.filter(({ reason }) => isUnrelated(reason));
+  const listed = unrelated.length > 1 ? unread.filter(({ reason }) => !isUnrelated(reason)) : unread;
+  const lines = listed
     .slice(0, maxUnread)
     .map(({ name, reason, error }) =>
-      `${placeText({ file: name, line: 0, text: '', time: 0 })} ${unreadText(reason)}. ${error ? reasonText(error) : ''}`.trim(),
+      `${placeText(factIn(name))} ${unreadText(reason)}. ${error ? reasonText(error) : ''}`.trim(),
     );
-  return [...lines, ...andMore(unread.length - lines.length)];
+  const unasked = cluster.files.flatMap(({ name, inquiry }) =>
+    inquiry?.error ? `${placeText(factIn(name))}: ${reasonText(inquiry.error)}` : [],
+  );
+  return [
+    ...unasked,
+    ...lines,
+    ...andMore(listed.length - lines.length),
+    ...(unrelated.length > 1
+      ? [l10n.t('{0} files have nothing about etcd that etcdscope knows.', numberText(unrelated.length))]
+      : []),
+  ];
+}
+
+function isUnrelated(reason: UnreadReason): boolean {
+  return reason === 'unknown' || reason === 'privateKey';
 }
 
 function unreadSection(diagnosis: Diagnosis): ReportSection | false {
-  const isFolded = diagnosis.unread.every(({ reason }) => reason === 'unknown' || reason === 'privateKey');
-  return (
-    diagnosis.unread.length > 0 && {
-      title: l10n.t('Not Used'),
-      isFolded,
-      items: unreadLines(diagnosis).map(line => [line]),
-    }
-  );
+  const items = unreadLines(diagnosis).map(line => [line]);
+  const isFolded = items.length === 1 && diagnosis.unread.some(({ reason }) => isUnrelated(reason));
+  return items.length > 0 && { title: l10n.t('Not Used'), isFolded, items };
 }
 
 /** Returns a diagnosis as data. docs/diagnosis.md describes it. */
@@ -287,7 +356,8 @@ export function diagnosisData(diagnosis: Diagnosis): object {
       name: member.name,
       id: idOf(member),
       state: cluster.states.get(member),
-      version: member.runs.at(-1)?.version,
+      version: member.answer?.version ?? member.runs.at(-1)?.version,
+      ...nodeData(member),
     })),
     dataDirectories: directoriesOf(cluster).map(({ name, member, problem = null, release, log }) => ({
       name,

@@ -1,9 +1,11 @@
 /** Causes outside of the data: settings, the machine, the network and certificates. */
+
 import * as l10n from '@vscode/l10n';
 import { isAlone } from '../../core/diagnosis/clusterPicture';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
-import { ownPeerUrl } from '../../core/diagnosis/findMembers';
+import { flagOf, ownPeerUrl } from '../../core/diagnosis/findMembers';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
+import { suggestFlag } from '../../core/diagnosis/suggestFlag';
 import { shellWord } from '../../report/etcdctlCommand';
 import { millisecondsText } from '../../report/messageText';
 import type { CauseText, Words } from './causeText';
@@ -21,6 +23,7 @@ function rolesText(roles = ''): string {
     server: l10n.t('The server certificate'),
     peer: l10n.t('The peer certificate'),
     client: l10n.t('A client certificate'),
+    apiServer: l10n.t("The API server's certificate"),
   };
   return texts[roles] ?? l10n.t('More than one certificate');
 }
@@ -35,9 +38,14 @@ function certificateText({ subject, members, names }: Words): string {
 export const hostCauseTexts = {
   'unknown-flag': ({ names, subject, each }) => ({
     title: l10n.t('{0} cannot start: this release of etcd does not know one of its flags', names),
+    meaning:
+      suggestFlag(subject) &&
+      l10n.t('--{0} is probably a misspelling of --{1}.', subject ?? '', suggestFlag(subject) ?? ''),
     remedy: l10n.t('Remove or replace each such flag. etcd names only the first, and some have become feature gates.'),
     commands: each((on, member) => {
       const known = refusedFlagsOf(member, subject);
+      const meant = suggestFlag(subject);
+      const corrected = meant ? [[meant, flagOf(member, subject ?? '') ?? '…'] as const] : [];
       const gates = known.flatMap(({ replacement, isOff }) =>
         replacement?.startsWith('feature-gates=') ? [`${replacement.slice(14)}=${!isOff}`] : [],
       );
@@ -49,7 +57,7 @@ export const hostCauseTexts = {
       );
       const merged =
         gates.length > 0 ? [['feature-gates', [on.flag('feature-gates') ?? [], gates].flat().join(',')] as const] : [];
-      return [...on.set(Object.fromEntries([...removed, ...renamed, ...merged])), ...on.restart(true)];
+      return [...on.set(Object.fromEntries([...removed, ...corrected, ...renamed, ...merged])), ...on.restart(true)];
     }),
   }),
   'env-shadows-flag': ({ names, subject, each }) => ({
@@ -66,14 +74,16 @@ export const hostCauseTexts = {
       return [...on.set(Object.fromEntries(flags.map(name => [name, undefined]))), ...on.restart(true)];
     }),
   }),
-  'invalid-flags': ({ names }) => ({
+  'invalid-flags': ({ names, subject }) => ({
     title: l10n.t('{0} cannot start: its settings are not valid', names),
-    remedy: l10n.t(
-      'Correct what the error names. --name and --initial-advertise-peer-urls must match an entry of --initial-cluster.',
-    ),
+    remedy: subject
+      ? l10n.t(
+          'Correct what the error names. --name and --initial-advertise-peer-urls must match an entry of --initial-cluster.',
+        )
+      : l10n.t('Correct the setting that the error names.'),
   }),
   'unknown-error': ({ names }) => ({
-    title: l10n.t('{0} ends with an error that etcdscope does not know', names),
+    title: l10n.t('{0} ends with an error that etcdscope does not recognize', names),
     remedy: l10n.t(
       'Read the error in the evidence. To check the files of the member, diagnose a copy of its data directory too.',
     ),
@@ -278,7 +288,7 @@ export const hostCauseTexts = {
     title: l10n.t('{0} is not signed by the CA that the other side trusts', certificateText(words)),
     remedy: `${l10n.t('First check that --trusted-ca-file and --peer-trusted-ca-file name the right CA.')} ${l10n.t("Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.")}`,
     commands: [
-      ...reissue(words.cluster, words.members, words.subject ?? '', true),
+      ...reissue(words.cluster, words.members, words.subject ?? '', words.subject === 'client'),
       ...(words.on.system === 'kubeadm' && words.members.length > 0 ? words.on.restart() : []),
     ],
   }),

@@ -10,10 +10,16 @@ import { dateTimeText } from '../../report/timeText';
 const cellCount = 60;
 const maxSpan = 12 * hour;
 
-/** Returns undefined if no log has times. */
-export function lanesOf({ members, end }: Cluster): ReportLanes | undefined {
+/**
+ * Returns undefined if no log has times.
+ * @param earliest A time that must be in the picture, however long ago it is.
+ */
+export function lanesOf({ members, end }: Cluster, earliest = end): ReportLanes | undefined {
   const logged = members.filter(({ runs }) => runs.some(({ from }) => from > 0));
-  const start = Math.max(end - maxSpan, Math.min(...logged.flatMap(({ runs }) => runs.map(({ from }) => from || end))));
+  const start = Math.max(
+    Math.min(end - maxSpan, earliest),
+    Math.min(...logged.flatMap(({ runs }) => runs.map(({ from }) => from || end))),
+  );
   const step = (end - start) / cellCount;
   if (!(step > 1000 / cellCount)) {
     return undefined;

@@ -285,9 +285,7 @@ export const memberCauseTexts = {
     return {
       title: l10n.t('Quorum is lost. Down: {0}', names),
       meaning: l10n.t('{0} shows no fault. Writes and linearizable reads are blocked.', namesOfMembers(survivors)),
-      remedy: l10n.t(
-        'Save a snapshot of a member that runs, before you restart it. Then start the others with their data, or diagnose their logs.',
-      ),
+      remedy: `${l10n.t('Save a snapshot of a member that runs, before you restart it. Then start the others with their data, or diagnose their logs.')} ${l10n.t('Only if they are gone for good, restore that snapshot as a cluster of the remaining members alone, and add new ones.')}`,
       commands: [
         ...on.onWithEtcdctl(),
         on.etcdctl(['snapshot save', '~/etcd-without-quorum.db'], survivors.slice(0, 1)),

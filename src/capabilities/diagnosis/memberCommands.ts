@@ -15,6 +15,13 @@ export type System = Extract<DistributionId, 'kubeadm' | 'systemd' | 'k3s' | 'rk
 const simpleValue = /^[\w.:/=,[\]-]+$/;
 
 function ownSystem(member: Member): System | undefined {
+  const { distribution, launcher } = member.node ?? {};
+  if (launcher?.kind === 'unit') {
+    return 'systemd';
+  }
+  if (distribution === 'kubeadm' || isRancher(distribution)) {
+    return distribution;
+  }
   const [directory = '', certificate = ''] = [flagOf(member, 'data-dir'), flagOf(member, 'cert-file')];
   const programs = member.runs.map(({ program }) => program);
   const rancher = (['k3s', 'rke2'] as const).find(
@@ -44,7 +51,8 @@ export class MemberCommands {
   /** Quoted. */
   get dataDirectory(): string {
     const usual = this.system === 'other' ? 'DATA_DIRECTORY' : distributions[this.system].dataDirectory;
-    const given = this.flag('data-dir')?.replace(/\/+$/, '');
+    const { node } = this.member ?? {};
+    const given = node?.flags.has('data-dir') ? node.dataDirectory : this.flag('data-dir')?.replace(/\/+$/, '');
     return shellWord(given?.startsWith('/') ? given : usual);
   }
 

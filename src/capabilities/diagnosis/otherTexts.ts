@@ -1,8 +1,15 @@
 /** What is wrong without a known cause, what is only worth knowing, and what was not read. */
+
 import * as l10n from '@vscode/l10n';
+import { hasYear, minute, second } from '../../core/diagnosis/evidence';
 import type { RemarkId, SymptomId } from '../../core/diagnosis/finding';
+import type { Period } from '../../core/diagnosis/logs/run';
+import { mergedSpans } from '../../core/diagnosis/logs/runRecorder';
 import type { UnreadReason } from '../../core/diagnosis/readMaterial';
+import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '../../report/messageText';
+import { dateTimeText } from '../../report/timeText';
 import type { Words } from './causeText';
+import { programText } from './programTexts';
 
 export interface OtherText {
   readonly title: string;
@@ -12,24 +19,20 @@ export interface OtherText {
 
 export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherText>> = {
   'member-down': ({ names }) => ({
-    title: l10n.t('Down, for a reason that this material does not show: {0}', names),
+    title: l10n.t('{0} is down, and etcdscope does not recognize why', names),
     advice: l10n.t(
-      'Bring the log of its last start, and of the start before. With ssh, etcdscope fetches them itself.',
+      'Check that its machine is on, and that etcd is started there. Diagnose that node with --ssh, or add the logs of its last two starts.',
     ),
   }),
   'not-running': ({ names }) => ({
     title: l10n.t('etcd is not running on {0}', names),
     advice: l10n.t('Check whether the kubelet or the systemd unit of etcd is running, and read its log.'),
   }),
-  'started-empty': ({ names }) => ({
-    title: l10n.t('{0} has started a new, empty cluster, although it had data before', names),
-    advice: l10n.t(
-      'If that was not intended, stop it, and check its --data-dir and that the volume is mounted. Do not delete the former directory.',
-    ),
-  }),
   'no-leader': ({ names }) => ({
-    title: l10n.t('Without a leader, for a reason that this material does not show: {0}', names),
-    advice: l10n.t('Bring the logs of all members, from their last start.'),
+    title: l10n.t('{0} has no leader, so it cannot serve writes', names),
+    advice: l10n.t(
+      'A majority of the members must run, and reach each other on the peer port. Start those that are down, and diagnose all of them together.',
+    ),
   }),
   'join-failed': ({ names }) => ({
     title: l10n.t('{0} cannot join: no member of its --initial-cluster answers', names),
@@ -39,23 +42,181 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     title: l10n.t('The other side refuses the certificate of {0}, and this log does not say why', names),
     advice: l10n.t('Bring the certificates, without their keys, and the log of the other side.'),
   }),
-  'client-failed': () => ({
-    title: l10n.t('A client cannot use etcd, for a reason that this material does not show'),
-    advice: `${l10n.t('If etcd answers, run the health check with the endpoints and credentials of that client.')} ${l10n.t('Bring the logs of all members, from their last start.')}`,
-  }),
+  'client-failed': failedClientText,
   slow: ({ names }) => ({
-    title: l10n.t('Slow, for a reason that this material does not show: {0}', names),
+    title: l10n.t('{0} is slow, and etcdscope does not recognize why', names),
     advice: l10n.t(
-      'Bring a dump of its /metrics. etcd logs a sync only from 1 s, but a disk is too slow long before that.',
+      'The usual reasons are a slow or shared disk, and too little CPU. Add a dump of its /metrics: etcd logs a sync only from 1 s, but a disk is too slow long before that.',
     ),
   }),
   'start-unfinished': ({ names }) => ({
     title: l10n.t('The log of {0} ends while it is starting', names),
     advice: l10n.t('Bring a later part of the log, and that of the kubelet or of systemd.'),
   }),
+  'no-answer': ({ names }) => ({
+    title: l10n.t('{0} does not answer on its client port', names),
+    advice: l10n.t(
+      'A member that has started without a quorum opens that port only when it has a leader. Diagnose all members together, and check that the process is not frozen.',
+    ),
+  }),
+  'host-silent': ({ names }) => ({
+    title: l10n.t('The machine {0} does not answer ssh', names),
+    advice: l10n.t('It is off, or this machine has no route to it. Its member was not checked.'),
+  }),
+  'other-cluster': ({ names }) => ({
+    title: l10n.t('{0} answers for a different cluster than the other members', names),
+    advice: l10n.t(
+      'If they should be one cluster, save a snapshot of each before you change anything. Otherwise, diagnose one cluster at a time.',
+    ),
+  }),
+  empty: ({ names }) => ({
+    title: l10n.t('{0} has no v3 keys', names),
+    advice: l10n.t('If it should have data, check its --data-dir and that the volume is mounted.'),
+  }),
+  'force-flag-set': ({ names }) => ({
+    title: l10n.t('{0} has the flag --force-new-cluster', names),
+    advice: l10n.t('Remove that flag. With it, each start removes all other members.'),
+  }),
+  'disk-nearly-full': ({ names }) => ({
+    title: l10n.t('The disk of {0} is nearly full', names),
+    advice: l10n.t(
+      'etcd ends when it cannot create the next file of its log. Move other files away, but nothing in the folder member.',
+    ),
+  }),
+  'manifest-copy': ({ names }) => ({
+    title: l10n.t('{0} has a second manifest for the Pod of etcd', names),
+    advice: l10n.t(
+      'The kubelet can switch to it at any time, and undo an edit. Move it out of the folder, one node at a time: that restarts etcd.',
+    ),
+  }),
+  'flags-not-applied': ({ names }) => ({
+    title: l10n.t('{0} runs with different flags than its manifest has', names),
+    advice: l10n.t('If the manifest was not edited just now, check that the kubelet runs, and read its journal.'),
+  }),
+  unrecognized: () => ({
+    title: l10n.t('There are errors about etcd that etcdscope does not recognize'),
+    advice: l10n.t(
+      'The end of each line usually has the reason. If etcd answers, run etcdscope health with the endpoints and credentials of that program. Otherwise, diagnose its nodes with --ssh.',
+    ),
+  }),
+  'program-waits': words => {
+    const { title, remedy } = programText(words);
+    return { title, advice: remedy };
+  },
+  'program-ended': ({ cluster, subject, evidence: [line] }) => {
+    const names = [subject ? nameText(subject) : l10n.t('A program'), shortened(line?.text ?? '')];
+    return {
+      title: l10n.t('{0} ends with: {1}', ...names),
+      advice:
+        cluster.quorum === 'kept'
+          ? l10n.t(
+              'etcd works. etcdscope does not recognize this error: begin with what it names, and leave the data of etcd as it is.',
+            )
+          : l10n.t(
+              'etcdscope does not recognize this error. Begin with what it names. If that is etcd, diagnose its nodes with --ssh.',
+            ),
+    };
+  },
 };
 
+function failedClientText({ reason, subject, quoted }: Words): OtherText {
+  const address = subject ? quoted : l10n.t('the address of etcd');
+  const onNode = l10n.t('To find the reason, run etcdscope diagnose as root on that node, or with --ssh.');
+  switch (reason) {
+    case 'refused':
+      return {
+        title: l10n.t('A client cannot connect: nothing listens at {0}', address),
+        advice: `${l10n.t('Start and enable etcd there, or correct the address: compare it with --listen-client-urls. In a container, 127.0.0.1 is the container itself.')} ${onNode}`,
+      };
+    case 'noAddress':
+      return {
+        title: l10n.t('A client cannot resolve {0}', address),
+        advice: l10n.t(
+          'Check the name and DNS. In Kubernetes, check the namespace and the cluster domain, and that the Pods of the Service exist.',
+        ),
+      };
+    case 'noRoute':
+    case 'noAnswer':
+      return {
+        title: l10n.t('A client gets no packet back from {0}', address),
+        advice: l10n.t('The machine is off or no longer has that address, or a firewall blocks the port.'),
+      };
+    case 'ownRefused':
+      return {
+        title: l10n.t('etcd refuses the certificate of a client, or the client has sent none'),
+        advice: l10n.t(
+          'Give the client a certificate from the CA in --trusted-ca-file that has not expired. The log of etcd has the exact reason.',
+        ),
+      };
+    case 'closed':
+    case 'cut':
+      return {
+        title: l10n.t('The connection of a client is closed without an answer'),
+        advice: l10n.t(
+          'The usual reason is a client without TLS or without a certificate at a port that requires them. Otherwise, etcd or a proxy has restarted.',
+        ),
+      };
+    default:
+      return {
+        title: l10n.t('A client gets no answer from etcd in time'),
+        advice: `${l10n.t('etcd is down, slow or without a quorum, or the client has a wrong address, scheme or certificate. etcdscope health with its endpoints and credentials shows which.')} ${onNode}`,
+      };
+  }
+}
+
+const maxPeriods = 5;
+
+/** Returns the times of the last periods as a sentence; nothing if they are unknown. */
+function periodsText(periods: readonly Period[] = []): string {
+  const timeText = (time: number) =>
+    hasYear(time) ? dateTimeText(time, textLanguage) : new Date(time).toISOString().slice(5, 19).replace('T', ' ');
+  const spans = periods
+    .filter(({ from }) => from > 0)
+    .map(({ from, to }): [number, number] => [from, to])
+    .sort(([a], [b]) => a - b);
+  const texts = mergedSpans(spans, minute).map(([from, to]) =>
+    to - from < second ? timeText(from) : `${timeText(from)} (${durationText(to - from)})`,
+  );
+  return texts.length === 0
+    ? ''
+    : l10n.t('When: {0}.', [...texts.slice(-maxPeriods), ...andMore(texts.length - maxPeriods)].join('; '));
+}
+
+function pastStallText({ names, periods = [] }: Words): OtherText {
+  const [longest = 0, sync = 0] = (['longest', 'longestSync'] as const).map(name =>
+    periods.reduce((max, each) => Math.max(max, each[name] ?? 0), 0),
+  );
+  const reason =
+    sync > 0
+      ? l10n.t(
+          'Its disk took up to {0} for a sync. Check what uses the disk at those times, such as a backup.',
+          millisecondsText(sync),
+        )
+      : l10n.t('Check what uses its disk or its CPU at those times.');
+  return {
+    title: l10n.t('{0} stalled earlier, for up to {1}', names, millisecondsText(longest)),
+    advice: `${periodsText(periods)} ${reason}`.trim(),
+  };
+}
+
+const past =
+  (title: (names: string) => string) =>
+  ({ names, periods }: Words): OtherText => ({
+    title: title(names),
+    advice: `${periodsText(periods)} ${l10n.t('This has ended.')}`.trim(),
+  });
+
 export const remarkTexts: Readonly<Record<RemarkId, (words: Words) => OtherText>> = {
+  'past-stall': pastStallText,
+  'past-no-leader': past(names => l10n.t('{0} had no leader earlier', names)),
+  'past-peer-errors': past(names => l10n.t('{0} could not reach a member earlier', names)),
+  'past-alarm': past(() => l10n.t('An alarm was raised earlier')),
+  'past-client-errors': past(() => l10n.t('A program around etcd had errors earlier')),
+  overruled: past(() => l10n.t('The logs show a fault that the members no longer have')),
+  'other-errors': () => ({
+    title: l10n.t('There are errors about etcd that etcdscope does not recognize'),
+    advice: l10n.t('etcd has a leader despite them.'),
+  }),
   'earlier-fault': ({ names }) => ({
     title: l10n.t('An earlier process of {0} has failed', names),
     advice: l10n.t('A later one has started.'),
@@ -71,10 +232,6 @@ export const remarkTexts: Readonly<Record<RemarkId, (words: Words) => OtherText>
   'removed-and-stopped': ({ names }) => ({
     title: l10n.t('{0} was removed from the cluster, and has stopped', names),
     advice: l10n.t('If it is to return, add it again and start it without its old data.'),
-  }),
-  'force-flag-set': ({ names }) => ({
-    title: l10n.t('{0} was started with --force-new-cluster', names),
-    advice: l10n.t('Remove that flag. With it, each start removes all other members.'),
   }),
   'flags-ignored': ({ names }) => ({
     title: l10n.t('{0} ignores its flags, because it has --config-file', names),
@@ -97,14 +254,11 @@ export const remarkTexts: Readonly<Record<RemarkId, (words: Words) => OtherText>
 export function unreadText(reason: UnreadReason): string {
   return {
     unknown: l10n.t('has nothing about etcd that etcdscope knows'),
-    unknownError: l10n.t(
-      'has an error that etcdscope does not know: if it is from a client of etcd, run the health check with its endpoints and credentials',
-    ),
     binary: l10n.t('is not text, or is compressed with something other than gzip or zip'),
     link: l10n.t('is a link that leaves the folder'),
     privateKey: l10n.t('is a private key, which is never needed'),
     unreadable: l10n.t('cannot be read completely'),
-    tooMany: l10n.t('was not read completely, because there is too much material'),
+    tooMany: l10n.t('was not read completely, because there are too many files or lines'),
     snapshot: l10n.t('is a snapshot: check it with Snapshot Status'),
   }[reason];
 }

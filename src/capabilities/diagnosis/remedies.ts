@@ -8,6 +8,7 @@ import { distributions, isRancher } from '../../core/nodes/distributions';
 import { shellWord } from '../../report/etcdctlCommand';
 import { firstNames, nameText } from '../../report/messageText';
 import { setMemberAside } from '../backups/restoreGuide/restoreCommands';
+import { directoriesOf } from './directorySection';
 import { chained, comment, isComment, MemberCommands } from './memberCommands';
 
 export interface Remedy {
@@ -137,7 +138,11 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
   const intact = voters.filter(
     each => !causes.some(cause => lossesOfData.includes(cause.id) && cause.members.includes(each)),
   );
-  if (member && alone === false && (quorum !== 'lost' || intact.length > voters.length / 2)) {
+  if (
+    member &&
+    alone === false &&
+    (quorum === 'kept' || (quorum === 'unknown' && voters.length === 0) || intact.length > voters.length / 2)
+  ) {
     const remedies = {
       kept: l10n.t('Replace the member. It gets a new copy of the data from the others.'),
       unknown: l10n.t(
@@ -171,6 +176,9 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
   const given = member?.files.find(({ directory }) => directory)?.name;
   const directory =
     given !== undefined && !on.flag('data-dir') ? shellWord(given.replace(/^-/, './-')) : on.dataDirectory;
+  const further = directoriesOf(cluster)
+    .filter(({ name }) => name !== given && !on.flag('data-dir'))
+    .map(({ name }) => ` --from ${shellWord(name.replace(/^-/, './-'))}`);
   return {
     remedy: [
       alone === undefined
@@ -187,11 +195,11 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
       on.on(),
       `cp -a ${directory} ${directory}.copy.$(date +%s)`,
       comment(
-        alone
+        alone || further.length > 0
           ? l10n.t('Add --from for the newest backup:')
           : l10n.t('Add --from for the newest backup, and for the data directory of each other member:'),
       ),
-      `etcdscope snapshot rebuild rebuilt.db --from ${directory}`,
+      `etcdscope snapshot rebuild rebuilt.db --from ${directory}${further.join('')}`,
       on.restorePlan.replace('BACKUP.db', 'rebuilt.db'),
     ],
     danger: l10n.t(
@@ -233,6 +241,10 @@ export function reissue(
     return isRenewal
       ? [where, comment(l10n.t('One node at a time:')), ...on.stop(), `${on.system} certificate rotate`, ...on.start()]
       : [];
+  }
+  if (on.system === 'kubeadm' && isRenewal && chosen.length > 1) {
+    // Those of the API server and of kubectl expire on the same day.
+    return [where, 'kubeadm certs renew all'];
   }
   if (on.system === 'kubeadm') {
     const fileOf = (role: string) => `/etc/kubernetes/pki/${role === 'client' ? names[role] : `etcd/${role}`}`;

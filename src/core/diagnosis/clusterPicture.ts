@@ -1,7 +1,11 @@
 /** What follows from all members together: who reaches whom, who is down, and whether there is a quorum. */
 
+import { hasCode } from '../base/errors';
+import { judgeReports, type Report } from './currentLines';
 import { type Evidence, isAfter, latestOf, minute, second } from './evidence';
+import { preventsStart } from './files/dataDirectory';
 import { absenceOf, findMembers, initialClusterOf, type Member } from './findMembers';
+import { chooseMainAnswer, type LiveAnswer } from './liveAnswer';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, type Signal, signalsOf } from './logs/run';
 import type { ReadFile } from './readMaterial';
 
@@ -24,6 +28,11 @@ export interface Cluster {
   readonly failures: readonly Failure[];
   /** The errors that clients report at the end of their logs. */
   readonly clientErrors: readonly Signal[];
+  /** All current lines of the programs around etcd, and those about trouble that has ended. */
+  readonly reports: readonly Report[];
+  readonly pastReports: readonly Report[];
+  /** The answer whose member list counts, if any member has answered. */
+  readonly main: LiveAnswer | undefined;
   /** Undefined if no member list is known. */
   readonly voters: readonly Member[] | undefined;
   readonly states: ReadonlyMap<Member, MemberState>;
@@ -55,28 +64,80 @@ export function memberWithId({ members }: Pick<Cluster, 'members'>, id: string):
 }
 
 export function clusterOf(files: readonly ReadFile[], now: number): Cluster {
-  const members = findMembers(files);
+  const main = chooseMainAnswer(files.flatMap(({ inquiry }) => inquiry?.answer ?? []));
+  const members = findMembers(files, main);
   const failures = members.flatMap(member => failuresOf(member, members));
-  const states = new Map(members.map(member => [member, stateOf(member, failures)]));
-  const voters = votersOf(members) ?? stalledVoters(failures);
-  const inState = (state: MemberState) => members.filter(member => states.get(member) === state);
-  const down = voters?.filter(member => states.get(member) === 'down') ?? [];
-  const isOutvoted = voters !== undefined && down.length >= voters.length / 2;
-  const isUnled = inState('leaderless').length >= (voters?.length ?? 3) / 2;
-  const clientErrors = files.flatMap(({ clients }) =>
-    clients ? signalsOf(clients, 'clientFailed').filter(({ last }) => isRecent(clients, last)) : [],
+  const states = new Map(
+    members.map(member => [
+      member,
+      stateNow(member, failures) ?? stateInFiles(member) ?? stateInLogs(member, failures),
+    ]),
   );
+  const voters = main
+    ? members.filter(({ listed }) => listed && !listed.isLearner && main.members.includes(listed))
+    : (votersOf(members) ?? stalledVoters(failures));
+  const judged = judgeReports(
+    files,
+    members,
+    members.filter(member => states.get(member) === 'serving'),
+  );
+  const reports = judged.filter(({ isCurrent }) => isCurrent);
   return {
     members,
     files,
     now,
     end: Math.max(0, ...members.map(({ runs }) => runs.at(-1)?.to ?? 0)),
     failures,
-    clientErrors,
+    clientErrors: reports.filter(({ kind }) => kind === 'clientFailed'),
+    reports,
+    pastReports: judged.filter(({ isCurrent }) => !isCurrent),
+    main,
     voters,
     states,
-    quorum: isOutvoted ? 'lost' : inState('serving').length > 0 ? 'kept' : isUnled ? 'lost' : 'unknown',
+    quorum: judgeQuorum({ main, voters, states }),
   };
+}
+
+function judgeQuorum({ main, voters, states }: Pick<Cluster, 'main' | 'voters' | 'states'>): Cluster['quorum'] {
+  if (main?.hasLeader) {
+    return 'kept';
+  }
+  const count = (state: MemberState, members: Iterable<Member> = states.keys()) =>
+    [...members].filter(member => states.get(member) === state).length;
+  if (voters !== undefined && count('down', voters) >= voters.length / 2) {
+    return 'lost';
+  }
+  if (count('serving') > 0 && !main) {
+    return 'kept';
+  }
+  return count('leaderless') >= (voters?.length ?? 3) / 2 ? 'lost' : 'unknown';
+}
+
+/** Returns the state by the answer of a member and the probe of its node; undefined if they do not show it. */
+function stateNow(member: Member, failures: readonly Failure[]): MemberState | undefined {
+  const { answer, refusal, silence, node } = member;
+  if (answer) {
+    return answer.hasLeader ? 'serving' : 'leaderless';
+  }
+  // Alone, the silence of a machine can be the fault of this machine's network.
+  const isOff = silence && (refusal || failures.some(({ to }) => to === member));
+  const isClosed = hasCode(refusal?.error, 'connection.refused') && !node?.isRunning;
+  return isOff || isClosed || absenceOf(member) ? 'down' : undefined;
+}
+
+function stateInFiles({ files, runs }: Member): MemberState | undefined {
+  const directories = files.flatMap(({ directory }) => directory ?? []);
+  // A member that was replaced runs beside its old directory.
+  if (
+    runs.length > 0 &&
+    directories.length > 0 &&
+    directories.every(({ problem }) => preventsStart(problem) && problem !== 'removed')
+  ) {
+    return 'down';
+  }
+  // A dump of the metrics has no time, so a log can be newer.
+  const hasLeader = runs.length === 0 ? files.find(({ metrics }) => metrics)?.metrics?.hasLeader : undefined;
+  return hasLeader === undefined ? undefined : hasLeader ? 'serving' : 'leaderless';
 }
 
 function failuresOf(from: Member, members: readonly Member[]): readonly Failure[] {
@@ -123,7 +184,7 @@ export function isCalledBy({ from, signal: { peer, last } }: Failure): boolean {
   return called !== undefined && isSinceBreak && last.time - called.time > proberInterval;
 }
 
-function stateOf(member: Member, failures: readonly Failure[]): MemberState {
+function stateInLogs(member: Member, failures: readonly Failure[]): MemberState {
   const run = currentRun(member);
   const ports = member.files.flatMap(({ port }) => port ?? []);
   const gone = failures.filter(
@@ -136,12 +197,7 @@ function stateOf(member: Member, failures: readonly Failure[]): MemberState {
   const isGone = gone.some(({ signal }) =>
     signal.reason === 'closed' ? !run && signal.count < 5 : !run || signal.last.time > run.to + second,
   );
-  if (
-    endOf(run) ||
-    isGone ||
-    absenceOf(member) ||
-    (ports.length > 0 && ports.every(({ state }) => state === 'refused'))
-  ) {
+  if (endOf(run) || isGone || (ports.length > 0 && ports.every(({ state }) => state === 'refused'))) {
     return 'down';
   }
   if (!run) {
@@ -177,7 +233,9 @@ function votersOf(members: readonly Member[]): readonly Member[] | undefined {
   const runs = members
     .flatMap(({ runs: own }) => own.slice(-2))
     .sort((a, b) => Number(!endOf(a)) - Number(!endOf(b)) || a.to - b.to);
-  const configured = runs.findLast(({ voters }) => voters?.length)?.voters;
+  const configured = runs.findLast(
+    run => run.voters?.length && !(run.voters.length === 1 && hasHeardPeer(run)),
+  )?.voters;
   const asking = runs.findLast(run => lastOf(run, 'voteRequest'));
   const asked = asking && [asking.id ?? '', ...signalsOf(asking, 'voteRequest').map(({ peer }) => peer)];
   const printed = members.filter(({ listed }) => listed && !listed.isLearner);
@@ -186,7 +244,11 @@ function votersOf(members: readonly Member[]): readonly Member[] | undefined {
     .flatMap(({ directory }) => (typeof directory?.database === 'object' ? [directory.database] : []));
   const newest = stored.sort((a, b) => Number((a.consistentIndex ?? 0n) - (b.consistentIndex ?? 0n))).at(-1);
   const kept = newest?.members.filter(({ isLearner }) => !isLearner).map(({ id }) => id.toString(16));
-  return [withIds(configured ?? []), printed, withIds(asked ?? []), withIds(kept ?? [])].find(list => list.length > 0);
+  // A first node of kubeadm that has lost its data founds a cluster of one, until the real leader reaches it.
+  const minSize = runs.some(hasHeardPeer) ? 2 : 1;
+  return [withIds(configured ?? []), printed, withIds(asked ?? []), withIds(kept ?? [])].find(
+    list => list.length >= minSize,
+  );
 }
 
 /** Returns `true` if a member is the only voting one, `false` if there are others, and undefined if the material does not say. */
@@ -194,9 +256,12 @@ export function isAlone({ voters, members }: Cluster, member: Member): boolean |
   if (voters) {
     return voters.every(each => each === member);
   }
-  const hasHeardPeer = faultsOf(currentRun(member)).some(({ last }) =>
-    /tocommit\(|already been bootstrapped/.test(last.text),
-  );
   // The first node of kubeadm lists only itself, however many have joined.
-  return members.length > 1 || initialClusterOf(member).length > 1 || hasHeardPeer ? false : undefined;
+  return members.length > 1 || initialClusterOf(member).length > 1 || member.runs.slice(-2).some(hasHeardPeer)
+    ? false
+    : undefined;
+}
+
+function hasHeardPeer(run: Run): boolean {
+  return faultsOf(run).some(({ last }) => /tocommit\(|already been bootstrapped/.test(last.text));
 }

@@ -1,12 +1,19 @@
-/** Finds out why an etcd does not work, from its logs and files. A new cause is one entry in `causeRules`, or in `logs/reasons.ts`. */
+/** Finds out why an etcd does not work, from its answers, files and logs. A new cause is one rule here, or one row of a table in `logs`. */
 
 import { groupBy } from '../base/collections';
 import { credentialsIn } from '../kubernetes/secrets/credentials';
 import { type Cluster, clusterOf } from './clusterPicture';
 import type { Evidence } from './evidence';
-import type { Finding, RemarkId, Rule, SymptomId } from './finding';
+import { certain, type Finding, type RemarkId, type Rule, type SymptomId } from './finding';
 import { signalsOf } from './logs/run';
 import { type MaterialFile, readMaterial, type UnreadFile } from './readMaterial';
+import {
+  answeredAlarms,
+  answersForOtherCluster,
+  silentMachines,
+  startedEmpty,
+  startedEmptyByLog,
+} from './rules/answerRules';
 import { certificates, schemeMismatch, unreachablePeers } from './rules/connectionRules';
 import { alarms, clockSkew, expensiveReads, refusedRequests, slowMember } from './rules/loadRules';
 import {
@@ -20,7 +27,18 @@ import {
   restoredAlone,
   restoredWrongIdentity,
 } from './rules/membershipRules';
-import { remarks, symptoms } from './rules/otherFindings';
+import {
+  duplicateManifest,
+  invalidManifest,
+  lostAddress,
+  missingManifest,
+  nodeCertificates,
+  stoppedService,
+} from './rules/nodeRules';
+import { otherErrors, remarks, symptoms } from './rules/otherFindings';
+import { checkAgainstAnswers, isCoveredBy } from './rules/overruling';
+import { findPastTrouble } from './rules/pastRules';
+import { programCause } from './rules/programRules';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './rules/startRules';
 
 export interface Diagnosis {
@@ -34,8 +52,21 @@ export interface Diagnosis {
   readonly unread: readonly UnreadFile[];
 }
 
-/** A cause comes before those that can be its consequences. */
-const causeRules: readonly Rule[] = [
+/** What members answer and what their nodes have now. In both lists, a cause comes before those that can be its consequences. */
+const presentRules: readonly Rule[] = [
+  duplicateManifest,
+  invalidManifest,
+  missingManifest,
+  startedEmpty,
+  answersForOtherCluster,
+  lostAddress,
+  silentMachines,
+  nodeCertificates,
+  answeredAlarms,
+];
+
+/** What logs and copies of files show. The answers of the members overrule it. */
+const recordedRules: readonly Rule[] = [
   restoredWrongIdentity,
   restoredAlone,
   forcedNewCluster,
@@ -44,11 +75,14 @@ const causeRules: readonly Rule[] = [
   faultInFiles,
   removedPeer,
   clusterIdMismatch,
+  startedEmptyByLog,
   listedAddressDiffers,
   schemeMismatch,
   certificates,
   addedMemberNotStarted,
   unreachablePeers,
+  programCause,
+  stoppedService,
   stoppedFromOutside,
   quorumLost,
   alarms,
@@ -74,10 +108,9 @@ export async function diagnose(
 ): Promise<Diagnosis> {
   const { files, unread } = await readMaterial(material, signal);
   const cluster = clusterOf(files, now);
-  const causes: Finding[] = [];
-  for (const rule of causeRules) {
-    causes.push(...rule(cluster, causes));
-  }
+  const { causes, overruled } = findCauses(cluster);
+  const unexplained = symptoms(cluster, causes);
+  const current = [...causes, ...unexplained];
   const since = Math.min(...causes.flatMap(({ evidence }) => evidence.map(({ time }) => time || cluster.end)));
   const echoes = cluster.members
     .flatMap(({ runs }) => runs)
@@ -102,11 +135,36 @@ export async function diagnose(
   return {
     cluster,
     causes: merged(causes),
-    symptoms: merged(symptoms(cluster, causes)),
-    remarks: merged(remarks(cluster, causes)),
+    symptoms: merged(unexplained),
+    remarks: merged([
+      ...findPastTrouble(cluster, current),
+      ...(current.length === 0 ? [...overruled, ...otherErrors(cluster)] : []),
+      ...remarks(cluster, causes),
+    ]),
     consequences: isDisturbed ? echoes.reduce((sum, { count }) => sum + count, 0) : 0,
     unread,
   };
+}
+
+function findCauses(cluster: Cluster): { causes: readonly Finding[]; overruled: readonly Finding<RemarkId>[] } {
+  const causes: Finding[] = [];
+  for (const rule of presentRules) {
+    causes.push(...rule(cluster, causes));
+  }
+  const proven = [...causes];
+  const overruled: Finding<RemarkId>[] = [];
+  for (const rule of recordedRules) {
+    for (const found of rule(cluster, causes).filter(each => !isCoveredBy(proven, each))) {
+      const checked = checkAgainstAnswers(cluster, found);
+      if (checked) {
+        causes.push(checked);
+      } else {
+        const periods = found.evidence.map(({ time }) => ({ from: time, to: time }));
+        overruled.push(certain('overruled', found.members, found.evidence, { periods }));
+      }
+    }
+  }
+  return { causes, overruled };
 }
 
 /** Returns one finding for each id, with all its members. */
@@ -114,10 +172,11 @@ function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly F
   return [...groupBy(findings, ({ id }) => id).values()].map(same => {
     // Each member gets its first line before any gets a second one.
     const lines = [0, 1, 2, 3].flatMap(index => same.flatMap(({ evidence }) => evidence[index] ?? []));
-    const distinct = new Map(lines.map(line => [`${line.file}:${line.line}`, line]));
+    const distinct = new Map(lines.map(line => [`${line.file}:${line.line || line.text}`, line]));
     return {
       ...(same[0] as Finding<Id>),
       members: [...new Set(same.flatMap(({ members }) => members))],
+      periods: same.flatMap(({ periods = [] }) => periods),
       certainty: same.every(({ certainty }) => certainty === 'certain') ? 'certain' : 'likely',
       evidence: [...distinct.values()].slice(0, maxEvidence).map(withoutCredentials),
     };
@@ -128,7 +187,10 @@ function withoutCredentials(line: Evidence): Evidence {
   const found = credentialsIn(line.text)
     .filter(credential => credential !== '')
     .sort((a, b) => b.length - a.length);
-  const text = found.reduce((rest, credential) => rest.replaceAll(credential, '(hidden)'), line.text);
+  const text = found
+    .reduce((rest, credential) => rest.replaceAll(credential, '(hidden)'), line.text)
+    // A password can contain the characters at which the search has ended it.
+    .replace(/(["'])\(hidden\).{0,300}?(?=\1)|\(hidden\)(?!@)\S*/g, '$1(hidden)');
   // The reason is at the end of a long error.
   return {
     ...line,

@@ -24,3 +24,28 @@ export function latestOf(lines: readonly (Evidence | undefined)[]): Evidence | u
 
 /** Milliseconds. */
 export const [second, minute, hour] = [1000, 60_000, 3_600_000];
+
+/** The latest time that a line can have, in milliseconds since 1970: the year 2200. */
+export const maxTime = 7_258_118_400_000;
+
+/** The year of times that have none, as in syslog and klog. It is a leap year, so that every day is valid. */
+export const unknownYear = 1972;
+
+export function hasYear(time: number): boolean {
+  return new Date(time).getUTCFullYear() !== unknownYear;
+}
+
+/** Returns the milliseconds from one time to another. If one has no year, they are taken to be less than half a year apart. */
+export function elapsedBetween(from: number, to: number): number {
+  if (hasYear(from) && hasYear(to)) {
+    return to - from;
+  }
+  const year = 366 * 24 * hour;
+  const elapsed = new Date(to).setUTCFullYear(unknownYear) - new Date(from).setUTCFullYear(unknownYear);
+  return elapsed - Math.round(elapsed / year) * year;
+}
+
+/** Returns evidence that is no line: a whole file, or the answer of a member. */
+export function factIn(file: string, text = ''): Evidence {
+  return { file, line: 0, text, time: 0 };
+}

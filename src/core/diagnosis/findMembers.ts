@@ -1,8 +1,14 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
-import type { Evidence } from './evidence';
+
+import type { NodeProfile } from '../nodes/nodeProfile';
+import type { SnapshotMember } from '../snapshot/survey/fileFacts';
+import { findNodeFolder, folderOf } from './bundleLayouts';
+import { type Evidence, factIn } from './evidence';
 import type { FoundCertificate } from './files/certificateFile';
 import { certificateOf } from './files/certificateFile';
 import { type ListedMember, membersInError } from './files/pastedOutput';
+import { isLiteral } from './files/settingsFile';
+import type { Inquiry, LiveAnswer } from './liveAnswer';
 import { withoutUsers } from './logs/logLine';
 import { endOf, joinedRuns, type Run, signalsOf } from './logs/run';
 import type { ReadFile } from './readMaterial';
@@ -19,21 +25,27 @@ export interface Member {
   readonly files: ReadFile[];
   /** The peer URL that the others have for it. */
   listedUrl?: string;
-  /** Its row in a member list that was printed. */
+  /** Its row in a member list that was printed, or that a member has returned. */
   listed?: ListedMember;
+  /** `folder` is the start of the names of its files. */
+  node?: NodeProfile & { readonly folder: string };
+  answer?: LiveAnswer;
+  /** Why it did not answer, if it was asked. */
+  refusal?: Inquiry;
+  /** What ssh got instead of an answer from its machine. */
+  silence?: Evidence;
 }
 
 /** A cluster has at most nine, but material can be of several. */
 const maxMembers = 40;
 
-/** Returns a setting of a member: from its last start, or else from its files. */
-export function flagOf({ runs, files }: Member, name: string): string | undefined {
-  const written = files.flatMap(({ settings }) => settings?.settings ?? []).filter(each => each.name === name);
-  // A shell or Kubernetes expands such values.
-  const usable = written.find(({ value }) => value !== '' && !/[$%{]/.test(value));
-  return (
-    runs.at(-1)?.flags.get(name) ?? usable?.value ?? runs.findLast(({ flags }) => flags.has(name))?.flags.get(name)
-  );
+/** Returns a setting of a member: from the probe of its node, from its last start, or else from its files. */
+export function flagOf({ runs, files, node }: Member, name: string): string | undefined {
+  const written = files
+    .flatMap(({ settings }) => settings?.settings ?? [])
+    .find(each => each.name === name && isLiteral(each.value));
+  const earlier = runs.findLast(({ flags }) => flags.has(name));
+  return node?.flags.get(name) ?? runs.at(-1)?.flags.get(name) ?? written?.value ?? earlier?.flags.get(name);
 }
 
 /** Returns the peer URL that a member is started with. */
@@ -49,12 +61,14 @@ export function idOf({ runs, ids, listed }: Member): string | undefined {
   return listed?.id ?? runs.findLast(({ id }) => id)?.id ?? [...ids].at(-1);
 }
 
-/** Returns the line that shows that the host of a member runs no etcd. A bastion has that line too, but none of the member's files. */
-export function absenceOf({ runs, files }: Member): Evidence | undefined {
-  const place = runs.at(-1) ?? files.find(({ settings }) => settings)?.settings;
-  return files
-    .flatMap(({ output }) => output?.absences ?? [])
-    .find(({ file }) => place?.file.startsWith(folderOf(file)));
+/** Returns what the probe has found at a path of the node of a member. */
+export function factOnNode({ node }: Member, path: string, text = ''): Evidence {
+  return factIn(`${node?.folder.slice(0, -1)}${path}`, text);
+}
+
+/** Returns the evidence that the node of a member runs no etcd. A killed process logs nothing, so only this shows that it is gone. */
+export function absenceOf(member: Member): Evidence | undefined {
+  return member.node?.isRunning === false ? factOnNode(member, '/proc', 'no etcd process') : undefined;
 }
 
 export function certificatesOf(member: Member): readonly FoundCertificate[] {
@@ -85,17 +99,23 @@ export function addressOf(url: string | undefined): string {
 
 /** Returns the entries of `--initial-cluster`. */
 export function initialClusterOf(member: Member): readonly (readonly [name: string, url: string])[] {
-  const entries = (flagOf(member, 'initial-cluster') ?? '').split(',', maxMembers).map(entry => entry.split('='));
+  return parseInitialCluster(flagOf(member, 'initial-cluster'));
+}
+
+export function parseInitialCluster(value = ''): readonly (readonly [name: string, url: string])[] {
+  const entries = value.split(',', maxMembers).map(entry => entry.split('='));
   return entries.flatMap(([name, url]) => (name && url ? [[name, url] as const] : []));
 }
 
-export function findMembers(files: readonly ReadFile[]): readonly Member[] {
+/** @param main The answer whose member list counts. */
+export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undefined): readonly Member[] {
   const roll = new Roll();
+  roll.addProbed(files, main);
   const runs = files.flatMap(file => file.runs.map(run => ({ run, name: nameInFile(run, file.runs) })));
   for (const { run, name } of runs.filter(each => each.name !== undefined)) {
-    roll.addRun(roll.named(name ?? ''), run);
+    roll.addRun(roll.onNode(run.file) ?? roll.named(name ?? ''), run);
   }
-  const rest = files.filter(file => !roll.addNamedFile(file));
+  const rest = files.filter(file => !file.inquiry && !file.silence && !roll.addNamedFile(file));
   for (const row of files.flatMap(({ output }) => output?.members ?? [])) {
     roll.addRow(row);
   }
@@ -115,16 +135,24 @@ export function findMembers(files: readonly ReadFile[]): readonly Member[] {
   }
   const isOnlyLog = files.filter(file => file.runs.length > 0).length === 1;
   for (const { run } of runs.filter(each => each.name === undefined)) {
-    roll.addRun(roll.ownerOfRun(run, isOnlyLog), run);
+    roll.addRun(roll.onNode(run.file) ?? roll.ownerOfRun(run, isOnlyLog), run);
   }
   for (const member of roll.members) {
     member.runs = inOrder(member.runs);
+    const last = member.runs.at(-1);
+    // A quiet log says as much as a busy one: its last errors are that old.
+    if (member.node?.isRunning && last && last.to > 0 && !endOf(last)) {
+      last.to = Math.max(last.to, member.node.probedAt);
+    }
   }
   for (const file of rest) {
     roll.ownerOfFile(file)?.files.push(file);
   }
   roll.addPeers();
   roll.joinNamesWithLogs();
+  // The current list replaces what logs and pastes say.
+  roll.addCurrentList(main);
+  roll.addUnanswered(files);
   return roll.members;
 }
 
@@ -146,8 +174,6 @@ function inOrder(runs: readonly Run[]): Run[] {
   return ordered;
 }
 
-const folderOf = (path: string) => path.slice(0, path.lastIndexOf('/') + 1);
-
 /** Returns true if a name is in a path, and not as a part of a longer word or number. */
 function mentions(path: string, name: string): boolean {
   const at = name.length < 2 || name === 'etcd' ? -1 : path.indexOf(name);
@@ -156,6 +182,8 @@ function mentions(path: string, name: string): boolean {
 
 class Roll {
   readonly members: Member[] = [];
+  /** The members that have answered, by the names of their inquiries. */
+  private readonly asked = new Map<string, Member>();
 
   named(name: string, isNamed = true): Member {
     const known = this.members.find(each => each.name === name);
@@ -164,6 +192,88 @@ class Roll {
       this.members.push(member);
     }
     return member;
+  }
+
+  /** Returns the member of the node from which a file was fetched. A container of Docker can be a different one. */
+  onNode(file: string): Member | undefined {
+    const member = this.members.find(({ node }) => node && file.startsWith(node.folder));
+    return member?.node?.launcher &&
+      file.startsWith(`${member.node.folder}docker/`) &&
+      member.node.launcher.kind !== 'unit'
+      ? undefined
+      : member;
+  }
+
+  /** Adds the members whose nodes were probed, and those that have answered. */
+  addProbed(files: readonly ReadFile[], main: LiveAnswer | undefined): void {
+    const ownName = (answer: LiveAnswer | undefined) =>
+      [answer, main].flatMap(each => each?.members ?? []).find(({ id }) => id === answer?.id)?.name || undefined;
+    for (const { name: folder, node } of files) {
+      if (node) {
+        const own = files.filter(({ name }) => name.startsWith(folder));
+        const logged = own.flatMap(({ runs }) => runs).find(({ flags }) => flags.has('name'));
+        const name =
+          node.flags.get('name') ??
+          ownName(own.find(({ inquiry }) => inquiry)?.inquiry?.answer) ??
+          logged?.flags.get('name') ??
+          node.hostname;
+        const isTaken = this.members.some(member => member.name === name);
+        this.named(isTaken ? folder.slice(0, -1) : name, !isTaken).node = { ...node, folder };
+      }
+    }
+    for (const { name, inquiry: { answer } = {} } of files) {
+      if (answer) {
+        const isTaken = this.members.some(
+          each => each.name === ownName(answer) && each.answer && each.answer.id !== answer.id,
+        );
+        const member = this.onNode(name) ?? this.named((!isTaken && ownName(answer)) || name, !isTaken);
+        member.answer ??= answer;
+        member.ids.add(answer.id);
+        this.asked.set(name, member);
+      }
+    }
+    this.addCurrentList(main);
+  }
+
+  addCurrentList(main: LiveAnswer | undefined): void {
+    for (const row of main?.members ?? []) {
+      this.addRow(
+        row,
+        this.withId(row.id) ?? this.members.find(member => member.node && ownPeerUrl(member) === row.peerUrl),
+      );
+    }
+  }
+
+  /** Adds the endpoints and the machines that did not answer. */
+  addUnanswered(files: readonly ReadFile[]): void {
+    const atHost = (host: string) => this.members.filter(member => hostOf(peerUrlOf(member)) === host);
+    for (const { name, inquiry } of files) {
+      const { endpoint } = inquiry ?? {};
+      const member =
+        inquiry?.error && (this.onNode(name) ?? this.members.find(({ listed }) => listed?.clientUrl === endpoint));
+      if (member) {
+        member.refusal = inquiry;
+      }
+    }
+    const unplaced: Evidence[] = [];
+    for (const silence of files.flatMap(file => file.silence ?? [])) {
+      const hosts = [hostOf(silence.file), / to host (\S+)/.exec(silence.text)?.[1] ?? ''].filter(Boolean);
+      const [member] = hosts.flatMap(host => [
+        ...atHost(host),
+        ...this.members.filter(({ name }) => name === host || name === host.split('.')[0]),
+      ]);
+      if (member) {
+        member.silence = silence;
+      } else {
+        unplaced.push(silence);
+      }
+    }
+    // The names for ssh can be aliases.
+    const missing = this.members.filter(({ refusal, node, silence }) => refusal && !node && !silence);
+    for (const silence of unplaced) {
+      const member = missing.length === unplaced.length ? missing[unplaced.indexOf(silence)] : undefined;
+      (member ?? this.named(silence.file, false)).silence = silence;
+    }
   }
 
   withId(id: string | undefined): Member | undefined {
@@ -202,7 +312,8 @@ class Roll {
     const name =
       settings?.settings.find(each => each.name === 'name' && /^[\w.-]+$/.test(each.value))?.value ??
       stored.find(each => each.id === id || (id === undefined && stored.length === 1))?.name;
-    const member = this.withId(id?.toString(16)) ?? (name === undefined ? undefined : this.named(name));
+    const member =
+      this.onNode(file.name) ?? this.withId(id?.toString(16)) ?? (name === undefined ? undefined : this.named(name));
     member?.files.push(file);
     if (id) {
       member?.ids.add(id.toString(16));
@@ -211,7 +322,7 @@ class Roll {
   }
 
   ownerOfRun({ id, file, origin }: Run, isOnlyLog: boolean): Member {
-    const folder = folderOf(file);
+    const folder = findNodeFolder(file);
     const path = `${file}/${origin}`;
     const isCompatible = ({ ids }: Member) => id === undefined || ids.size === 0;
     const neighbors = this.members.filter(member => this.placesOf(member).some(place => place.startsWith(folder)));
@@ -241,7 +352,9 @@ class Roll {
       const known = this.members.filter(
         each => hostOf(peerUrlOf(each) ?? flagOf(each, 'advertise-client-urls')) === host,
       );
-      return known.length === 1 ? known[0] : this.named(name.split(' ')[0] ?? '', false);
+      const endpoint = name.split(' ')[0] ?? '';
+      const listed = this.asked.get(endpoint) ?? this.members.find(each => each.listed?.clientUrl === endpoint);
+      return listed ?? (known.length === 1 && !known[0]?.answer ? known[0] : this.named(endpoint, false));
     }
     const named = this.withId(metrics?.id) ?? this.members.filter(each => mentions(name, each.name)).at(-1);
     let near: readonly Member[] = [];
@@ -260,6 +373,7 @@ class Roll {
     const stored = this.members
       .flatMap(({ files }) => files)
       .flatMap(({ directory }) => (typeof directory?.database === 'object' ? directory.database.members : []));
+    this.identifyDirectories(stored);
     for (const { id, name, peerUrls } of stored) {
       const url = withoutUsers(peerUrls[0] ?? '');
       const member = this.withId(id.toString(16)) ?? (name ? this.named(name) : this.at(url));
@@ -284,6 +398,25 @@ class Roll {
       if (peer !== '' && !this.withId(peer)) {
         this.named(peer, false).ids.add(peer);
       }
+    }
+  }
+
+  /** Without its log, a data directory does not say whose it is. As many directories as missing members are those members. */
+  private identifyDirectories(stored: readonly SnapshotMember[]): void {
+    const anonymous = this.members.filter(
+      ({ ids, files }) => ids.size === 0 && files.some(({ directory }) => directory),
+    );
+    const missing = new Map(
+      stored.map(({ id, name = '' }) => [id.toString(16), name] as const).filter(([id]) => !this.withId(id)),
+    );
+    for (const [id, name] of missing) {
+      const free = anonymous.filter(({ ids }) => ids.size === 0);
+      const named = free.find(member => mentions(member.name, name));
+      const isAllThere = anonymous.length === missing.size && missing.size > 1;
+      const member =
+        named ??
+        (isAllThere ? free.find(each => ![...missing.values()].some(other => mentions(each.name, other))) : undefined);
+      member?.ids.add(id);
     }
   }
 

@@ -1,7 +1,9 @@
 import type { Cluster } from './clusterPicture';
 import type { Evidence } from './evidence';
 import type { Member } from './findMembers';
-import type { Fault } from './logs/reasons';
+import type { ProgramMessageId } from './logs/programMessages';
+import type { Fault, Reason } from './logs/reasons';
+import type { Period } from './logs/run';
 
 /** What is wrong first, as opposed to what follows from it. */
 export type CauseId =
@@ -28,19 +30,36 @@ export type CauseId =
   | 'request-refused'
   | 'quorum-lost'
   | 'stopped-by-signal'
-  | 'killed';
+  | 'killed'
+  | 'started-empty'
+  | 'host-unreachable'
+  | 'manifest-duplicate'
+  | 'manifest-invalid'
+  | 'manifest-missing'
+  | 'service-stopped'
+  | 'program-error';
 
-/** Something is wrong, and the material does not say why. */
+/** Something is wrong, but it is no known cause. */
 export type SymptomId =
   | 'member-down'
   | 'not-running'
-  | 'started-empty'
   | 'no-leader'
   | 'join-failed'
   | 'tls-failed'
   | 'client-failed'
   | 'slow'
-  | 'start-unfinished';
+  | 'start-unfinished'
+  | 'no-answer'
+  | 'host-silent'
+  | 'other-cluster'
+  | 'empty'
+  | 'force-flag-set'
+  | 'disk-nearly-full'
+  | 'manifest-copy'
+  | 'flags-not-applied'
+  | 'program-waits'
+  | 'program-ended'
+  | 'unrecognized';
 
 /** Worth knowing, but no fault now. */
 export type RemarkId =
@@ -51,8 +70,14 @@ export type RemarkId =
   | 'flags-ignored'
   | 'gateway-off'
   | 'gateway-refused'
-  | 'force-flag-set'
-  | 'cert-expires-soon';
+  | 'cert-expires-soon'
+  | 'other-errors'
+  | 'overruled'
+  | 'past-stall'
+  | 'past-no-leader'
+  | 'past-peer-errors'
+  | 'past-alarm'
+  | 'past-client-errors';
 
 export interface Finding<Id extends string = CauseId> {
   readonly id: Id;
@@ -65,6 +90,12 @@ export interface Finding<Id extends string = CauseId> {
   readonly subject?: string | undefined;
   /** When it happened, or when a certificate expires, in milliseconds since 1970. */
   readonly time?: number | undefined;
+  /** When trouble that has ended took place. */
+  readonly periods?: readonly Period[];
+  /** The message of a program around etcd that it is based on, which has its own text. */
+  readonly message?: ProgramMessageId;
+  /** Why a client has failed. */
+  readonly reason?: Reason;
 }
 
 /** A pure function of the cluster. `earlier` has the causes of the rules before it, whose consequences it must not report. */
@@ -73,7 +104,7 @@ export type Rule<Id extends string = CauseId> = (
   earlier: readonly Finding[],
 ) => readonly Finding<Id>[];
 
-type Details = Pick<Finding, 'subject' | 'time'>;
+type Details = Pick<Finding, 'subject' | 'time' | 'periods' | 'message' | 'reason'>;
 type Lines = readonly (Evidence | undefined)[];
 
 export function certain<Id extends string>(

@@ -1,27 +1,24 @@
 /** Reads whatever a person has, and finds out what each file is. */
+
 import { throwIfAborted, throwUnless } from '../base/errors';
 import { yieldIfDue } from '../base/yieldIfDue';
 import type { MemberMetrics } from '../health/metrics/memberMetrics';
 import { readMemberMetrics } from '../health/metrics/readMemberMetrics';
-import type { Evidence } from './evidence';
+import type { NodeProfile } from '../nodes/nodeProfile';
+import { isOfSidecar } from './bundleLayouts';
+import { type Evidence, factIn } from './evidence';
 import { type FoundCertificate, readCertificates } from './files/certificateFile';
 import { type DataDirectory, readDataDirectory } from './files/dataDirectory';
+import { maxManifest, readManifest, type StaticPod } from './files/manifestFile';
 import { type PastedOutput, readPastedOutput } from './files/pastedOutput';
 import { readSettings, type SettingsFile } from './files/settingsFile';
+import type { Inquiry } from './liveAnswer';
 import { LogReader } from './logs/logReader';
 import type { Run } from './logs/run';
 import type { PortAnswer } from './probePort';
 
-/** Why something was not read. `unknown`: it was read, but has nothing of etcd. `unknownError`: only an error that no rule knows. */
-export type UnreadReason =
-  | 'unknown'
-  | 'unknownError'
-  | 'binary'
-  | 'link'
-  | 'privateKey'
-  | 'unreadable'
-  | 'tooMany'
-  | 'snapshot';
+/** Why something was not read. `unknown`: it was read, but has nothing of etcd. */
+export type UnreadReason = 'unknown' | 'binary' | 'link' | 'privateKey' | 'unreadable' | 'tooMany' | 'snapshot';
 
 /** `name` is the path as the user knows it, with `/` between its segments. Its folders say whose file it is. */
 export type MaterialFile = { readonly name: string } & (
@@ -29,21 +26,37 @@ export type MaterialFile = { readonly name: string } & (
   /** `path` is the folder `member` on this machine. */
   | { readonly kind: 'dataDirectory'; readonly path: string }
   | { readonly kind: 'port'; readonly answer: PortAnswer }
+  /** The names of all files of the node begin with its `name`, which ends with a slash. */
+  | { readonly kind: 'node'; readonly profile: NodeProfile }
+  | { readonly kind: 'inquiry'; readonly inquiry: Inquiry }
+  /** A machine from which ssh got no packet. */
+  | { readonly kind: 'silentHost'; readonly message: string }
   /** `error` is an `EtcdscopeError` that says more. */
   | { readonly kind: 'unread'; readonly reason: UnreadReason; readonly error?: unknown }
 );
+
+export interface PastedMetrics extends MemberMetrics {
+  readonly id: string | undefined;
+  readonly hasLeader: boolean | undefined;
+  readonly evidence: Evidence;
+}
 
 /** What one file has. A text can have several of these, if it was pasted. */
 export interface ReadFile {
   readonly name: string;
   readonly runs: readonly Run[];
-  readonly clients?: Run | undefined;
+  readonly programs?: readonly Run[] | undefined;
+  /** Present for the settings of etcd in a folder of static Pods. */
+  readonly manifest?: StaticPod | undefined;
   readonly settings?: SettingsFile | undefined;
   readonly certificates: readonly FoundCertificate[];
   readonly output?: PastedOutput | undefined;
-  readonly metrics?: (MemberMetrics & { readonly id: string | undefined; readonly evidence: Evidence }) | undefined;
+  readonly metrics?: PastedMetrics | undefined;
   readonly directory?: DataDirectory;
   readonly port?: PortAnswer;
+  readonly node?: NodeProfile;
+  readonly inquiry?: Inquiry;
+  readonly silence?: Evidence;
 }
 
 export interface UnreadFile {
@@ -75,7 +88,10 @@ export async function readMaterial(material: AsyncIterable<MaterialFile>, signal
     try {
       for (const read of facts > maxFacts ? omit('tooMany') : await readFile(file, omit, signal)) {
         files.push(read);
-        facts += read.runs.reduce((sum, run) => sum + run.signals.size + run.ranges.size + run.callers.size, 0);
+        facts += [...read.runs, ...(read.programs ?? [])].reduce(
+          (sum, run) => sum + run.signals.size + run.ranges.size + run.callers.size,
+          0,
+        );
         facts += 20 + read.certificates.length + (read.settings?.settings.length ?? 0);
       }
     } catch (error) {
@@ -104,6 +120,12 @@ async function readFile(file: MaterialFile, omit: Omit, signal: AbortSignal | un
       return [{ ...empty, directory: await readDataDirectory(file.name, file.path, { signal }) }];
     case 'port':
       return [{ ...empty, port: file.answer }];
+    case 'node':
+      return [{ ...empty, node: file.profile }];
+    case 'inquiry':
+      return [{ ...empty, inquiry: file.inquiry }];
+    case 'silentHost':
+      return [{ ...empty, silence: factIn(file.name, file.message) }];
     case 'unread':
       return omit(file.reason, file.error);
   }
@@ -115,22 +137,28 @@ async function readText(
   signal: AbortSignal | undefined,
 ): Promise<readonly ReadFile[]> {
   const reader = new LogReader(name);
+  let start = '';
   try {
     for await (const chunk of content) {
       throwIfAborted(signal);
       await yieldIfDue();
       reader.add(chunk);
+      start += start.length > maxManifest ? '' : Buffer.from(chunk.subarray(0, maxManifest + 1)).toString('latin1');
     }
   } catch (error) {
     // What was read before counts, as of an archive that a full disk has cut off.
     throwUnless(error, 'file.unreadable', 'snapshot.notUnpacked');
     omit('unreadable', error);
   }
-  const { runs, clients, otherLines, isCut } = reader.finish();
+  const { runs, programs, otherLines, isCut } = reader.finish();
+  if (isOfSidecar(name)) {
+    return omit('unknown');
+  }
   const metrics = readMetrics(name, otherLines);
   const [settings, ...ofOthers] = metrics ? [] : readSettings(name, otherLines);
   const parts = {
-    clients: clients.signals.size > 0 || clients.lines > 0 ? clients : undefined,
+    programs: programs.length > 0 && !metrics ? programs : undefined,
+    manifest: settings && /(?:^|\/)manifests\/[^./][^/]*$/.test(name) ? readManifest(name, start) : undefined,
     settings,
     output: readPastedOutput(name, otherLines),
     metrics,
@@ -145,11 +173,7 @@ async function readText(
       ...ofOthers.map(each => ({ name, runs: [], certificates: [], settings: each })),
     ];
   }
-  const lines = [...otherLines.values()];
-  const hasError = lines.some(line => /error|failed|exception|time(?:d )?out/i.test(line));
-  return omit(
-    lines.some(line => line.includes('PRIVATE KEY-----')) ? 'privateKey' : hasError ? 'unknownError' : 'unknown',
-  );
+  return omit([...otherLines.values()].some(line => line.includes('PRIVATE KEY-----')) ? 'privateKey' : 'unknown');
 }
 
 function readMetrics(file: string, lines: ReadonlyMap<number, string>): ReadFile['metrics'] {
@@ -158,10 +182,12 @@ function readMetrics(file: string, lines: ReadonlyMap<number, string>): ReadFile
   );
   const text = first ? `${[...lines.values()].join('\n')}\n` : '';
   const id = /^etcd_server_id\{server_id="([\da-f]{1,16})"\} 1/m.exec(text)?.[1];
+  const leader = /^etcd_server_has_leader ([01])/m.exec(text)?.[1];
   return (
     first && {
       ...readMemberMetrics(Buffer.from(text), 0),
       id,
+      hasLeader: leader === undefined ? undefined : leader === '1',
       evidence: { file, line: first[0], text: first[1], time: 0 },
     }
   );

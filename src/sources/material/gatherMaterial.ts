@@ -1,10 +1,13 @@
+import { hostname } from 'node:os';
 import { throwUnless } from '../../core/base/errors';
 import type { MaterialFile } from '../../core/diagnosis/readMaterial';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { Scope } from '../tunnels/kubectl';
 import type { ProgramTools } from '../tunnels/programs';
+import { askMembers, type Login, type MemberRoute } from './askMembers';
 import { type LocalOptions, pathMaterial, textFile } from './localMaterial';
-import { endpointMaterial, hostMaterial, podMaterial } from './remoteMaterial';
+import { nodeMaterial } from './nodeMaterial';
+import { endpointMaterial, podMaterial } from './remoteMaterial';
 
 /** Where the material is. Any combination is possible. */
 export interface MaterialSources {
@@ -17,25 +20,32 @@ export interface MaterialSources {
   }[];
   /** For ssh. */
   readonly hosts?: readonly string[];
+  /** True to probe the machine that this process runs on. */
+  readonly isOnNode?: boolean;
+  readonly login?: Login | undefined;
   readonly pods?: Scope | undefined;
   /** Client URLs that this machine can dial. */
   readonly endpoints?: readonly string[];
 }
 
-/** Returns what can be fetched for a connection, without its credentials. */
-export function sourcesOfConnection({ ssh, kubectl, endpoints, file }: ConnectionConfiguration): MaterialSources {
+/** Returns what can be fetched for a connection, without its stored secrets. */
+export function sourcesOfConnection({ ssh, kubectl, endpoints, file, tls }: ConnectionConfiguration): MaterialSources {
   if (file) {
     return { paths: [file.path] };
   }
-  return ssh === undefined ? (kubectl ? { pods: kubectl } : { endpoints }) : { hosts: [ssh] };
+  return ssh === undefined
+    ? kubectl
+      ? { pods: kubectl }
+      : { endpoints, login: { tls } }
+    : { hosts: [ssh], login: { tls } };
 }
 
 /**
- * Yields the files one after the other. Each must be read before the next one. A host that cannot be reached is yielded as not read.
+ * Yields the files one after the other. Each must be read before the next one. A host that refuses ssh is yielded as not read.
  * @throws EtcdscopeError `file.unreadable` if one of `paths` does not exist; `cancelled`.
  */
 export async function* gatherMaterial(
-  { paths = [], texts = [], hosts = [], pods, endpoints = [] }: MaterialSources,
+  { paths = [], texts = [], hosts = [], isOnNode, login, pods, endpoints = [] }: MaterialSources,
   { programs = {}, ...options }: LocalOptions & { readonly programs?: ProgramTools },
 ): AsyncGenerator<MaterialFile, void> {
   const { signal } = options;
@@ -45,8 +55,12 @@ export async function* gatherMaterial(
   for (const { name, content } of texts) {
     yield* textFile(name, content, options);
   }
+  const routes: MemberRoute[] = endpoints.map(endpoint => ({ name: endpoint, endpoint }));
   const remote = [
-    ...hosts.map(host => ({ name: host, fetch: () => hostMaterial(host, programs, signal) })),
+    ...[...new Set(hosts), ...(isOnNode ? [undefined] : [])].map(host => ({
+      name: host ?? hostname(),
+      fetch: () => nodeMaterial(host, routes, { programs, signal }),
+    })),
     ...(pods ? [{ name: pods.context, fetch: () => podMaterial(pods, programs, signal) }] : []),
   ];
   // One at a time, because ssh can ask for a password.
@@ -60,5 +74,10 @@ export async function* gatherMaterial(
       yield { name, kind: 'unread', reason: 'unreadable', error };
     }
   }
-  yield* await endpointMaterial(endpoints, signal);
+  // The members are asked last, so that no line of a log is newer than their answers.
+  const answers = await Promise.all([
+    endpointMaterial(endpoints, signal),
+    askMembers(routes, { programs, signal, login }),
+  ]);
+  yield* answers.flat();
 }

@@ -1,6 +1,11 @@
 /** Finds the etcd of a control plane node, and reads its certificates there. */
+
+import { posix } from 'node:path';
+import { allDistributions } from '../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shellWord } from '../../report/etcdctlCommand';
+import { mayExist } from '../nodes/probeScript';
+import { type ProbeOutput, runProbe, singleQuoted } from '../nodes/runProbe';
 import { type ProgramTools, programError } from './programs';
 import { runOnHost } from './ssh';
 
@@ -18,34 +23,9 @@ export interface FoundEtcd {
 /** The folder below the home folder in which a user without passwordless sudo keeps copies of the certificates. */
 const copiesFolder = '.etcd-certificates';
 
-const apiServerPair = ['etcd/ca.crt', 'apiserver-etcd-client.crt', 'apiserver-etcd-client.key'] as const;
-const rancherPair = ['server-ca.crt', 'client.crt', 'client.key'] as const;
-
-/**
- * Where each system keeps its certificates, according to its documentation: the folder, then the CA, the certificate and the key. NODE is
- * the short host name.
- */
-const knownPlaces: readonly (readonly [system: string, folder: string, files: readonly string[], port?: number])[] = [
-  ['kubeadm', '/etc/kubernetes/pki', ['etcd/ca.crt', 'etcd/healthcheck-client.crt', 'etcd/healthcheck-client.key']],
-  ['Canonical Kubernetes', '/etc/kubernetes/pki', apiServerPair],
-  ['minikube', '/var/lib/minikube/certs', apiServerPair],
-  ['k3s', '/var/lib/rancher/k3s/server/tls/etcd', rancherPair],
-  ['RKE2', '/var/lib/rancher/rke2/server/tls/etcd', rancherPair],
-  ['k0s', '/var/lib/k0s/pki', apiServerPair],
-  ['MicroK8s', '/var/snap/microk8s/current/certs', ['ca.crt', 'server.crt', 'server.key'], 12379],
-  ['Kubespray', '/etc/ssl/etcd/ssl', ['ca.pem', 'admin-NODE.pem', 'admin-NODE-key.pem']],
-];
-
 const maxFound = 20;
 /** The maximum size of a certificate file in bytes, the same as for a local file. */
-const maxPemBytes = 4 * 1024 * 1024;
-
-/** A shell function that is true if a file exists, or may exist in a folder that the user cannot search. */
-const mayExist = `may_exist() {
-  path=$1
-  until [ -e "$path" ]; do path=$(dirname "$path"); done
-  [ "$path" = "$1" ] || [ ! -x "$path" ]
-}`;
+export const maxPemBytes = 4 * 1024 * 1024;
 
 /**
  * Returns the clusters that the API servers of a host use, and those of the known places that none of them uses: the API server of k3s is
@@ -59,33 +39,16 @@ export async function findOnHost(
   signal: AbortSignal,
   root = '',
 ): Promise<readonly FoundEtcd[]> {
-  const script = [
-    mayExist,
-    'node=$(uname -n | cut -d. -f1); echo; echo "node $node"',
-    `grep -l -e --etcd-servers ${quoted(root)}/proc/[0-9]*/cmdline 2>/dev/null | while read -r file; do`,
-    `  printf 'process '; head -c 65536 "$file" | tr '\\0\\n' '  '; echo`,
-    'done',
-    ...knownPlaces.map(([, folder, [, certificate = '']], index) => {
-      const path = quoted(`${root}${folder}/${certificate}`).replace('NODE', `'"$node"'`);
-      return `may_exist ${path} && echo "place ${index}"`;
-    }),
-  ];
-  const lines = (await runOnHost(host, script.join('\n'), tools, signal)).split('\n');
-  const after = (word: string) => lines.flatMap(line => (line.startsWith(word) ? [line.slice(word.length)] : []));
-  const servers = after('process ')
-    .filter(line => /^\S*kube-apiserver /.test(line))
-    .flatMap(line => etcdOfApiServer(line) ?? []);
-  const [node = ''] = after('node ');
-  const places = new Set(after('place '));
-  const known = knownPlaces
-    .filter((_, index) => places.has(String(index)))
-    // If two systems share a folder, only the first is reported: kubeadm also has the files of Canonical Kubernetes.
-    .filter(([, folder], index, all) => all[index - 1]?.[1] !== folder)
-    .filter(([system, folder]) => !servers.some(server => usesPlace(server, system, folder, root)))
-    .map(([system, folder, files, port = 2379]): FoundEtcd => {
-      const [caFile, certificateFile, keyFile] = files.map(file => `${root}${folder}/${file.replace('NODE', node)}`);
-      return { system, reach: { endpoints: [`https://127.0.0.1:${port}`], tls: { caFile, certificateFile, keyFile } } };
-    });
+  const output = await runProbe(host, 'outline', { programs: tools, signal, root });
+  const servers = output.all('apiServer').flatMap(({ text }) => etcdOfApiServer(text) ?? []);
+  const known = findDistributions(output, root)
+    .filter(distribution => !servers.some(server => belongsTo(server, distribution, root)))
+    .map(
+      ({ label, client, clientPort = 2379 }): FoundEtcd => ({
+        system: label,
+        reach: { endpoints: [`https://127.0.0.1:${clientPort}`], tls: client },
+      }),
+    );
   return [...servers, ...known]
     .slice(0, maxFound)
     .map(({ reach: { endpoints, tls }, ...found }) => ({
@@ -94,10 +57,35 @@ export async function findOnHost(
     }));
 }
 
-/** Returns true if an API server belongs to the system that keeps its certificates in a folder. */
-function usesPlace({ reach: { tls } }: FoundEtcd, system: string, folder: string, root: string): boolean {
-  // Kubespray links /etc/kubernetes/pki to /etc/kubernetes/ssl, and runs kubeadm with an etcd of its own.
-  const folders = system === 'kubeadm' || system === 'Kubespray' ? ['/etc/kubernetes', '/etc/ssl/etcd'] : [folder];
+/** Returns the distributions whose certificates a node has, with their paths there. */
+export function findDistributions(output: ProbeOutput, root = ''): typeof allDistributions {
+  const [node = ''] = output.lines('hostname');
+  const onNode = (path = '') => root + path.replace('NODE', node);
+  return (
+    allDistributions
+      .filter(({ id }) => output.lines('distributions').includes(id))
+      // kubeadm also has the files of Canonical Kubernetes.
+      .filter(({ client }, index, all) => all[index - 1]?.client?.caFile !== client?.caFile)
+      .map(({ client, ...distribution }) => ({
+        ...distribution,
+        client: {
+          caFile: onNode(client?.caFile),
+          certificateFile: onNode(client?.certificateFile),
+          keyFile: onNode(client?.keyFile),
+        },
+      }))
+  );
+}
+
+/** Returns true if an API server uses the certificates of a distribution. */
+function belongsTo(
+  { reach: { tls } }: FoundEtcd,
+  { id, client }: (typeof allDistributions)[number],
+  root: string,
+): boolean {
+  const own = posix.dirname(client?.certificateFile.slice(root.length) ?? '');
+  // Kubespray links /etc/kubernetes/pki to /etc/kubernetes/ssl, and runs kubeadm with a separate etcd.
+  const folders = id === 'kubeadm' || id === 'kubespray' ? ['/etc/kubernetes', '/etc/ssl/etcd'] : [own];
   return folders.some(each => [each, root + each].some(start => tls?.caFile?.startsWith(`${start}/`)));
 }
 
@@ -135,7 +123,7 @@ show() {
   for read in "head" "sudo -n head"; do $read -c ${maxPemBytes} -- "$1" </dev/null 2>/dev/null && return; done
   head -c ${maxPemBytes} -- "$HOME/${copiesFolder}/\${1##*/}" 2>/dev/null || echo "@onlyRoot"
 }
-${paths.map(path => `show ${quoted(path)}`).join('\n')}`;
+${paths.map(path => `show ${singleQuoted(path)}`).join('\n')}`;
   // The output before the first marker is dropped, because a login script can print anything.
   const [, ...contents] = (await runOnHost(host, script, tools, signal)).split('\n@etcdscope\n');
   return paths.map((path, index) => {
@@ -151,8 +139,4 @@ ${paths.map(path => `show ${quoted(path)}`).join('\n')}`;
 export function copyCommand(paths: readonly string[]): string {
   const files = paths.map(shellWord).join(' ');
   return `sudo install -d -m 700 -o "$USER" ~/${copiesFolder} && sudo install -m 600 -o "$USER" ${files} ~/${copiesFolder}`;
-}
-
-function quoted(text: string): string {
-  return `'${text.replaceAll("'", `'\\''`)}'`;
 }

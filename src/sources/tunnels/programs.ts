@@ -48,7 +48,7 @@ const endMilliseconds = 2000;
 const maxLineCharacters = 2000;
 const maxLoggedLines = 200;
 /** The maximum output of a program: enough for one line for each Pod of the largest clusters. */
-const maxOutputCharacters = 32 * 1024 * 1024;
+export const maxOutputCharacters = 32 * 1024 * 1024;
 
 /**
  * The reasons after which a retry can succeed without the user. Other failures are not retried, because repeated failed sign-ins get an

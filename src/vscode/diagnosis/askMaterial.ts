@@ -42,7 +42,7 @@ export async function askMaterial(services: Services): Promise<ChosenMaterial | 
     choice(
       'remote',
       l10n.t('Through ssh…'),
-      l10n.t('Fetches logs, settings and certificates from the nodes. Only reads.'),
+      l10n.t('Reads logs and settings, and asks each member with the client key of its node. Changes nothing.'),
       askHosts,
     ),
     choice(

@@ -120,6 +120,7 @@ function joined(first: ChosenMaterial, second: ChosenMaterial): ChosenMaterial {
     texts: both(first.texts, texts),
     hosts: both(first.hosts, second.hosts),
     endpoints: both(first.endpoints, second.endpoints),
+    login: second.login ?? first.login,
     pods: second.pods ?? first.pods,
   };
 }

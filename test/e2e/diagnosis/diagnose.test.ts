@@ -40,7 +40,7 @@ describe('a diagnosis of a cluster that does not answer', () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await clickRow(treeRow(page, 'Diagnose'));
-    await panel().getByText('Down, for a reason that this material does not show').first().waitFor();
+    await panel().getByText('is down, and etcdscope does not recognize why').first().waitFor();
     await screenshot('diagnosis without logs');
   });
 

@@ -59,8 +59,8 @@ describe('the diagnosis of what a client has logged @slow @oldEtcd', () => {
     );
     assert.equal(await subjectsOf('GET https://registry.example/v2/web: 404'), '');
     assert.equal(
-      (await diagnoseTexts({ log: '[error] failed to fetch data from etcd: nil' })).unread[0]?.reason,
-      'unknownError',
+      (await diagnoseTexts({ log: '[error] failed to fetch data from etcd: nil' })).symptoms[0]?.id,
+      'unrecognized',
     );
   });
 });

@@ -48,7 +48,7 @@ describe('the diagnosis of a few pasted lines', () => {
     );
     assert.match(
       await reportOf('Oct 14 15:56:55 n1 etcd[2]: panic: something new'),
-      /✕ n1 ends with an error that etcdscope does not know/,
+      /✕ n1 ends with an error that etcdscope does not recognize/,
     );
   });
 

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
-import { noProcessLine } from '../../../src/core/diagnosis/files/pastedOutput';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { makeCertificates } from '../../support/etcd/certificates';
 import { diagnoseTexts, filesOfCase, type Texts, truths } from '../../support/troubleCases';
@@ -31,20 +30,12 @@ describe('the diagnosis of recorded cases', () => {
   });
 
   it('says what to bring if the material does not suffice, and marks a guess', async () => {
-    assert.match(await reportOf('case-10'), /▲ Slow, for a reason .*: etcd1\n.*dump of its \/metrics/s);
     assert.match(
-      await reportOf('case-44'),
-      /▲ Down, for a reason .*: 127\.0\.15\.23\n +Running, with a leader: etcd-1/,
+      await reportOf('case-10'),
+      /▲ etcd1 is slow, and etcdscope does not recognize why\n.*dump of its \/metrics/s,
     );
+    assert.match(await reportOf('case-44'), /▲ 127\.0\.15\.23 is down, .*\n +Running, with a leader: etcd-1/);
     assert.match(await reportOf('case-08'), /✕ Probably: The whole process of cp-2 pauses/);
-  });
-
-  it('takes a member for dead if its own host runs no etcd, but not if a bastion runs none', async () => {
-    const [, log = ''] =
-      Object.entries(await filesOfCase('case-31')).sort(([, a], [, b]) => b.length - a.length)[0] ?? [];
-    const symptomsWith = async (host: string) =>
-      (await diagnoseTexts({ 'node/journal': log, [`${host}/processes`]: noProcessLine })).symptoms.map(({ id }) => id);
-    assert.deepEqual([await symptomsWith('node'), await symptomsWith('bastion')], [['not-running'], []]);
   });
 
   it('is not green if the last calls in a log have all waited for seconds', async () => {
@@ -77,12 +68,12 @@ describe('the diagnosis of recorded cases', () => {
     assert.match(await reportOf('case-31'), /✓ No fault found\n.*A killed process logs nothing/);
     assert.match(
       await reportOf('case-18'),
-      /No fault found in this material\n.*Nothing shows the state of node\d, node\d/,
+      /No fault found in what was read\n.*Nothing shows the state of node\d, node\d/,
     );
   });
 
   it('is not green over a release that logs no alarm, or over a log that it cannot read', async () => {
-    assert.match(await reportOf('case-57'), /• No fault found in this material\n.*etcdctl alarm list/);
+    assert.match(await reportOf('case-57'), /• No fault found in what was read\n.*etcdctl alarm list/);
     const unread = { name: 'cp-2/1.log.xz', kind: 'unread', reason: 'binary' } as const;
     const diagnosis = await diagnoseTexts(await filesOfCase('case-31'));
     assert.equal(diagnoseCapability.report({ ...diagnosis, unread: [unread] }).verdict.level, 'information');

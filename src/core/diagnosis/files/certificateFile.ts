@@ -53,3 +53,10 @@ export function certificateOf(
   const text = [subject.replaceAll('\n', ', '), `notAfter=${validTo}`, subjectAltName].join(' ').trim().slice(0, 1000);
   return { certificate, role, chain: [], evidence: { file, line, text, time: 0 } };
 }
+
+/** Returns true if an authority has signed a certificate, or an intermediate one that comes with it. */
+export function isSignedBy(chain: readonly X509Certificate[], authority: X509Certificate): boolean {
+  return chain.some(
+    each => each.raw.equals(authority.raw) || (each.checkIssued(authority) && each.verify(authority.publicKey)),
+  );
+}

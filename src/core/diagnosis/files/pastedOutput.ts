@@ -26,12 +26,7 @@ export interface PastedOutput {
   readonly databases: readonly { readonly id: string; readonly bytes: number }[];
   /** The endpoints that `endpoint health` names. */
   readonly endpoints: readonly string[];
-  /** See {@link noProcessLine}. */
-  readonly absences: readonly Evidence[];
 }
-
-/** What the script for ssh prints about a host. A killed process logs nothing, so only this shows that it is gone. */
-export const noProcessLine = 'No process of etcd is running on this host';
 
 const maxRows = 200;
 const maxLine = 1000;
@@ -79,7 +74,6 @@ export function readPastedOutput(file: string, lines: ReadonlyMap<number, string
     })),
     databases: rows(statusRow, ([id = '', size, unit]) => ({ id, bytes: scaled(size, unit, 1000) })),
     endpoints: rows(/^(\S+:\d+) is (?:un)?healthy/, ([endpoint = '']) => endpoint),
-    absences: rows(new RegExp(`^${noProcessLine}$`), (_, evidence) => evidence),
   };
   return Object.values(output).some(list => list.length > 0) ? output : undefined;
 }

@@ -26,6 +26,11 @@ const [maxParts, maxSettings] = [9, 300];
 /** Characters. `--initial-cluster` is the longest setting. */
 const maxLine = 8000;
 
+/** Returns false for an empty value, and for one that a shell, systemd or Kubernetes expands. */
+export function isLiteral(value: string): boolean {
+  return value !== '' && !/[$%{]/.test(value);
+}
+
 /** Returns the flag for a variable such as `ETCD_DATA_DIR`, or for words such as `data dir`. */
 export function flagName(name: string): string {
   return name

@@ -13,15 +13,19 @@ export interface LogLine {
   readonly time: number;
   /** The time of syslog, which has neither a year nor a zone; empty if there is none. */
   readonly clock: string;
-  readonly level: 'info' | 'warning' | 'fatal' | 'unknown';
+  /** Its month and day, such as `03-02`; empty if they are unknown. */
+  readonly day: string;
+  /** What comes before the line and is no known wrapper. A message that quotes a line looks the same. */
+  readonly prefix: string;
+  readonly level: 'info' | 'warning' | 'error' | 'fatal' | 'unknown';
   readonly message: string;
   /** The JSON with its fields, for {@link fieldOf}; empty in other formats. */
   readonly fields: string;
 }
 
-type Wrapper = Pick<LogLine, 'origin' | 'program' | 'time' | 'clock'>;
+type Wrapper = Pick<LogLine, 'origin' | 'program' | 'time' | 'clock' | 'day' | 'prefix'>;
 
-const unwrapped: Wrapper = { origin: '', program: '', time: Number.NaN, clock: '' };
+const unwrapped: Wrapper = { origin: '', program: '', time: Number.NaN, clock: '', day: '', prefix: '' };
 const jsonStart = '{"level":"';
 /** On a part of a longer string, this is faster than `startsWith`. */
 const jsonPattern = /^\{"level":"/;
@@ -36,7 +40,7 @@ const isoTime = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]
 const labels = /^(?:\[pod\/([\w.-]{1,253})\/[\w-]{1,63}\] |([a-z][\w.-]{2,80}) {1,40}\| |(\d{1,3}(?:\.\d{1,3}){3}): )/;
 /** The formats `short…` of journalctl and those of syslog; the month is in the language of the host. */
 const syslog = new RegExp(
-  String.raw`^(?:(${isoTime})|\S{2,12} {1,2}\d\d? (\d\d:\d\d:\d\d)(?:\.\d{1,9})?) ([\w.-]{1,253}) ([\w.@()/-]{1,80})(?:\[\d{1,10}\])?: ?`,
+  String.raw`^(?:(${isoTime})|(\S{2,12} {1,2}\d\d?) (\d\d:\d\d:\d\d)(?:\.\d{1,9})?) ([^\s{]{1,253}) ([\w.@()/-]{1,80})(?:\[\d{1,10}\])?: ?`,
 );
 /** The files of a container runtime (kubernetes/cri-client, pkg/logs), and `logs --timestamps`. */
 const runtime = new RegExp(`^(${isoTime}) (?:std(?:err|out) [FP] )?`);
@@ -47,8 +51,16 @@ const capnslog = /^(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d\.\d{1,9}) ([A-Z]) \| (?:[\w
 const packageName = /^(?:embed|rafthttp|etcdmain|raft|wal): /;
 const raft = /^raft(\d{4}\/\d\d\/\d\d) (\d\d:\d\d:\d\d) (?:([A-Z]{4,5}): )?/;
 const zapConsole = new RegExp(String.raw`^(${isoTime})\t([a-z]{4,6})\t(?:[\w.-]{1,40}\t)?\S{1,200}:\d+\t([^\t]*)\t?`);
-const klog = /^([IWEF])\d{4} (\d\d:\d\d:\d\d)\.\d{1,9} {1,10}\d{1,10} \S{1,200}\] /;
-const logrus = /^time="([^"]{1,40})" level=([a-z]{4,7}) msg="/;
+const klog = /^([IWEF])(\d\d)(\d\d) (\d\d:\d\d:\d\d)\.\d{1,9} {1,10}\d{1,10} \S{1,200}\] /;
+const logrus = /^(?:time="?([^"]{1,40}?)"? )?level=([a-z]{4,7}) msg="/;
+const logrusInTerminal = /^(INFO|WARN|ERRO|FATA|PANI)\[[^\]]{4,40}\] /;
+
+/** Where a known format begins after any prefix, and a program of syslog in such a prefix. */
+const innerStart =
+  /\{"level":"|(?:time="[^"]{1,40}" )?level=[a-z]{4,7} msg="|\b[IWEF]\d{4} \d\d:\d\d:\d\d\.|\d{4}-\d\d-\d\d [\d:.]{10,18} [A-Z] \| /;
+const innerProgram = /^[^"{]{0,120}?(?<![^ ])([a-z][\w.-]{1,40})\[(?:\d{1,10}|[xX*]{1,10}|<\w{1,10}>)\]: /;
+const maxPrefix = 400;
+const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
 
 export function parseLogLine(line: string): LogLine {
   if (jsonPattern.test(line)) {
@@ -69,7 +81,7 @@ function fromJsonWrapper(line: string): readonly [Wrapper, string] {
     return [{ ...unwrapped, program: 'container', time: Date.parse(text('time')) }, entry.log.trimEnd()];
   }
   const time = Number.parseInt(text('__REALTIME_TIMESTAMP'), 10) / 1000;
-  return [{ origin: text('_HOSTNAME'), program: text('SYSLOG_IDENTIFIER'), time, clock: '' }, text('MESSAGE')];
+  return [{ ...unwrapped, origin: text('_HOSTNAME'), program: text('SYSLOG_IDENTIFIER'), time }, text('MESSAGE')];
 }
 
 function fromPrefix(line: string): readonly [Wrapper, string] {
@@ -77,26 +89,54 @@ function fromPrefix(line: string): readonly [Wrapper, string] {
   const rest = label ? line.slice(label[0].length) : line;
   const logged = syslog.exec(rest);
   // A line of a runtime can look like one of syslog: `TIME stderr panic: …`.
-  if (logged && !/^std(?:err|out)$/.test(logged[3] ?? '')) {
-    const [all, time = '', clock = '', origin = '', program = ''] = logged;
-    return [{ origin, program, time: time ? Date.parse(time) : Number.NaN, clock }, rest.slice(all.length)];
+  if (logged && !/^std(?:err|out)$/.test(logged[4] ?? '')) {
+    const [all, time = '', date = '', clock = '', origin = '', program = ''] = logged;
+    return [
+      { origin, program, time: time ? Date.parse(time) : Number.NaN, clock, day: readDay(date), prefix: '' },
+      rest.slice(all.length),
+    ];
   }
   const stamped = runtime.exec(rest);
   const origin = label?.[1] ?? label?.[2] ?? label?.[3] ?? '';
-  return stamped || label
-    ? [
-        { origin, program: 'container', time: Date.parse(stamped?.[1] ?? ''), clock: '' },
-        rest.slice(stamped?.[0].length),
-      ]
+  if (stamped || label) {
+    const time = Date.parse(stamped?.[1] ?? '');
+    return [{ origin, program: 'container', time, clock: '', day: '', prefix: '' }, rest.slice(stamped?.[0].length)];
+  }
+  const [prefix, program = ''] = (line.includes(']: ') && innerProgram.exec(line)) || [];
+  return prefix && !innerStart.test(prefix)
+    ? [{ ...unwrapped, program, prefix }, line.slice(prefix.length)]
     : [unwrapped, line];
 }
 
-function jsonLine(fields: string, { origin, program, time, clock }: Wrapper): LogLine {
+let lastDay = { date: '', day: '' };
+
+/** @param date Such as `Mar  2`. */
+function readDay(date: string): string {
+  if (date !== lastDay.date) {
+    const month = months.indexOf(date.slice(0, 3)) + 1;
+    const parts = [month, Number(date.slice(-2))].map(number => String(number).padStart(2, '0'));
+    lastDay = { date, day: month > 0 ? parts.join('-') : '' };
+  }
+  return lastDay.day;
+}
+
+function jsonLine(fields: string, { origin, program, time, clock, day, prefix }: Wrapper): LogLine {
   const own = timeIn(fields);
   const level = levelOf(fields[jsonStart.length]);
   // A search stops at each first character of its text, and commas are frequent.
   const message = fieldOf(fields, 'msg":');
-  return { origin, program, format: 'json', time: Number.isNaN(own) ? time : own, clock, level, message, fields };
+  return {
+    origin,
+    program,
+    format: 'json',
+    time: Number.isNaN(own) ? time : own,
+    clock,
+    day,
+    prefix,
+    level,
+    message,
+    fields,
+  };
 }
 
 /** The last minute that a line had, up to the colon before its seconds, and its time. */
@@ -133,6 +173,8 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
     // The time of a wrapper has a zone.
     time: Number.isNaN(wrapper.time) ? Date.parse(time) : wrapper.time,
     clock: wrapper.clock,
+    day: wrapper.day,
+    prefix: wrapper.prefix,
     level: levelOf(level?.[0]?.toLowerCase()),
     message: message.slice(0, maxMessage),
     fields,
@@ -151,19 +193,30 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
   }
   const ofKubernetes = klog.exec(text);
   if (ofKubernetes) {
-    return { ...line('klog', '', ofKubernetes[1], text.slice(ofKubernetes[0].length)), clock: ofKubernetes[2] ?? '' };
+    const [all, level, month, day, clock = ''] = ofKubernetes;
+    const parsed = line('klog', '', level, text.slice(all.length));
+    return Number.isNaN(wrapper.time) && wrapper.clock === '' ? { ...parsed, clock, day: `${month}-${day}` } : parsed;
   }
   const ofServer = logrus.exec(text);
   if (ofServer) {
     const message = stringAt(text, ofServer[0].length);
+    const error = text.indexOf(' error="', ofServer[0].length + message.length);
+    const reason = error < 0 ? '' : `: ${stringAt(text, error + ' error="'.length)}`;
     // k0s wraps the lines of its etcd.
     return message.startsWith(jsonStart)
       ? jsonLine(message, wrapper)
-      : line('logrus', ofServer[1] ?? '', ofServer[2], message);
+      : line('logrus', ofServer[1] ?? '', ofServer[2], message + reason);
   }
-  // Any other wrapper. A message of etcd itself cannot contain this text, because it escapes the quotes of what it repeats.
-  const inner = text.indexOf(jsonStart);
-  return inner > 0 ? jsonLine(text.slice(inner), wrapper) : line('raw', '', undefined, text.replace(packageName, ''));
+  const inTerminal = logrusInTerminal.exec(text);
+  if (inTerminal) {
+    return line('logrus', '', inTerminal[1], text.slice(inTerminal[0].length));
+  }
+  const inner = wrapper.prefix === '' ? text.slice(0, maxPrefix).search(innerStart) : -1;
+  if (inner <= 0) {
+    return line('raw', '', undefined, text.replace(packageName, ''));
+  }
+  const [prefix, rest] = [text.slice(0, inner), text.slice(inner)];
+  return (rest.startsWith(jsonStart) ? jsonLine : textLine)(rest, { ...wrapper, prefix });
 }
 
 function levelOf(letter: string | undefined): LogLine['level'] {
@@ -171,8 +224,9 @@ function levelOf(letter: string | undefined): LogLine['level'] {
     case undefined:
       return 'unknown';
     case 'w':
-    case 'e':
       return 'warning';
+    case 'e':
+      return 'error';
     case 'f':
     case 'p':
     case 'c':

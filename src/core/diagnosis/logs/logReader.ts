@@ -1,18 +1,21 @@
 /** Divides the lines of a file among the processes that wrote them. */
-import { hour } from '../evidence';
+
+import { hour, maxTime } from '../evidence';
 import { type Meaning, meaningOf } from './knownMessages';
 import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
-import { addressIn, type Fault, faultIn, reasonOf } from './reasons';
-import { refusalIn } from './refusals';
+import { ProgramLogs } from './programLogs';
+import { findProgramMessage, programMessages } from './programMessages';
+import { type Fault, faultIn, reasonOf } from './reasons';
 import { newRun, type Run } from './run';
 import { type NumberedLine, RunRecorder } from './runRecorder';
+import { joinWrappedLines } from './wrappedLines';
 
 /** What one file has. */
 export interface ReadLog {
   /** Of each host or container in it, oldest first. */
   readonly runs: readonly Run[];
-  /** The errors of clients, as signals of the kinds `clientFailed` and `clientRefused`. */
-  readonly clients: Run;
+  /** The other programs that say anything about etcd. */
+  readonly programs: readonly Run[];
   /** The lines that no log has written, by their numbers: a file can also be a manifest, or all that somebody has pasted. */
   readonly otherLines: ReadonlyMap<number, string>;
   /** True if it has more hosts or more starts than are kept. */
@@ -27,6 +30,8 @@ const [maxLine, maxOtherText] = [64 * 1024, 2 * 1024 * 1024];
 const minSplitLine = 16_000;
 const maxOtherLines = 30_000;
 const maxCachedLength = 200;
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences of a terminal begin with one.
+const color = /\x1b\[[\d;]{0,20}m/g;
 
 /** The order of the first lines of a process. A line that does not continue this order begins the next run. */
 const startOrder: Partial<Record<Meaning['kind'], number>> = { variable: 1, arguments: 2, starting: 3, setting: 4 };
@@ -35,12 +40,21 @@ const pastStart = 5;
 /** The programs whose lines in a journal can be those of etcd. */
 const runsEtcd = /etcd|^(?:|container|k3s|rke2|k0s|docker.*|podman|bash|sh|[\da-f]{12})$/;
 const etcdUnit = /^[\w@.-]{0,60}(?:etcd|k3s|rke2-server)[\w@.-]{0,60}: /;
-/** Errors of etcd's client library and of etcdctl. */
-const clientError =
-  /addrConn\.createTransport failed|^retrying of unary invoker failed|etcdserver: |^Error: | is unhealthy: |^x509: |alarm:[A-Z]|:2379\b.{0,300} (?:x509: |tls: |connection refused)/;
+/** gRPC and Go's HTTP server write into the log of etcd, and repeat what a client has sent. */
+const libraryLine =
+  /^(?:\d{4}\/\d\d\/\d\d [\d:.]{8,20} (?!\[[a-z]+\] )|(?:WARNING|ERROR|INFO): (?:\d{4}\/|\[)|\[(?:core|transport)\] |(?:grpc|transport|http2?): )/;
+/** Beside its JSON, etcd itself writes only these. */
+const ownPlainLine =
+  /^(?:panic: |fatal error: |flag provided but|invalid value "|Error: |go\.etcd\.io\/|github\.com\/)/;
+
+const etcdCaller =
+  /"caller":"(?:etcd\w*|embed|mvcc|rafthttp|v3rpc|v3compactor|wal|snap|backend|membership|schema|lease|txn|fileutil|netutil)\//;
+/** A paste can have a stray space. */
+const minIndentation = 8;
 
 /** etcd ends after these messages, whatever their level. */
-const lastWords = /^(?:panic: |fatal error: |failed to start etcd|creating \w+ listener failed)/;
+const lastWords =
+  /^(?:panic: |fatal error: |failed to start etcd|creating \w+ listener failed|failed to verify flags|error verifying flags)/;
 
 interface Stream {
   readonly runs: Run[];
@@ -48,13 +62,15 @@ interface Stream {
   stage: number;
   /** The last line that has its own time. */
   dated?: LogLine;
+  /** What comes before its JSON lines, see {@link shapeOf}; absent until it has one. */
+  jsonPrefix?: string;
   /** The panic whose stack follows, and the number of its lines that are still checked. */
   panic?: { readonly at: NumberedLine; remaining: number };
 }
 
 export class LogReader {
   private readonly streams = new Map<string, Stream>();
-  private readonly clients: RunRecorder;
+  private readonly programs: ProgramLogs;
   private readonly otherLines = new Map<number, string>();
   /** The last message of each length. A map of the messages would have to hash each. */
   private readonly meanings: ({ readonly message: string; readonly meaning: Meaning | undefined } | undefined)[] = [];
@@ -68,32 +84,46 @@ export class LogReader {
   private isCut = false;
   /** The JSON line so far, if `jq` has spread it over several. */
   private spread = '';
+  /** The text so far, while it is short enough to be pasted. */
+  private pasted: string | undefined = '';
+  /** The indentation of the last line of a log, if it can continue in lines with more. */
+  private indentation: number | undefined;
 
   constructor(private readonly file: string) {
-    this.clients = new RunRecorder(newRun({ file, origin: '', program: '', hasStart: false }));
+    this.programs = new ProgramLogs(file);
   }
 
   /** Reads the next bytes of the file. */
   add(chunk: Uint8Array): void {
     const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+    if (this.pasted !== undefined && this.pasted.length + bytes.length <= maxLine) {
+      this.pasted += bytes.toString('latin1');
+      return;
+    }
+    this.addText(this.pasted ?? '');
+    this.pasted = undefined;
     // A longer string would be allocated where garbage stays for long.
     for (let start = 0; start < bytes.length; start += maxLine) {
       this.addText(bytes.toString('latin1', start, start + maxLine));
     }
-    for (const { recorder } of [...this.streams.values(), { recorder: this.clients }]) {
+    for (const { recorder } of this.streams.values()) {
       recorder.flush();
     }
+    this.programs.flush();
   }
 
   finish(): ReadLog {
+    this.addText(joinWrappedLines(this.pasted ?? ''));
+    this.pasted = undefined;
     this.add(Buffer.from('\n\n'));
     const runs = [...this.streams.values()].flatMap(stream => stream.runs);
     // k3s starts a temporary member on a copy of its data, to read the certificates in it.
-    const real = runs.filter(({ signals, flags }) => signals.size > 0 && !flags.get('data-dir')?.endsWith('etcd-tmp'));
-    return { runs: real, clients: this.clients.run, otherLines: this.otherLines, isCut: this.isCut };
+    const real = runs.filter(run => isOfProcess(run) && !run.flags.get('data-dir')?.endsWith('etcd-tmp'));
+    return { runs: real, programs: this.programs.finish(), otherLines: this.otherLines, isCut: this.isCut };
   }
 
-  private addText(text: string): void {
+  private addText(given: string): void {
+    const text = given.includes('\x1b') ? given.replaceAll(color, '') : given;
     let start = 0;
     for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
       const line = text.slice(start, Math.min(text[end - 1] === '\r' ? end - 1 : end, start + maxLine));
@@ -119,16 +149,14 @@ export class LogReader {
     // The text format has the name of a user as it is, with any lines in it. The real message always ends like this.
     if (this.hasFailedLogin && (text.includes(' was issued') || text.length >= maxLine)) {
       this.streamOf(at, pastStart)?.recorder.stillServes(at);
-    } else if (isRest) {
+    } else if (isRest || this.isQuoted(line, stream)) {
       return;
+    } else if (this.isContinuation(line, text)) {
+      // It can be the output of any Pod, but also a part of a pasted manifest.
     } else if (program === 'systemd' || program === 'kernel') {
       this.readSupervisor(at);
-    } else if (format === 'klog' || message === 'retrying of unary invoker failed') {
-      this.readClient(at);
-    } else if (format === 'json' || runsEtcd.test(program)) {
-      this.readServer(at, stream);
-    } else if (message.includes('etcd')) {
-      this.readClient(at);
+    } else if (!this.readServer(at, stream)) {
+      this.programs.read(at, this.streams.size > 0);
     }
     if (format === 'raw' && program === '' && this.otherLength < maxOtherText && this.otherLines.size < maxOtherLines) {
       this.otherLength += text.length;
@@ -155,37 +183,94 @@ export class LogReader {
     return isRest && format !== 'json';
   }
 
-  private readServer(at: NumberedLine, known: Stream | undefined): void {
-    const { format, level, message, fields, program } = at.line;
-    const meaning =
-      format === 'json'
-        ? message.startsWith('trace')
-          ? undefined
-          : this.cachedMeaningOf(message)
-        : meaningOf(message);
+  /** Returns true if a line of a log is only repeated in a different one, where a client can have put it. */
+  private isQuoted({ prefix, format }: LogLine, stream: Stream | undefined): boolean {
+    if (prefix === '') {
+      return false;
+    }
+    const isLikeOthers = stream?.jsonPrefix === undefined || stream.jsonPrefix === shapeOf(prefix);
+    return (
+      !isLikeOthers ||
+      (libraryLine.test(prefix) && /[a-z]{4}.* .* /.test(prefix)) ||
+      (format !== 'raw' && prefix[0] === '\t')
+    );
+  }
+
+  /** Returns true for the further lines of a message, which klog and journalctl indent. */
+  private isContinuation({ program, format, prefix, message }: LogLine, text: string): boolean {
+    const indentation = text[0] === ' ' || text[0] === '\t' ? text.length - text.trimStart().length : 0;
+    if (this.indentation !== undefined) {
+      const isIndentedInside = program !== '' && /^(?:\s|#011)/.test(prefix || (format === 'raw' ? message : ''));
+      if (isIndentedInside || text[0] === '\t' || indentation >= this.indentation + minIndentation) {
+        return true;
+      }
+    }
+    this.indentation = format === 'klog' || format === 'logrus' || program !== '' ? indentation : undefined;
+    return false;
+  }
+
+  /** Returns false if the line is not one of etcd. */
+  private readServer(at: NumberedLine, known: Stream | undefined): boolean {
+    const { format, level, message, program } = at.line;
+    if (
+      format === 'json' ? message === 'retrying of unary invoker failed' : format === 'klog' || !runsEtcd.test(program)
+    ) {
+      return false;
+    }
+    const isForeign = format === 'raw' && known?.jsonPrefix !== undefined && !ownPlainLine.test(message);
+    const meaning = isForeign ? undefined : format === 'json' ? this.cachedMeaningOf(message) : meaningOf(message);
     if (meaning) {
       this.streamOf(at, startOrder[meaning.kind] ?? pastStart)?.recorder.record(meaning, at);
-    } else if (level !== 'info' || format === 'logrus' || message.startsWith('db file is flocked')) {
-      const isFatal =
-        (level === 'fatal' || lastWords.test(message)) &&
-        (format !== 'logrus' || (/etcd/.test(message) && !refusalIn(message, true)));
-      const text = `${message} ${fieldOf(fields, ',"error":')}`;
-      // Below systemd, etcd 3.4 logs no levels.
-      const reason = faultIn(text, isFatal || (level === 'unknown' && program === 'etcd'));
-      if (reason || (isFatal && (known || format !== 'raw' || program === 'etcd'))) {
-        this.readFault(at, reason ?? 'unknown-error', isFatal);
-      } else if (
-        known?.panic &&
-        known.panic.remaining-- > 0 &&
-        /^(?:go\.etcd\.io|github\.com\/\w+)\/b?bolt\./.test(message)
-      ) {
-        known.recorder.signal('fault', known.panic.at, { reason: 'db-damaged', detail: 'stack' });
-      } else if (format === 'raw' || format === 'logrus' || (format === 'json' && !known)) {
-        this.readClient(at);
-      }
-    } else if (known) {
-      this.extend(known, at);
+      return true;
     }
+    if (level === 'info' && format !== 'logrus' && !message.startsWith('db file is flocked')) {
+      if (known) {
+        this.extend(known, at);
+      }
+      return known !== undefined;
+    }
+    if (libraryLine.test(message)) {
+      // etcd connects to itself for its HTTP gateway, which fails in many healthy clusters.
+      const isGateway = /^[^"{]{0,100}addrConn\.createTransport failed/.test(message);
+      return isGateway ? reasonOf(message) !== 'expired' : known !== undefined;
+    }
+    return !isForeign && this.readComplaint(at, known);
+  }
+
+  /** Reads a line that is no known message. Returns false if nothing shows that etcd has written it. */
+  private readComplaint(at: NumberedLine, known: Stream | undefined): boolean {
+    const { format, level, message, fields, program } = at.line;
+    const error = fieldOf(fields, ',"error":');
+    const isOwn =
+      program === 'etcd' ||
+      format === 'text' ||
+      (format === 'json' && (known !== undefined || etcdCaller.test(fields)));
+    const isFatal = (level === 'fatal' || lastWords.test(message)) && (format !== 'logrus' || /etcd/i.test(message));
+    const row = isOwn ? undefined : findProgramMessage(message);
+    if (row && programMessages[row].kind === 'cause') {
+      return false;
+    }
+    // A warning quotes what a client has sent. Below systemd, etcd 3.4 logs no levels.
+    const reason = faultIn(
+      `${message} ${isFatal ? error : error.replace(/(?<!version \S{0,12})".*/, '')}`,
+      isFatal || (level === 'unknown' && program === 'etcd'),
+    );
+    const isUnknownEnd =
+      isFatal &&
+      format !== 'logrus' &&
+      (isOwn || known !== undefined || (format === 'json' && !fields.includes('"caller"')));
+    if (reason || isUnknownEnd) {
+      this.readFault(at, reason ?? 'unknown-error', isFatal);
+      return true;
+    }
+    if (known?.panic && known.panic.remaining-- > 0 && /^(?:go\.etcd\.io|github\.com\/\w+)\/b?bolt\./.test(message)) {
+      known.recorder.signal('fault', known.panic.at, { reason: 'db-damaged', detail: 'stack' });
+      return true;
+    }
+    if (isOwn && format !== 'raw' && (level === 'error' || error !== '')) {
+      (known ?? this.streamOf(at, pastStart))?.recorder.signal('errorLine', at);
+    }
+    return isOwn && format !== 'raw';
   }
 
   private readFault(at: NumberedLine, reason: Fault, isFatal: boolean): void {
@@ -213,24 +298,6 @@ export class LogReader {
     }
   }
 
-  private readClient(at: NumberedLine): void {
-    const { message, fields, format } = at.line;
-    const { run } = this.clients;
-    run.to = format === 'raw' ? run.to : at.time;
-    run.lines += Number(format === 'klog');
-    const text = `${message} ${fieldOf(fields, ',"error":')}`;
-    const refusal = refusalIn(text, format === 'klog' || this.streams.size + run.lines > 0);
-    if (refusal) {
-      this.clients.signal('clientRefused', at, { detail: refusal });
-    }
-    const reason = clientError.test(text) ? reasonOf(text) : undefined;
-    // etcd connects to itself for its HTTP gateway, which fails in many healthy clusters.
-    const isGateway = format === 'raw' && message.includes('addrConn');
-    if (reason && (!isGateway || reason === 'expired')) {
-      this.clients.signal('clientFailed', at, { reason, detail: addressIn(text) });
-    }
-  }
-
   /** Returns where a line belongs, after beginning a new run if the line does. Undefined if the file has too many hosts. */
   private streamOf(at: NumberedLine, stage: number): Stream | undefined {
     const { origin, program } = at.line;
@@ -244,7 +311,13 @@ export class LogReader {
       const run = newRun({ file: this.file, origin: decoded(origin), program: decoded(program), hasStart: isStart });
       const runs = stream?.runs ?? [];
       stream?.recorder.flush();
-      stream = { runs, recorder: new RunRecorder(run), stage, dated: stream?.dated };
+      stream = {
+        runs,
+        recorder: new RunRecorder(run),
+        stage,
+        dated: stream?.dated,
+        jsonPrefix: at.line.format === 'raw' ? stream?.jsonPrefix : undefined,
+      };
       this.streams.set(run.origin, stream);
       this.forgetOldRuns(runs);
       runs.push(run);
@@ -259,6 +332,9 @@ export class LogReader {
     run.from ||= time;
     run.to = Math.max(run.to, time);
     run.lines++;
+    if (line.format === 'json' && stream.jsonPrefix !== '') {
+      stream.jsonPrefix = shapeOf(line.prefix);
+    }
     stream.dated = Number.isNaN(line.time) ? stream.dated : line;
   }
 
@@ -274,6 +350,9 @@ export class LogReader {
   }
 
   private cachedMeaningOf(message: string): Meaning | undefined {
+    if (message.startsWith('trace')) {
+      return undefined;
+    }
     const known = this.meanings[message.length];
     if (known?.message === message) {
       return known.meaning;
@@ -288,8 +367,15 @@ export class LogReader {
   }
 }
 
-/** The latest time that a line can have, in milliseconds since 1970: the year 2200. */
-const maxTime = 7_258_118_400_000;
+/** Returns what the prefixes of one wrapper have in common: their brackets, bars and quotes. */
+function shapeOf(prefix: string): string {
+  return prefix && `…${prefix.replace(/[^[\]|"]+/g, '')}`;
+}
+
+/** `etcd --version` prints the line with which etcd 3.4 starts. */
+function isOfProcess({ signals, lines, program }: Run): boolean {
+  return signals.size > 0 && !(lines === 1 && signals.has('starting') && program === '');
+}
 
 /** Returns the time of a line. The time of syslog counts from the last line that has both. */
 function timeOf(line: LogLine, dated: LogLine | undefined, before: number): number {

@@ -1,32 +1,41 @@
-/** What the text of an error says: errors of Go's packages net, crypto/tls and crypto/x509, of etcd, and of bbolt. */
+/** What the text of an error says: errors of Go's packages net, crypto/tls and crypto/x509, of etcd, of bbolt, and of clients in Python and Lua. */
 
 /** The first match counts. A `remote error` is about the certificate of the side that logs it, all others about that of the other side. */
 const reasons = [
   ['notYetValid', /is not yet valid: current time \S+ is before/],
   ['expired', /certificate has expired/],
   ['ownExpired', /remote error: tls: expired certificate/],
-  ['unknownCa', /signed by unknown authority/],
+  ['unknownCa', /signed by unknown authority|unable to get local issuer certificate|self.signed certificate/],
   ['ownUnknownCa', /remote error: tls: unknown certificate authority/],
   [
     'missingName',
-    /certificate is (?:not )?valid for|contain any IP SANs|does not match any of DNSNames|legacy Common Name/,
+    /certificate is (?:not )?valid for|contain any IP SANs|does not match any of DNSNames|legacy Common Name|(?:Hostname|IP address|certificate host) mismatch/,
   ],
   ['wrongUsage', /incompatible key usage/],
-  ['ownRefused', /remote error: tls: |bad record MAC/],
+  ['ownRefused', /remote error: tls: |bad record MAC|alert (?:bad certificate|certificate required)/],
   [
     'otherScheme',
-    /not look like a TLS handshake|HTTP response to HTTPS client|malformed HTTP response|HTTP request to an HTTPS/,
+    /not look like a TLS handshake|HTTP response to HTTPS client|malformed HTTP response|HTTP request to an HTTPS|WRONG_VERSION_NUMBER|wrong version number/,
   ],
-  ['refused', /connection refused/],
-  ['noAddress', /no such host|server misbehaving|lookup \S+(?: on \S+)?: /],
-  ['noRoute', /no route to host|network is unreachable/],
-  ['noAnswer', /dial tcp \S+ i\/o timeout|connect: connection timed out/],
+  ['refused', /[Cc]onnection refused|ECONNREFUSED/],
+  [
+    'noAddress',
+    /no such host|[Nn]ame or service not known|in name resolution|could not be resolved|host or service not provided|server misbehaving|lookup \S+(?: on \S+)?: /,
+  ],
+  ['noRoute', /[Nn]o route to host|[Nn]etwork is unreachable/],
+  ['noAnswer', /dial tcp \S+ i\/o timeout|connect: connection timed out|ConnectTimeoutError/],
   ['silent', /i\/o timeout/],
-  ['cut', /unexpected EOF|connection reset by peer/],
-  ['noSpace', /database space exceeded|etcdserver: no space|alarm:NOSPACE|ALARM NOSPACE/],
+  ['cut', /unexpected EOF|[Cc]onnection reset by peer/],
+  [
+    'noSpace',
+    /database space exceeded|etcdserver: no space|alarm:NOSPACE|ALARM NOSPACE|Alarms on etcd server.{0,100}NOSPACE/,
+  ],
   ['corrupt', /etcdserver: corrupt cluster|alarm:CORRUPT/],
   ['learner', /too many learner members|not supported for learner/],
-  ['timeout', /deadline exceeded|request timed out|etcdserver: no leader/],
+  [
+    'timeout',
+    /deadline exceeded|request timed out|etcdserver: (?:no leader|leader changed)|Read timed out|error, timeout/,
+  ],
   ['unknownThere', /failed to find local node/],
   ['closed', /\bEOF\b/],
 ] as const satisfies readonly (readonly [string, RegExp])[];
@@ -39,7 +48,9 @@ export function reasonOf(error: string): Reason | undefined {
 
 /** Returns the `host:port` that an error was trying to reach, or an empty string. */
 export function addressIn(error: string): string {
-  return /(?:dial tcp |->|Addr: \\?"|:\/\/|lookup )([\w.:[\]-]{3,260}?)(?::? |[/"\\]|$)/.exec(error)?.[1] ?? '';
+  const [, host, port] = /host=u?'([\w.:-]{1,260})', port=(\d{1,5})/.exec(error) ?? [];
+  const address = /(?:dial tcp |->|Addr"?: \\?"|:\/\/|lookup )([\w.:[\]-]{3,260}?)(?::? |[/"'\\]|$)/;
+  return host ? `${host}:${port}` : (address.exec(error)?.[1] ?? '');
 }
 
 /** Texts with which etcd ends or stalls. Only etcd and the programs that embed it write them. The first match counts. */
@@ -87,6 +98,7 @@ const systemFaults = [
   ['port-in-use', /bind: address already in use/],
   ['cert-key-mismatch', /private key (?:type )?does not match public key/],
   ['cert-unreadable', /\.(?:crt|key|pem): (?:permission denied|no such file)|failed to find any PEM data/],
+  ['settings-unreadable', /verify(?:ing)? flags.{0,20}open \S{1,300}: (?:permission denied|no such file)/],
   ['data-dir-permission', /permission denied|operation not permitted/],
 ] as const satisfies readonly (readonly [string, RegExp])[];
 

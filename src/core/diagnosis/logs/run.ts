@@ -18,7 +18,32 @@ export type SignalKind =
   /** An error of a client, such as an API server or etcdctl. */
   | 'clientFailed'
   | 'clientRefused'
+  /** A row of `programMessages`, and one that ends the trouble before it. */
+  | 'reported'
+  | 'recovered'
+  /** Lines that are only known by their level. A `pastError` is listed behind newer events. */
+  | 'fatalLine'
+  | 'errorLine'
+  | 'pastError'
   | 'flagsIgnored';
+
+/** Somebody has picked the lines of a shorter log, so each of them matters. */
+export const maxExcerptLines = 30;
+
+/** All values are in milliseconds; times are since 1970, or 0 if unknown. */
+export interface Period {
+  from: number;
+  to: number;
+  /** The slowest request or sync, and the slowest sync. */
+  longest?: number;
+  longestSync?: number;
+}
+
+export interface SlowPeriod extends Required<Period> {
+  count: number;
+  worst?: Evidence;
+  worstSync?: Evidence;
+}
 
 /** All lines of a run that say the same. */
 export interface Signal {
@@ -47,7 +72,7 @@ export interface Cost {
   last: Evidence;
 }
 
-/** What a log says about one process of etcd. */
+/** What a log says about one process of etcd, or about a program around it. */
 export interface Run {
   readonly file: string;
   /** As in `LogLine`. */
@@ -55,7 +80,7 @@ export interface Run {
   readonly program: string;
   /** False if the log begins later than the process. */
   readonly hasStart: boolean;
-  /** The times of its first and its last line, in milliseconds since 1970; 0 if unknown. */
+  /** The times of its first and its last line, in milliseconds since 1970; 0 if unknown. If a probe saw it running, `to` is then. */
   from: number;
   to: number;
   lines: number;
@@ -74,6 +99,8 @@ export interface Run {
   roles: { readonly time: number; readonly role: 'leader' | 'follower' | 'leaderless' }[];
   /** The times at which it was slow, in milliseconds since 1970. */
   slowSpans: [from: number, to: number][];
+  /** The same, joined over pauses of minutes. Only the worst are kept. */
+  readonly slowPeriods: SlowPeriod[];
   readonly ranges: Map<string, Cost>;
   readonly callers: Map<string, Cost>;
 }
@@ -127,7 +154,7 @@ export function newRun(place: Pick<Run, 'file' | 'origin' | 'program' | 'hasStar
     ranges: new Map(),
     callers: new Map(),
   };
-  return { ...place, from: 0, to: 0, lines: 0, roles: [], slowSpans: [], ...collections };
+  return { ...place, from: 0, to: 0, lines: 0, roles: [], slowSpans: [], slowPeriods: [], ...collections };
 }
 
 /** Returns a run that continues in a different file, because its log was rotated. */
@@ -149,6 +176,7 @@ export function joinedRuns(earlier: Run, later: Run): Run {
     signals,
     roles: [...earlier.roles, ...later.roles],
     slowSpans: [...earlier.slowSpans, ...later.slowSpans],
+    slowPeriods: [...earlier.slowPeriods, ...later.slowPeriods],
     ranges: new Map([...earlier.ranges, ...later.ranges]),
     callers: new Map([...earlier.callers, ...later.callers]),
   };

@@ -1,5 +1,5 @@
 /** Records what the lines of one process say. Memory does not grow with the length of a log. */
-import { type Evidence, second } from '../evidence';
+import { type Evidence, minute, second } from '../evidence';
 import { flagName, flagsIn } from '../files/settingsFile';
 import type { Meaning } from './knownMessages';
 import { decoded, durationOf, fieldOf, type LogLine } from './logLine';
@@ -21,13 +21,15 @@ const [maxSignals, maxPeers, maxFlags, maxRoles, maxSpans, maxCosts] = [150, 30,
 
 /** Milliseconds. etcd logs requests from 100 ms, which every busy cluster has. */
 const minSlow = 500;
+const maxPauseInPeriod = 10 * minute;
+const maxPeriods = 20;
 
 const endings: readonly SignalKind[] = ['fault', 'killed', 'exited', 'stopSignal', 'closing'];
 
 /** The fields of `starting an etcd server` that have the name of their flag. */
 const startFields =
   `name data-dir wal-dir initial-advertise-peer-urls listen-peer-urls advertise-client-urls initial-cluster
-  quota-backend-bytes`.split(/\s+/);
+  quota-backend-bytes force-new-cluster`.split(/\s+/);
 
 /** The fields that an excerpt of a line keeps. Requests are not among them: those of the v2 API contain values. */
 const shownField =
@@ -50,7 +52,14 @@ export class RunRecorder {
     const { signals } = this.run;
     const key = reason || peer || detail ? `${kind} ${reason} ${peer} ${detail}` : kind;
     let signal = signals.get(key);
-    if (!signal && signals.size >= maxSignals && kind !== 'fault' && peer + detail !== '') {
+    if (
+      !signal &&
+      signals.size >= maxSignals &&
+      kind !== 'fault' &&
+      kind !== 'reported' &&
+      kind !== 'clientRefused' &&
+      peer + detail !== ''
+    ) {
       this.signal(kind, at, { reason, took });
       return;
     }
@@ -158,6 +167,8 @@ export class RunRecorder {
         this.signal(kind, at);
         break;
       case 'ready':
+        // A member that joins can log no election, but it cannot get ready without a leader.
+        this.role(at, run.roles.findLast(({ role }) => role !== 'leaderless')?.role ?? 'follower');
         this.name(fields + message);
         this.signal(kind, at);
         break;
@@ -318,6 +329,9 @@ export class RunRecorder {
     }
     this.signal(kind, at, { took });
     const { run } = this;
+    if (took >= minSlow) {
+      this.extendSlowPeriod(at, took, kind === 'slowSync');
+    }
     const last = run.slowSpans.at(-1);
     if (took >= minSlow && last && at.time - took - last[1] < this.spanGap) {
       last[1] = Math.max(last[1], at.time);
@@ -326,6 +340,27 @@ export class RunRecorder {
       run.slowSpans = mergedSpans(run.slowSpans, this.spanGap).slice(-maxSpans);
     }
     return true;
+  }
+
+  private extendSlowPeriod(at: NumberedLine, took: number, isSync: boolean): void {
+    const periods = this.run.slowPeriods;
+    let period = periods.at(-1);
+    if (!period || at.time - period.to > maxPauseInPeriod) {
+      if (periods.length === maxPeriods) {
+        const durations = periods.map(({ longest }) => longest);
+        periods.splice(durations.indexOf(Math.min(...durations)), 1);
+      }
+      period = { from: at.time, to: at.time, count: 0, longest: 0, longestSync: 0 };
+      periods.push(period);
+    }
+    period.count++;
+    period.to = Math.max(period.to, at.time);
+    if (took > period.longest) {
+      [period.longest, period.worst] = [took, this.evidenceOf(at)];
+    }
+    if (isSync && took > period.longestSync) {
+      [period.longestSync, period.worstSync] = [took, this.evidenceOf(at)];
+    }
   }
 
   private slowRequest(kind: 'slowRequest' | 'slowCall', groups: Meaning['groups'], at: NumberedLine): void {
@@ -404,7 +439,8 @@ function excerptOf({ message, fields }: LogLine): string {
   return text.replace(/\b(value|password):\\*".*/, '$1:…');
 }
 
-function mergedSpans(spans: Run['slowSpans'], gap: number): Run['slowSpans'] {
+/** Joins spans, which are in the order of their starts, if they are less than `gap` apart. */
+export function mergedSpans(spans: Run['slowSpans'], gap: number): Run['slowSpans'] {
   const merged: Run['slowSpans'] = [];
   for (const [from, to] of spans) {
     const last = merged.at(-1);

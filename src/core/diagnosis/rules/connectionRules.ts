@@ -2,7 +2,7 @@
 import { isIP } from 'node:net';
 import { type Cluster, currentRun, type Failure, isRecent } from '../clusterPicture';
 import { type Evidence, isAfter, second } from '../evidence';
-import type { FoundCertificate } from '../files/certificateFile';
+import { type FoundCertificate, isSignedBy } from '../files/certificateFile';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
 import { addressOf, certificatesOf, flagOf, hostOf, type Member, peerUrlOf } from '../findMembers';
 import type { Reason } from '../logs/reasons';
@@ -234,9 +234,7 @@ function ofOtherAuthority(all: readonly OwnedCertificate[]): readonly OwnedCerti
   const authorities = all.filter(({ role }) => role === 'ca');
   const leaves = all.filter(({ role, member }) => role !== 'ca' && (role !== 'client' || member)).slice(0, 60);
   const signs = (authority: OwnedCertificate, { certificate, chain }: OwnedCertificate) =>
-    [certificate, ...chain].some(
-      each => each.checkIssued(authority.certificate) && each.verify(authority.certificate.publicKey),
-    );
+    isSignedBy([certificate, ...chain], authority.certificate);
   const isTrusted = (leaf: OwnedCertificate) => {
     // k3s has one authority for peers and one for clients, so only files with the same name are compared.
     const issuers = authorities.slice(0, 60).filter(authority => signs(authority, leaf));

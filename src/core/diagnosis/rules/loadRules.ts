@@ -2,12 +2,23 @@
 import { countOf, quantile } from '../../health/metrics/histogram';
 import { defaultThresholds } from '../../health/thresholds';
 import { type Cluster, currentRun, isRecent, memberWithId } from '../clusterPicture';
-import { type Evidence, hour, isAfter, latestOf, second } from '../evidence';
+import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../evidence';
 import { certain, type Finding, likely, type Rule } from '../finding';
 import { flagOf, type Member } from '../findMembers';
-import { type Cost, lastOf, type Run, type Signal, type SignalKind, signalsOf } from '../logs/run';
+import {
+  type Cost,
+  lastOf,
+  maxExcerptLines,
+  type Run,
+  type Signal,
+  type SignalKind,
+  type SlowPeriod,
+  signalsOf,
+} from '../logs/run';
 
-const defaultQuota = 2 * 1024 ** 3;
+export const defaultQuota = 2 * 1024 ** 3;
+/** Above this share of its quota, a database is full again soon after its alarm is disarmed. */
+export const maxShareWithRoom = 0.8;
 
 export const alarms: Rule = cluster => {
   const { members, clientErrors } = cluster;
@@ -23,7 +34,7 @@ export const alarms: Rule = cluster => {
         ({ directory }) =>
           typeof directory?.database === 'object' && directory.database.alarms.some(each => each.alarm === alarm),
       )
-      .map(({ name }) => ({ file: name, line: 0, text: alarm, time: 0 }));
+      .map(({ name }) => factIn(name, alarm));
   const standing = (alarm: string, reason: string) => {
     const disarmed = latestOf(linesOf(['disarmed'], alarm));
     // Since 3.6, etcd does not log that NOSPACE was disarmed. If that alarm outlasts a defragmentation, it refuses further writes.
@@ -57,7 +68,10 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
       ...(metrics?.databaseSize ? [metrics.databaseSize] : []),
       ...(typeof directory?.database === 'object' ? [directory.database.status.totalSize] : []),
     ]);
-    const logged = isAfter(lastOf(run, 'defragmented', 'opened', 'compacted'), raised) ? run?.databaseBytes : undefined;
+    // Since 3.6, the alarm is raised without a line, so the size at the start can be from before.
+    const isAlarmLogged = raised !== undefined || /^3\.[45]\./.test(run?.version ?? '');
+    const measured = isAlarmLogged ? lastOf(run, 'defragmented', 'opened', 'compacted') : lastOf(run, 'defragmented');
+    const logged = isAfter(measured, raised) ? run?.databaseBytes : undefined;
     // The file of a running member is up to 16 MiB larger than its database.
     const bytes = logged ?? printed.find(({ id }) => member.ids.has(id))?.bytes ?? listed[0];
     const quota =
@@ -67,7 +81,7 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
     return bytes === undefined ? [] : [bytes / quota];
   });
   const isRaisedNow = members.some(member => lastOf(currentRun(member), 'alarm', 'overQuota'));
-  const hasRoom = uses.length > 0 && uses.every(use => use < 0.8);
+  const hasRoom = uses.length > 0 && uses.every(use => use < maxShareWithRoom);
   const isDefragmented = members.some(member => isAfter(lastOf(currentRun(member), 'defragmented'), raised));
   // A member without room refuses a write before it is applied, and logs nothing (etcdserver/api/v3rpc/quota.go).
   const isApplied = members.some(
@@ -91,6 +105,12 @@ function spaceCause({ members, files }: Cluster, lines: readonly Evidence[]): Fi
 /** Returns the runs and the signals of the last hour of the logs. Slowness comes and goes, and is still the reason why somebody asks. */
 function lastHour({ end }: Cluster, { runs }: Member, kind: SignalKind): readonly Signal[] {
   return runs.flatMap(run => signalsOf(run, kind)).filter(({ last }) => last.time === 0 || end - last.time < hour);
+}
+
+/** Returns the worst period that reaches into the last hour of the logs. */
+function worstPeriod({ end }: Cluster, { runs }: Member, by: 'longest' | 'longestSync'): SlowPeriod | undefined {
+  const periods = runs.flatMap(({ slowPeriods }) => slowPeriods).filter(({ to }) => to === 0 || end - to < hour);
+  return periods.sort((a, b) => b[by] - a[by])[0];
 }
 
 /** Returns the lines that show that the whole process of a member stood still. A slow disk delays neither its timers nor its sockets. */
@@ -138,7 +158,11 @@ export const slowMember: Rule = cluster =>
       return [likely('process-paused', [member], pauses)];
     }
     const subject = String(Math.max(p99, ...syncs.map(each => each.longest)));
-    const lines = [...syncs.flatMap(({ first, last }) => [first, last]), isMeasured ? metrics?.evidence : undefined];
+    const lines = [
+      worstPeriod(cluster, member, 'longestSync')?.worstSync,
+      ...syncs.flatMap(({ first, last }) => [first, last]),
+      isMeasured ? metrics?.evidence : undefined,
+    ];
     if (count >= 3 || isMeasured) {
       return [certain('slow-disk', [member], lines, { subject })];
     }
@@ -146,8 +170,8 @@ export const slowMember: Rule = cluster =>
   });
 
 /** Returns true if somebody has pasted only the lines that look wrong. */
-function isExcerpt(members: readonly Member[]): boolean {
-  return members.every(({ runs }) => runs.every(({ hasStart, lines }) => !hasStart && lines < 30));
+export function isExcerpt(members: readonly Member[]): boolean {
+  return members.every(({ runs }) => runs.every(({ hasStart, lines }) => !hasStart && lines < maxExcerptLines));
 }
 
 /** Returns what took longest in the logs, by the range of keys or by the address of the client. */
@@ -199,10 +223,11 @@ export function slowMembers(cluster: Cluster): readonly { readonly member: Membe
   const totals = cluster.members.flatMap(member => {
     const signals = [...lastHour(cluster, member, 'slowRequest'), ...lastHour(cluster, member, 'lateHeartbeat')];
     const sum = (of: (signal: Signal) => number) => signals.reduce((all, signal) => all + of(signal), 0);
-    const [line, count, total] = [signals[0]?.last, sum(each => each.count), sum(each => each.total)];
+    const period = worstPeriod(cluster, member, 'longest');
+    const [line, count, total] = [period?.worst ?? signals[0]?.last, sum(each => each.count), sum(each => each.total)];
     const lines = member.runs.reduce((all, run) => all + run.lines, 0);
     const isSlow =
-      (count >= 10 && total >= 10 * second && total / count >= 0.4 * second) ||
+      ((period?.count ?? 0) >= 3 && count >= 10 && total >= 10 * second && total / count >= 0.4 * second) ||
       (count * 2 > lines && isExcerpt([member]));
     return line && isSlow ? [{ member, line, total }] : [];
   });
@@ -211,11 +236,7 @@ export function slowMembers(cluster: Cluster): readonly { readonly member: Membe
 
 /** The most frequent refusal that clients report, unless it can follow from trouble of a member. */
 export const refusedRequests: Rule = (cluster, causes) => {
-  const [most] = cluster.files
-    .flatMap(({ clients }) =>
-      clients ? signalsOf(clients, 'clientRefused').filter(({ last }) => isRecent(clients, last)) : [],
-    )
-    .sort((a, b) => b.count - a.count);
+  const [most] = cluster.reports.filter(({ kind }) => kind === 'clientRefused').sort((a, b) => b.count - a.count);
   const hasTrouble =
     slowMembers(cluster).length > 0 ||
     [...cluster.states.values()].some(state => state === 'down' || state === 'leaderless');

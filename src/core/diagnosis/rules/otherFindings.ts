@@ -1,73 +1,119 @@
 /** What is wrong without a known cause, and what is only worth knowing. */
 
+import { hasCode } from '../../base/errors';
 import { defaultThresholds } from '../../health/thresholds';
-import { currentRun, isRecent } from '../clusterPicture';
-import { hour, second } from '../evidence';
+import { type Cluster, currentRun, isRecent } from '../clusterPicture';
+import { type Evidence, factIn, hour, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
 import { absenceOf, flagOf, type Member, ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, isLeaderless, lastOf, signalsOf } from '../logs/run';
 import { allCertificates, handshakesOf } from './connectionRules';
-import { slowMembers } from './loadRules';
+import { isExcerpt, slowMembers } from './loadRules';
 import { defaultPeerUrl, listedUrlOf } from './membershipRules';
+import { nodeWarnings } from './nodeRules';
+import { isProvenHealthy } from './overruling';
+import { findLastError, findProgramSymptoms, findWorstLines } from './programRules';
 import { isRetired } from './startRules';
 
 export const symptoms: Rule<SymptomId> = (cluster, causes) => {
-  const { members, states, failures, clientErrors, voters } = cluster;
+  const { members } = cluster;
   const hasCause = isExplained(causes);
   const ofMembers = members
     .filter(member => !isExplained(causes, member) && !isRetired(cluster, member))
-    .flatMap((member): readonly Finding<SymptomId>[] => {
-      const run = currentRun(member);
-      const ports = member.files.flatMap(({ name, port }) =>
-        port ? [{ ...port, line: { file: name, line: 0, text: '', time: 0 } }] : [],
-      );
-      const portLines = ports.map(({ line }) => line);
-      const failure = failures.findLast(({ to }) => to === member)?.signal.last;
-      if (faultsOf(run).some(({ reason }) => reason === 'join-failed')) {
-        return hasCause ? [] : [certain('join-failed', [member], [lastOf(run, 'joinFailed'), endOf(run)])];
-      }
-      // A member that is in no list any more has left on purpose.
-      if (states.get(member) === 'down' && (voters?.includes(member) !== false || failure || ports.length > 0)) {
-        const absence = absenceOf(member);
-        const lines = [absence, endOf(run), failure, ...portLines];
-        return [certain(absence ? 'not-running' : 'member-down', [member], lines)];
-      }
-      if (!hasCause && ports.length > 0 && ports.every(({ state }) => state === 'noAnswer')) {
-        return [certain('member-down', [member], portLines)];
-      }
-      const identity = lastOf(run, 'identity');
-      const served = member.runs.flatMap(each => (each !== run && lastOf(each, 'ready')) || []).at(-1);
-      // With data, etcd logs "restarting". Among peers, a member that has lost its data fails or is sent theirs.
-      if (served && /\bstarting/.test(identity?.text ?? '') && run?.voters?.length === 1) {
-        return [certain('started-empty', [member], [identity, served])];
-      }
-      const waits = ports.find(({ side, state }) => side === 'client' && state === 'silent');
-      if (!hasCause && (states.get(member) === 'leaderless' || waits)) {
-        return [certain('no-leader', [member], [lastOf(run, 'noLeader'), waits?.line])];
-      }
-      return !hasCause && states.get(member) === 'starting' && run?.hasStart
-        ? [certain('start-unfinished', [member], [lastOf(run, 'starting', 'opened', 'identity')])]
-        : [];
-    });
-  const refused = handshakesOf(cluster, 'ownRefused').filter(
-    ({ isBetweenPeers, signal }) => isBetweenPeers || signal.count >= 10,
+    .flatMap(
+      member =>
+        findDownSymptom(cluster, member, hasCause) ?? (hasCause ? undefined : findWaitSymptom(cluster, member)) ?? [],
+    );
+  const refused = handshakesOf(cluster, 'ownRefused')
+    .filter(
+      ({ isBetweenPeers, reporter, signal }) =>
+        reporter && (isBetweenPeers || signal.count >= 10) && !hasCause && !isProvenHealthy(cluster, reporter),
+    )
+    .map(({ reporter, signal }) => certain('tls-failed', reporter ? [reporter] : [], [signal.last]));
+  const slow = (causes.length === 0 ? [...slowMembers(cluster), ...members.flatMap(unansweredCalls)] : []).map(
+    ({ member, line }) => certain('slow', [member], [line]),
   );
-  const slow = causes.length === 0 ? [...slowMembers(cluster), ...members.flatMap(unansweredCalls)] : [];
-  const found = [...ofMembers];
-  if (refused.length > 0 && !hasCause) {
-    const reporters = refused.flatMap(({ reporter }) => reporter ?? []);
-    const lines = refused.map(({ signal }) => signal.last);
-    found.push(certain('tls-failed', reporters, lines));
-  }
-  if (slow.length > 0) {
-    const affected = slow.map(({ member }) => member);
-    const lines = slow.map(({ line }) => line);
-    found.push(certain('slow', affected, lines));
-  }
-  const isAlone = found.length + causes.length === 0 && clientErrors.length > 0;
-  const clientLines = clientErrors.map(({ last }) => last);
-  return isAlone ? [certain('client-failed', [], clientLines)] : found;
+  const ofEtcd = [...ofMembers, ...refused, ...slow];
+  // Beside a member in trouble, a client that fails says nothing new.
+  const ofPrograms = (causes.length === 0 ? findProgramSymptoms(cluster) : []).filter(
+    ({ id }) => id !== 'client-failed' || ofEtcd.length === 0,
+  );
+  const found = [...ofEtcd, ...ofPrograms, ...nodeWarnings(cluster, causes)];
+  const isShownHealthy = cluster.main !== undefined || (cluster.quorum === 'kept' && !isExcerpt(members));
+  const worst = found.length + causes.length > 0 || isShownHealthy ? [] : findWorstLines(cluster);
+  return worst.length > 0 ? [certain('unrecognized', [], worst)] : found;
 };
+
+/** Returns the last errors in the logs of a cluster that works. */
+export function otherErrors(cluster: Cluster): readonly Finding<RemarkId>[] {
+  return findWorstLines(cluster).map(line => certain('other-errors', [], [line]));
+}
+
+function listPorts({ files }: Member) {
+  return files.flatMap(({ name, port }) => (port ? [{ ...port, line: factIn(name) }] : []));
+}
+
+function describeRefusal({ refusal }: Member): Evidence | undefined {
+  return refusal && factIn(refusal.endpoint, refusal.error?.code);
+}
+
+function findDownSymptom(
+  { failures, states, voters, main }: Cluster,
+  member: Member,
+  hasCause: boolean,
+): Finding<SymptomId> | undefined {
+  const run = currentRun(member);
+  const ports = listPorts(member).map(({ line }) => line);
+  const failure = failures.findLast(({ to }) => to === member)?.signal.last;
+  if (states.get(member) !== 'down') {
+    return undefined;
+  }
+  if (faultsOf(run).some(({ reason }) => reason === 'join-failed')) {
+    return hasCause ? undefined : certain('join-failed', [member], [lastOf(run, 'joinFailed'), endOf(run)]);
+  }
+  const absence = absenceOf(member);
+  // A member that is in no list any more has left on purpose.
+  const isExpected =
+    voters?.includes(member) !== false || (failure && !main) || absence || member.refusal || ports.length > 0;
+  const lines = [absence, endOf(run), findLastError(run), failure, describeRefusal(member), ...ports];
+  return isExpected ? certain(absence ? 'not-running' : 'member-down', [member], lines) : undefined;
+}
+
+/** Returns the symptom of a member that is not known to be down, but does not serve. */
+function findWaitSymptom({ states, failures }: Cluster, member: Member): Finding<SymptomId> | undefined {
+  const [run, ports, state] = [currentRun(member), listPorts(member), states.get(member)];
+  if (ports.length > 0 && ports.every(port => port.state === 'noAnswer')) {
+    return certain(
+      'member-down',
+      [member],
+      ports.map(({ line }) => line),
+    );
+  }
+  const waits = member.answer ? undefined : ports.find(port => port.side === 'client' && port.state === 'silent');
+  if (state === 'leaderless' || waits) {
+    const metrics = member.files.find(file => file.metrics)?.metrics?.evidence;
+    return certain(
+      'no-leader',
+      [member],
+      [member.answer?.evidence, lastOf(run, 'noLeader') ?? metrics, findLastError(run), waits?.line],
+    );
+  }
+  if (state === 'starting' && run?.hasStart) {
+    return certain('start-unfinished', [member], [findLastError(run), lastOf(run, 'starting', 'opened', 'identity')]);
+  }
+  // The client port of a different node can be closed by a firewall.
+  const failure = failures.findLast(({ to }) => to === member)?.signal.last;
+  const isSilent = hasCode(
+    member.refusal?.error,
+    'connection.timeout',
+    'connection.refused',
+    'connection.unreachable',
+    'call.timeout',
+  );
+  return isSilent && state !== 'down' && (member.node?.flags.size || failure)
+    ? certain('no-answer', [member], [describeRefusal(member), failure])
+    : undefined;
+}
 
 /** A call whose client gives up, usually after 5 s, is logged only with its duration. */
 function unansweredCalls(member: Member) {
@@ -105,7 +151,6 @@ export const remarks: Rule<RemarkId> = (cluster, causes) => {
       ({ reason }) => reason === 'wrongUsage' && !causes.some(({ id }) => id === 'cert-usage'),
     );
     return [
-      ...(lastOf(run, 'forced') && isFine ? [certain('force-flag-set', [member], [lastOf(run, 'forced')])] : []),
       ...signalsOf(run, 'flagsIgnored').map(({ last }) => certain('flags-ignored', [member], [last])),
       ...(flagOf(member, 'enable-grpc-gateway') === 'false' ? [certain('gateway-off', [member], [])] : []),
       ...(gateway ? [likely('gateway-refused', [member], [gateway.last])] : []),

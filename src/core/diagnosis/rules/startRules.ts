@@ -1,7 +1,7 @@
 /** Causes that keep one member from starting, or that end it. */
 import { refusedFlags } from '../../operations/etcdUpgrade/etcdFlags';
 import { type Cluster, currentRun, isAlone } from '../clusterPicture';
-import { type Evidence, minute } from '../evidence';
+import { type Evidence, factIn, minute } from '../evidence';
 import type { DataDirectory, DirectoryProblem } from '../files/dataDirectory';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
 import { flagOf, idOf, type Member } from '../findMembers';
@@ -15,6 +15,8 @@ const subjects: Partial<Record<CauseId, RegExp>> = {
   'port-in-use': /listen tcp (\S{1,300}): bind/,
   'address-changed': /listen tcp (\S{1,300}):\d+: bind/,
   'data-of-newer-release': /(?:cluster version: |version ")(\d+\.\d+)/,
+  'settings-unreadable': /open (\/[\w./-]{1,200}):/,
+  'invalid-flags': /(initial-cluster|local name)/,
   'cert-unreadable': /(\/[\w./-]{1,200}\.(?:crt|key|pem))/,
 };
 
@@ -173,7 +175,7 @@ export const damagedDirectory: Rule = ({ members, files, states }, earlier) =>
       const finding = problem === 'logMissing' ? likely : certain;
       return problem === undefined || isEmpty || isElsewhere || isOldCopy || isExplained(earlier, member)
         ? []
-        : [finding(directoryCauses[problem], [member], [{ file, line: 0, text: '', time: 0 }])];
+        : [finding(directoryCauses[problem], [member], [factIn(file)])];
     }),
   );
 

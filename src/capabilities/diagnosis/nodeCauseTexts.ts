@@ -1,0 +1,77 @@
+/** Causes in what starts etcd on a node. */
+
+import * as l10n from '@vscode/l10n';
+import { distributions } from '../../core/nodes/distributions';
+import { shellWord } from '../../report/etcdctlCommand';
+import type { CauseText, Words } from './causeText';
+import { programText } from './programTexts';
+import { othersAreNewer, rejoin } from './remedies';
+
+const { manifests } = distributions.kubeadm;
+
+export const nodeCauseTexts = {
+  'started-empty': ({ cluster, members, names, subject }) =>
+    subject === 'others'
+      ? {
+          title: l10n.t('{0} has started a new, empty cluster, while the other members have the data', names),
+          meaning: l10n.t('It looks healthy, and its clients see none of the keys.'),
+          remedy: `${l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.')} ${cluster.quorum === 'kept' ? l10n.t('Replace the member. It gets a new copy of the data from the others.') : l10n.t('Otherwise, save a snapshot of a member with data before you restart it.')}`,
+          commands: cluster.quorum === 'kept' ? members.flatMap(member => rejoin(cluster, member, 'remove')) : [],
+          danger: othersAreNewer(),
+          plan: 'members',
+        }
+      : {
+          title: l10n.t('{0} has started a new, empty cluster', names),
+          meaning: l10n.t('It looks healthy, and its clients see none of the keys.'),
+          remedy: l10n.t(
+            'If that was not intended, stop it, and check its --data-dir and that the volume is mounted. If the cluster had other members, diagnose them too. Otherwise, put the former directory back, or restore a backup.',
+          ),
+          danger: l10n.t(
+            'Do not delete the former directory, and do not let a scheduled backup replace the last good one.',
+          ),
+        },
+  'host-unreachable': ({ names }) => ({
+    title: l10n.t('The machine of {0} answers neither ssh nor the other members', names),
+    remedy: l10n.t(
+      'Turn it on, or repair its network: it then catches up. If it is gone for good, remove its member before you add a new one.',
+    ),
+    plan: 'members',
+  }),
+  'manifest-duplicate': ({ names, quoted, subject = '', each }) => ({
+    title: l10n.t('The kubelet of {0} runs {1} instead of the manifest of etcd', names, quoted),
+    meaning: l10n.t('It reads every file in that folder, whatever its ending.'),
+    remedy: l10n.t(
+      'Check that the remaining manifest is right, above all its data directory. Then move the copy out of the folder, which restarts etcd.',
+    ),
+    commands: each(() => [`mv -n ${shellWord(`${manifests}/${subject}`)} /root/`]),
+  }),
+  'manifest-invalid': words => ({
+    ...programText({ ...words, message: 'invalidManifest' }),
+    title: l10n.t('The kubelet of {0} cannot read the manifest of etcd: {1}', words.names, words.quoted),
+    commands: words.each(() => ["journalctl -u kubelet --since=-2min | grep 'manifest file' | tail -n 1"]),
+  }),
+  'manifest-missing': ({ names, subject, quoted }) => ({
+    title: l10n.t('etcd is not running on {0}: its manifest is not in {1}', names, manifests),
+    meaning: subject && l10n.t('There is one at {0}, as an interrupted repair leaves it.', quoted),
+    remedy: subject
+      ? l10n.t('Finish that repair. If the data directory is in place, move the manifest back.')
+      : l10n.t(
+          'Put the manifest back from a copy, or write it with kubeadm init phase etcd local and the configuration of the cluster.',
+        ),
+    danger: l10n.t('Without the file member/snap/db in its data directory, etcd can start as a new, empty cluster.'),
+  }),
+  'service-stopped': ({ names, subject = '', each }) => ({
+    title: l10n.t('etcd is not running on {0}: the unit {1} is not active', names, subject),
+    remedy: l10n.t(
+      'Read in its journal why it has stopped, then start it. Enable it too, so that it starts with the machine.',
+    ),
+    commands: each(() => [`journalctl -u ${shellWord(subject)} -n 30`]),
+  }),
+  'settings-unreadable': ({ names, subject, quoted, each }) => ({
+    title: l10n.t('{0} cannot start: it cannot read {1}', names, quoted),
+    remedy: l10n.t(
+      'Check that the file exists, and the owner and the mode of each folder along its path. A strict umask during a restore can cause this.',
+    ),
+    commands: each(() => (subject ? [`namei -l ${shellWord(subject)}`] : [])),
+  }),
+} satisfies Record<string, (words: Words) => CauseText>;

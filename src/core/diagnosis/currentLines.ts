@@ -1,0 +1,97 @@
+/** Decides which lines of the programs around etcd are current: neither outdated by their own log, nor contradicted by a member. */
+
+import { groupBy } from '../base/collections';
+import type { NodeProfile } from '../nodes/nodeProfile';
+import { folderOf } from './bundleLayouts';
+import { type Evidence, elapsedBetween, hour, isAfter, minute, second } from './evidence';
+import type { Member } from './findMembers';
+import { findProgramMessage, type ProgramMessageId, programMessages } from './logs/programMessages';
+import { lastOf, maxExcerptLines, type Run, type Signal, signalsOf } from './logs/run';
+import type { ReadFile } from './readMaterial';
+
+/** A signal of a program other than etcd. */
+export interface Report extends Signal {
+  /** Empty if it is unknown. */
+  readonly program: string;
+  readonly isCurrent: boolean;
+}
+
+/** The kubelet waits up to 5 min between two starts, and a program that ends logs nothing in between. */
+const maxPause = 6 * minute;
+/** Logs can be in different time zones, which are between half an hour and 14 hours from UTC. */
+const [minZoneOffset, maxZoneOffset] = [25 * minute, 15 * hour];
+
+/** What a client gets from an etcd that is down. A wrong certificate or request fails with a healthy one too. */
+const outages: readonly Signal['reason'][] = ['refused', 'timeout', 'closed', 'cut', 'silent', 'noAnswer'];
+
+/** @param serving The members that have a leader. */
+export function judgeReports(
+  files: readonly ReadFile[],
+  members: readonly Member[],
+  serving: readonly Member[],
+): readonly Report[] {
+  const areAllServing =
+    serving.length > 0 && members.every(member => member.runs.length === 0 || serving.includes(member));
+  const signsOfHealth = areAllServing
+    ? serving.flatMap(({ runs }) => signalsOf(runs.at(-1), 'ready', 'elected', 'compacted').map(({ last }) => last))
+    : [];
+  const runs = files.flatMap(({ programs = [] }) => programs);
+  // A container that restarts continues in the next file of its folder.
+  const containers = groupBy(runs, ({ file, program }) =>
+    /\/(?:\d+|current|previous)\.log$/.test(file) ? folderOf(file) + program : '',
+  );
+  return runs.flatMap(run => {
+    const healthy = serving.find(({ node, answer }) => node && answer && run.file.startsWith(node.folder))?.node;
+    const restarts = containers.get(folderOf(run.file) + run.program || '/') ?? [];
+    const end = restarts.reduce((latest, { to }) => Math.max(latest, to), healthy?.probedAt ?? run.to);
+    const isContradicted = (signal: Signal) =>
+      (healthy !== undefined && isDisprovedBy(healthy, signal)) ||
+      // Events and conditions in a dump of objects have no order.
+      (areAllServing && signal.last.time === 0 && /\.(?:ya?ml|json)$/.test(run.file) && !isNamedCause(signal)) ||
+      signsOfHealth.some(sign => isEndedBy(sign, signal));
+    return signalsOf(run, 'clientFailed', 'clientRefused', 'reported', 'fatalLine', 'errorLine', 'pastError').map(
+      signal => ({
+        ...signal,
+        program: run.program,
+        isCurrent: !isOutdated(run, end, signal) && !isContradicted(signal),
+      }),
+    );
+  });
+}
+
+function isOutdated(run: Run, end: number, { kind, last }: Signal): boolean {
+  const isExcerpt = run.lines < maxExcerptLines && end === run.to;
+  const maxAge = isExcerpt ? hour : kind === 'clientFailed' || kind === 'clientRefused' ? minute : maxPause;
+  const isOld = last.time > 0 && elapsedBetween(last.time, end) > maxAge;
+  return kind === 'pastError' || isOld || isAfter(lastOf(run, 'recovered'), last);
+}
+
+function isNamedCause({ kind, detail }: Signal): boolean {
+  return kind === 'reported' && programMessages[detail as ProgramMessageId]?.kind === 'cause';
+}
+
+function isAboutOutage(signal: Signal): boolean {
+  if (signal.kind === 'fatalLine') {
+    const message = findProgramMessage(signal.last.text);
+    return message ? programMessages[message].kind === 'symptom' : /etcd|deadline exceeded/.test(signal.last.text);
+  }
+  const isSymptom = signal.kind === 'reported' && !isNamedCause(signal) && signal.detail !== 'snapshotFailed';
+  return isSymptom || signal.kind === 'errorLine' || outages.includes(signal.reason);
+}
+
+/** The probe has just done on this node what the program failed to do, unless that uses a different port. */
+function isDisprovedBy({ endpoint }: NodeProfile, signal: Signal): boolean {
+  const port = /:\d+$/.exec(signal.detail)?.[0] ?? '';
+  return signal.kind === 'clientFailed'
+    ? endpoint.endsWith(port)
+    : isAboutOutage(signal) || signal.detail === 'invalidManifest';
+}
+
+function isEndedBy(sign: Evidence, signal: Signal): boolean {
+  const { file, time } = signal.last;
+  if (time === 0 || sign.time === 0) {
+    return signal.kind === 'reported' && isAboutOutage(signal) && sign.file === file && isAfter(sign, signal.last);
+  }
+  const elapsed = elapsedBetween(time, sign.time);
+  return elapsed > maxZoneOffset || (isAboutOutage(signal) && elapsed > -2 * second && elapsed < minZoneOffset);
+}

@@ -1,0 +1,107 @@
+/** What a member says about itself now, which is the strongest evidence. */
+
+import { bytesFromText } from '../base/bytes';
+import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
+import { type CallOptions, prefixRange } from '../base/keyValue';
+import type { EtcdStore } from '../etcd/etcdStore';
+import { statusAlarms } from '../health/members/statusAlarms';
+import { type Evidence, factIn } from './evidence';
+import type { ListedMember } from './files/pastedOutput';
+import { withoutUsers } from './logs/logLine';
+
+export interface LiveAnswer {
+  /** In hexadecimal, as in the logs. */
+  readonly id: string;
+  readonly clusterId: string;
+  readonly hasLeader: boolean;
+  readonly revision: bigint;
+  readonly version: string;
+  readonly alarms: readonly string[];
+  readonly databaseBytes: number;
+  /** Since etcd 3.6. */
+  readonly quotaBytes: number | undefined;
+  readonly members: readonly ListedMember[];
+  /** True if it lacks the keys that every cluster of its distribution has. */
+  readonly lacksKubernetes: boolean;
+  readonly evidence: Evidence;
+}
+
+/** The result of asking at one endpoint. */
+export interface Inquiry {
+  readonly endpoint: string;
+  readonly answer?: LiveAnswer;
+  /** Why there is no answer. */
+  readonly error?: EtcdscopeError;
+}
+
+/**
+ * Sends only requests that a member answers without a quorum, and that write nothing.
+ * @param store Has one endpoint.
+ * @param name For the evidence.
+ * @param keyPrefix See `Distribution`.
+ * @throws EtcdscopeError any error of the store.
+ */
+export async function readLiveAnswer(
+  store: EtcdStore,
+  name: string,
+  keyPrefix: string | undefined,
+  options: CallOptions,
+): Promise<LiveAnswer> {
+  store.requireEtcd();
+  const request = keyPrefix && { ...prefixRange(bytesFromText(keyPrefix)), countOnly: true, isSerializable: true };
+  const [status, members, keys] = await Promise.all([
+    store.status(options),
+    // A learner lists no members, and a user can lack the permission to read.
+    store.members(options).catch(error => throwIfUnexpected(error)),
+    request ? store.range(request, options).catch(error => throwIfUnexpected(error)) : undefined,
+  ]);
+  const { memberId, clusterId, revision } = status.header;
+  const alarms = [...new Set(statusAlarms(status).map(({ type }) => type))];
+  const leader = members?.find(({ id }) => id === status.leader)?.name ?? status.leader.toString(16);
+  const facts = [
+    `cluster=${clusterId.toString(16)}`,
+    ...(members ? [`members=${members.map(member => member.name || '?').sort()}`] : []),
+    `leader=${status.leader === 0n ? 'none' : leader}`,
+    `revision=${revision}`,
+    ...(alarms.length > 0 ? [`alarms=${alarms}`, `dbSize=${status.databaseSize}`] : []),
+  ];
+  const evidence = factIn(name, facts.join(' '));
+  return {
+    id: memberId.toString(16),
+    clusterId: clusterId.toString(16),
+    hasLeader: status.leader !== 0n,
+    revision,
+    version: status.version,
+    alarms,
+    databaseBytes: Number(status.databaseSize),
+    quotaBytes: Number(status.databaseQuota) > 0 ? Number(status.databaseQuota) : undefined,
+    members: (members ?? []).map(({ id, peerUrls: [peerUrl = ''], clientUrls: [clientUrl = ''], ...rest }) => ({
+      ...rest,
+      id: id.toString(16),
+      peerUrl: withoutUsers(peerUrl),
+      clientUrl: withoutUsers(clientUrl),
+      evidence,
+    })),
+    lacksKubernetes: keys?.count === 0,
+    evidence,
+  };
+}
+
+/** An API server fills an empty etcd with its roles within seconds, so the revision alone does not show this. */
+export function isEmptyMember({ revision, lacksKubernetes }: LiveAnswer): boolean {
+  return revision <= 1n || lacksKubernetes;
+}
+
+/** Returns the answer whose member list counts: of a cluster with data, then of the largest one, then the most current. */
+export function chooseMainAnswer(answers: readonly LiveAnswer[]): LiveAnswer | undefined {
+  const ranks: readonly ((answer: LiveAnswer) => number | boolean | bigint)[] = [
+    answer => !isEmptyMember(answer),
+    ({ clusterId }) => new Set(answers.filter(each => each.clusterId === clusterId).map(({ id }) => id)).size,
+    ({ hasLeader }) => hasLeader,
+    ({ members }) => members.length,
+    ({ revision }) => revision,
+  ];
+  return answers
+    .filter(({ members }) => members.length > 0)
+    .sort((a, b) => ranks.map(rank => Number(rank(b)) - Number(rank(a))).find(Boolean) ?? 0)[0];
+}

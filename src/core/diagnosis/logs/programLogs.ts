@@ -1,0 +1,189 @@
+/** Records what the programs around etcd say in one file: its clients, and those that start it. */
+
+import { maxTime, unknownYear } from '../evidence';
+import { decoded, fieldOf, type LogLine } from './logLine';
+import { findProgramMessage, type ProgramMessageId, programMessages } from './programMessages';
+import { addressIn, reasonOf } from './reasons';
+import { refusalIn } from './refusals';
+import { newRun, type Run } from './run';
+import { type NumberedLine, RunRecorder } from './runRecorder';
+
+const maxPrograms = 24;
+/** etcdctl prints its error within this many lines of its command, or of a line of its library. */
+const maxLinesAfterMention = 5;
+
+/** Their end matters even if it is not about etcd, because etcd is the first suspect. */
+const knownProgram = /(?<![a-z])(?:kube-apiserver|kubelet|kubeadm|k3s|rke2|k0s|patroni|apisix)(?![a-z])/g;
+/** A part of `minikube logs`, or of `kubectl cluster-info dump`. */
+const sectionHead = /^(?:\* )?==> ([\w -]{1,40}?)(?: \[\w{1,80}\])? <==|^==== START logs for container ([\w-]{1,63})/;
+
+const mentionsEtcd = /etcd|[:=]23(?:79|80)\b/i;
+/** A name with etcd in it can be any server, so an error counts by its wording or by the port. */
+const clientError =
+  /^retrying of unary invoker failed|etcdserver: | is unhealthy: |^x509: |alarm:[A-Z]|[:=]2379\b|^Error: +context deadline|client: etcd cluster is unavailable|ExternalEtcdVersion/;
+/** gRPC logs this for every server, also for plugins at sockets. */
+const failedTransport = /addrConn\.createTransport failed.{0,300}?(?:379\b|etcd)/;
+/** A client that closes a connection while it dials logs an error, as each API server does for its health checks. */
+const cancelled = /operation was canceled|context canceled|use of closed network connection/;
+
+const fatalWords =
+  /^(?:panic: |fatal error: |(?:error: )?error execution phase |"command failed")|^.{0,40}(?:\b(?:FATAL|CRITICAL)\b|\[emerg\])/;
+const errorWords =
+  /\b(?:error|err|fail(?:s|ed|ure)?|exception|unable|cannot|time(?:d )?out|refused|denied|unhealthy)\b(?![-_]|"?[=:] ?(?:""|null|<nil>|false|\d))|[a-z](?:Error|Exception|Degraded):/i;
+const leadingTime = /^.{0,40}?(\d{4})[-/](\d\d)[-/](\d\d)[ T](\d\d:\d\d:\d\d)/;
+
+/** `talosctl service`, whose events are newest first, and a row of `talosctl services`. */
+const talosService = /^ID +([\w-]{1,40})$/;
+const talosEvent = /^(EVENTS +)?\[([A-Z][a-z]{1,20})\]: (.*)/;
+const talosRow = /(?:^| )etcd +([A-Z][a-z]{1,20}) +(?:OK|Fail|\?) +\S{1,30} ago +(.*)/;
+
+interface Program {
+  readonly recorder: RunRecorder;
+  isRelated: boolean;
+  time: number;
+}
+
+export class ProgramLogs {
+  private readonly programs = new Map<string, Program>();
+  /** The program that the name of the file or of its current section names. */
+  private section: string;
+  private mentionedAt = Number.NEGATIVE_INFINITY;
+  private service = '';
+  /** The last line in which a script of Bitnami says what it does next. */
+  private announcement = '';
+
+  constructor(private readonly file: string) {
+    const isOfPod = /\/\d+\.log|\/(?:current|previous|logs)\.\w+$/.test(file);
+    this.section =
+      file
+        .split('/')
+        .slice(isOfPod ? -3 : -1)
+        .join('/')
+        .match(knownProgram)
+        ?.at(-1) ?? '';
+  }
+
+  /** @param isBesideEtcd True if the file also has lines of etcd. */
+  read(given: NumberedLine, isBesideEtcd: boolean): void {
+    const line = given.line.format === 'raw' ? this.withContext(given.line) : given.line;
+    const program = this.findProgram(line);
+    if (!program) {
+      return;
+    }
+    const { recorder } = program;
+    program.time = readTime(line) || program.time;
+    recorder.run.from ||= program.time;
+    recorder.run.to = program.time;
+    recorder.run.lines++;
+    const at = { line, number: given.number, time: program.time };
+    if (talosEvent.test(line.message)) {
+      if (this.service === 'etcd' && line.message.includes('Health check failed')) {
+        recorder.signal('pastError', at);
+      }
+      return;
+    }
+    const text = `${line.message} ${fieldOf(line.fields, ',"error":')}`;
+    const message = findProgramMessage(text);
+    if (message) {
+      recorder.signal(programMessages[message].kind === 'recovery' ? 'recovered' : 'reported', at, { detail: message });
+    }
+    const refusal = refusalIn(text, line.format === 'klog' || isBesideEtcd);
+    if (refusal) {
+      recorder.signal('clientRefused', at, { detail: refusal });
+    }
+    const isAboutEtcd =
+      message !== undefined || mentionsEtcd.test(text) || line.message.startsWith('retrying of unary');
+    if (isAboutEtcd) {
+      program.isRelated = true;
+      this.mentionedAt = at.number;
+    }
+    const isFailure = this.recordFailure(recorder, at, text, message);
+    if (line.level === 'fatal' || fatalWords.test(text)) {
+      recorder.signal('fatalLine', at, { detail: program.isRelated ? '' : 'unrelated' });
+    } else if (isAboutEtcd && !isFailure && !message && isError(line, text)) {
+      recorder.signal('errorLine', at);
+    }
+  }
+
+  flush(): void {
+    for (const { recorder } of this.programs.values()) {
+      recorder.flush();
+    }
+  }
+
+  /** Returns the programs that say anything about etcd, or that would. */
+  finish(): readonly Run[] {
+    return [...this.programs.values()]
+      .filter(({ recorder: { run }, isRelated }) => run.signals.size > 0 || (isRelated && run.to > 0))
+      .map(({ recorder }) => recorder.run);
+  }
+
+  /** Returns true if the line is a failed call of etcd. */
+  private recordFailure(
+    recorder: RunRecorder,
+    at: NumberedLine,
+    text: string,
+    message: ProgramMessageId | undefined,
+  ): boolean {
+    const isOfEtcdctl = text.startsWith('Error: ') && at.number - this.mentionedAt <= maxLinesAfterMention;
+    // The other messages can have the errors of a different server.
+    const wrapsCall = message !== undefined && /CutOff$|^(?:memberCheckFailed|noEndpoints|serverWaits)$/.test(message);
+    const isCall = wrapsCall || isOfEtcdctl || clientError.test(text) || failedTransport.test(text);
+    const reason = isCall && !cancelled.test(text) ? reasonOf(text) : undefined;
+    if (reason) {
+      recorder.signal('clientFailed', at, { reason, detail: addressIn(text) });
+    }
+    return reason !== undefined;
+  }
+
+  /** Adds to a line what only the lines before it say. */
+  private withContext(line: LogLine): LogLine {
+    const text = line.message.trim();
+    const [head, section, container] = sectionHead.exec(text) ?? [];
+    if (head) {
+      this.section = decoded(section ?? container ?? '');
+      this.mentionedAt = Number.NEGATIVE_INFINITY;
+      return { ...line, message: '' };
+    }
+    this.service = talosService.exec(text)?.[1] ?? this.service;
+    const [, isNewest, ...event] = talosEvent.exec(text) ?? [];
+    const [state, message] = isNewest && this.service === 'etcd' ? event : (talosRow.exec(text)?.slice(1) ?? []);
+    if (state) {
+      return { ...line, message: `service[etcd](${state}): ${message}` };
+    }
+    this.announcement = text.includes('==> ') ? decoded(text) : this.announcement;
+    const isAnswer = text.startsWith('Error: ') && this.announcement.includes('Updating member');
+    return { ...line, message: isAnswer ? `${this.announcement} ${text}` : text };
+  }
+
+  private findProgram({ origin, program: wrapper, format }: LogLine): Program | undefined {
+    const name = wrapper === '' || wrapper === 'container' ? this.section : wrapper;
+    // Without a wrapper, each format has a clock of its own, and probably a program.
+    const key = `${origin} ${name} ${wrapper === '' ? format : ''}`;
+    const known = this.programs.get(key);
+    const isRelated = !known && name.search(knownProgram) >= 0;
+    // A journal has any number of programs, which must not displace those that matter.
+    if (known || this.programs.size >= (isRelated ? 2 : 1) * maxPrograms) {
+      return known;
+    }
+    const run = newRun({ file: this.file, origin: decoded(origin), program: decoded(name), hasStart: false });
+    const program = { recorder: new RunRecorder(run), isRelated, time: 0 };
+    this.programs.set(Buffer.from(key, 'latin1').toString('latin1'), program);
+    return program;
+  }
+}
+
+function isError({ level }: LogLine, text: string): boolean {
+  const isRoutine = cancelled.test(text) || /mirror pod|has been compacted/.test(text);
+  return !isRoutine && (level === 'error' || (level !== 'info' && errorWords.test(text)));
+}
+
+/** Returns NaN if a line has no time. All lines below syslog use its clock, because only some of them have another. */
+function readTime({ time, day, clock, format, message }: LogLine): number {
+  if (day !== '') {
+    return Date.parse(`${unknownYear}-${day}T${clock}Z`);
+  }
+  const found = Number.isNaN(time) && format === 'raw' ? leadingTime.exec(message) : undefined;
+  const own = found ? Date.parse(`${found[1]}-${found[2]}-${found[3]}T${found[4]}Z`) : time;
+  return own > 0 && own < maxTime ? own : Number.NaN;
+}

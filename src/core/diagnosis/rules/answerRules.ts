@@ -1,0 +1,107 @@
+/** Causes in what the members answer now, and in their silence. */
+
+import { currentRun } from '../clusterPicture';
+import { type Evidence, hour } from '../evidence';
+import { certain, isExplained, likely, type Rule } from '../finding';
+import { factOnNode, flagOf, type Member } from '../findMembers';
+import { isEmptyMember, type LiveAnswer } from '../liveAnswer';
+import { endOf, lastOf } from '../logs/run';
+import { defaultQuota, maxShareWithRoom } from './loadRules';
+import { restoreOf } from './membershipRules';
+
+/** A member that has founded a cluster, although there was data before. */
+export const startedEmpty: Rule = ({ members, main }) =>
+  members.flatMap(member => {
+    const { answer, node } = member;
+    // A member that joins is empty until the leader has sent it the data.
+    if (!answer?.hasLeader || (answer.members.length !== 1 && main && !isEmptyMember(main))) {
+      return [];
+    }
+    if (isOutsider(main, member) && isEmptyMember(answer)) {
+      return [certain('started-empty', [member], [answer.evidence, main?.evidence], { subject: 'others' })];
+    }
+    const older = findOlderData(member);
+    const founding = findFounding(member);
+    const isNew = isEmptyMember(answer) || (founding && node && node.probedAt - founding.time < 24 * hour);
+    if (isNew && older.length > 0) {
+      return [
+        (isEmptyMember(answer) ? certain : likely)('started-empty', [member], [answer.evidence, ...older, founding]),
+      ];
+    }
+    return answer.lacksKubernetes ? [likely('started-empty', [member], [answer.evidence, founding])] : [];
+  });
+
+/** Returns the databases that a member does not use, and the last line of an earlier process that had data. */
+function findOlderData(member: Member): readonly Evidence[] {
+  const { node, runs } = member;
+  const unused = (node?.flags.has('data-dir') ? node.databases : [])
+    .filter(({ path }) => path !== `${node?.dataDirectory}/member/snap/db`)
+    .map(({ path, bytes }) => factOnNode(member, path, `${bytes} bytes`));
+  const served = runs.slice(0, -1).flatMap(run => lastOf(run, 'ready') ?? []);
+  return [...unused, ...(findFounding(member) ? served.slice(-1) : [])];
+}
+
+/** With data, etcd logs "restarting". Among peers, a member that has lost its data fails or is sent theirs. */
+function findFounding(member: Member): Evidence | undefined {
+  const run = currentRun(member);
+  const identity = lastOf(run, 'identity');
+  return /\bstarting/.test(identity?.text ?? '') && run?.voters?.length === 1 ? identity : undefined;
+}
+
+/** The same for a member that was not asked. */
+export const startedEmptyByLog: Rule = ({ members }, earlier) =>
+  members.flatMap(member => {
+    const [founding, older] = [findFounding(member), findOlderData(member)];
+    return founding && older.length > 0 && !member.answer && !endOf(currentRun(member)) && !isExplained(earlier, member)
+      ? [likely('started-empty', [member], [founding, ...older])]
+      : [];
+  });
+
+/** Returns true for a member that the cluster lists, but that answers for a different one. */
+function isOutsider(main: LiveAnswer | undefined, { answer, listed }: Member): boolean {
+  return (
+    answer !== undefined &&
+    listed !== undefined &&
+    main?.members.includes(listed) === true &&
+    answer.clusterId !== main.clusterId
+  );
+}
+
+export const answersForOtherCluster: Rule = ({ members, main }, earlier) =>
+  members
+    .filter(member => isOutsider(main, member) && !isExplained(earlier, member))
+    .map(member => {
+      const restore = restoreOf(member);
+      return certain(
+        restore ? 'restored-alone' : 'cluster-id-mismatch',
+        [member],
+        [member.answer?.evidence, main?.evidence, restore],
+      );
+    });
+
+/** Members whose machines answer neither ssh nor the other members. */
+export const silentMachines: Rule = ({ voters = [], states, quorum, main }) => {
+  const silent = voters.filter(member => member.silence && states.get(member) === 'down');
+  const lines = [...silent.map(({ silence }) => silence), main?.evidence];
+  if (silent.length === 0) {
+    return [];
+  }
+  const isMajority = quorum === 'lost' && silent.length >= voters.length / 2;
+  return [certain(isMajority ? 'quorum-lost' : 'host-unreachable', silent, lines)];
+};
+
+export const answeredAlarms: Rule = ({ members }) => {
+  const linesAbout = (alarm: string) =>
+    members.flatMap(({ answer }) => (answer?.alarms.includes(alarm) ? answer.evidence : []));
+  const [corrupt, full] = [linesAbout('CORRUPT'), linesAbout('NOSPACE')];
+  const hasRoom = (member: Member) => {
+    const configured = Number(flagOf(member, 'quota-backend-bytes')) || (member.node && defaultQuota);
+    const quota = member.answer?.quotaBytes ?? configured;
+    return member.answer && quota && member.answer.databaseBytes / quota < maxShareWithRoom;
+  };
+  const isCured = members.filter(({ answer, listed }) => answer ?? listed).every(hasRoom);
+  return [
+    ...(corrupt.length > 0 ? [certain('data-inconsistent', [], corrupt)] : []),
+    ...(full.length > 0 ? [certain(isCured ? 'alarm-not-disarmed' : 'quota-exceeded', [], full)] : []),
+  ];
+};

@@ -1,0 +1,72 @@
+/** What a probe has found on one machine. All its texts are hostile, and none has a password or a private key. */
+import type { X509Certificate } from 'node:crypto';
+import type { ClientFiles, DistributionId } from './distributions';
+
+/** By their names without hyphens at the start, such as `data-dir`. A value that may be secret is absent. */
+export type Flags = ReadonlyMap<string, string>;
+
+/** What starts etcd. */
+export interface Launcher {
+  /** A `parkedManifest` is outside the folder that the kubelet reads. With `service`, a different program starts etcd. */
+  readonly kind: 'manifest' | 'parkedManifest' | 'unit' | 'service';
+  readonly path?: string;
+  /** The systemd unit that must be active. */
+  readonly service: string | undefined;
+  /** Its `ActiveState`; undefined if systemd does not know it. */
+  readonly state: string | undefined;
+}
+
+export interface NodeCertificate {
+  readonly path: string;
+  /** `apiServer` is the one that the API server shows to its own clients. */
+  readonly role: 'ca' | 'server' | 'peer' | 'client' | 'apiServer';
+  readonly certificate: X509Certificate;
+  /** The CA file with which the other side verifies it, if that is known. */
+  readonly authority: { readonly path: string; readonly hasSigned: boolean } | undefined;
+}
+
+/** A file `snap/db`. */
+export interface NodeDatabase {
+  readonly path: string;
+  readonly bytes: number;
+  readonly owner: string;
+}
+
+export interface NodeProfile {
+  readonly hostname: string;
+  /** By the clock of the node, in milliseconds since 1970. */
+  readonly probedAt: number;
+  /** False if the probe ran without the rights of root. The absence of a file then means nothing. */
+  readonly isComplete: boolean;
+  readonly distribution: DistributionId | undefined;
+  readonly launcher: Launcher | undefined;
+  /** The paths of all files that the kubelet reads as static Pods. */
+  readonly manifests: readonly string[];
+  /** From files only, because any user can start a process with the name etcd. */
+  readonly flags: Flags;
+  /** Undefined if the probe cannot see all processes. */
+  readonly isRunning: boolean | undefined;
+  readonly processFlags: Flags | undefined;
+  /** The path on the node, which can differ from that in a container. */
+  readonly dataDirectory: string;
+  /** In the data directory and beside it, also in copies that were set aside. */
+  readonly databases: readonly NodeDatabase[];
+  /** On the file system of the data directory. */
+  readonly freeBytes: number | undefined;
+  readonly certificates: readonly NodeCertificate[];
+  /** Empty if they are unknown. */
+  readonly addresses: readonly string[];
+  /** The programs for a repair that are installed. */
+  readonly tools: readonly string[];
+  /** The client URL of its member, as seen from the node. */
+  readonly endpoint: string;
+  readonly client: ClientFiles;
+  /** True if an API server of this node keeps its objects in this member, below `/registry`. */
+  readonly servesKubernetes: boolean;
+}
+
+/** Returns false for a machine without a trace of a member, such as a bastion or a control plane node with an external etcd. */
+export function hasMember({ launcher, isRunning, databases, servesKubernetes }: NodeProfile): boolean {
+  const isConfigured = launcher !== undefined && launcher.kind !== 'service';
+  return isConfigured || isRunning === true || databases.length > 0 || servesKubernetes;
+}

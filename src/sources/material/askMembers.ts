@@ -1,0 +1,137 @@
+/** Asks members for their status. Certificates and keys stay in memory. */
+
+import { getOrCreate } from '../../core/base/collections';
+import { isEtcdscopeError } from '../../core/base/errors';
+import { fullPath, readRegularFile } from '../../core/base/regularFile';
+import { parseInitialCluster } from '../../core/diagnosis/findMembers';
+import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
+import type { MaterialFile } from '../../core/diagnosis/readMaterial';
+import { parseEndpoints } from '../../core/etcd/endpoint';
+import type { EtcdStore } from '../../core/etcd/etcdStore';
+import { advertisedAddress } from '../../core/etcd/members/advertisedAddress';
+import type { TlsOptions } from '../../core/etcd/tlsMaterial';
+import { type Distribution, distributions } from '../../core/nodes/distributions';
+import type { NodeProfile } from '../../core/nodes/nodeProfile';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { localClient } from '../nodes/localNode';
+import type { ProbeOptions } from '../nodes/runProbe';
+import { maxPemBytes, readOnHost } from '../tunnels/nodeFinder';
+import { tunnelsOf } from '../tunnels/openRemote';
+
+/** What the user has given to sign in with. The files are on this machine. */
+export interface Login extends Pick<ConnectionConfiguration, 'tls' | 'username'> {
+  readonly password?: string | undefined;
+}
+
+/** A member to ask, and the way to it. */
+export interface MemberRoute {
+  /** As in `MaterialFile`. */
+  readonly name: string;
+  readonly endpoint: string;
+  /** For ssh. */
+  readonly host?: string | undefined;
+  readonly profile?: NodeProfile;
+}
+
+interface AskOptions extends ProbeOptions {
+  readonly login?: Login | undefined;
+}
+
+type InquiryFile = MaterialFile & { readonly kind: 'inquiry' };
+
+const timeouts = { connect: 4000, call: 4000, range: 4000 };
+/** A member list must not turn this process into a port scanner. */
+const maxFurtherMembers = 8;
+
+/**
+ * Asks the given members, then the others that the nodes among them know, each through such a node.
+ * @throws EtcdscopeError `cancelled`.
+ */
+export async function askMembers(routes: readonly MemberRoute[], options: AskOptions): Promise<readonly InquiryFile[]> {
+  const credentials = new Map<NodeProfile | undefined, Promise<TlsOptions>>();
+  const ask = (route: MemberRoute) =>
+    inquire(route, () => getOrCreate(credentials, route.profile, () => readTls(route, options)), options);
+  const further = new Map<string, MemberRoute>();
+  const files: InquiryFile[] = [];
+  // One at a time, because ssh can ask for a password.
+  for (const route of routes) {
+    const file = route.profile?.isRunning === false ? undefined : await ask(route);
+    files.push(...(file ? [file] : []));
+    for (const [name, endpoint] of listPeers(route, file?.inquiry.answer)) {
+      further.set(name, { ...route, name: endpoint, endpoint });
+    }
+  }
+  const covered = [
+    ...routes.map(({ profile }) => profile?.flags.get('name')),
+    ...files.map(({ inquiry: { answer } }) => answer?.members.find(({ id }) => id === answer.id)?.name),
+  ];
+  for (const [, route] of [...further].filter(([name]) => !covered.includes(name)).slice(0, maxFurtherMembers)) {
+    files.push(await ask(route));
+  }
+  return files;
+}
+
+/** Without a member list, the peers in `--initial-cluster` probably use the same client port. */
+function listPeers(
+  { profile, endpoint }: MemberRoute,
+  answer: LiveAnswer | undefined,
+): readonly (readonly [name: string, endpoint: string])[] {
+  const own = advertisedAddress(endpoint, parseEndpoints(['127.0.0.1:2379'], false));
+  if (!profile || typeof own === 'string') {
+    return [];
+  }
+  const atClientPort = (url: string) =>
+    url.replace(/^\w+(.*):\d+$/, `${own.isSecure ? 'https' : 'http'}$1:${own.port}`);
+  const peers =
+    answer?.members.map(({ name, clientUrl }) => [name, clientUrl] as const) ??
+    parseInitialCluster(profile.flags.get('initial-cluster')).map(([name, url]) => [name, atClientPort(url)] as const);
+  return peers.filter(([, url]) => typeof advertisedAddress(url, [own]) !== 'string');
+}
+
+async function inquire(
+  { name, endpoint, host, profile }: MemberRoute,
+  readCredentials: () => Promise<TlsOptions>,
+  { programs, signal, login: { username, password = '' } = {} }: AskOptions,
+): Promise<InquiryFile> {
+  const { openEtcd } = await import('../../core/etcd');
+  const transport = tunnelsOf({ endpoints: [], ssh: host }, programs);
+  const distribution: Distribution | undefined = profile?.distribution && distributions[profile.distribution];
+  let store: EtcdStore | undefined;
+  try {
+    const tls = endpoint.startsWith('https:') ? await readCredentials() : undefined;
+    // Only the CA of the cluster proves that an address from the member list belongs to it.
+    const maySignIn = username && password && (tls?.ca || endpoint === (profile?.endpoint ?? endpoint));
+    const auth = maySignIn ? { username, password } : undefined;
+    store = await openEtcd({ endpoints: [endpoint], tls, auth, transport, timeouts, readOnly: true, signal });
+    const keyPrefix = profile?.servesKubernetes ? distribution?.keyPrefix : undefined;
+    return {
+      name,
+      kind: 'inquiry',
+      inquiry: { endpoint, answer: await readLiveAnswer(store, name, keyPrefix, { signal }) },
+    };
+  } catch (error) {
+    if (!isEtcdscopeError(error) || signal.aborted) {
+      throw error;
+    }
+    return { name, kind: 'inquiry', inquiry: { endpoint, error } };
+  } finally {
+    store?.close();
+    transport?.close();
+  }
+}
+
+async function readTls({ host, profile }: MemberRoute, { login, programs, signal }: AskOptions): Promise<TlsOptions> {
+  const given = login?.tls?.source ? undefined : login?.tls;
+  const files = given ?? (profile && (host === undefined ? localClient(profile) : profile.client)) ?? {};
+  const wanted = Object.entries({ ca: files.caFile, certificate: files.certificateFile, key: files.keyFile }).filter(
+    ([, path]) => path,
+  );
+  const paths = wanted.map(([, path = '']) => path);
+  const contents = await (given || host === undefined
+    ? Promise.all(paths.map(path => readRegularFile(fullPath(path), maxPemBytes)))
+    : readOnHost(host, paths, programs, signal));
+  return {
+    ...Object.fromEntries(wanted.map(([name], index) => [name, contents[index]])),
+    serverName: given?.serverName,
+  };
+}

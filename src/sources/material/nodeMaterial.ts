@@ -1,0 +1,55 @@
+/** What the probe of a node gives to a diagnosis. */
+
+import { hasMember } from '../../core/nodes/nodeProfile';
+import { readProfile } from '../nodes/readProfile';
+import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
+import { programError } from '../tunnels/programs';
+import type { MemberRoute } from './askMembers';
+import { isDataDirectory } from './localMaterial';
+import type { Fetched } from './remoteMaterial';
+
+/** What OpenSSH prints if no packet returns. A machine that refuses the connection is on. */
+const silence =
+  /connect(?: to host .*| failed): (?:Connection timed out|Operation timed out|No route to host|Host is down)/;
+
+/**
+ * @param host For ssh; undefined for this machine.
+ * @param routes Receives the way to the member of the node.
+ * @throws EtcdscopeError as `runProbe`, and with the reasons `noSudo` and `nothingFound`.
+ */
+export async function* nodeMaterial(
+  host: string | undefined,
+  routes: MemberRoute[],
+  { programs, signal }: ProbeOptions,
+): AsyncGenerator<Fetched, void> {
+  const given = host?.replace(/^.*@/, '');
+  let message: string | undefined;
+  const log = (line: string) => {
+    message ??= silence.exec(line)?.[0];
+    programs.log?.(line);
+  };
+  let output: ProbeOutput;
+  try {
+    output = await runProbe(host, 'logs', { programs: { ...programs, log }, signal });
+  } catch (error) {
+    if (given === undefined || message === undefined || signal.aborted) {
+      throw error;
+    }
+    yield { name: given, kind: 'silentHost', message: `ssh: ${message}` };
+    return;
+  }
+  const { profile, texts } = readProfile(output);
+  const name = given ?? profile.hostname;
+  if (hasMember(profile)) {
+    yield { name: `${name}/`, kind: 'node', profile };
+    routes.push({ name: `${name}/status`, endpoint: profile.endpoint, host, profile });
+  }
+  yield* texts.map(({ path, text }) => ({ name: name + path, text }));
+  const path = `${profile.dataDirectory}/member`;
+  if (host === undefined && profile.isRunning === false && (await isDataDirectory(path))) {
+    yield { name: name + profile.dataDirectory, kind: 'dataDirectory', path };
+  }
+  if (!profile.isComplete || (texts.length === 0 && !hasMember(profile))) {
+    throw programError({ program: 'ssh', target: host ?? name }, profile.isComplete ? 'nothingFound' : 'noSudo');
+  }
+}

@@ -1,0 +1,180 @@
+/** Turns the output of the probe into a `NodeProfile`. */
+
+import { second } from '../../core/diagnosis/evidence';
+import { isSignedBy, readCertificates } from '../../core/diagnosis/files/certificateFile';
+import { findHostPath, readManifest } from '../../core/diagnosis/files/manifestFile';
+import { flagsIn, isLiteral, readSettings } from '../../core/diagnosis/files/settingsFile';
+import { type ClientFiles, type Distribution, usualDataDirectory } from '../../core/nodes/distributions';
+import type { Flags, Launcher, NodeCertificate, NodeDatabase, NodeProfile } from '../../core/nodes/nodeProfile';
+import { etcdOfApiServer, findDistributions } from '../tunnels/nodeFinder';
+import type { ProbeOutput, ProbePart } from './runProbe';
+
+export interface ProbedNode {
+  readonly profile: NodeProfile;
+  /** The logs, settings and certificates that belong to its member. */
+  readonly texts: readonly ProbePart[];
+}
+
+export function readProfile(output: ProbeOutput): ProbedNode {
+  const [known] = findDistributions(output).filter(({ id }) => id !== 'canonical' || !output.has('manifest'));
+  const { launcher, settings } = findLauncher(output, known);
+  const flags = readFlags(settings);
+  const distribution = known?.id ?? (launcher?.kind === 'unit' ? 'systemd' : undefined);
+  const pod = launcher?.path === undefined ? {} : readManifest('', settings[0]?.text ?? '');
+  const configured = flags.get('data-dir')?.replace(/\/+$/, '') ?? known?.dataDirectory ?? usualDataDirectory;
+  const dataDirectory = findHostPath(pod, configured) ?? configured;
+  const aboutData = output.all('ls', 'df').filter(({ path }) => path.replace(/\/+$/, '') === dataDirectory);
+  const freeKibibytes = /(\d+) +\d+% /.exec(aboutData.at(-1)?.text ?? '')?.[1];
+
+  const endpoint = chooseEndpoint(flags, known);
+  const apiServerManifest = output.all('manifest').find(isOfApiServer)?.text ?? '';
+  const apiServer = etcdOfApiServer(apiServerManifest);
+  const certificates = checkCertificates(output, flags, [known?.client, apiServer?.reach.tls], apiServerManifest);
+  const profile: NodeProfile = {
+    hostname: output.lines('hostname')[0] ?? '',
+    probedAt: Number(output.lines('time')[0]) * second || Date.now(),
+    isComplete: !output.has('onlyRoot'),
+    distribution,
+    launcher,
+    manifests: output.all('manifestName').map(({ path }) => path),
+    flags,
+    ...findProcess(output, launcher, flags),
+    dataDirectory,
+    databases: readDatabases(output),
+    freeBytes: freeKibibytes === undefined ? undefined : Number(freeKibibytes) * 1024,
+    certificates,
+    addresses: output.lines('addresses'),
+    tools: output.lines('tools'),
+    endpoint,
+    client: chooseClient([known?.client, apiServer?.reach.tls], certificates) ?? {
+      caFile: flags.get('trusted-ca-file'),
+    },
+    servesKubernetes: apiServer?.reach.endpoints.includes(endpoint) === true && apiServer.prefix === undefined,
+  };
+  const used = certificates.filter(({ role }) => role !== 'apiServer').map(({ path }) => path);
+  const texts = [
+    ...new Set([...settings, ...output.all('manifest').filter(part => !isOfApiServer(part))]),
+    ...output.all('log'),
+    ...output.all('certificate').filter(({ path }) => used.includes(path)),
+    ...aboutData.map(part => ({ ...part, path: `/${part.kind}` })),
+  ];
+  return { profile, texts: texts.filter(({ text }) => text.trim() !== '') };
+}
+
+function isOfApiServer({ text }: ProbePart): boolean {
+  return text.includes('--etcd-servers');
+}
+
+/** Also returns the files with the settings, the strongest first. */
+function findLauncher(
+  output: ProbeOutput,
+  known: Distribution | undefined,
+): { launcher: Launcher | undefined; settings: readonly ProbePart[] } {
+  const under = (service: string | undefined) => ({ service, state: readServiceState(output, service) });
+  const manifests = output.all('manifest').filter(part => !isOfApiServer(part));
+  const manifest = manifests.find(({ path }) => path.endsWith('/etcd.yaml')) ?? manifests[0];
+  const others = output.all('settings');
+  const [parked] = output.all('parkedManifest');
+  if (manifest) {
+    const settings = manifest.text.includes('--config-file') ? [manifest, ...others] : [manifest];
+    return { launcher: { kind: 'manifest', path: manifest.path, ...under('kubelet') }, settings };
+  }
+  // A package that was installed for its etcdctl can leave a unit that is not used.
+  const isUnitUsed = (known?.service ?? 'etcd') === 'etcd' || under('etcd').state === 'active';
+  if (output.lines('unit').length > 0 && isUnitUsed) {
+    return { launcher: { kind: 'unit', ...under('etcd') }, settings: [...output.all('unit'), ...others] };
+  }
+  if (parked && known?.manifests) {
+    return { launcher: { kind: 'parkedManifest', path: parked.path, ...under('kubelet') }, settings: [parked] };
+  }
+  return { launcher: known && { kind: 'service', ...under(known.service) }, settings: others };
+}
+
+function readServiceState(output: ProbeOutput, service: string | undefined): string | undefined {
+  const units = output.all('services').flatMap(({ text }) => text.split('\n\n'));
+  const unit = units.find(text => text.includes(`Id=${service}.service`) && !text.includes('LoadState=not-found'));
+  return /ActiveState=(\w{1,20})/.exec(unit ?? '')?.[1];
+}
+
+function numberLines(text: string): ReadonlyMap<number, string> {
+  return new Map(text.split('\n').map((line, index) => [index + 1, line]));
+}
+
+function readFlags(parts: readonly ProbePart[]): Flags {
+  // Of two values in one file, the later one counts.
+  const settings = parts
+    .toReversed()
+    .flatMap(({ path, text }) => readSettings(path, numberLines(text))[0]?.settings ?? []);
+  return new Map(settings.filter(({ value }) => isLiteral(value)).map(({ name, value }) => [name, value]));
+}
+
+function findProcess(
+  output: ProbeOutput,
+  launcher: Launcher | undefined,
+  flags: Flags,
+): Pick<NodeProfile, 'isRunning' | 'processFlags'> {
+  // On a control plane node, an etcd with a separate network belongs to an application.
+  const parts = launcher && launcher.kind !== 'unit' ? output.all('process') : output.all('process', 'guestProcess');
+  const processes = parts.map(({ text }) => new Map(flagsIn(text).filter(([, value]) => isLiteral(value))));
+  const processFlags = processes.find(each => each.get('data-dir') === flags.get('data-dir')) ?? processes[0];
+  const isSeen = processFlags !== undefined || output.has('listening');
+  return { processFlags, isRunning: isSeen || (output.has('allProcesses') ? false : undefined) };
+}
+
+function readDatabases(output: ProbeOutput): readonly NodeDatabase[] {
+  return [...new Set(output.lines('databases'))].flatMap(line => {
+    const [, bytes, owner = '', path] = /^(\d+) (\S+) (\/.*)$/.exec(line) ?? [];
+    return path ? [{ path, owner, bytes: Number(bytes) }] : [];
+  });
+}
+
+/** The certificates of a distribution name the loopback address. Others are only sure to name the advertised one. */
+function chooseEndpoint(flags: Flags, known: Distribution | undefined): string {
+  const urlsIn = (name: string) =>
+    (flags.get(name) ?? '').split(',').filter(url => /^https?:\/\/[\w.:[\]-]+:\d+$/.test(url));
+  const listening = urlsIn('listen-client-urls').map(url => url.replace('//0.0.0.0:', '//127.0.0.1:'));
+  const loopback = listening.find(url => url.includes('//127.0.0.1:') && (known || url.startsWith('http:')));
+  const usual = `${known ? 'https' : 'http'}://127.0.0.1:${known?.clientPort ?? 2379}`;
+  return loopback ?? urlsIn('advertise-client-urls')[0] ?? listening[0] ?? usual;
+}
+
+function checkCertificates(
+  output: ProbeOutput,
+  flags: Flags,
+  clients: readonly (ClientFiles | undefined)[],
+  apiServerManifest: string,
+): readonly NodeCertificate[] {
+  const chains = new Map(
+    output
+      .all('certificate')
+      .map(({ path, text }) => [path, readCertificates(path, numberLines(text))[0]?.chain ?? []]),
+  );
+  const check = (role: NodeCertificate['role'], path = '', caFile = ''): readonly NodeCertificate[] => {
+    const [chain = [], authorities = []] = [chains.get(path), chains.get(caFile)];
+    // A bundle can keep an authority that was replaced.
+    const [certificate] =
+      role === 'ca' ? chain.toSorted((a, b) => Date.parse(b.validTo) - Date.parse(a.validTo)) : chain;
+    const hasSigned = authorities.some(authority => isSignedBy(chain, authority));
+    return certificate ? [{ path, role, certificate, authority: authorities[0] && { path: caFile, hasSigned } }] : [];
+  };
+  const [ofClients, ofPeers] = [flags.get('trusted-ca-file'), flags.get('peer-trusted-ca-file')];
+  const all = [
+    ...check('server', flags.get('cert-file'), clients.findLast(Boolean)?.caFile),
+    ...check('peer', flags.get('peer-cert-file'), ofPeers),
+    ...clients.flatMap(client => check('client', client?.certificateFile, ofClients)),
+    ...[ofClients, ofPeers].flatMap(path => check('ca', path)),
+    ...check('apiServer', new Map(flagsIn(apiServerManifest)).get('tls-cert-file')),
+  ];
+  return [...new Map(all.map(each => [`${each.role} ${each.path}`, each])).values()];
+}
+
+/** Prefers a certificate that etcd accepts. */
+function chooseClient(
+  clients: readonly (ClientFiles | undefined)[],
+  certificates: readonly NodeCertificate[],
+): ClientFiles | undefined {
+  const valid = certificates.filter(
+    ({ certificate, authority }) => authority?.hasSigned !== false && Date.parse(certificate.validTo) > Date.now(),
+  );
+  return clients.find(client => valid.some(({ path }) => path === client?.certificateFile)) ?? clients.find(Boolean);
+}

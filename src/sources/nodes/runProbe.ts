@@ -1,0 +1,88 @@
+/** Runs the probe on a node: through ssh, or on this machine. */
+
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { EtcdscopeError } from '../../core/base/errors';
+import { maxOutputCharacters, maxStartMilliseconds, type ProgramTools } from '../tunnels/programs';
+import { runOnHost } from '../tunnels/ssh';
+import { type ProbeDepth, probeScripts } from './probeScript';
+
+export interface ProbeOptions {
+  readonly programs: ProgramTools;
+  readonly signal: AbortSignal;
+  /** The folder that is searched as if it were `/`. Defaults to `ETCDSCOPE_ROOT` on the node. */
+  readonly root?: string;
+}
+
+export interface ProbePart {
+  readonly kind: string;
+  /** Empty unless the part is about a file. */
+  readonly path: string;
+  readonly text: string;
+}
+
+const maxParts = 500;
+
+/** What the script has printed. */
+export class ProbeOutput {
+  constructor(private readonly parts: readonly ProbePart[]) {}
+
+  all(...kinds: readonly string[]): readonly ProbePart[] {
+    return this.parts.filter(({ kind }) => kinds.includes(kind));
+  }
+
+  has(kind: string): boolean {
+    return this.all(kind).length > 0;
+  }
+
+  /** Returns the lines that are not empty. */
+  lines(kind: string): readonly string[] {
+    return this.all(kind).flatMap(({ text }) => text.split('\n').filter(Boolean));
+  }
+}
+
+/**
+ * @param host For ssh; undefined for this machine, on which sudo is not used.
+ * @throws EtcdscopeError as `runOnHost`; on this machine, `file.unreadable`.
+ */
+export async function runProbe(
+  host: string | undefined,
+  depth: ProbeDepth,
+  { programs, signal, root }: ProbeOptions,
+): Promise<ProbeOutput> {
+  // A log can contain any fixed text.
+  const mark = `@${randomBytes(12).toString('hex')}`;
+  const variables = [
+    `mark=${mark}`,
+    `root=${root === undefined ? '$ETCDSCOPE_ROOT' : singleQuoted(root)}`,
+    `may_sudo=${host === undefined ? '' : 'yes'}`,
+  ];
+  const script = variables.join('; ') + probeScripts[depth];
+  const output = await (host === undefined ? runHere(script, signal) : runOnHost(host, script, programs, signal));
+  // The output before the first mark is dropped, because a login script can print anything.
+  const [, ...parts] = output.split(`\n${mark} `, maxParts);
+  return new ProbeOutput(
+    parts.map(part => {
+      const [head = '', kind = '', path = ''] = /^(\w+) ?(.*)\n?/.exec(part) ?? [];
+      return { kind, path, text: part.slice(head.length) };
+    }),
+  );
+}
+
+function runHere(script: string, signal: AbortSignal): Promise<string> {
+  const options = { signal, cwd: '/', timeout: maxStartMilliseconds, maxBuffer: maxOutputCharacters };
+  return new Promise((resolve, reject) => {
+    const child = execFile('/bin/sh', options, (error, output) => {
+      if (error) {
+        reject(new EtcdscopeError(signal.aborted ? 'cancelled' : 'file.unreadable', { path: '/', reason: 'probe' }));
+      } else {
+        resolve(output);
+      }
+    });
+    child.stdin?.on('error', () => undefined).end(`${script}\nexit 0\n`);
+  });
+}
+
+export function singleQuoted(text: string): string {
+  return `'${text.replaceAll("'", `'\\''`)}'`;
+}
