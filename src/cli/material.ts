@@ -1,9 +1,11 @@
 /** Turns the arguments and options of a command into the material of a diagnosis. */
 
+import { once } from 'node:events';
 import { addAbortSignal } from 'node:stream';
 import type { RunContext, Sources } from '../capabilities/capability';
+import { throwIfAborted } from '../core/base/errors';
 import type { Session } from './session';
-import { contextOf, flagConnection, settingsConnection } from './sourceOptions';
+import { contextOf, flagConnection, passwordFor, readLogin, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
 
 const load = () => import('../sources/material');
@@ -17,28 +19,33 @@ export async function auditLogOf(paths: readonly string[], signal: AbortSignal):
 }
 
 /**
- * Returns what the command line names. Without any, the pipe, or else the endpoints of etcdctl's variable.
+ * Returns what the command line names. Without any: the pipe, this machine if it has a member, or the endpoints of etcdctl's variable.
  * @throws UsageError if there is nothing.
  */
 export async function materialOf(paths: readonly string[], { options, signal }: Session): Promise<Sources['material']> {
   const { connection = [], snapshot = [], wal = [], ssh: hosts = [], kubeNamespace: namespace } = options;
-  const { gatherMaterial, sourcesOfConnection } = await load();
+  const { gatherMaterial, probeThisMachine, sourcesOfConnection } = await load();
   const hasNoFiles = [paths, connection, snapshot, wal, hosts].every(list => list.length === 0);
   const context = hasNoFiles ? await contextOf(options, signal) : options.kubeContext;
   const isEmpty = hasNoFiles && (context ?? options.endpoints) === undefined;
-  const readsPipe = paths.includes('-') || (isEmpty && !process.stdin.isTTY && !process.env.ETCDCTL_ENDPOINTS);
-  if (isEmpty && !readsPipe && !process.env.ETCDCTL_ENDPOINTS) {
+  const isOnNode = isEmpty && (await probeThisMachine(signal)) !== undefined && !(await hasPipedInput(signal));
+  const isUnnamed = isEmpty && !isOnNode;
+  const readsPipe = paths.includes('-') || (isUnnamed && !process.stdin.isTTY && !process.env.ETCDCTL_ENDPOINTS);
+  if (isUnnamed && !readsPipe && !process.env.ETCDCTL_ENDPOINTS) {
     throw new UsageError('Name the logs and files of the members, or a node with --ssh. For examples, add --help.');
   }
   // With a tunnel, the endpoints are those of a different network.
   const isDirect =
-    (isEmpty && !readsPipe) || (options.endpoints !== undefined && hosts.length === 0 && context === undefined);
+    (isUnnamed && !readsPipe) || (options.endpoints !== undefined && hosts.length === 0 && context === undefined);
   const connections = await Promise.all([
     ...connection.map(name => settingsConnection(name, options)),
     ...(isDirect ? [flagConnection(options, signal)] : []),
   ]);
   const reached = connections.map(sourcesOfConnection);
+  const { tls, username } = (connections.length === 1 && connections[0]) || readLogin(name => options[name]);
   const sources = {
+    isOnNode,
+    login: { tls, username, password: passwordFor({ username }, options) },
     paths: [...paths.filter(path => path !== '-'), ...snapshot, ...wal],
     texts: readsPipe ? [{ name: 'stdin', content: addAbortSignal(signal, process.stdin) }] : [],
     hosts: [...hosts, ...reached.flatMap(each => each.hosts ?? [])],
@@ -46,4 +53,20 @@ export async function materialOf(paths: readonly string[], { options, signal }: 
     endpoints: reached.flatMap(each => each.endpoints ?? []),
   };
   return gatherMaterial(sources, { signal });
+}
+
+/** Milliseconds. Under `ssh HOST etcdscope diagnose`, the input is a pipe that neither delivers nor ends. */
+const maxInputWait = 2000;
+
+async function hasPipedInput(signal: AbortSignal): Promise<boolean> {
+  const { stdin } = process;
+  if (stdin.isTTY) {
+    return false;
+  }
+  await once(stdin, 'readable', { signal: AbortSignal.timeout(maxInputWait) }).catch(() => undefined);
+  throwIfAborted(signal);
+  if (stdin.readableLength === 0) {
+    stdin.destroy();
+  }
+  return !stdin.destroyed;
 }

@@ -15,6 +15,7 @@ import {
   settingsConnection,
   settingsOf,
   timeoutOf,
+  usesDefaultEndpoint,
 } from './sourceOptions';
 import { type Terminal, UsageError } from './terminal';
 
@@ -41,7 +42,7 @@ export class OpenedSources {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Opens what the options name: files, a connection of VS Code, or the cluster that etcdctl would use. */
+  /** Opens what the options name: files, a connection of VS Code, the cluster that etcdctl would use, or else the member of this machine. */
   async main(isReadOnly: boolean, skipsDigest = false): Promise<Source> {
     const { connection = [], snapshot = [], wal = [] } = this.options;
     const files = [...wal, ...snapshot];
@@ -55,7 +56,19 @@ export class OpenedSources {
     const given = await (name === undefined
       ? flagConnection(this.options, this.signal)
       : settingsConnection(name, this.options));
-    return this.cluster(given, { isReadOnly, isMain: true });
+    const use = { isReadOnly, isMain: true };
+    try {
+      return await this.cluster(given, use);
+    } catch (error) {
+      const isMissed = hasCode(error, 'connection.plaintextToTls', 'connection.refused');
+      const maySearch = isMissed && name === undefined && usesDefaultEndpoint(this.options);
+      const local = maySearch && (await (await import('../sources/material')).findLocalConnection(this.signal));
+      // A change goes to no other address than the one that the user expects.
+      if (!local || (!isReadOnly && !local.endpoints[0]?.endsWith(`//${given.name}`))) {
+        throw error;
+      }
+      return this.cluster({ ...given, ...local }, use);
+    }
   }
 
   /** Opens what an input field of the type `source` names. Several files are one write-ahead log, with snapshots and logs that complete it. */

@@ -69,17 +69,11 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
   }
   // With a tunnel, the ETCDCTL variables are ignored: they describe a cluster that this machine reaches directly.
   const flag = (name: EtcdctlFlag) => ((ssh ?? context) === undefined ? flagOf(options, name) : options[name]);
-  const [caFile, certificateFile, keyFile] = (['cacert', 'cert', 'key'] as const).map(name => {
-    const path = flag(name);
-    return path && resolve(path);
-  });
-  const tls = { ...(caFile && { caFile }), ...(certificateFile && { certificateFile }), ...(keyFile && { keyFile }) };
-  const hasTls = Object.keys(tls).length > 0;
+  const login = readLogin(flag);
   const typed = flag('endpoints');
   const name = typed ?? '127.0.0.1:2379';
-  const endpoints = parseEndpoints(name.split(','), hasTls).map(({ url }) => url);
-  const [username] = flag('user')?.split(':') ?? [];
-  const given = { ...(typed && { endpoints }), ...(hasTls && { tls }), ...(username && { username }) };
+  const endpoints = parseEndpoints(name.split(','), login.tls !== undefined).map(({ url }) => url);
+  const given = { ...(typed && { endpoints }), ...login };
   if (ssh !== undefined && context !== undefined) {
     throw new UsageError('Give only one of --ssh and --kube-context.');
   }
@@ -92,8 +86,30 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
     : (await finders()).connectionThroughKubectl({ context, ...(namespace && { namespace }) }, { given, signal });
 }
 
+/** Returns the certificates and the user in the flags of etcdctl. */
+export function readLogin(
+  flag: (name: EtcdctlFlag) => string | undefined,
+): Pick<ConnectionConfiguration, 'tls' | 'username'> {
+  const [caFile, certificateFile, keyFile] = (['cacert', 'cert', 'key'] as const).map(name => {
+    const path = flag(name);
+    return path && resolve(path);
+  });
+  const tls = { ...(caFile && { caFile }), ...(certificateFile && { certificateFile }), ...(keyFile && { keyFile }) };
+  const [username] = flag('user')?.split(':') ?? [];
+  return { ...(Object.keys(tls).length > 0 && { tls }), ...(username && { username }) };
+}
+
+/** Returns true if neither an option nor a variable says where the cluster is, or with which certificates it is reached. */
+export function usesDefaultEndpoint(options: SourceOptions): boolean {
+  const isGiven = (['endpoints', 'cacert', 'cert', 'key'] as const).some(name => flagOf(options, name));
+  return !isGiven && !namesCluster(options) && !options.usesKubectl;
+}
+
 /** Returns the password for a connection. A password that was given together with a user name applies only to that user. */
-export function passwordFor({ username }: ConnectionConfiguration, options: SourceOptions): string | undefined {
+export function passwordFor(
+  { username }: Pick<ConnectionConfiguration, 'username'>,
+  options: SourceOptions,
+): string | undefined {
   const [user, password] = flagOf(options, 'user')?.split(/:(.*)/s) ?? [];
   return user !== undefined && user !== username ? options.password : (password ?? flagOf(options, 'password'));
 }
