@@ -1,0 +1,179 @@
+import assert from 'node:assert/strict';
+import { appendFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { eventually } from '../../support/eventually';
+import { type NodeName, type Nodes, startNodes } from '../../support/nodes/startNodes';
+import { orSkip } from '../../support/reach/debianPrograms';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+const allHosts = '--ssh cp1 --ssh cp2 --ssh cp3';
+const manifest = '/etc/kubernetes/manifests/etcd.yaml';
+const pki = '/etc/kubernetes/pki';
+const etcdctl = `/share/etcdctl --cacert ${pki}/etcd/ca.crt --cert ${pki}/etcd/peer.crt --key ${pki}/etcd/peer.key`;
+const killEtcd = 'pkill -9 -x etcd || true; while pgrep -x etcd; do sleep 0.2; done';
+/** Changes files while no etcd can start. A kubelet that starts has forgotten its back-off. */
+const whileDown = (commands: string) => `systemctl stop kubelet; ${killEtcd}; ${commands}; systemctl start kubelet`;
+const corruptDatabase = whileDown('dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc');
+const fillQuota = (client: string) =>
+  `until ${client} put /a 1; do sleep 1; done; while head -c 500000 /dev/zero | tr '\\0' a | ${client} put /filler; do :; done`;
+
+/** Milliseconds. The kubelet can wait for minutes before it starts a container again. */
+const patience = 150_000;
+
+interface Found {
+  readonly id: string;
+  readonly members: readonly string[];
+}
+
+describe('the diagnosis of real nodes', () => {
+  let nodes: Nodes;
+  before(async function () {
+    nodes = await orSkip(this, startNodes());
+  });
+  after(() => nodes?.stop());
+
+  const diagnose = (args: string, node: NodeName) => nodes.on(node, `etcdscope diagnose ${args} || [ $? = 1 ]`);
+
+  /** Waits until the causes are exactly these, each as `id members`, and returns the report. */
+  async function expectCauses(args: string, expected: string, node: NodeName = 'desk'): Promise<string> {
+    const check = async () => {
+      const { causes, verdict } = JSON.parse(await diagnose(`${args} -o json`, node));
+      const found = causes.map(({ id, members }: Found) => `${id} ${members.toSorted()}`.trim()).join('; ');
+      assert.equal(found || verdict.sentence, expected);
+    };
+    let report = '';
+    try {
+      await eventually(`the diagnosis "${expected}"`, check, patience);
+    } finally {
+      report = await diagnose(args, node);
+      await appendFile(
+        join(repositoryRoot, 'test-results/nodeDiagnoses.txt'),
+        `### ${node} ${args}: ${expected}\n${report}\n`,
+      );
+    }
+    return report;
+  }
+  const expectHealthy = (args: string, node?: NodeName) => expectCauses(args, 'No fault found', node);
+
+  describe('with one member', () => {
+    beforeEach(() => nodes.reset(1));
+
+    it('finds its etcd without any argument, and names a corrupted database', async () => {
+      await expectHealthy('', 'cp1');
+      assert.match(await nodes.on('desk', 'sleep 20 | ssh cp1 sudo timeout 19 etcdscope diagnose'), /No fault found/);
+      assert.match(await nodes.on('cp1', 'etcdscope health || [ $? = 1 ]'), /Single member/);
+      await nodes.on('cp1', 'etcdscope snapshot save /root/b.db; /share/etcdutl snapshot status /root/b.db');
+      await nodes.on('cp1', corruptDatabase);
+      assert.doesNotMatch(await expectCauses('', 'db-damaged cp1', 'cp1'), /Running, with a leader/);
+      await expectCauses('--ssh cp1', 'db-damaged cp1');
+    });
+
+    it('names a misspelled flag, its copy in a .bak, a wrong indentation and a missing manifest', async () => {
+      await nodes.on('cp1', `sed -i '/- --data-dir/a\\    - --quota-backend-byte=4000000000' ${manifest}; ${killEtcd}`);
+      assert.match(await expectCauses('--ssh cp1', 'unknown-flag cp1'), /--quota-backend-bytes=4000000000/);
+      await nodes.on('cp1', whileDown(`sed -i.bak s/backend-byte=/backend-bytes=/ ${manifest}`));
+      assert.match(await expectCauses('--ssh cp1', 'manifest-duplicate cp1'), /runs "etcd\.yaml\.bak"/);
+      await expectCauses('/var/log/pods /etc/kubernetes', 'manifest-duplicate cp1', 'cp1');
+      await nodes.on('cp1', `mv ${manifest}.bak /var/tmp; sed -i 's/^    - --data-dir/   - --data-dir/' ${manifest}`);
+      await expectCauses('--ssh cp1', 'manifest-invalid cp1');
+      await nodes.on('cp1', `mkdir /etc/kubernetes/stopped; mv ${manifest} /etc/kubernetes/stopped`);
+      assert.match(await expectCauses('--ssh cp1', 'manifest-missing cp1'), /stopped\/etcd\.yaml/);
+    });
+
+    it('names a stopped kubelet, and an etcd that has started empty', async () => {
+      await nodes.on('cp1', `systemctl stop kubelet; ${killEtcd}`);
+      await expectCauses('--ssh cp1', 'service-stopped cp1');
+      await nodes.on('cp1', whileDown('mv /var/lib/etcd /var/lib/etcd.old; pkill -9 kube-apiserver || true'));
+      await nodes.on('cp1', `until ${etcdctl} get /registry/namespaces/default | grep -q .; do sleep 1; done`);
+      assert.match(await expectCauses('--ssh cp1', 'started-empty cp1'), /etcd\.old\/member\/snap\/db/);
+    });
+
+    it('names a server certificate that is not from the CA', async () => {
+      const files = `-keyout ${pki}/etcd/server.key -out ${pki}/etcd/server.crt`;
+      await nodes.on('cp1', whileDown(`openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=cp1 ${files}`));
+      assert.match(await expectCauses('--ssh cp1', 'cert-wrong-ca cp1'), /The server certificate of cp1.*server\.crt/s);
+    });
+
+    it('names a full database of etcd 3.5 under systemd, and a stopped unit', async () => {
+      await nodes.on(
+        'desk',
+        `printf '%s\\n' ETCD_NAME=desk ETCD_DATA_DIR=/srv/etcd ETCD_QUOTA_BACKEND_BYTES=8000000 >/etc/etcd.env
+        printf '%s\\n' [Service] EnvironmentFile=/etc/etcd.env ExecStart=/share/etcd >/etc/systemd/system/etcd.service
+        systemctl start etcd; ${fillQuota('/share/etcdctl')}`,
+      );
+      await expectCauses('--ssh desk', 'quota-exceeded');
+      await nodes.on('desk', 'etcdscope free-space --yes');
+      await expectHealthy('--ssh desk');
+      await nodes.on('desk', 'systemctl stop etcd');
+      await expectCauses('--ssh desk', 'service-stopped desk');
+    });
+  });
+
+  describe('with three members', () => {
+    const members = ['cp1', 'cp2', 'cp3'] as const;
+    const onAll = (commands: string) => Promise.all(members.map(node => nodes.on(node, commands)));
+    beforeEach(async () => {
+      await nodes.reset(3);
+      await nodes.on('cp1', `until ${etcdctl} endpoint health --cluster; do sleep 1; done`);
+    });
+
+    it('finds no fault, and then one corrupted database', async () => {
+      await expectHealthy(allHosts);
+      await nodes.on('cp2', corruptDatabase);
+      assert.match(await expectCauses(allHosts, 'db-damaged cp2'), /Replace the member/);
+      assert.match(await expectCauses('--ssh cp2', 'db-damaged cp2'), /Replace the member/);
+    });
+
+    it('does not take an emptied first node for the only member', async () => {
+      await nodes.on('cp1', whileDown('rm -r /var/lib/etcd/member'));
+      await expectCauses(allHosts, 'raft-log-lost cp1');
+      assert.doesNotMatch(await expectCauses('--ssh cp1', 'raft-log-lost cp1'), /only member|restore-plan/);
+    });
+
+    it('blames the emptied first node of a restored cluster, not the two others', async () => {
+      await nodes.on('cp1', `${etcdctl} snapshot save /share/backup.db`);
+      await onAll(`systemctl stop kubelet; ${killEtcd}`);
+      const list = members.map((name, index) => `${name}=https://10.77.0.1${index + 1}:2380`);
+      const own = '--name $(uname -n) --initial-advertise-peer-urls https://10.77.0.1$(uname -n | cut -c3):2380';
+      await onAll(
+        whileDown(
+          `rm -r /var/lib/etcd; /share/etcdutl snapshot restore /share/backup.db --data-dir /var/lib/etcd ${own} --initial-cluster ${list} --initial-cluster-token restored`,
+        ),
+      );
+      await expectHealthy(allHosts);
+      await nodes.on('cp1', whileDown('rm -r /var/lib/etcd/member'));
+      assert.doesNotMatch(await expectCauses(allHosts, 'started-empty cp1'), /On cp[23]|restore-plan/);
+    });
+
+    it('takes machines that are off as a fact', async () => {
+      await nodes.turnOff('cp3');
+      await expectCauses(allHosts, 'host-unreachable cp3');
+      await nodes.turnOff('cp2');
+      assert.doesNotMatch(await expectCauses(allHosts, 'quorum-lost cp2,cp3'), /Probably|Open the peer port/);
+    });
+
+    it('names expired certificates, also that of the API server, until they are renewed', async () => {
+      const expire = (ca: string, names: string) =>
+        `for name in ${names}; do openssl x509 -in $name.crt -CA ${ca}.crt -CAkey ${ca}.key -days -1 -out new; mv new $name.crt; done`;
+      const ofEtcd = 'etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client';
+      await onAll(whileDown(`cd ${pki}; ${expire('etcd/ca', ofEtcd)}; ${expire('ca', 'apiserver')}`));
+      assert.match(await expectCauses(allHosts, 'cert-expired cp1,cp2,cp3'), /kubeadm certs renew all/);
+      await onAll(
+        `for name in ${ofEtcd.replaceAll('/', '-')}; do kubeadm certs renew $name --config /etc/kubeadm.yaml; done`,
+      );
+      assert.match(await expectCauses(allHosts, 'cert-expired cp1'), /pki\/apiserver\.crt/);
+      await nodes.on('cp1', 'kubeadm certs renew all --config /etc/kubeadm.yaml');
+      await expectHealthy(allHosts);
+    });
+
+    it('names a full database of etcd 3.6 until it is freed, and then a new address', async () => {
+      await onAll(whileDown(`sed -i '/- --data-dir/a\\    - --quota-backend-bytes=16777216' ${manifest}`));
+      await nodes.on('cp1', `until ${etcdctl} endpoint health --cluster; do sleep 1; done; ${fillQuota(etcdctl)}`);
+      await expectCauses(allHosts, 'quota-exceeded');
+      await nodes.on('desk', 'etcdscope free-space --ssh cp1 --yes');
+      await expectHealthy(allHosts);
+      await nodes.on('cp3', whileDown('ip address del 10.77.0.13/24 dev eth0; ip address add 10.77.0.23/24 dev eth0'));
+      await expectCauses('--ssh cp1 --ssh cp2 --ssh 10.77.0.23', 'address-changed cp3');
+    });
+  });
+});
