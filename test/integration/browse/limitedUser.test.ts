@@ -40,6 +40,7 @@ function treeOver(store: EtcdStore): ConnectionTree {
   return new ConnectionTree(root, readable, {
     delimiter: '/',
     pageSize: () => 100,
+    isLimited: () => readable.knownParts !== undefined,
     readableParts: options => readable.parts(options),
   });
 }

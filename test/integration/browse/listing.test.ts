@@ -3,6 +3,7 @@ import { bytesFromText, compareBytes, startsWithBytes } from '../../../src/core/
 import { hasCode } from '../../../src/core/base/errors';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { countKeys, sampleKeys } from '../../../src/core/keyspace/countKeys';
+import type { KeyspaceReader } from '../../../src/core/keyspace/keyspaceReader';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { type LevelPage, type ListLevelOptions, listLevel } from '../../../src/core/keyspace/listLevel';
 import { searchKeys } from '../../../src/core/keyspace/searchKeys';
@@ -151,17 +152,25 @@ describe('listing a real keyspace', function () {
   });
 
   it('searches and walks across a compaction, every lasting key once', async () => {
-    // The second page is read ahead, before the compaction.
     await putAll(numbered('/s/', 5_600));
     const keys: string[] = [];
     const revisions = new Set<bigint>();
-    for await (const page of walkKeys(store, bytesFromText('/s/'))) {
+    let compaction: Promise<unknown> | undefined;
+    const compact = async () =>
+      etcd.etcdctl(['compact', String((await store.put(bytesFromText('/s/5599a'), nothing)).revision)]);
+    // Pages are read ahead, so the compaction must come before the walk gets the first one.
+    const reader: KeyspaceReader = {
+      ranges: store.ranges.bind(store),
+      range: async request => {
+        const result = await store.range(request);
+        compaction ??= compact();
+        await compaction;
+        return result;
+      },
+    };
+    for await (const page of walkKeys(reader, bytesFromText('/s/'))) {
       keys.push(...page.keys.map(keyText));
       revisions.add(page.revision);
-      if (revisions.size === 1) {
-        const { revision } = await store.put(bytesFromText('/s/5599a'), nothing);
-        await etcd.etcdctl(['compact', String(revision)]);
-      }
     }
     assert.equal(revisions.size, 2);
     assert.deepEqual(keys, [...numbered('/s/', 5_600).map(keyText), '/s/5599a']);

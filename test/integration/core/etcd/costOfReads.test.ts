@@ -11,6 +11,7 @@ import type { EtcdStore } from '../../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../../src/core/etcd/openEtcd';
 import { readEvents } from '../../../../src/core/etcd/pastEvents';
 import { watchKeys } from '../../../../src/core/etcd/watch/watchKeys';
+import { hasReliableProgress } from '../../../../src/core/etcd/watch/watchStream';
 import type { HealthFacts } from '../../../../src/core/health/healthFacts';
 import { liveHistory } from '../../../../src/core/keyspace/history/liveHistory';
 import { maxReplayedRevisions } from '../../../../src/core/keyspace/history/replayLimits';
@@ -175,7 +176,10 @@ describe('what reads cost a cluster and a link', function () {
       return events;
     });
     assert.deepEqual(split.result, rival.result);
-    assert.ok(split.allocated < 0.6 * rival.allocated, String(split.allocated / rival.allocated));
+    // A replay is not split on releases whose progress can come before its events.
+    if (hasReliableProgress(etcd.binaries.version)) {
+      assert.ok(split.allocated < 0.6 * rival.allocated, String(split.allocated / rival.allocated));
+    }
 
     link.cutAfter(1_500_000);
     const continued = await replay(
