@@ -22,6 +22,7 @@ import {
 } from '../../../report/reportView';
 import { goodIfSeen, type Level } from '../../../report/verdict';
 import { utcTimeText } from '../../history/timeSpanTexts';
+import { digestText } from '../digestText';
 
 export interface Rebuilt extends RebuildAccount {
   /** Absent if nothing was written. */
@@ -74,7 +75,7 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
     facts: [
       path ?? basename(sources[0] ?? ''),
       l10n.t('revision {0}', numberText(revision)),
-      ...(digest ? [`SHA-256 ${digest}`] : []),
+      ...(digest ? [digestText(digest)] : []),
     ],
     ...(notices.length > 0 && { notice: [notices.join(' ')] }),
     verdict: verdictOf(rebuilt, findings),
@@ -98,6 +99,13 @@ function verdictOf(
     path === undefined
       ? l10n.t('Nothing was written yet.')
       : l10n.t('The snapshot was written, read again and checked.');
+  if (keys.total === 0 && revision <= 1n) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The sources have no keys: they are of a new, empty cluster'),
+      detail: `${state} ${l10n.t('Do not restore it. Use the other members, an older data directory or a backup.')}`,
+    };
+  }
   const worst = findings.find(({ level }) => level === 'bad') ?? findings[0];
   return goodIfSeen(
     isCertain,

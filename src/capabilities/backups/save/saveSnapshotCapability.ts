@@ -19,6 +19,7 @@ import { argument, type Capability, field, inputOf, required } from '../../capab
 import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import { memberNamed } from '../../health/members/memberFacts';
 import type { ClusterSource } from '../../source';
+import { digestText } from '../digestText';
 import { type SavedResult, savedText } from './savedSnapshotText';
 
 const input = inputOf({
@@ -60,7 +61,7 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
     const { sentence, detail, isWarning } = savedText(result);
     return {
       title: l10n.t('Save Snapshot'),
-      facts: [result.saved.path, `SHA-256 ${result.saved.digest}`],
+      facts: [result.saved.path, digestText(result.saved.digest)],
       verdict: goodIfSeen(
         !isWarning,
         { sentence, detail },
