@@ -266,7 +266,14 @@ function faultlessVerdict({ cluster, unread, remarks }: Diagnosis, state: string
   return goodIfSeen(
     isAllSeen,
     { sentence: l10n.t('No fault found'), detail },
-    { level: 'information', sentence: l10n.t('No fault found in what was read'), detail },
+    {
+      level: 'information',
+      sentence:
+        members.length > 0
+          ? l10n.t('No fault found in what was read')
+          : l10n.t('etcdscope recognizes no current fault of etcd in this'),
+      detail,
+    },
   );
 }
 

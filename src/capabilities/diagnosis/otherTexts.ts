@@ -28,8 +28,10 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     title: l10n.t('etcd is not running on {0}', names),
     advice: l10n.t('Check whether the kubelet or the systemd unit of etcd is running, and read its log.'),
   }),
-  'no-leader': ({ names }) => ({
-    title: l10n.t('{0} has no leader, so it cannot serve writes', names),
+  'no-leader': ({ names, subject, quoted }) => ({
+    title: subject
+      ? l10n.t('{0} has no leader: it gets no votes from {1}', names, quoted)
+      : l10n.t('{0} has no leader, so it cannot serve writes', names),
     advice: l10n.t(
       'A majority of the members must run, and reach each other on the peer port. Start those that are down, and diagnose all of them together.',
     ),
@@ -93,8 +95,8 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
     title: l10n.t('{0} runs with different flags than its manifest has', names),
     advice: l10n.t('If the manifest was not edited just now, check that the kubelet runs, and read its journal.'),
   }),
-  unrecognized: () => ({
-    title: l10n.t('There are errors about etcd that etcdscope does not recognize'),
+  unrecognized: ({ evidence: [line] }) => ({
+    title: l10n.t('etcdscope does not recognize this error: {0}', shortened(line?.text ?? '')),
     advice: l10n.t(
       'The end of each line usually has the reason. If etcd answers, run etcdscope health with the endpoints and credentials of that program. Otherwise, diagnose its nodes with --ssh.',
     ),

@@ -187,7 +187,9 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
       danger: keepVolumes,
     },
     emptyMemberId: {
-      title: l10n.t('The file member_id in the volume of this Pod is empty, so its script cannot start etcd'),
+      title: l10n.t(
+        'The file member_id in the volume of this Pod is empty or missing, so its script cannot start etcd',
+      ),
       remedy: `${l10n.t('If the member is still in the member list, write its ID into that file.')} ${rejoinPod}`,
       danger: keepVolumes,
     },
@@ -271,7 +273,7 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     reconcileFailed: {
       title: l10n.t('The server cannot read its bootstrap data from a copy of its database'),
-      remedy: `${l10n.t('Check the end of the error, and that the disk has room for that copy.')} ${onNode}`,
+      remedy: `${l10n.t('Check the end of the error, and that the disk has room for that copy. After a timeout, an etcd that still runs from before can hang or lack its quorum.')} ${onNode}`,
     },
     defragmentFailed: {
       title: l10n.t('The server cannot defragment its database, which it does at each start'),
@@ -372,6 +374,26 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     apisixCutOff: {
       title: l10n.t('APISIX gets no usable answer from etcd'),
       remedy: `${checkAsClient} ${l10n.t('Do not restart an APISIX that runs: it cannot start without etcd.')}`,
+    },
+    unitTimedOut: {
+      title: l10n.t('systemd has given up waiting for etcd to get ready'),
+      remedy: l10n.t(
+        'A member gets ready only with a quorum. Start the other members at the same time, and check the peer port. Then diagnose the output of journalctl -u etcd.',
+      ),
+    },
+    scriptOnly: {
+      title: l10n.t('The log has only the start script of the Pod, and no line of etcd'),
+      remedy: l10n.t(
+        'The script hides the output of etcd. Set BITNAMI_DEBUG=true (image.debug in the chart), and diagnose the log of the next start.',
+      ),
+    },
+    slowApiServer: {
+      title: l10n.t('The API server takes seconds to answer, and controllers end if that costs them their lease'),
+      remedy: `${l10n.t('The usual reason is an etcd with a slow disk, such as an SD card, or with too little CPU.')} ${onNode}`,
+    },
+    apiServerDown: {
+      title: l10n.t('The API server is down, and these lines do not say whether etcd is the reason'),
+      remedy: onNode,
     },
   };
   return texts[message as Explained];

@@ -117,7 +117,7 @@ secretless() {
 }
 last() { tail -n ${maxLogLines} | secretless | tail -c 3000000; }
 log() { run tail -n ${maxLogLines} -- "$1" | last; }
-about_etcd() { awk '{ print (/etcd|:2379|manifest file|transform key|[ :] ?(F[0-9][0-9][0-9][0-9] |panic: |Error: )|command failed/ ? $0 : "") }'; }
+about_etcd() { awk '{ print (/etcd|:2379|Err: connection|manifest file|transform key|[ :] ?(F[0-9][0-9][0-9][0-9] |panic: |Error: )|command failed/ ? $0 : "") }'; }
 client_log() { run tail -n ${maxLogLines} -- "$1" | about_etcd | last; }
 newest() { count=$1; shift; run find "$@" -type f -name '*.log' ! -path '*[[:cntrl:]]*' -exec ls -t {} + | head -n "$count"; }
 journal() { run journalctl --no-pager -q -o short-iso "$@"; }

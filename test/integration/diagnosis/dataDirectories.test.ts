@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { cp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { readDataDirectory } from '../../../src/core/diagnosis/files/dataDirectory';
@@ -109,6 +109,25 @@ describe('the verdict on a data directory @newEtcd @slow', function () {
       await eventually('the verdict', async () =>
         assert.deepEqual(await problemsDuringWrites(started, { reads: 1, valueBytes: 100 }), ['logDamaged']),
       );
+    }));
+
+  it('rebuilds first if all members have the same damage', () =>
+    withEtcd({ members: 3 }, async ({ etcd: cluster }) => {
+      await cluster.etcdctl(['put', 'a', 'b']);
+      // A defragmentation writes the pending batch to the file.
+      await cluster.etcdctl(['defrag', '--cluster']);
+      const copies: string[] = [];
+      for (const [index, member] of cluster.members.entries()) {
+        await member.kill();
+        copies.push(join(dirname(member.dataDirectory), 'copies', 'abc'.charAt(index)));
+        await cp(join(member.dataDirectory, 'member/snap'), join(copies.at(-1) ?? '', 'member/snap'), {
+          recursive: true,
+        });
+      }
+      const { members, causes } = JSON.parse((await runCommandLine(['diagnose', ...copies, '-o', 'json'])).stdout);
+      assert.equal(members.length, 3);
+      assert.match(causes[0].commands.join('\n'), /snapshot rebuild rebuilt\.db(?: --from \S+){3}/);
+      assert.doesNotMatch(JSON.stringify(causes), /newer data|member remove/);
     }));
 
   it('does not call a log lost that can be in a separate folder', async () => {

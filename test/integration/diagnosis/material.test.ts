@@ -4,13 +4,16 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { gatherMaterial } from '../../../src/sources/material';
+import { runProbe } from '../../../src/sources/nodes/runProbe';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { freePorts, startEtcd } from '../../support/etcd';
+import { withEtcd } from '../../support/etcd/withEtcd';
 import { withMcpServer } from '../../support/mcpClient';
 import { orSkip } from '../../support/reach/debianPrograms';
 import { startKubeApi } from '../../support/reach/kubeApi';
 import { startSshServer } from '../../support/reach/sshServer';
 import { placeTroubledNode } from '../../support/reach/troubledNode';
+import { skip } from '../../support/skip';
 import { filesOfCase, troubleSample } from '../../support/troubleCases';
 import { zipOf } from '../../support/zipOf';
 
@@ -95,6 +98,48 @@ describe('the material of a diagnosis', function () {
       await etcd.stop();
     }
   });
+
+  it('leaves a node without passwords and keys, in whatever file they are', async function () {
+    if (process.platform !== 'linux') {
+      skip(this, 'the probe is for Linux');
+    }
+    const root = join(folder, 'node');
+    const files = {
+      'etc/etcd/etcd-key.der': 'madeup',
+      'etc/etcd/etcd-root.password': 'madeup',
+      'etc/etcd/etcd.env':
+        'ETCD_NAME=m1\nETCDCTL_USER=root:madeup\nETCD_ROOT_PW="a madeup"\n# madeup\nETCD_LISTEN_PEER_URLS=http://a:madeup@b:1',
+      'etc/etcd/etcd.yml': 'data-dir: /srv/etcd # madeup\ndiscovery: https://example/madeup\nauth-token: madeup',
+      'etc/kubernetes/manifests/other.yaml': 'kind: Pod\nname: madeup',
+      'etc/kubernetes/manifests/etcd.yaml': [
+        'kind: Pod',
+        'command: ["etcd", "--listen-client-urls=http://a:1", "--discovery-password", "madeup"]',
+        'env:\n- name: ANY\n  value: madeup',
+        'script: |\n  echo madeup | etcdctl --user root:madeup',
+      ].join('\n'),
+      'var/log/etcd.log':
+        '{"environment-variable":"ETCD_ROOT_PASSWORD=a\\"madeup"}\n{"args":["--discovery-password","madeup"]}',
+    };
+    for (const [path, content] of Object.entries(files)) {
+      await mkdir(dirname(join(root, path)), { recursive: true });
+      await writeFile(join(root, path), content);
+    }
+    const sent = JSON.stringify(
+      await runProbe(undefined, 'logs', { root, programs: {}, signal: new AbortController().signal }),
+    );
+    assert.match(sent, /--listen-client-urls=http:\/\/a:1.*ETCD_NAME=m1.*data-dir: \/srv\/etcd.*ETCD_ROOT_PASSWORD/);
+    assert.doesNotMatch(sent, /madeup/);
+  });
+
+  it('counts for less than what a member answers now', () =>
+    withEtcd({}, async ({ etcd }) => {
+      await etcd.etcdctl(['put', 'a', 'b']);
+      const file = join(folder, 'client.log');
+      await writeFile(file, 'Error: etcdserver: mvcc: database space exceeded');
+      assert.match((await runCommandLine(['diagnose', file])).stdout, /✕ The database has reached its quota/);
+      const { stdout } = await runCommandLine(['diagnose', file, `--endpoints=${etcd.endpoints}`]);
+      assert.match(stdout, /✓ No fault found.*the members no longer have/s);
+    }));
 
   it('is fetched through a real sshd, without private keys @slow', async function () {
     const ssh = await orSkip(this, startSshServer());

@@ -83,6 +83,29 @@ describe('the diagnosis of a few pasted lines', () => {
     );
   });
 
+  it('does not blame the file for a panic about a closed database, and reads the kernel in any form', async () => {
+    const panic = (text: string) =>
+      reportOf(json('info', 'opened backend db'), `panic: ${text}`, 'go.etcd.io/bbolt._assert(...)');
+    assert.match(await panic('index out of range'), /Probably: The database file/);
+    assert.match(await panic('assertion failed: tx closed'), /does not recognize/);
+    assert.match(
+      await reportOf('[ 912.5] Out of memory: Killed process 70 (etcd) total-vm:1kB'),
+      /✕ Something outside of etcd kills/,
+    );
+  });
+
+  it('names the members that do not vote', async () => {
+    const requests = ['b2', 'c3'].map(peer =>
+      json('info', `a1 [logterm: 2, index: 9] sent MsgVote request to ${peer} at term 3`),
+    );
+    const report = await reportOf(
+      json('info', 'a1 is starting a new election at term 2'),
+      ...requests,
+      json('info', 'a1 received MsgVoteResp rejection from b2 at term 3'),
+    );
+    assert.match(report, /✕ etcd has no leader: it gets no votes from "c3"/);
+  });
+
   it('suspects a lost quorum if a member without a leader cannot reach its only peer', async () => {
     const report = await reportOf(
       json('warn', 'failed to publish local member to cluster through raft'),

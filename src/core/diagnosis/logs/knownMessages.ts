@@ -38,7 +38,8 @@ const patterns = {
     'failed to publish local member',
     'publish error',
   ],
-  voteRequest: [`${self} \\[logterm: \\d+, index: \\d+\\] sent Msg(?:Pre)?Vote request to ${peer}`],
+  voteRequest: [`${self} \\[logterm: \\d+, index: \\d+\\] sent (?:Msg(?:Pre)?Vote|vote) request to ${peer}`],
+  voteResponse: [`${self} received (?:Msg(?:Pre)?VoteResp|vote)(?: rejection)? from ${peer}`],
   // In an excerpt of the text format, this can be the only line with the ID of the member.
   follows: [`${self} became follower at term`],
   tooManyLearners: ['Validation on configuration change failed'],
@@ -56,6 +57,7 @@ const patterns = {
   joinFailed: ['failed to get cluster response', `could not get cluster response from \\S{1,300}: ${error}`],
   rejected: [
     'rejected connection from "(?<remote>[^"]{1,100})" \\(error "(?<error>.*?)", ServerName',
+    'rejected connection from "(?<remote>[^"]{1,100})" \\((?:error ")?(?<error>.*)',
     'rejected connection(?: on (?<side>client|peer) endpoint)?',
   ],
   rejectedRemoved: [

@@ -40,7 +40,7 @@ const isoTime = String.raw`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]
 const labels = /^(?:\[pod\/([\w.-]{1,253})\/[\w-]{1,63}\] |([a-z][\w.-]{2,80}) {1,40}\| |(\d{1,3}(?:\.\d{1,3}){3}): )/;
 /** The formats `short…` of journalctl and those of syslog; the month is in the language of the host. */
 const syslog = new RegExp(
-  String.raw`^(?:(${isoTime})|(\S{2,12} {1,2}\d\d?) (\d\d:\d\d:\d\d)(?:\.\d{1,9})?) ([^\s{]{1,253}) ([\w.@()/-]{1,80})(?:\[\d{1,10}\])?: ?`,
+  String.raw`^(?:(${isoTime})|(\S{2,12} {1,2}\d\d?) (\d\d:\d\d:\d\d)(?:\.\d{1,9})?) ([^\s{]{0,253}) ([\w.@()/-]{1,80})(?:\[\d{1,10}\])?: ?`,
 );
 /** The files of a container runtime (kubernetes/cri-client, pkg/logs), and `logs --timestamps`. */
 const runtime = new RegExp(`^(${isoTime}) (?:std(?:err|out) [FP] )?`);
@@ -60,7 +60,7 @@ const innerStart =
   /\{"level":"|(?:time="[^"]{1,40}" )?level=[a-z]{4,7} msg="|\b[IWEF]\d{4} \d\d:\d\d:\d\d\.|\d{4}-\d\d-\d\d [\d:.]{10,18} [A-Z] \| /;
 const innerProgram = /^[^"{]{0,120}?(?<![^ ])([a-z][\w.-]{1,40})\[(?:\d{1,10}|[xX*]{1,10}|<\w{1,10}>)\]: /;
 const maxPrefix = 400;
-const months = 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' ');
+const months = 'jan feb mar apr may jun jul aug sep oct nov dec'.split(' ');
 
 export function parseLogLine(line: string): LogLine {
   if (jsonPattern.test(line)) {
@@ -113,7 +113,7 @@ let lastDay = { date: '', day: '' };
 /** @param date Such as `Mar  2`. */
 function readDay(date: string): string {
   if (date !== lastDay.date) {
-    const month = months.indexOf(date.slice(0, 3)) + 1;
+    const month = months.indexOf(date.slice(0, 3).toLowerCase()) + 1;
     const parts = [month, Number(date.slice(-2))].map(number => String(number).padStart(2, '0'));
     lastDay = { date, day: month > 0 ? parts.join('-') : '' };
   }

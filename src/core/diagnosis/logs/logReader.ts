@@ -49,6 +49,7 @@ const ownPlainLine =
 
 const etcdCaller =
   /"caller":"(?:etcd\w*|embed|mvcc|rafthttp|v3rpc|v3compactor|wal|snap|backend|membership|schema|lease|txn|fileutil|netutil)\//;
+const killedInDmesg = /^(?:kern:.{0,12})?(?:\[[^\]]{1,40}\]:? )?(?:Memory cgroup o|O)ut of memory: Killed process/;
 /** A paste can have a stray space. */
 const minIndentation = 8;
 
@@ -153,7 +154,7 @@ export class LogReader {
       return;
     } else if (this.isContinuation(line, text)) {
       // It can be the output of any Pod, but also a part of a pasted manifest.
-    } else if (program === 'systemd' || program === 'kernel') {
+    } else if (program === 'systemd' || program === 'kernel' || (format === 'raw' && killedInDmesg.test(message))) {
       this.readSupervisor(at);
     } else if (!this.readServer(at, stream)) {
       this.programs.read(at, this.streams.size > 0);
@@ -280,14 +281,18 @@ export class LogReader {
     if (stream) {
       stream.stage = pastStart;
       stream.recorder.signal('fault', at, { reason, detail: isFatal ? 'fatal' : '' });
-      stream.panic = reason === 'unknown-error' ? { at, remaining: 14 } : undefined;
+      // bbolt also panics if etcd uses a database that it has closed, which says nothing about the file.
+      stream.panic =
+        reason === 'unknown-error' && !/tx closed|database not open/.test(at.line.message)
+          ? { at, remaining: 14 }
+          : undefined;
     }
   }
 
   private readSupervisor(at: NumberedLine): void {
     const { message, program } = at.line;
     const isKilled =
-      program === 'kernel'
+      program !== 'systemd'
         ? /Killed process \d+ \(etcd\)/.test(message)
         : etcdUnit.test(message) && /code=killed, status=9|status=137|oom-kill|OOM killer/.test(message);
     if (
@@ -295,6 +300,8 @@ export class LogReader {
       (etcdUnit.test(message) && /Main process exited|Deactivated successfully|Succeeded/.test(message))
     ) {
       this.streamOf(at, pastStart)?.recorder.signal(isKilled ? 'killed' : 'exited', at);
+    } else if (etcdUnit.test(message) && /timed out|Failed (?:at step|to)/.test(message)) {
+      this.programs.read(at, true);
     }
   }
 

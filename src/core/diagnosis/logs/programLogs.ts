@@ -20,9 +20,10 @@ const sectionHead = /^(?:\* )?==> ([\w -]{1,40}?)(?: \[\w{1,80}\])? <==|^==== ST
 const mentionsEtcd = /etcd|[:=]23(?:79|80)\b/i;
 /** A name with etcd in it can be any server, so an error counts by its wording or by the port. */
 const clientError =
-  /^retrying of unary invoker failed|etcdserver: | is unhealthy: |^x509: |alarm:[A-Z]|[:=]2379\b|^Error: +context deadline|client: etcd cluster is unavailable|ExternalEtcdVersion/;
-/** gRPC logs this for every server, also for plugins at sockets. */
-const failedTransport = /addrConn\.createTransport failed.{0,300}?(?:379\b|etcd)/;
+  /^retrying of unary invoker failed|etcdserver: | is unhealthy: |^x509: |alarm:[A-Z]|[:=]2379\b|connection broken by 'ConnectTimeoutError.{0,300}': \/v[23]|^Error: +context deadline|client: etcd cluster is unavailable|ExternalEtcdVersion/;
+/** gRPC logs this for every server, also for plugins at sockets. Some releases spread the address over several lines. */
+const failedTransport =
+  /addrConn\.createTransport failed.{0,300}?(?:379\b|etcd)|^\}\. Err: connection error(?!.*dial unix)/;
 /** A client that closes a connection while it dials logs an error, as each API server does for its health checks. */
 const cancelled = /operation was canceled|context canceled|use of closed network connection/;
 
@@ -91,6 +92,9 @@ export class ProgramLogs {
     if (refusal) {
       recorder.signal('clientRefused', at, { detail: refusal });
     }
+    if (message && programMessages[message].kind === 'hint') {
+      return;
+    }
     const isAboutEtcd =
       message !== undefined || mentionsEtcd.test(text) || line.message.startsWith('retrying of unary');
     if (isAboutEtcd) {
@@ -100,8 +104,13 @@ export class ProgramLogs {
     const isFailure = this.recordFailure(recorder, at, text, message);
     if (line.level === 'fatal' || fatalWords.test(text)) {
       recorder.signal('fatalLine', at, { detail: program.isRelated ? '' : 'unrelated' });
-    } else if (isAboutEtcd && !isFailure && !message && isError(line, text)) {
-      recorder.signal('errorLine', at);
+    } else if (
+      (isAboutEtcd || (program.isRelated && line.level === 'error')) &&
+      !isFailure &&
+      !message &&
+      isError(line, text)
+    ) {
+      recorder.signal('errorLine', at, { detail: isAboutEtcd ? '' : 'unrelated' });
     }
   }
 
@@ -174,7 +183,9 @@ export class ProgramLogs {
 }
 
 function isError({ level }: LogLine, text: string): boolean {
-  const isRoutine = cancelled.test(text) || /mirror pod|has been compacted/.test(text);
+  // The kubelet names the Pod of etcd when it fails to report it to an API server.
+  const isRoutine =
+    cancelled.test(text) || /mirror pod|(?:rejected|write) event|status for pod|has been compacted/.test(text);
   return !isRoutine && (level === 'error' || (level !== 'info' && errorWords.test(text)));
 }
 

@@ -3,6 +3,7 @@
 /** The releases or commits that were read. */
 const programs = {
   kubeadm: 'kubernetes/kubernetes v1.34.3, cmd/kubeadm/app',
+  systemd: 'systemd 252',
   kubelet: 'kubernetes/kubernetes v1.34.3 and v1.23.17, pkg/kubelet',
   apiServer: 'kubernetes/apiserver v0.34.3 and v0.15.12, pkg',
   k3s: 'k3s-io/k3s c5b15879 (1.35) and 84ded911 (2023), pkg; RKE2 embeds it',
@@ -15,8 +16,11 @@ const programs = {
 };
 
 export interface ProgramMessage {
-  /** A `symptom` follows from something else, and can occur briefly in a healthy start. A `recovery` ends the trouble before it. */
-  readonly kind: 'cause' | 'symptom' | 'recovery';
+  /**
+   * A `symptom` follows from something else, and can occur briefly in a healthy start. A `hint` need not be about etcd, and counts only
+   * if nothing else is known. A `recovery` ends the trouble before it.
+   */
+  readonly kind: 'cause' | 'symptom' | 'hint' | 'recovery';
   readonly source: string;
   /** Its first group that matches is the subject of the text. */
   readonly pattern: RegExp;
@@ -29,7 +33,7 @@ const row =
     source: `${programs[program]}: ${file}`,
     pattern,
   });
-const [cause, symptom, recovery] = [row('cause'), row('symptom'), row('recovery')];
+const [cause, symptom, hint, recovery] = [row('cause'), row('symptom'), row('hint'), row('recovery')];
 
 /** The first match in a line counts, and so does the first row among those of several lines. */
 export const programMessages = {
@@ -122,7 +126,7 @@ export const programMessages = {
   emptyMemberId: cause(
     'bitnami',
     'libetcd.sh',
-    /Updating member in existing cluster.{0,10} Error: +(?:bad member ID arg|member ID is not provided)/,
+    /Updating member in existing cluster.{0,10} Error: +(?:bad member ID arg|member ID is not provided)|etcd\/data\/member_id: No such file/,
   ),
   headlessService: cause('bitnami', 'libetcd.sh', /Headless service domain does not have an IP per initial member/),
   noRootPassword: cause('bitnami', 'libetcd.sh', /The ETCD_ROOT_PASSWORD environment variable is empty or not set/),
@@ -265,6 +269,19 @@ export const programMessages = {
     /no healthy etcd endpoint available|all etcd nodes are unavailable|etcd cluster needs at least 50%|[Rr]equest etcd endpoint .{1,300} error/,
   ),
 
+  unitTimedOut: hint(
+    'systemd',
+    'libsystemd-core, libsystemd-shared',
+    /etcd\.service:? (?:[Ss]tart operation timed out|failed because a timeout)/,
+  ),
+  scriptOnly: hint('bitnami', 'libetcd.sh', /==> (?:Initializing etcd|Detected data from previous deployments)/),
+  slowApiServer: hint(
+    'apiServer',
+    'storage/etcd3/store.go',
+    /^Trace\[\d{1,12}\]: .{0,600}\(total time: (?:[2-9]|\d{2,4})\d{3}ms\)|leaderelection lost/,
+  ),
+  apiServerDown: hint('kubelet', 'kubelet_node_status.go', /:6443(?:: connect: connection refused| was refused)/),
+
   kubeadmDone: recovery(
     'kubeadm',
     'cmd/join.go',
@@ -286,7 +303,7 @@ export const programMessageIds = Object.keys(programMessages) as readonly Progra
 
 /** Each pattern requires one of these words, which most lines of a large log lack. */
 const keywords =
-  /etcd|member|cluster|learner|snapshot|datastore|bootstrap|transform|storage|node (?:name|IP)|tombstone|CA certs|S3|data store|leader|cached client|endpoint|machines|DCS|revision|malformed|no action|up and running/i;
+  /etcd|member|cluster|learner|snapshot|datastore|bootstrap|transform|storage|node (?:name|IP)|tombstone|CA certs|S3|data store|leader|cached client|endpoint|machines|DCS|revision|malformed|no action|up and running|total time|:6443|previous deployments/i;
 
 export function findProgramMessage(text: string): ProgramMessageId | undefined {
   return keywords.test(text) ? programMessageIds.find(id => programMessages[id].pattern.test(text)) : undefined;

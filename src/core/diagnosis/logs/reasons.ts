@@ -70,7 +70,7 @@ const ownFaults = [
   ],
   [
     'db-not-recoverable',
-    /failed to recover v3 backend from snapshot|recovering backend from snapshot error|database file \(.{1,300}\) (?:of the backend is missing|does not match)/,
+    /failed to recover v3 backend from snapshot|^failed to find \[SNAPSHOT-INDEX\]\.snap\.db|recovering backend from snapshot error|database file \(.{1,300}\) (?:of the backend is missing|does not match)/,
   ],
   [
     'db-damaged',

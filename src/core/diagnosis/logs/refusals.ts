@@ -30,7 +30,7 @@ const refusals = {
   v2: /\/v2\b.{0,200}\b404\b|\b404\b.{0,200}\/v2\/(?:keys|machines|members)|client: response is invalid json/,
   gatewayPath: new RegExp(
     // Patroni takes "404 page not found" for a number in JSON.
-    `${gatewayCall}.{0,200}\\b404\\b|\\b404\\b.{0,200}${gatewayCall}|list of machines from \\S{1,300} AttributeError\\("'int'`,
+    `${gatewayCall}.{0,200}\\b404\\b|\\b404\\b.{0,200}${gatewayCall}|list of machines from \\S{1,300} (?:AttributeError\\("'int'|<Unknown error: '404)`,
   ),
   proxyTimeout: /upstream timed out.{0,400}(?:\/v3\/watch|etcdserverpb\.Watch)/,
   proxyBodySize: /too large (?:chunked )?body.{0,400}(?:\/v3\/(?:kv|watch|lease)|etcdserverpb\.)/,

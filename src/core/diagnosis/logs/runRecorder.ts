@@ -177,6 +177,7 @@ export class RunRecorder {
         this.signal(kind, at, { peer: peerIn(groups, fields) });
         break;
       case 'voteRequest':
+      case 'voteResponse':
       case 'unknownPeer':
       case 'rejectedRemoved':
         this.signal(kind, at, { peer: peerIn(groups, fields) });

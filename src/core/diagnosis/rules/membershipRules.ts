@@ -200,7 +200,8 @@ export const addedMemberNotStarted: Rule = (cluster, earlier) =>
     );
     const added = additions.find(Boolean) ?? (to.listed?.name === '' ? to.listed.evidence : undefined);
     // Hardly anybody runs two members on purpose.
-    const isSecond = cluster.voters.length === 2 && !run.hasStart && signal.reason === 'refused';
+    const hasCalled = signalsOf(run, 'rejected').some(({ detail }) => detail.endsWith(` ${hostOf(signal.detail)}`));
+    const isSecond = !hasCalled && cluster.voters.length === 2 && !run.hasStart && signal.reason === 'refused';
     return added || isSecond
       ? [(added ? certain : likely)('added-member-not-started', [to], [added, signal.last], { time: added?.time })]
       : [];

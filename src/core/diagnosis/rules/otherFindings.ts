@@ -2,11 +2,11 @@
 
 import { hasCode } from '../../base/errors';
 import { defaultThresholds } from '../../health/thresholds';
-import { type Cluster, currentRun, isRecent } from '../clusterPicture';
-import { type Evidence, factIn, hour, second } from '../evidence';
+import { type Cluster, currentRun, isRecent, memberWithId } from '../clusterPicture';
+import { type Evidence, factIn, hour, isAfter, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
 import { absenceOf, flagOf, type Member, ownPeerUrl } from '../findMembers';
-import { endOf, faultsOf, isLeaderless, lastOf, signalsOf } from '../logs/run';
+import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, signalsOf } from '../logs/run';
 import { allCertificates, handshakesOf } from './connectionRules';
 import { isExcerpt, slowMembers } from './loadRules';
 import { defaultPeerUrl, listedUrlOf } from './membershipRules';
@@ -27,7 +27,10 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
   const refused = handshakesOf(cluster, 'ownRefused')
     .filter(
       ({ isBetweenPeers, reporter, signal }) =>
-        reporter && (isBetweenPeers || signal.count >= 10) && !hasCause && !isProvenHealthy(cluster, reporter),
+        reporter &&
+        (isBetweenPeers || signal.count >= 10 || isExcerpt([reporter])) &&
+        !hasCause &&
+        !isProvenHealthy(cluster, reporter),
     )
     .map(({ reporter, signal }) => certain('tls-failed', reporter ? [reporter] : [], [signal.last]));
   const slow = (causes.length === 0 ? [...slowMembers(cluster), ...members.flatMap(unansweredCalls)] : []).map(
@@ -80,7 +83,8 @@ function findDownSymptom(
 }
 
 /** Returns the symptom of a member that is not known to be down, but does not serve. */
-function findWaitSymptom({ states, failures }: Cluster, member: Member): Finding<SymptomId> | undefined {
+function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> | undefined {
+  const { states, failures } = cluster;
   const [run, ports, state] = [currentRun(member), listPorts(member), states.get(member)];
   if (ports.length > 0 && ports.every(port => port.state === 'noAnswer')) {
     return certain(
@@ -96,6 +100,7 @@ function findWaitSymptom({ states, failures }: Cluster, member: Member): Finding
       'no-leader',
       [member],
       [member.answer?.evidence, lastOf(run, 'noLeader') ?? metrics, findLastError(run), waits?.line],
+      { subject: findSilentVoters(cluster, run).join(', ') },
     );
   }
   if (state === 'starting' && run?.hasStart) {
@@ -113,6 +118,13 @@ function findWaitSymptom({ states, failures }: Cluster, member: Member): Finding
   return isSilent && state !== 'down' && (member.node?.flags.size || failure)
     ? certain('no-answer', [member], [describeRefusal(member), failure])
     : undefined;
+}
+
+/** Returns the names of the members that a process has asked for votes, and that have not answered since it had a leader. */
+function findSilentVoters(cluster: Cluster, run: Run | undefined): readonly string[] {
+  return signalsOf(run, 'voteRequest')
+    .filter(({ peer }) => run && !isAfter(lastAbout(run, peer, 'voteResponse'), lastOf(run, 'elected')))
+    .map(({ peer }) => memberWithId(cluster, peer)?.name ?? peer);
 }
 
 /** A call whose client gives up, usually after 5 s, is logged only with its duration. */

@@ -4,6 +4,7 @@ import type { Cluster } from '../clusterPicture';
 import { second } from '../evidence';
 import { certain, type Finding, type RemarkId } from '../finding';
 import type { Member } from '../findMembers';
+import { type ProgramMessageId, programMessages } from '../logs/programMessages';
 import { lastOf, type Period, type Run, type Signal, type SlowPeriod, signalsOf } from '../logs/run';
 
 /** An election takes a few seconds. */
@@ -33,8 +34,7 @@ export function findPastTrouble(cluster: Cluster, current: readonly Finding<stri
     return stalls;
   }
   const errors = pastReports
-    .filter(({ kind, detail }) => kind !== 'errorLine' && detail !== 'unrelated')
-    .concat(pastReports.filter(({ kind }) => kind === 'errorLine').slice(0, 1))
+    .filter(({ detail }) => detail !== 'unrelated' && programMessages[detail as ProgramMessageId]?.kind !== 'hint')
     .sort((a, b) => Number(b.kind === 'fatalLine') - Number(a.kind === 'fatalLine'));
   return [
     ...stalls,

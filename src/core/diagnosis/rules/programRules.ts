@@ -62,10 +62,16 @@ export const programCause: Rule = (cluster, earlier) => {
 /** The failures that say more than that etcd did not answer, the most definite first. */
 const definiteFailures: readonly Reason[] = ['ownRefused', 'noAddress', 'noRoute', 'refused', 'noAnswer'];
 
+const unansweredCalls: readonly Reason[] = ['timeout', 'silent', 'closed', 'cut'];
+
 /** Returns what the programs say if no cause is known, the most definite first. */
 export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomId>[] {
   const { clientErrors, reports, members, quorum } = cluster;
-  const [first, ...others] = findMessages(cluster, 'symptom');
+  const isNothingKnown = clientErrors.length === 0 && [...cluster.states.values()].every(state => state === 'unknown');
+  const [first, ...others] = [
+    ...findMessages(cluster, 'symptom'),
+    ...(isNothingKnown ? findMessages(cluster, 'hint') : []),
+  ];
   const messages = first
     ? [
         certain('program-waits', [], [first.line, ...others.map(({ line }) => line)], {
@@ -75,7 +81,8 @@ export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomI
       ]
     : [];
   const [definite] = definiteFailures.flatMap(reason => clientErrors.findLast(each => each.reason === reason) ?? []);
-  const failure = definite ?? (first ? undefined : clientErrors.at(-1));
+  const failure =
+    definite ?? (first ? undefined : clientErrors.findLast(({ reason }) => unansweredCalls.includes(reason as Reason)));
   const failures = failure
     ? [
         certain('client-failed', [], [failure.last, ...clientErrors.map(({ last }) => last)], {
@@ -94,7 +101,10 @@ export function findProgramSymptoms(cluster: Cluster): readonly Finding<SymptomI
 
 /** Returns the last error of each member and of each program. */
 export function findWorstLines({ members, reports }: Cluster): readonly Evidence[] {
-  const ofPrograms = reports.filter(({ kind }) => kind === 'errorLine').map(({ last }) => last);
+  const ofPrograms = reports
+    .filter(({ kind, detail }) => kind === 'errorLine' && (detail !== 'unrelated' || members.length === 0))
+    .sort((a, b) => a.detail.length - b.detail.length)
+    .map(({ last }) => last);
   return [...members.flatMap(member => findLastError(currentRun(member)) ?? []), ...ofPrograms];
 }
 
