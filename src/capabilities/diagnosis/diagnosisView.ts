@@ -181,7 +181,9 @@ const outages: readonly SymptomId[] = [
 
 /** An outage is a failure, even if its cause is unknown. */
 function symptomLevel({ quorum }: Cluster, id: SymptomId): 'bad' | 'warning' {
-  return id === 'program-ended' || (quorum !== 'kept' && outages.includes(id)) ? 'bad' : 'warning';
+  return id === 'program-ended' || id === 'other-cluster' || (quorum !== 'kept' && outages.includes(id))
+    ? 'bad'
+    : 'warning';
 }
 
 function worstSymptom({ cluster, symptoms }: Diagnosis): Finding<SymptomId> | undefined {
@@ -235,7 +237,8 @@ function verdictOf(diagnosis: Diagnosis): Verdict {
 }
 
 /** Says what was not seen, and is green only if that is nothing. */
-function faultlessVerdict({ cluster, unread, remarks }: Diagnosis, state: string): Verdict {
+function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
+  const { cluster, unread, remarks } = diagnosis;
   const { main, states, files } = cluster;
   const members = cluster.members.filter(
     ({ listed, node }) => !main || node || (listed && main.members.includes(listed)),
@@ -263,6 +266,13 @@ function faultlessVerdict({ cluster, unread, remarks }: Diagnosis, state: string
   ]
     .filter(Boolean)
     .join(' ');
+  if (!isAnySeen && !hasAllAnswers) {
+    return {
+      level: 'warning',
+      sentence: l10n.t('No member could be asked, so it is unknown whether etcd works'),
+      detail: unreadLines(diagnosis)[0] ?? '',
+    };
+  }
   return goodIfSeen(
     isAllSeen,
     { sentence: l10n.t('No fault found'), detail },

@@ -249,7 +249,9 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
       remedy: `${l10n.t('Check that the nodes reach each other at their advertised addresses, on the ports 2379 and 2380. Before you try again, remove the member that is left over.')} ${onNode}`,
     },
     crashLoop: {
-      title: l10n.t('The container of etcd keeps ending, and the kubelet restarts it'),
+      title: subject
+        ? l10n.t('etcd keeps ending in the Pod {0}, and the kubelet restarts it', quoted)
+        : l10n.t('The container of etcd keeps ending, and the kubelet restarts it'),
       remedy: l10n.t(
         'The reason is in the log of the container that has ended: diagnose the output of kubectl logs --previous, or run etcdscope diagnose as root on its node.',
       ),

@@ -256,7 +256,13 @@ export function reissue(
             `for file in ${fileOf(role)}.crt ${fileOf(role)}.key; do mv $file $file.old; done`,
             `kubeadm init phase certs ${names[role]}`,
           ];
-    return chosen.length > 0 ? [where, ...chosen.flatMap(issue)] : [];
+    return chosen.length > 0
+      ? [
+          where,
+          ...chosen.flatMap(issue),
+          ...(chosen.includes('client') ? ['kubeadm certs renew etcd-healthcheck-client'] : []),
+        ]
+      : [];
   }
   const paths = chosen.flatMap(role =>
     role === 'client' ? [] : (on.flag(role === 'peer' ? 'peer-cert-file' : 'cert-file') ?? []),

@@ -29,3 +29,20 @@ export function findNodeFolder(path: string): string {
 export function isOfSidecar(path: string): boolean {
   return sidecar.test(path);
 }
+
+/** The namespace, the Pod and the container, in the paths of the kubelet and of must-gather. */
+const podLogs = [
+  /(?:^|\/)([a-z\d-]{1,63})_([a-z\d.-]{1,253})_[\da-f-]{1,36}\/([a-z\d-]{1,63})\/\d+\.log/,
+  /\/namespaces\/([a-z\d-]{1,63})\/pods\/([a-z\d.-]{1,253})\/([a-z\d-]{1,63})\/\3\/logs\//,
+];
+
+/** Returns the Pod whose log a file is. `name` includes that of the container. */
+export function findPod(path: string): { readonly name: string; readonly isOfControlPlane: boolean } | undefined {
+  const [, namespace = '', pod, container] = podLogs.map(pattern => pattern.exec(path)).find(Boolean) ?? [];
+  return pod === undefined
+    ? undefined
+    : {
+        name: `${pod}/${container}`,
+        isOfControlPlane: /^(?:kube-system$|openshift-(?:etcd|.*apiserver))/.test(namespace),
+      };
+}

@@ -122,7 +122,23 @@ function stateNow(member: Member, failures: readonly Failure[]): MemberState | u
   // Alone, the silence of a machine can be the fault of this machine's network.
   const isOff = silence && (refusal || failures.some(({ to }) => to === member));
   const isClosed = hasCode(refusal?.error, 'connection.refused') && !node?.isRunning;
-  return isOff || isClosed || absenceOf(member) ? 'down' : undefined;
+  if (isOff || isClosed || absenceOf(member)) {
+    return 'down';
+  }
+  // The log of a frozen process ends like that of a healthy one.
+  return isUnresponsive(member) && stateInLogs(member, failures) === 'serving' ? 'unknown' : undefined;
+}
+
+/** Returns true if a member was asked at an address that is known to be its own, and nothing came back. */
+export function isUnresponsive({ refusal, node }: Member): boolean {
+  const isSilent = hasCode(
+    refusal?.error,
+    'connection.timeout',
+    'connection.refused',
+    'connection.unreachable',
+    'call.timeout',
+  );
+  return isSilent && node?.flags.size !== 0;
 }
 
 function stateInFiles({ files, runs }: Member): MemberState | undefined {

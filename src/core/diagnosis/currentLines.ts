@@ -45,7 +45,7 @@ export function judgeReports(
     const restarts = containers.get(folderOf(run.file) + run.program || '/') ?? [];
     const end = restarts.reduce((latest, { to }) => Math.max(latest, to), healthy?.probedAt ?? run.to);
     const isContradicted = (signal: Signal) =>
-      (healthy !== undefined && isDisprovedBy(healthy, signal)) ||
+      (healthy !== undefined && (isDisprovedBy(healthy, signal) || hasRestarted(healthy, run, signal))) ||
       // Events and conditions in a dump of objects have no order.
       (areAllServing && signal.last.time === 0 && /\.(?:ya?ml|json)$/.test(run.file) && !isNamedCause(signal)) ||
       signsOfHealth.some(sign => isEndedBy(sign, signal));
@@ -63,7 +63,9 @@ function isOutdated(run: Run, end: number, { kind, last }: Signal): boolean {
   const isExcerpt = run.lines < maxExcerptLines && end === run.to;
   const maxAge = isExcerpt ? hour : kind === 'clientFailed' || kind === 'clientRefused' ? minute : maxPause;
   const isOld = last.time > 0 && elapsedBetween(last.time, end) > maxAge;
-  return kind === 'pastError' || isOld || isAfter(lastOf(run, 'recovered'), last);
+  // A program in a loop of failed starts ends again within that time.
+  const hasSurvived = kind === 'fatalLine' && !isExcerpt && last.time > 0 && run.to - last.time > minute;
+  return kind === 'pastError' || isOld || hasSurvived || isAfter(lastOf(run, 'recovered'), last);
 }
 
 function isNamedCause({ kind, detail }: Signal): boolean {
@@ -85,6 +87,11 @@ function isDisprovedBy({ endpoint }: NodeProfile, signal: Signal): boolean {
   return signal.kind === 'clientFailed'
     ? endpoint.endsWith(port)
     : isAboutOutage(signal) || signal.detail === 'invalidManifest';
+}
+
+/** A kubelet ends at each boot if it is faster than containerd. */
+function hasRestarted({ launcher }: NodeProfile, { program }: Run, { kind }: Signal): boolean {
+  return kind === 'fatalLine' && launcher?.state === 'active' && launcher.service?.startsWith(program) === true;
 }
 
 function isEndedBy(sign: Evidence, signal: Signal): boolean {

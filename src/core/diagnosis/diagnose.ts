@@ -183,8 +183,15 @@ function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly F
   });
 }
 
+/** A header, a variable of a container as Go prints it, and a command of etcdctl. */
+const loggedCredential =
+  /(?:Authorization\W{1,6}\w{1,20} |EnvVar\{Name:\w{1,100},Value:|user (?:add|passwd) [\w.@-]{1,80}:)([^\s",]{1,300})/g;
+
 function withoutCredentials(line: Evidence): Evidence {
-  const found = credentialsIn(line.text)
+  const found = [
+    ...credentialsIn(line.text),
+    ...Array.from(line.text.matchAll(loggedCredential), ([, secret = '']) => secret),
+  ]
     .filter(credential => credential !== '')
     .sort((a, b) => b.length - a.length);
   const text = found

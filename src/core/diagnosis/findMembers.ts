@@ -166,7 +166,10 @@ function nameInFile(run: Run, all: readonly Run[]): string | undefined {
 function inOrder(runs: readonly Run[]): Run[] {
   const ordered: Run[] = [];
   // A run without times has ended before it could log any, so it is probably the last.
-  for (const run of runs.toSorted((a, b) => (a.from || Number.MAX_VALUE) - (b.from || Number.MAX_VALUE))) {
+  const byTime = (a: Run, b: Run) => (a.from || Number.MAX_VALUE) - (b.from || Number.MAX_VALUE);
+  const byClock = (a: Run, b: Run) =>
+    a.file !== b.file && a.firstClock && b.firstClock ? a.firstClock.localeCompare(b.firstClock) : 0;
+  for (const run of runs.toSorted((a, b) => byTime(a, b) || byClock(a, b))) {
     const before = ordered.at(-1);
     const continues = before && !run.hasStart && (!endOf(before) || run.lines < 3);
     ordered.splice(ordered.length - Number(continues === true), 1, continues ? joinedRuns(before, run) : run);
@@ -250,7 +253,11 @@ class Roll {
     for (const { name, inquiry } of files) {
       const { endpoint } = inquiry ?? {};
       const member =
-        inquiry?.error && (this.onNode(name) ?? this.members.find(({ listed }) => listed?.clientUrl === endpoint));
+        inquiry?.error &&
+        (this.onNode(name) ??
+          this.members.find(
+            each => each.listed?.clientUrl === endpoint || each.files.some(file => file.name === name),
+          ));
       if (member) {
         member.refusal = inquiry;
       }
@@ -353,7 +360,9 @@ class Roll {
         each => hostOf(peerUrlOf(each) ?? flagOf(each, 'advertise-client-urls')) === host,
       );
       const endpoint = name.split(' ')[0] ?? '';
-      const listed = this.asked.get(endpoint) ?? this.members.find(each => each.listed?.clientUrl === endpoint);
+      const listed =
+        this.asked.get(endpoint) ??
+        this.members.find(each => (each.listed?.clientUrl ?? flagOf(each, 'advertise-client-urls')) === endpoint);
       return listed ?? (known.length === 1 && !known[0]?.answer ? known[0] : this.named(endpoint, false));
     }
     const named = this.withId(metrics?.id) ?? this.members.filter(each => mentions(name, each.name)).at(-1);

@@ -26,7 +26,10 @@ const maxAnswer = 4096;
 export async function probePort(url: string, side: PortAnswer['side'], cancel?: AbortSignal): Promise<PortAnswer> {
   const { hostname, port, protocol } = new URL(url);
   const host = hostname.replace(/^\[|\]$/g, '');
-  const signal = AbortSignal.any([AbortSignal.timeout(timeoutMilliseconds), ...(cancel ? [cancel] : [])]);
+  // Inside `AbortSignal.any`, a signal of `AbortSignal.timeout` can be collected as garbage before it fires.
+  const limit = new AbortController();
+  const timer = setTimeout(() => limit.abort(), timeoutMilliseconds);
+  const signal = AbortSignal.any([limit.signal, ...(cancel ? [cancel] : [])]);
   const tcp = connectTcp({ host, port: Number(port) || (protocol === 'https:' ? 443 : 80) }).on(
     'error',
     () => undefined,
@@ -55,6 +58,7 @@ export async function probePort(url: string, side: PortAnswer['side'], cancel?: 
     const { code } = error as NodeJS.ErrnoException;
     state = code === 'ECONNREFUSED' ? 'refused' : state === 'silent' && code !== 'ABORT_ERR' ? 'answers' : state;
   } finally {
+    clearTimeout(timer);
     socket.destroy();
     tcp.destroy();
   }

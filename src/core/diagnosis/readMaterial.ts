@@ -5,7 +5,7 @@ import { yieldIfDue } from '../base/yieldIfDue';
 import type { MemberMetrics } from '../health/metrics/memberMetrics';
 import { readMemberMetrics } from '../health/metrics/readMemberMetrics';
 import type { NodeProfile } from '../nodes/nodeProfile';
-import { isOfSidecar } from './bundleLayouts';
+import { findPod, isOfSidecar } from './bundleLayouts';
 import { type Evidence, factIn } from './evidence';
 import { type FoundCertificate, readCertificates } from './files/certificateFile';
 import { type DataDirectory, readDataDirectory } from './files/dataDirectory';
@@ -106,7 +106,17 @@ export async function readMaterial(material: AsyncIterable<MaterialFile>, signal
       omit('unreadable', error);
     }
   }
-  return { files, unread };
+  return withoutApplications({ files, unread });
+}
+
+/** Beside the etcd of a control plane, the Pods of other namespaces speak of a different one, and anybody can run them. */
+function withoutApplications({ files, unread }: ReadMaterial): ReadMaterial {
+  const hasControlPlane = files.some(({ name, runs }) => runs.length > 0 && findPod(name)?.isOfControlPlane);
+  const isOmitted = ({ name }: ReadFile) => hasControlPlane && findPod(name)?.isOfControlPlane === false;
+  return {
+    files: files.filter(file => !isOmitted(file)),
+    unread: [...unread, ...files.filter(isOmitted).map(({ name }) => ({ name, reason: 'unknown' }) as const)],
+  };
 }
 
 type Omit = (reason: UnreadReason, error?: unknown) => readonly [];

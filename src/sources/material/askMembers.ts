@@ -52,21 +52,25 @@ export async function askMembers(routes: readonly MemberRoute[], options: AskOpt
   const ask = (route: MemberRoute) =>
     inquire(route, () => getOrCreate(credentials, route.profile, () => readTls(route, options)), options);
   const further = new Map<string, MemberRoute>();
+  const covered = new Set(routes.map(({ profile }) => profile?.flags.get('name')));
   const files: InquiryFile[] = [];
-  // One at a time, because ssh can ask for a password.
-  for (const route of routes) {
-    const file = route.profile?.isRunning === false ? undefined : await ask(route);
+  const record = (route: MemberRoute, file?: InquiryFile) => {
+    const answer = file?.inquiry.answer;
     files.push(...(file ? [file] : []));
-    for (const [name, endpoint] of listPeers(route, file?.inquiry.answer)) {
+    covered.add(answer?.members.find(({ id }) => id === answer.id)?.name);
+    for (const [name, endpoint] of listPeers(route, answer)) {
       further.set(name, { ...route, name: endpoint, endpoint });
     }
+  };
+  // One at a time, because ssh can ask for a password.
+  for (const route of routes) {
+    record(route, route.profile?.isRunning === false ? undefined : await ask(route));
   }
-  const covered = [
-    ...routes.map(({ profile }) => profile?.flags.get('name')),
-    ...files.map(({ inquiry: { answer } }) => answer?.members.find(({ id }) => id === answer.id)?.name),
-  ];
-  for (const [, route] of [...further].filter(([name]) => !covered.includes(name)).slice(0, maxFurtherMembers)) {
-    files.push(await ask(route));
+  // The loop also visits the members that it adds.
+  for (const [name, route] of further) {
+    if (!covered.has(name) && files.length < routes.length + maxFurtherMembers) {
+      record(route, await ask(route));
+    }
   }
   return files;
 }

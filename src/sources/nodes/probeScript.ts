@@ -112,8 +112,8 @@ const journalUnits = services.filter(name => name !== 'kubelet').map(name => `-u
 const logs = String.raw`
 secretless() {
   sed -E -e '/-----BEGIN.*PRIVATE KEY-----.*-----END/s/-----BEGIN.*//' -e '/-----BEGIN.*PRIVATE KEY-----/,/-----END|\{"/s/.*//' \
-    -e 's/(&Container\{|K10[0-9a-f]+::).*//' -e 's#://[^/ "]*@#://#g' \
-    -e 's/((PASS|[Pp]assw|SECRET|TOKEN|[Tt]oken|ETCDCTL_USER)[A-Za-z_-]*(=\\?"?|","variable-value":")|--[a-z-]*(password|token|user)(=| |","))([^"\\]|\\.)*/\1(hidden)/g'
+    -e 's/(&Container\{|EnvVar\{|K10[0-9a-f]+::|[Aa]uthorization[^ a-z]|Bearer |user (add|passwd) | -u [^ ]*:).*//' -e 's#://[^/ "]*@#://#g' \
+    -e 's/((PASS|[Pp]assw|SECRET|TOKEN|[Tt]oken|ETCDCTL_USER)[A-Za-z_-]*(=\\?"?|\\?": ?\\?"|: |","variable-value":")|--[a-z-]*(password|token|user)(=| |","))([^"\\]|\\.)*/\1(hidden)/g'
 }
 last() { tail -n ${maxLogLines} | secretless | tail -c 3000000; }
 log() { run tail -n ${maxLogLines} -- "$1" | last; }

@@ -139,6 +139,10 @@ describe('the material of a diagnosis', function () {
       assert.match((await runCommandLine(['diagnose', file])).stdout, /✕ The database has reached its quota/);
       const { stdout } = await runCommandLine(['diagnose', file, `--endpoints=${etcd.endpoints}`]);
       assert.match(stdout, /✓ No fault found.*the members no longer have/s);
+      etcd.members[0]?.pause();
+      const frozen = await runCommandLine(['diagnose', `--endpoints=${etcd.endpoints}`]);
+      etcd.members[0]?.resume();
+      assert.match(`${frozen.code} ${frozen.stdout}`, /^1 .*✕ \S+ does not answer on its client port/s);
     }));
 
   it('is fetched through a real sshd, without private keys @slow', async function () {
@@ -180,9 +184,9 @@ describe('the material of a diagnosis', function () {
       const manifest = (await filesOfCase('case-32'))['cp-2/etcd.yaml'] ?? '';
       assert.match(await diagnoseWith('etc/kubernetes/manifests/etcd.yaml', manifest), /it is unknown whether/);
       assert.match(await diagnoseWith('proc/1/comm', 'systemd\n'), /^1 .*✕ etcd is not running on cp-2/s);
-      assert.match(await diagnoseWith('proc/70/comm', 'etcd\n'), /No fault found/);
+      assert.match(await diagnoseWith('proc/70/comm', 'etcd\n'), /running, no answer/);
       assert.match(await diagnoseWith('proc/70/comm', 'etcdctl\n'), /is not running/);
-      assert.match(await diagnoseWith('proc/1/net/tcp', '0: 0100007F:094B 00000000:0000 0A\n'), /No fault found/);
+      assert.match(await diagnoseWith('proc/1/net/tcp', '0: 0100007F:094B 00000000:0000 0A\n'), /running, no answer/);
     } finally {
       await ssh.stop();
     }

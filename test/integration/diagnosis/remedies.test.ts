@@ -79,7 +79,10 @@ describe('the commands of a diagnosis, run as they are printed @newEtcd', functi
     const { nodes, folder } = await start(1);
     await nodes[0].shell('systemctl stop etcd; rm -r "$NODE/data"; systemctl start etcd');
     await eventually('a write', () => nodes[0].shell('etcdctl put /a b').then(Boolean, () => false));
-    assert.match((await runCommandLine(['diagnose', folder])).stdout, /▲ m1 has started a new, empty cluster/);
+    assert.match(
+      (await runCommandLine(['diagnose', folder])).stdout,
+      /✕ Probably: m1 has started a new, empty cluster/,
+    );
   });
 
   it('promote a learner @slow', async () => {

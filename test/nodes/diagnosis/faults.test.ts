@@ -60,8 +60,11 @@ describe('the diagnosis of real nodes', () => {
 
     it('finds its etcd without any argument, and names a corrupted database', async () => {
       await expectHealthy('', 'cp1');
-      assert.match(await nodes.on('desk', 'sleep 20 | ssh cp1 sudo timeout 19 etcdscope diagnose'), /No fault found/);
-      assert.match(await nodes.on('cp1', 'etcdscope health || [ $? = 1 ]'), /Single member/);
+      assert.match(
+        await nodes.on('desk', 'mkfifo /tmp/silent; ssh cp1 sudo etcdscope diagnose <>/tmp/silent'),
+        /No fault found/,
+      );
+      assert.match(await nodes.on('cp1', 'etcdscope health || [ $? = 1 ]'), /^Health · cp1 · 1 member/);
       await nodes.on('cp1', 'etcdscope snapshot save /root/b.db; /share/etcdutl snapshot status /root/b.db');
       await nodes.on('cp1', corruptDatabase);
       assert.doesNotMatch(await expectCauses('', 'db-damaged cp1', 'cp1'), /Running, with a leader/);
@@ -154,7 +157,8 @@ describe('the diagnosis of real nodes', () => {
 
     it('names expired certificates, also that of the API server, until they are renewed', async () => {
       const expire = (ca: string, names: string) =>
-        `for name in ${names}; do openssl x509 -in $name.crt -CA ${ca}.crt -CAkey ${ca}.key -days -1 -out new; mv new $name.crt; done`;
+        `for name in ${names}; do openssl x509 -in $name.crt -x509toreq -key $name.key -copy_extensions copy |
+          openssl x509 -req -copy_extensions copy -CA ${ca}.crt -CAkey ${ca}.key -days -1 -out new; mv new $name.crt; done`;
       const ofEtcd = 'etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client';
       await onAll(whileDown(`cd ${pki}; ${expire('etcd/ca', ofEtcd)}; ${expire('ca', 'apiserver')}`));
       assert.match(await expectCauses(allHosts, 'cert-expired cp1,cp2,cp3'), /kubeadm certs renew all/);

@@ -68,7 +68,7 @@ export async function buildNodes(): Promise<string> {
 /** No node runs before the first `reset`. @throws {UnavailableError} */
 export async function startNodes(): Promise<Nodes> {
   const built = await buildNodes();
-  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-nodes-'));
+  const folder = await mkdtemp(join(tmpdir(), 'etcdscope-kubeadm-'));
   const share = join(folder, 'share');
   await symlink(join(built, 'base'), join(folder, 'base'));
   await fillShare(share);

@@ -158,6 +158,7 @@ describe('the lines of the programs around etcd', () => {
       [healthy, `2026/03/02 14:00:01 WARNING: [core] a library quotes ${removal}`],
       [`2026/03/02 14:00:01 WARNING: [core] a library quotes ${removal}`, healthy],
       [healthy, '2026/03/02 14:00:01 WARNING: [core] a library quotes etcdserver: mvcc: database space exceeded'],
+      [healthy, klog('E0302 14:00:09', 'webhook "a" denied the request: etcdserver: corrupt cluster')],
       [healthy, 'any line with walpb: crc mismatch'],
       [...probe, journal(`\t${removal}`)],
       [...probe, journal('        panic: walpb: crc mismatch')],
@@ -171,6 +172,8 @@ describe('the lines of the programs around etcd', () => {
     for (const secret of [
       'K10ab12::server:madeup',
       'password=first&madeup',
+      'user add root:madeup',
+      'Authorization: Basic madeup',
       'password=first,madeup',
       "password='first madeup'",
     ]) {
@@ -195,6 +198,16 @@ describe('a support bundle', () => {
     });
     assert.match(report, /· cp-1 ·.*No fault found.*with a leader: cp-1\..*Health check failed/s);
     assert.doesNotMatch(report, /time\.yaml|Nothing shows/);
+  });
+
+  it('takes no fault of etcd from the log of a different Pod', async () => {
+    const fatal = json('fatal', '2026-03-02T14:00:01Z', 'discovery failed', { error: 'walpb: crc mismatch' });
+    for (const pod of ['shop_etcd-0_1/etcd', 'kube-system_dns_1/dns']) {
+      assert.match(
+        await reportOn({ 'pods/kube-system_etcd-cp1_1/etcd/0.log': healthy, [`pods/${pod}/0.log`]: fatal }),
+        /No fault found/,
+      );
+    }
   });
 
   it('has stalls of earlier days, with their worst lines', async () => {

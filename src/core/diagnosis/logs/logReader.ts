@@ -1,5 +1,6 @@
 /** Divides the lines of a file among the processes that wrote them. */
 
+import { findPod } from '../bundleLayouts';
 import { hour, maxTime } from '../evidence';
 import { type Meaning, meaningOf } from './knownMessages';
 import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
@@ -52,6 +53,7 @@ const etcdCaller =
 const killedInDmesg = /^(?:kern:.{0,12})?(?:\[[^\]]{1,40}\]:? )?(?:Memory cgroup o|O)ut of memory: Killed process/;
 /** A paste can have a stray space. */
 const minIndentation = 8;
+const maxBodyLines = 50;
 
 /** etcd ends after these messages, whatever their level. */
 const lastWords =
@@ -89,9 +91,13 @@ export class LogReader {
   private pasted: string | undefined = '';
   /** The indentation of the last line of a log, if it can continue in lines with more. */
   private indentation: number | undefined;
+  /** The lines that can still be a response, which an API server logs as it is. */
+  private bodyLines = 0;
+  private readonly canBeOfEtcd: boolean;
 
   constructor(private readonly file: string) {
     this.programs = new ProgramLogs(file);
+    this.canBeOfEtcd = findPod(file)?.name.includes('etcd') !== false;
   }
 
   /** Reads the next bytes of the file. */
@@ -156,7 +162,7 @@ export class LogReader {
       // It can be the output of any Pod, but also a part of a pasted manifest.
     } else if (program === 'systemd' || program === 'kernel' || (format === 'raw' && killedInDmesg.test(message))) {
       this.readSupervisor(at);
-    } else if (!this.readServer(at, stream)) {
+    } else if (!this.canBeOfEtcd || !this.readServer(at, stream)) {
       this.programs.read(at, this.streams.size > 0);
     }
     if (format === 'raw' && program === '' && this.otherLength < maxOtherText && this.otherLines.size < maxOtherLines) {
@@ -200,6 +206,12 @@ export class LogReader {
   /** Returns true for the further lines of a message, which klog and journalctl indent. */
   private isContinuation({ program, format, prefix, message }: LogLine, text: string): boolean {
     const indentation = text[0] === ' ' || text[0] === '\t' ? text.length - text.trimStart().length : 0;
+    if (this.bodyLines > 0 && format !== 'klog') {
+      this.bodyLines = message.includes(', Header: map[') ? 0 : this.bodyLines - 1;
+      return true;
+    }
+    this.bodyLines =
+      format === 'klog' && message.includes(', Body: ') && !message.includes(', Header: map[') ? maxBodyLines : 0;
     if (this.indentation !== undefined) {
       const isIndentedInside = program !== '' && /^(?:\s|#011)/.test(prefix || (format === 'raw' ? message : ''));
       if (isIndentedInside || text[0] === '\t' || indentation >= this.indentation + minIndentation) {
@@ -305,11 +317,14 @@ export class LogReader {
     }
   }
 
-  /** Returns where a line belongs, after beginning a new run if the line does. Undefined if the file has too many hosts. */
+  /** Returns where a line belongs, after beginning a new run if the line does. Undefined if the file cannot have a further host. */
   private streamOf(at: NumberedLine, stage: number): Stream | undefined {
     const { origin, program } = at.line;
     let stream = this.streams.get(origin);
     const isStart = stage <= 3 && (!stream || stage < stream.stage || (stage === stream.stage && stage > 1));
+    if (!this.canBeOfEtcd) {
+      return undefined;
+    }
     if (!stream && this.streams.size >= maxOrigins) {
       this.isCut = true;
       return undefined;
@@ -337,6 +352,7 @@ export class LogReader {
   private extend(stream: Stream, { line, time }: NumberedLine): void {
     const { run } = stream.recorder;
     run.from ||= time;
+    run.firstClock ??= line.day && decoded(`${line.day} ${line.clock}`);
     run.to = Math.max(run.to, time);
     run.lines++;
     if (line.format === 'json' && stream.jsonPrefix !== '') {

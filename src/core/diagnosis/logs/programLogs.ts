@@ -20,12 +20,16 @@ const sectionHead = /^(?:\* )?==> ([\w -]{1,40}?)(?: \[\w{1,80}\])? <==|^==== ST
 const mentionsEtcd = /etcd|[:=]23(?:79|80)\b/i;
 /** A name with etcd in it can be any server, so an error counts by its wording or by the port. */
 const clientError =
-  /^retrying of unary invoker failed|etcdserver: | is unhealthy: |^x509: |alarm:[A-Z]|[:=]2379\b|connection broken by 'ConnectTimeoutError.{0,300}': \/v[23]|^Error: +context deadline|client: etcd cluster is unavailable|ExternalEtcdVersion/;
+  /^retrying of unary invoker failed|etcdserver: | is unhealthy: |^x509: |alarm:[A-Z]|[:=]2379\b|^Error: +context deadline|client: etcd cluster is unavailable|ExternalEtcdVersion/;
 /** gRPC logs this for every server, also for plugins at sockets. Some releases spread the address over several lines. */
 const failedTransport =
   /addrConn\.createTransport failed.{0,300}?(?:379\b|etcd)|^\}\. Err: connection error(?!.*dial unix)/;
 /** A client that closes a connection while it dials logs an error, as each API server does for its health checks. */
 const cancelled = /operation was canceled|context canceled|use of closed network connection/;
+
+/** What a user of Kubernetes, a webhook or a container has chosen. The total time of a trace comes after it. */
+const foreignText =
+  /(?:user-?[aA]gent[:=]|denied the request|calling webhook|(?:unknown|duplicate) field|Invalid value|\bBody: |ContainerError|\boutput=|\bURI=).*?(?=\(total time: \d+ms\)|$)/;
 
 const fatalWords =
   /^(?:panic: |fatal error: |(?:error: )?error execution phase |"command failed")|^.{0,40}(?:\b(?:FATAL|CRITICAL)\b|\[emerg\])/;
@@ -83,7 +87,7 @@ export class ProgramLogs {
       }
       return;
     }
-    const text = `${line.message} ${fieldOf(line.fields, ',"error":')}`;
+    const text = `${line.format === 'klog' ? line.message.replace(foreignText, '') : line.message} ${fieldOf(line.fields, ',"error":')}`;
     const message = findProgramMessage(text);
     if (message) {
       recorder.signal(programMessages[message].kind === 'recovery' ? 'recovered' : 'reported', at, { detail: message });

@@ -164,7 +164,7 @@ export const programMessages = {
   crashLoop: symptom(
     'kubelet',
     'kuberuntime/kuberuntime_manager.go',
-    /restarting failed container[= ]etcd(?![\w-])|(?:^|\s)[\w-]{0,60}etcd-[\w.-]{1,100} +\d\/\d +(?:CrashLoopBackOff|Error)/,
+    /restarting failed container[= ]etcd(?![\w-])(?: (?:in )?pod[= ]([\w.-]{1,320}))?|(?:^|\s)([\w-]{0,60}etcd-[\w.-]{1,100}) +\d\/\d +(?:CrashLoopBackOff|Error)/,
   ),
   probeFailed: symptom(
     'kubelet',

@@ -83,6 +83,8 @@ export interface Run {
   /** The times of its first and its last line, in milliseconds since 1970; 0 if unknown. If a probe saw it running, `to` is then. */
   from: number;
   to: number;
+  /** The day and time of syslog in its first line, by which runs without a year are ordered. */
+  firstClock?: string;
   lines: number;
   id?: string;
   clusterId?: string;

@@ -46,12 +46,13 @@ export const alarms: Rule = cluster => {
     return [...logged, ...stored(alarm)];
   };
   const corrupt = standing('CORRUPT', 'corrupt');
+  const isOnlyReported = corrupt.every(line => clientErrors.some(({ last }) => last === line));
   const full = standing('NOSPACE', 'noSpace');
   const metrics = members
     .flatMap(({ files }) => files.flatMap(file => file.metrics ?? []))
     .filter(({ databaseSize = 0, quota = defaultQuota }) => databaseSize >= quota && quota > 0);
   return [
-    ...(corrupt.length > 0 ? [certain('data-inconsistent', [], corrupt)] : []),
+    ...(corrupt.length > 0 ? [(isOnlyReported ? likely : certain)('data-inconsistent', [], corrupt)] : []),
     ...(full.length + metrics.length > 0
       ? [spaceCause(cluster, [...full, ...metrics.map(({ evidence }) => evidence)])]
       : []),

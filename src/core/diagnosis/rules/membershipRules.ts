@@ -113,7 +113,11 @@ export const clusterIdMismatch: Rule = (cluster, earlier) => {
   const lines = cluster.members.flatMap(member => mismatchesOf(member).slice(0, 1)).map(({ last }) => last);
   // Only the start of a member shows whether it was restored.
   const isSeen = outsiders(cluster).every(member => currentRun(member)?.hasStart);
-  return lines.length === 0 || earlier.some(({ id }) => id.startsWith('restored'))
+  // If every member is known to have the same cluster ID, the caller is none of them.
+  const ids = cluster.voters?.map(member => member.answer?.clusterId ?? currentRun(member)?.clusterId) ?? [];
+  const isStranger =
+    ids.length > 1 && ids.every(id => id && id === ids[0]) && outsiders(cluster).every(({ runs }) => runs.length === 0);
+  return lines.length === 0 || isStranger || earlier.some(({ id }) => id.startsWith('restored'))
     ? []
     : [(isSeen ? certain : likely)('cluster-id-mismatch', outsiders(cluster), lines)];
 };

@@ -1,8 +1,7 @@
 /** What is wrong without a known cause, and what is only worth knowing. */
 
-import { hasCode } from '../../base/errors';
 import { defaultThresholds } from '../../health/thresholds';
-import { type Cluster, currentRun, isRecent, memberWithId } from '../clusterPicture';
+import { type Cluster, currentRun, isRecent, isUnresponsive, memberWithId } from '../clusterPicture';
 import { type Evidence, factIn, hour, isAfter, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
 import { absenceOf, flagOf, type Member, ownPeerUrl } from '../findMembers';
@@ -49,7 +48,12 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
 
 /** Returns the last errors in the logs of a cluster that works. */
 export function otherErrors(cluster: Cluster): readonly Finding<RemarkId>[] {
-  return findWorstLines(cluster).map(line => certain('other-errors', [], [line]));
+  const known = cluster.members
+    .flatMap(member => signalsOf(currentRun(member), 'peerFailed', 'readRetry'))
+    .map(({ last }) => last);
+  return findWorstLines(cluster)
+    .filter(line => !known.includes(line))
+    .map(line => certain('other-errors', [], [line]));
 }
 
 function listPorts({ files }: Member) {
@@ -93,7 +97,8 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
       ports.map(({ line }) => line),
     );
   }
-  const waits = member.answer ? undefined : ports.find(port => port.side === 'client' && port.state === 'silent');
+  const waits =
+    member.answer || member.refusal ? undefined : ports.find(port => port.side === 'client' && port.state === 'silent');
   if (state === 'leaderless' || waits) {
     const metrics = member.files.find(file => file.metrics)?.metrics?.evidence;
     return certain(
@@ -108,14 +113,7 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
   }
   // The client port of a different node can be closed by a firewall.
   const failure = failures.findLast(({ to }) => to === member)?.signal.last;
-  const isSilent = hasCode(
-    member.refusal?.error,
-    'connection.timeout',
-    'connection.refused',
-    'connection.unreachable',
-    'call.timeout',
-  );
-  return isSilent && state !== 'down' && (member.node?.flags.size || failure)
+  return isUnresponsive(member) && state !== 'down' && (member.node || failure || ports.length > 0)
     ? certain('no-answer', [member], [describeRefusal(member), failure])
     : undefined;
 }
