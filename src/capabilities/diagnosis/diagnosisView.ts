@@ -169,19 +169,12 @@ function planAction(plan: NonNullable<Remedy['plan']>) {
   return { id: plan, label: labels[plan] };
 }
 
-const outages: readonly SymptomId[] = [
-  'member-down',
-  'not-running',
-  'no-leader',
-  'no-answer',
-  'host-silent',
-  'client-failed',
-  'program-waits',
-];
+const outages: readonly SymptomId[] = ['member-down', 'no-leader', 'host-silent', 'client-failed', 'program-waits'];
 
 /** An outage is a failure, even if its cause is unknown. */
 function symptomLevel({ quorum }: Cluster, id: SymptomId): 'bad' | 'warning' {
-  return id === 'program-ended' || id === 'other-cluster' || (quorum !== 'kept' && outages.includes(id))
+  return ['program-ended', 'other-cluster', 'not-running', 'no-answer'].includes(id) ||
+    (quorum !== 'kept' && outages.includes(id))
     ? 'bad'
     : 'warning';
 }
@@ -195,9 +188,11 @@ function worstSymptom({ cluster, symptoms }: Diagnosis): Finding<SymptomId> | un
   return (bad[0]?.id === 'member-down' ? end : undefined) ?? bad[0] ?? symptoms[0];
 }
 
-/** Returns the stalls that have ended, if nothing else is wrong. They are then probably why somebody asks. */
-function findOnlyStall({ causes, symptoms, remarks }: Diagnosis): Finding<RemarkId> | undefined {
-  return causes.length + symptoms.length === 0 ? remarks.find(({ id }) => id === 'past-stall') : undefined;
+/** Returns the stalls that have ended, if nothing else is wrong. They are then probably why somebody has collected the logs. */
+function findOnlyStall({ cluster, causes, symptoms, remarks }: Diagnosis): Finding<RemarkId> | undefined {
+  const stall = causes.length + symptoms.length === 0 ? remarks.find(({ id }) => id === 'past-stall') : undefined;
+  // Any outage leaves slow requests behind. Beside members that answer, only a disk that stalls is worth the headline.
+  return !cluster.main || stall?.periods?.some(({ longestSync }) => longestSync) ? stall : undefined;
 }
 
 function verdictOf(diagnosis: Diagnosis): Verdict {

@@ -155,9 +155,11 @@ export const hostCauseTexts = {
         : [`journalctl --since=-30min | grep -B 5 'Stopping.*${service}' | tail -n 30`],
     ),
   }),
-  killed: ({ names, each }) => ({
-    title: l10n.t('Something outside of etcd kills {0}', names),
-    meaning: `${notAtFault()} ${l10n.t('The usual reason is a lack of memory.')}`,
+  killed: ({ names, subject, each }) => ({
+    title: subject
+      ? l10n.t('{0} is killed for lack of memory', names)
+      : l10n.t('Something outside of etcd kills {0}', names),
+    meaning: subject ? undefined : `${notAtFault()} ${l10n.t('The usual reason is a lack of memory.')}`,
     remedy: l10n.t('Check the log of the kernel, and the memory limit of etcd.'),
     commands: each(() => ["journalctl -k --since=-2h | grep -iE 'oom|killed process' | tail -n 30"]),
   }),

@@ -67,6 +67,35 @@ export const nodeCauseTexts = {
     ),
     commands: each(() => [`journalctl -u ${shellWord(subject)} -n 30`]),
   }),
+  'data-dir-not-mounted': ({ names, quoted }) => ({
+    title: l10n.t('The data directory of {0} is on no volume of its Pod: {1}', names, quoted),
+    meaning: l10n.t('etcd does not see that folder of the node, and loses its data with its container.'),
+    remedy: l10n.t('Make --data-dir, mountPath and hostPath in the manifest agree.'),
+    danger: l10n.t('If it has accepted writes, save a snapshot before you edit the manifest.'),
+  }),
+  'data-dir-read-only': ({ names }) => ({
+    title: l10n.t('The manifest of {0} mounts its data directory read-only', names),
+    remedy: l10n.t('Remove readOnly from that mount.'),
+  }),
+  'probe-port-differs': ({ names, subject = '' }) => ({
+    title: l10n.t(
+      'The kubelet probes {0} on port {1}, where it does not listen, and restarts it for that',
+      names,
+      subject,
+    ),
+    remedy: l10n.t('Make the port of the probes and --listen-metrics-urls in the manifest agree.'),
+  }),
+  'api-server-setting': ({ names, subject = '' }) => ({
+    title: l10n.t('etcd answers, but the API server of {0} has a wrong --{1}', names, subject),
+    remedy: l10n.t(
+      'Correct that flag in its manifest: it must have the client URL of a member, and the CA of etcd. Leave etcd as it is.',
+    ),
+  }),
+  'process-suspended': ({ names, each }) => ({
+    title: l10n.t('The process of {0} is suspended by a signal', names),
+    remedy: l10n.t('Let it continue.'),
+    commands: each(() => ['pkill -CONT -x etcd']),
+  }),
   'settings-unreadable': ({ names, subject, quoted, each }) => ({
     title: l10n.t('{0} cannot start: it cannot read {1}', names, quoted),
     remedy: l10n.t(

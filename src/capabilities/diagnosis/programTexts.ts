@@ -33,6 +33,18 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
         'Correct the line that the error names. The kubelet then starts etcd within 20 s. Keep any copy outside the folder of the manifests.',
       ),
     },
+    noImage: {
+      title: l10n.t('The kubelet cannot pull the image of etcd'),
+      remedy: l10n.t(
+        'Check its name and tag, and that the node reaches the registry. crictl images lists those that the node has.',
+      ),
+    },
+    noContainer: {
+      title: l10n.t('The kubelet cannot create the container of etcd'),
+      remedy: l10n.t(
+        'The end of the error has the reason. Check the command, the volumes and the limits in the manifest, and the container runtime.',
+      ),
+    },
     undecryptable: {
       title: subject
         ? l10n.t('The API server cannot decrypt {0}, so it cannot list that resource', quoted)

@@ -172,7 +172,7 @@ function failuresOf(from: Member, members: readonly Member[]): readonly Failure[
         !isBroken &&
         last.time - connected.time < proberInterval &&
         !isAfter(lastBreak(run, peer), connected)) ||
-      !isRecent(run, last, isBroken ? 3 * proberInterval : minute) ||
+      !isRecent(run, last, isBroken || (from.node && to?.answer?.hasLeader) ? 3 * proberInterval : minute) ||
       (lastAbout(run, peer, 'removed') !== undefined && !run.peerUrls.has(peer));
     return to && !isOver && !hasReturned(to, last) ? [{ from, to, signal }] : [];
   });

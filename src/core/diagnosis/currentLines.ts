@@ -17,7 +17,7 @@ export interface Report extends Signal {
 }
 
 /** The kubelet waits up to 5 min between two starts, and a program that ends logs nothing in between. */
-const maxPause = 6 * minute;
+export const maxPause = 6 * minute;
 /** Logs can be in different time zones, which are between half an hour and 14 hours from UTC. */
 const [minZoneOffset, maxZoneOffset] = [25 * minute, 15 * hour];
 
@@ -44,7 +44,11 @@ export function judgeReports(
     const healthy = serving.find(({ node, answer }) => node && answer && run.file.startsWith(node.folder))?.node;
     const restarts = containers.get(folderOf(run.file) + run.program || '/') ?? [];
     const end = restarts.reduce((latest, { to }) => Math.max(latest, to), healthy?.probedAt ?? run.to);
+    const { changedAt = 0 } =
+      members.find(({ node }) => node && run.file.startsWith(node.folder))?.node?.launcher ?? {};
     const isContradicted = (signal: Signal) =>
+      // An edit of the manifest makes a new Pod.
+      (run.program === 'kubelet' && signal.last.time < changedAt) ||
       (healthy !== undefined && (isDisprovedBy(healthy, signal) || hasRestarted(healthy, run, signal))) ||
       // Events and conditions in a dump of objects have no order.
       (areAllServing && signal.last.time === 0 && /\.(?:ya?ml|json)$/.test(run.file) && !isNamedCause(signal)) ||
@@ -86,7 +90,7 @@ function isDisprovedBy({ endpoint }: NodeProfile, signal: Signal): boolean {
   const port = /:\d+$/.exec(signal.detail)?.[0] ?? '';
   return signal.kind === 'clientFailed'
     ? endpoint.endsWith(port)
-    : isAboutOutage(signal) || signal.detail === 'invalidManifest';
+    : isAboutOutage(signal) || ['invalidManifest', 'noImage', 'noContainer'].includes(signal.detail);
 }
 
 /** A kubelet ends at each boot if it is faster than containerd. */

@@ -38,6 +38,7 @@ import {
 import { otherErrors, remarks, symptoms } from './rules/otherFindings';
 import { checkAgainstAnswers, isCoveredBy } from './rules/overruling';
 import { findPastTrouble } from './rules/pastRules';
+import { apiServerMismatch, podMismatch, processState } from './rules/podRules';
 import { programCause } from './rules/programRules';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './rules/startRules';
 
@@ -62,6 +63,9 @@ const presentRules: readonly Rule[] = [
   lostAddress,
   silentMachines,
   nodeCertificates,
+  podMismatch,
+  processState,
+  apiServerMismatch,
   answeredAlarms,
 ];
 

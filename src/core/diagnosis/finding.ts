@@ -37,6 +37,11 @@ export type CauseId =
   | 'manifest-invalid'
   | 'manifest-missing'
   | 'service-stopped'
+  | 'data-dir-not-mounted'
+  | 'data-dir-read-only'
+  | 'probe-port-differs'
+  | 'api-server-setting'
+  | 'process-suspended'
   | 'program-error';
 
 /** Something is wrong, but it is no known cause. */

@@ -10,6 +10,8 @@ export interface Launcher {
   /** A `parkedManifest` is outside the folder that the kubelet reads. With `service`, a different program starts etcd. */
   readonly kind: 'manifest' | 'parkedManifest' | 'unit' | 'service';
   readonly path?: string;
+  /** When the manifest was last changed, in milliseconds since 1970. */
+  readonly changedAt?: number;
   /** The systemd unit that must be active. */
   readonly service: string | undefined;
   /** Its `ActiveState`; undefined if systemd does not know it. */
@@ -32,6 +34,14 @@ export interface NodeDatabase {
   readonly owner: string;
 }
 
+/** From the manifest of the node's API server. */
+export interface ApiServerSettings {
+  readonly path: string;
+  readonly endpoints: readonly string[];
+  /** Its `--etcd-cafile`, and whether that has signed the certificate of this member. */
+  readonly authority: NodeCertificate['authority'];
+}
+
 export interface NodeProfile {
   readonly hostname: string;
   /** By the clock of the node, in milliseconds since 1970. */
@@ -47,6 +57,10 @@ export interface NodeProfile {
   /** Undefined if the probe cannot see all processes. */
   readonly isRunning: boolean | undefined;
   readonly processFlags: Flags | undefined;
+  /** True if a signal has stopped the process. */
+  readonly isSuspended: boolean;
+  /** Why the last container has ended, such as `OOMKilled`, and when. */
+  readonly lastExit: { readonly reason: string; readonly time: number } | undefined;
   /** The path on the node, which can differ from that in a container. */
   readonly dataDirectory: string;
   /** In the data directory and beside it, also in copies that were set aside. */
@@ -61,6 +75,7 @@ export interface NodeProfile {
   /** The client URL of its member, as seen from the node. */
   readonly endpoint: string;
   readonly client: ClientFiles;
+  readonly apiServer: ApiServerSettings | undefined;
   /** True if an API server of this node keeps its objects in this member, below `/registry`. */
   readonly servesKubernetes: boolean;
 }

@@ -57,7 +57,7 @@ paths() { printf '%s\n' "$all" | grep -ioE -e "($1)[=: ]+-?/[A-Za-z0-9_./-]+" | 
 rooted() { while read -r path; do printf '%s\n' "$root$path"; done; }
 
 manifests=$(regular ${belowRoot(collectFromDistributions('manifests'))} -maxdepth 1)
-printf '%s\n' "$manifests" | each manifestName true
+printf '%s\n' "$manifests" | each manifestName run stat -L -c %Z
 manifests=$(printf '%s\n' "$manifests" | with '--etcd-servers|-client-urls|_CLIENT_URLS|name"?: "?etcd"?,?$')
 printf '%s\n' "$manifests" | each manifest settings
 parked=$(regular "$root/etc/kubernetes" "$root/root" -maxdepth 2 -name 'etcd*.y*ml*' -user root ! -path '*/kubernetes/manifests/*' | with '^kind: Pod')
@@ -99,7 +99,11 @@ grep -lsxE 'etcd([^a-z].*)?' "$proc"/[0-9]*/comm | head -n 50 | while read -r fi
   folder=$(dirname "$file")
   if [ "$(run readlink "$folder/ns/net")" = "$network" ]; then part process; else part guestProcess; fi
   run head -c 65536 "$folder/cmdline" | tr '\0\n' '  ' | filter
+  grep -sE '^State:.T' "$folder/status"
 done
+part lastExit
+container=$([ -n "$root" ] || run crictl ps --all --quiet --name '^etcd$' --label io.kubernetes.pod.namespace=kube-system --state exited | head -n 1)
+[ -z "$container" ] || run crictl inspect -o go-template --template '{{.status.reason}} {{.status.finishedAt}}' "$container"
 part services; run systemctl show --property=Id,LoadState,ActiveState ${services.join(' ')}
 part addresses; [ -n "$root" ] || run ip -o address | awk '{ sub(/\/.*/, "", $4); print $4 }' | head -n 20000
 part tools; for tool in etcdctl etcdutl kubeadm kubectl crictl ctr docker openssl; do command -v $tool >/dev/null && echo $tool; done
@@ -125,7 +129,7 @@ journal() { run journalctl --no-pager -q -o short-iso "$@"; }
 part log /journal
 journal -n ${maxLogLines} -u 'etcd[-@]*' ${journalUnits.join(' ')} | last
 journal -k --since=-24h | grep 'Killed process.*(etcd)' | tail -n 5
-part log /kubelet; journal -n 3000 -u kubelet | about_etcd | grep . | tail -n 300 | last
+part log /kubelet; journal -n 3000 -u kubelet | about_etcd | grep -E 'kube-system|manifest file|command failed|etcdserver' | tail -n 300 | last
 newest 4 "$root/var/log/pods" '(' -path '*/kube-system_etcd-*/etcd/*' -o -path '*/openshift-etcd_*/etcd/*' ')' | each log log
 newest 1 "$root/var/log/pods" -path '*/kube-system_*/kube-apiserver/*' | each log client_log
 newest 1 "$root/var/log/etcd" "$root/var/log/etcd.log" | each log log

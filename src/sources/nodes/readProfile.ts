@@ -27,9 +27,10 @@ export function readProfile(output: ProbeOutput): ProbedNode {
   const freeKibibytes = /(\d+) +\d+% /.exec(aboutData.at(-1)?.text ?? '')?.[1];
 
   const endpoint = chooseEndpoint(flags, known);
-  const apiServerManifest = output.all('manifest').find(isOfApiServer)?.text ?? '';
+  const { path: apiServerPath = '', text: apiServerManifest = '' } = output.all('manifest').find(isOfApiServer) ?? {};
   const apiServer = etcdOfApiServer(apiServerManifest);
-  const certificates = checkCertificates(output, flags, [known?.client, apiServer?.reach.tls], apiServerManifest);
+  const check = certificateChecker(output);
+  const certificates = checkCertificates(check, flags, [known?.client, apiServer?.reach.tls], apiServerManifest);
   const profile: NodeProfile = {
     hostname: output.lines('hostname')[0] ?? '',
     probedAt: Number(output.lines('time')[0]) * second || Date.now(),
@@ -48,6 +49,11 @@ export function readProfile(output: ProbeOutput): ProbedNode {
     endpoint,
     client: chooseClient([known?.client, apiServer?.reach.tls], certificates) ?? {
       caFile: flags.get('trusted-ca-file'),
+    },
+    apiServer: apiServer && {
+      path: apiServerPath,
+      endpoints: apiServer.reach.endpoints,
+      authority: check('server', flags.get('cert-file'), apiServer.reach.tls?.caFile)[0]?.authority,
     },
     servesKubernetes: apiServer?.reach.endpoints.includes(endpoint) === true && apiServer.prefix === undefined,
   };
@@ -77,7 +83,9 @@ function findLauncher(
   const [parked] = output.all('parkedManifest');
   if (manifest) {
     const settings = manifest.text.includes('--config-file') ? [manifest, ...others] : [manifest];
-    return { launcher: { kind: 'manifest', path: manifest.path, ...under('kubelet') }, settings };
+    const changedAt =
+      Number(output.all('manifestName').find(({ path }) => path === manifest.path)?.text) * second || undefined;
+    return { launcher: { kind: 'manifest', path: manifest.path, changedAt, ...under('kubelet') }, settings };
   }
   // A package that was installed for its etcdctl can leave a unit that is not used.
   const isUnitUsed = (known?.service ?? 'etcd') === 'etcd' || under('etcd').state === 'active';
@@ -112,13 +120,19 @@ function findProcess(
   output: ProbeOutput,
   launcher: Launcher | undefined,
   flags: Flags,
-): Pick<NodeProfile, 'isRunning' | 'processFlags'> {
+): Pick<NodeProfile, 'isRunning' | 'processFlags' | 'isSuspended' | 'lastExit'> {
   // On a control plane node, an etcd with a separate network belongs to an application.
   const parts = launcher && launcher.kind !== 'unit' ? output.all('process') : output.all('process', 'guestProcess');
   const processes = parts.map(({ text }) => new Map(flagsIn(text).filter(([, value]) => isLiteral(value))));
   const processFlags = processes.find(each => each.get('data-dir') === flags.get('data-dir')) ?? processes[0];
   const isSeen = processFlags !== undefined || output.has('listening');
-  return { processFlags, isRunning: isSeen || (output.has('allProcesses') ? false : undefined) };
+  const [, reason, time = ''] = /^(\w{1,40}) (\S+)/.exec(output.lines('lastExit')[0] ?? '') ?? [];
+  return {
+    processFlags,
+    isSuspended: parts.some(({ text }) => /^State:/m.test(text)),
+    lastExit: reason ? { reason, time: Date.parse(time) } : undefined,
+    isRunning: isSeen || (output.has('allProcesses') ? false : undefined),
+  };
 }
 
 function readDatabases(output: ProbeOutput): readonly NodeDatabase[] {
@@ -138,18 +152,16 @@ function chooseEndpoint(flags: Flags, known: Distribution | undefined): string {
   return loopback ?? urlsIn('advertise-client-urls')[0] ?? listening[0] ?? usual;
 }
 
-function checkCertificates(
-  output: ProbeOutput,
-  flags: Flags,
-  clients: readonly (ClientFiles | undefined)[],
-  apiServerManifest: string,
-): readonly NodeCertificate[] {
+/** Returns the certificate at a path, checked against a CA file; nothing if the node does not have it. */
+type CertificateCheck = (role: NodeCertificate['role'], path?: string, caFile?: string) => readonly NodeCertificate[];
+
+function certificateChecker(output: ProbeOutput): CertificateCheck {
   const chains = new Map(
     output
       .all('certificate')
       .map(({ path, text }) => [path, readCertificates(path, numberLines(text))[0]?.chain ?? []]),
   );
-  const check = (role: NodeCertificate['role'], path = '', caFile = ''): readonly NodeCertificate[] => {
+  return (role, path = '', caFile = '') => {
     const [chain = [], authorities = []] = [chains.get(path), chains.get(caFile)];
     // A bundle can keep an authority that was replaced.
     const [certificate] =
@@ -157,9 +169,18 @@ function checkCertificates(
     const hasSigned = authorities.some(authority => isSignedBy(chain, authority));
     return certificate ? [{ path, role, certificate, authority: authorities[0] && { path: caFile, hasSigned } }] : [];
   };
+}
+
+/** @param clients That of the distribution, and that of the API server. */
+function checkCertificates(
+  check: CertificateCheck,
+  flags: Flags,
+  clients: readonly (ClientFiles | undefined)[],
+  apiServerManifest: string,
+): readonly NodeCertificate[] {
   const [ofClients, ofPeers] = [flags.get('trusted-ca-file'), flags.get('peer-trusted-ca-file')];
   const all = [
-    ...check('server', flags.get('cert-file'), clients.findLast(Boolean)?.caFile),
+    ...check('server', flags.get('cert-file'), clients[0]?.caFile),
     ...check('peer', flags.get('peer-cert-file'), ofPeers),
     ...clients.flatMap(client => check('client', client?.certificateFile, ofClients)),
     ...[ofClients, ofPeers].flatMap(path => check('ca', path)),

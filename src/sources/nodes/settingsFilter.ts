@@ -12,7 +12,7 @@ function shown(name, value) {
   gsub(/["\047]/, "", value); sub(/@sha256:.*/, "", value)
   if (value == "") return value
   if (value ~ /[^][A-Za-z0-9_.:\/=,%-]/ || name ~ /pass|secret|token|user/) return "${hiddenValue}"
-  if (name ~ /^(name|namespace|kind|apiversion|image|path|mountpath|initial-cluster(-state)?|feature-gates|etcd-servers|etcd-prefix)$/) return value
+  if (name ~ /^(name|namespace|kind|apiversion|image|path|mountpath|(container)?port|initial-cluster(-state)?|feature-gates|etcd-servers|etcd-prefix)$/) return value
   if (name ~ /-urls$/ || (name ~ /(-dir|file)$/ && value ~ /^\//) || value ~ /^(true|false)$/) return value
   return name ~ /byte|count|time|interval|limit|duration|retention/ && value ~ /^[0-9.]+[a-z]?[a-z]?$/ ? value : "${hiddenValue}"
 }

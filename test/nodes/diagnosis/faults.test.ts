@@ -83,8 +83,29 @@ describe('the diagnosis of real nodes', () => {
       assert.match(await expectCauses('--ssh cp1', 'manifest-missing cp1'), /stopped\/etcd\.yaml/);
     });
 
-    it('names a stopped kubelet, and an etcd that has started empty', async () => {
-      await nodes.on('cp1', `systemctl stop kubelet; ${killEtcd}`);
+    it('names settings of the Pods that cannot work', async () => {
+      const apiServer = manifest.replace('etcd', 'kube-apiserver');
+      for (const [cause, file, edit] of [
+        ['api-server-setting', apiServer, 's#pki/etcd/ca.crt#pki/ca.crt#'],
+        ['api-server-setting', apiServer, 's/:2379/:2397/'],
+        ['probe-port-differs', manifest, 's/:2381/:2382/'],
+        ['data-dir-read-only', manifest, '/mountPath: .var.lib.etcd/a\\      readOnly: true'],
+        ['program-error', manifest, '/image:/s/-0$/-9/'],
+        ['killed', manifest, 's/^      requests:/      limits:/; s/memory: .*/memory: 12Mi/; /cpu:/d'],
+      ]) {
+        await nodes.on(
+          'cp1',
+          whileDown(`cp ${file} /var/tmp/good; sed -i '${edit}' ${file}; pkill -9 kube-apiserver || true`),
+        );
+        await expectCauses('--ssh cp1', `${cause} cp1`);
+        await nodes.on('cp1', `cp /var/tmp/good ${file}`);
+      }
+    });
+
+    it('names a suspended process, a stopped kubelet, and an etcd that has started empty', async () => {
+      await nodes.on('cp1', 'systemctl stop kubelet; pkill -STOP -x etcd');
+      await expectCauses('--ssh cp1', 'process-suspended cp1');
+      await nodes.on('cp1', killEtcd);
       await expectCauses('--ssh cp1', 'service-stopped cp1');
       await nodes.on('cp1', whileDown('mv /var/lib/etcd /var/lib/etcd.old; pkill -9 kube-apiserver || true'));
       await nodes.on('cp1', `until ${etcdctl} get /registry/namespaces/default | grep -q .; do sleep 1; done`);

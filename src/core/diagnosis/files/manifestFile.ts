@@ -1,6 +1,6 @@
 /** Reads a static Pod as the kubelet does. */
 
-import { type JsonValue, listAt, textAt } from '../../kubernetes/json';
+import { childOf, fieldAt, type JsonValue, listAt, numberAt, textAt } from '../../kubernetes/json';
 import { readYamlDocument } from '../../kubernetes/parseStoredYaml';
 import type { Evidence } from '../evidence';
 
@@ -33,14 +33,32 @@ export function readManifest(file: string, text: string): StaticPod {
   }
 }
 
-/** Returns the path on the node for one in the first container; undefined if no volume of the node has it. */
-export function findHostPath({ pod }: StaticPod, path: string): string | undefined {
-  const [container] = listAt(pod, 'spec', 'containers');
-  const [mount] = listAt(container, 'volumeMounts')
-    .map(each => ({ name: textAt(each, 'name'), folder: textAt(each, 'mountPath')?.replace(/\/$/, '') ?? '' }))
+/** Returns the volume of the first container that has a path. */
+export function findMount({ pod }: StaticPod, path: string) {
+  return listAt(pod, 'spec', 'containers', 0, 'volumeMounts')
+    .map(each => ({
+      name: textAt(each, 'name'),
+      folder: textAt(each, 'mountPath')?.replace(/\/$/, '') ?? '',
+      isReadOnly: childOf(each, 'readOnly') === true,
+    }))
     .filter(({ folder }) => folder !== '' && `${path}/`.startsWith(`${folder}/`))
-    .sort((a, b) => b.folder.length - a.folder.length);
-  const volume = mount && listAt(pod, 'spec', 'volumes').find(each => textAt(each, 'name') === mount.name);
+    .sort((a, b) => b.folder.length - a.folder.length)[0];
+}
+
+/** Returns the path on the node for one in the first container; undefined if no volume of the node has it. */
+export function findHostPath(manifest: StaticPod, path: string): string | undefined {
+  const mount = findMount(manifest, path);
+  const volume = mount && listAt(manifest.pod, 'spec', 'volumes').find(each => textAt(each, 'name') === mount.name);
   const source = textAt(volume, 'hostPath', 'path')?.replace(/\/$/, '');
   return source && source + path.slice(mount?.folder.length);
+}
+
+/** Returns the ports at which the kubelet decides whether to restart the only container. */
+export function listProbePorts({ pod }: StaticPod): readonly number[] {
+  const [container, sidecar] = listAt(pod, 'spec', 'containers');
+  return (sidecar ? [] : ['livenessProbe', 'startupProbe']).flatMap(probe => {
+    const port = fieldAt(container, [probe, 'httpGet', 'port']);
+    const named = listAt(container, 'ports').find(each => port !== undefined && textAt(each, 'name') === port);
+    return typeof port === 'number' ? port : (numberAt(named, 'containerPort') ?? []);
+  });
 }

@@ -24,12 +24,14 @@ const clientError =
 /** gRPC logs this for every server, also for plugins at sockets. Some releases spread the address over several lines. */
 const failedTransport =
   /addrConn\.createTransport failed.{0,300}?(?:379\b|etcd)|^\}\. Err: connection error(?!.*dial unix)/;
+/** Over TCP, an API server calls only etcd with gRPC, and a collector of traces. */
+const transportOfApiServer = /addrConn\.createTransport failed to connect to \{Addr: "[\w.-]{1,253}:(?!4317)\d/;
 /** A client that closes a connection while it dials logs an error, as each API server does for its health checks. */
 const cancelled = /operation was canceled|context canceled|use of closed network connection/;
 
 /** What a user of Kubernetes, a webhook or a container has chosen. The total time of a trace comes after it. */
 const foreignText =
-  /(?:user-?[aA]gent[:=]|denied the request|calling webhook|(?:unknown|duplicate) field|Invalid value|\bBody: |ContainerError|\boutput=|\bURI=).*?(?=\(total time: \d+ms\)|$)/;
+  /(?:user-?[aA]gent[:=]|denied the request|calling webhook|(?:unknown|duplicate) field|Invalid value|\bBody: |(?<=ContainerError):|\boutput=|\bURI=).*?(?=\(total time: \d+ms\)|$)/;
 
 const fatalWords =
   /^(?:panic: |fatal error: |(?:error: )?error execution phase |"command failed")|^.{0,40}(?:\b(?:FATAL|CRITICAL)\b|\[emerg\])/;
@@ -141,7 +143,8 @@ export class ProgramLogs {
     const isOfEtcdctl = text.startsWith('Error: ') && at.number - this.mentionedAt <= maxLinesAfterMention;
     // The other messages can have the errors of a different server.
     const wrapsCall = message !== undefined && /CutOff$|^(?:memberCheckFailed|noEndpoints|serverWaits)$/.test(message);
-    const isCall = wrapsCall || isOfEtcdctl || clientError.test(text) || failedTransport.test(text);
+    const isOfApiServer = recorder.run.program === 'kube-apiserver' && transportOfApiServer.test(text);
+    const isCall = wrapsCall || isOfApiServer || isOfEtcdctl || clientError.test(text) || failedTransport.test(text);
     const reason = isCall && !cancelled.test(text) ? reasonOf(text) : undefined;
     if (reason) {
       recorder.signal('clientFailed', at, { reason, detail: addressIn(text) });

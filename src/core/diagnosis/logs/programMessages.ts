@@ -38,6 +38,16 @@ const [cause, symptom, hint, recovery] = [row('cause'), row('symptom'), row('hin
 /** The first match in a line counts, and so does the first row among those of several lines. */
 export const programMessages = {
   invalidManifest: cause('kubelet', 'config/file.go', /([\w.-]{0,40}etcd[\w.-]{0,60}): couldn't parse as pod/),
+  noImage: cause(
+    'kubelet',
+    'images/types.go',
+    /"StartContainer\\?" for \\?"etcd\\?" with (?:ErrImage|ImagePullBackOff|InvalidImageName)/,
+  ),
+  noContainer: cause(
+    'kubelet',
+    'container/sync_result.go',
+    /"StartContainer\\?" for \\?"etcd\\?" with (?:Run|Create)Container|"CreatePodSandbox\\?" for \\?"etcd-|MountVolume\.SetUp failed for volume \\?"etcd-(?:data|certs)/,
+  ),
   undecryptable: cause(
     'apiServer',
     'storage/etcd3/store.go',

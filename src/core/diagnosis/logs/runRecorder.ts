@@ -377,11 +377,16 @@ export class RunRecorder {
     const [, keys, bytes = ''] = /range_response_count:(\d+) size:(\d+)/.exec(groups.response ?? fields) ?? [];
     // A request that has failed has waited for a leader. It says nothing about this member.
     const hasFailed = keys === undefined && (groups.response?.includes('error:') ?? fields.includes(',"error":"'));
-    if (!hasFailed && this.slow(kind, at, took) && keys !== undefined) {
+    if (!hasFailed && !this.hasWaitedForLeader(at, took) && this.slow(kind, at, took) && keys !== undefined) {
       // The last segment of a key is omitted, so that the pages of a list, and the objects of a kind, count together.
       const [, directory = ''] = /key:\\*"([^"\\]{0,200}\/)?/.exec(groups.request ?? fields) ?? [];
       this.cost(this.run.ranges, directory, at, took, [keys, bytes]);
     }
+  }
+
+  private hasWaitedForLeader({ time }: NumberedLine, took: number): boolean {
+    const last = this.run.roles.at(-1);
+    return last !== undefined && time > 0 && (last.role === 'leaderless' || time - took < last.time);
   }
 
   private cost(

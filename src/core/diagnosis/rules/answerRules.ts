@@ -3,11 +3,12 @@
 import { currentRun } from '../clusterPicture';
 import { type Evidence, hour } from '../evidence';
 import { certain, isExplained, likely, type Rule } from '../finding';
-import { factOnNode, flagOf, type Member } from '../findMembers';
+import { flagOf, type Member } from '../findMembers';
 import { isEmptyMember, type LiveAnswer } from '../liveAnswer';
 import { endOf, lastOf } from '../logs/run';
 import { defaultQuota, maxShareWithRoom } from './loadRules';
 import { restoreOf } from './membershipRules';
+import { findUnusedDatabases } from './startRules';
 
 /** A member that has founded a cluster, although there was data before. */
 export const startedEmpty: Rule = ({ members, main }) =>
@@ -33,12 +34,8 @@ export const startedEmpty: Rule = ({ members, main }) =>
 
 /** Returns the databases that a member does not use, and the last line of an earlier process that had data. */
 function findOlderData(member: Member): readonly Evidence[] {
-  const { node, runs } = member;
-  const unused = (node?.flags.has('data-dir') ? node.databases : [])
-    .filter(({ path }) => path !== `${node?.dataDirectory}/member/snap/db`)
-    .map(({ path, bytes }) => factOnNode(member, path, `${bytes} bytes`));
-  const served = runs.slice(0, -1).flatMap(run => lastOf(run, 'ready') ?? []);
-  return [...unused, ...(findFounding(member) ? served.slice(-1) : [])];
+  const served = member.runs.slice(0, -1).flatMap(run => lastOf(run, 'ready') ?? []);
+  return [...findUnusedDatabases(member), ...(findFounding(member) ? served.slice(-1) : [])];
 }
 
 /** With data, etcd logs "restarting". Among peers, a member that has lost its data fails or is sent theirs. */

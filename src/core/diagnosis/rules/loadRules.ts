@@ -2,7 +2,7 @@
 import { countOf, quantile } from '../../health/metrics/histogram';
 import { defaultThresholds } from '../../health/thresholds';
 import { type Cluster, currentRun, isRecent, memberWithId } from '../clusterPicture';
-import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../evidence';
+import { type Evidence, factIn, hour, isAfter, latestOf, minute, second } from '../evidence';
 import { certain, type Finding, likely, type Rule } from '../finding';
 import { flagOf, type Member } from '../findMembers';
 import {
@@ -219,6 +219,14 @@ export const clockSkew: Rule = (cluster, earlier) => {
   return drifts.length > 0 && !isStalled ? [likely('clock-skew', peers.length === 1 ? peers : [], lines)] : [];
 };
 
+/** Returns true if a member answers, and its log has hardly any slow request in the minutes before the probe. */
+function hasRecovered({ node, answer, runs }: Member): boolean {
+  const spans = runs.at(-1)?.slowSpans.filter(([, to]) => node && node.probedAt - to < 2 * minute) ?? [];
+  return (
+    node !== undefined && answer !== undefined && spans.reduce((sum, [from, to]) => sum + to - from, 0) < 10 * second
+  );
+}
+
 /** Returns the members that are slow, and much slower than those that are not listed. */
 export function slowMembers(cluster: Cluster): readonly { readonly member: Member; readonly line: Evidence }[] {
   const totals = cluster.members.flatMap(member => {
@@ -230,7 +238,7 @@ export function slowMembers(cluster: Cluster): readonly { readonly member: Membe
     const isSlow =
       ((period?.count ?? 0) >= 3 && count >= 10 && total >= 10 * second && total / count >= 0.4 * second) ||
       (count * 2 > lines && isExcerpt([member]));
-    return line && isSlow ? [{ member, line, total }] : [];
+    return line && isSlow && !hasRecovered(member) ? [{ member, line, total }] : [];
   });
   return totals.filter(({ total }) => total * 3 > Math.max(...totals.map(each => each.total)));
 }

@@ -15,7 +15,7 @@ import { endOf, faultsOf, lastOf } from '../logs/run';
 import type { ReadFile } from '../readMaterial';
 
 /** Returns the files of a member that the kubelet reads, the one with the usual name first. */
-function listManifests({ files }: Member): readonly ReadFile[] {
+export function listManifests({ files }: Member): readonly ReadFile[] {
   return files.filter(({ manifest }) => manifest).sort((a, b) => a.name.length - b.name.length);
 }
 

@@ -2,7 +2,7 @@
 
 import { defaultThresholds } from '../../health/thresholds';
 import { type Cluster, currentRun, isRecent, isUnresponsive, memberWithId } from '../clusterPicture';
-import { type Evidence, factIn, hour, isAfter, second } from '../evidence';
+import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
 import { absenceOf, flagOf, type Member, ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, signalsOf } from '../logs/run';
@@ -38,7 +38,8 @@ export const symptoms: Rule<SymptomId> = (cluster, causes) => {
   const ofEtcd = [...ofMembers, ...refused, ...slow];
   // Beside a member in trouble, a client that fails says nothing new.
   const ofPrograms = (causes.length === 0 ? findProgramSymptoms(cluster) : []).filter(
-    ({ id }) => id !== 'client-failed' || ofEtcd.length === 0,
+    ({ id }) =>
+      id === 'program-ended' || ofEtcd.length === 0 || (id !== 'client-failed' && !members.some(({ node }) => node)),
   );
   const found = [...ofEtcd, ...ofPrograms, ...nodeWarnings(cluster, causes)];
   const isShownHealthy = cluster.main !== undefined || (cluster.quorum === 'kept' && !isExcerpt(members));
@@ -65,7 +66,7 @@ function describeRefusal({ refusal }: Member): Evidence | undefined {
 }
 
 function findDownSymptom(
-  { failures, states, voters, main }: Cluster,
+  { failures, states, voters, main, reports }: Cluster,
   member: Member,
   hasCause: boolean,
 ): Finding<SymptomId> | undefined {
@@ -82,7 +83,18 @@ function findDownSymptom(
   // A member that is in no list any more has left on purpose.
   const isExpected =
     voters?.includes(member) !== false || (failure && !main) || absence || member.refusal || ports.length > 0;
-  const lines = [absence, endOf(run), findLastError(run), failure, describeRefusal(member), ...ports];
+  const ofLauncher = reports.filter(
+    ({ last, program }) => member.node && last.file.startsWith(member.node.folder) && program !== 'kube-apiserver',
+  );
+  const lines = [
+    absence,
+    endOf(run),
+    latestOf(ofLauncher.map(({ last }) => last)),
+    findLastError(run),
+    failure,
+    describeRefusal(member),
+    ...ports,
+  ];
   return isExpected ? certain(absence ? 'not-running' : 'member-down', [member], lines) : undefined;
 }
 

@@ -70,7 +70,7 @@ export function isCoveredBy(proven: readonly Finding[], { id, members }: Finding
     proven.some(
       each => each.members.includes(member) && each.id !== 'manifest-missing' && !each.id.startsWith('cert-'),
     );
-  const isAboutData = ['db-damaged', 'wal-damaged', 'db-not-recoverable', 'disk-full', 'disk-failure'].includes(id);
+  const isAboutData = ['db-damaged', 'wal-damaged', 'db-not-recoverable', 'disk-full'].includes(id);
   const isSplit = id === 'cluster-id-mismatch' && proven.some(each => each.id === 'started-empty');
   return (
     isSplit || proven.some(each => each.id === id) || (members.length > 0 && members.every(hasOwnCause) && !isAboutData)

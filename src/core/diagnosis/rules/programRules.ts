@@ -53,7 +53,9 @@ export const programCause: Rule = (cluster, earlier) => {
   }
   const { message, line, subject } = found;
   const stopped = cluster.members.filter(
-    member => cluster.states.get(member) === 'down' && currentRun(member)?.file === line.file,
+    member =>
+      cluster.states.get(member) === 'down' &&
+      (member.node ? line.file.startsWith(member.node.folder) : currentRun(member)?.file === line.file),
   );
   const finding = guesses.includes(message) ? likely : certain;
   return [finding(sharedCauses[message] ?? 'program-error', stopped, [line], { message, subject })];

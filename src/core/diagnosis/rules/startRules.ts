@@ -4,7 +4,7 @@ import { type Cluster, currentRun, isAlone } from '../clusterPicture';
 import { type Evidence, factIn, minute } from '../evidence';
 import type { DataDirectory, DirectoryProblem } from '../files/dataDirectory';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { flagOf, idOf, type Member } from '../findMembers';
+import { factOnNode, flagOf, idOf, type Member, ownPeerUrl } from '../findMembers';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, type Signal } from '../logs/run';
 import type { ReadFile } from '../readMaterial';
 
@@ -39,6 +39,11 @@ export const ownFault: Rule = (cluster, earlier) =>
       return isRetired(cluster, member) ? [] : [removal(cluster, member, fault)];
     }
     const line = fault.detail === 'fatal' ? fault.last : fault.first;
+    // Only a member without data compares its --initial-cluster with the list.
+    const hasRunBefore = member.listed?.clientUrl && member.listed.peerUrl === ownPeerUrl(member);
+    if (id === 'member-list-differs' && hasRunBefore) {
+      return [certain('already-bootstrapped', [member], [line, ...findUnusedDatabases(member)])];
+    }
     const support = supportOf(member, id);
     const isGuess =
       fault.detail === 'stack' ||
@@ -70,10 +75,20 @@ function supportOf(member: Member, id: CauseId): readonly Evidence[] {
   const found = {
     'data-dir-permission': foreignFiles,
     'disk-full': fullDisks,
+    'already-bootstrapped': findUnusedDatabases,
+    'raft-log-lost': findUnusedDatabases,
     'env-shadows-flag': shadowed,
     'unknown-flag': unknownFlags,
   };
   return id in found ? found[id as keyof typeof found](member).slice(0, 3) : [];
+}
+
+/** Returns the databases on the node of a member that are not in its data directory. */
+export function findUnusedDatabases(member: Member): readonly Evidence[] {
+  const { node } = member;
+  return (node?.flags.has('data-dir') ? node.databases : [])
+    .filter(({ path }) => path !== `${node?.dataDirectory}/member/snap/db`)
+    .map(({ path, bytes }) => factOnNode(member, path, `${bytes} bytes, not used by etcd`));
 }
 
 function foreignFiles({ files }: Member): readonly Evidence[] {
