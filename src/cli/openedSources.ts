@@ -63,8 +63,7 @@ export class OpenedSources {
       const isMissed = hasCode(error, 'connection.plaintextToTls', 'connection.refused');
       const maySearch = isMissed && name === undefined && usesDefaultEndpoint(this.options);
       const local = maySearch && (await (await import('../sources/material')).findLocalConnection(this.signal));
-      // A change goes to no other address than the one that the user expects.
-      if (!local || (!isReadOnly && !local.endpoints[0]?.endsWith(`//${given.name}`))) {
+      if (!local || !mayUseInstead(local, given, isReadOnly)) {
         throw error;
       }
       return this.cluster({ ...given, ...local }, use);
@@ -172,4 +171,13 @@ export class OpenedSources {
     this.all = [...this.all.filter(each => each.configuration.id !== given.id), { configuration }];
     return configuration;
   }
+}
+
+/** A password goes only to a member that its CA vouches for, and a change to no other address than the one that the user expects. */
+function mayUseInstead(
+  { endpoints: [endpoint = ''], tls }: Pick<ConnectionConfiguration, 'endpoints' | 'tls'>,
+  given: ConnectionConfiguration,
+  isReadOnly: boolean,
+): boolean {
+  return (!given.username || tls?.caFile !== undefined) && (isReadOnly || endpoint.endsWith(`//${given.name}`));
 }

@@ -103,8 +103,8 @@ async function inquire(
   let store: EtcdStore | undefined;
   try {
     const tls = endpoint.startsWith('https:') ? await readCredentials() : undefined;
-    // Only the CA of the cluster proves that an address from the member list belongs to it.
-    const maySignIn = username && password && (tls?.ca || endpoint === (profile?.endpoint ?? endpoint));
+    // Only the CA of the cluster proves that an address which the user has not typed belongs to it.
+    const maySignIn = username && password && (tls?.ca || !profile);
     const auth = maySignIn ? { username, password } : undefined;
     store = await openEtcd({ endpoints: [endpoint], tls, auth, transport, timeouts, readOnly: true, signal });
     const keyPrefix = profile?.servesKubernetes ? distribution?.keyPrefix : undefined;

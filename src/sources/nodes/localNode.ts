@@ -29,6 +29,10 @@ export async function findLocalConnection(
   signal: AbortSignal,
 ): Promise<Pick<ConnectionConfiguration, 'name' | 'endpoints' | 'tls'> | undefined> {
   const profile = await probeThisMachine(signal);
+  // While the unit is stopped, any user can listen on its port, and only TLS would show that.
+  if (profile?.endpoint.startsWith('http:') && profile.launcher?.state !== 'active') {
+    return undefined;
+  }
   return (
     profile && {
       name: profile.hostname,
