@@ -263,7 +263,7 @@ function faultlessVerdict(diagnosis: Diagnosis, state: string): Verdict {
     .join(' ');
   if (!isAnySeen && !hasAllAnswers) {
     return {
-      level: 'warning',
+      level: 'bad',
       sentence: l10n.t('No member could be asked, so it is unknown whether etcd works'),
       detail: unreadLines(diagnosis)[0] ?? '',
     };

@@ -123,6 +123,7 @@ export const hostCauseTexts = {
     remedy: l10n.t('Move other files away, such as backups, then start etcd. It needs no repair.'),
     commands: each(on => [
       `df -h ${on.dataDirectory}`,
+      `df -i ${on.dataDirectory}`,
       `du -ahx "$(df --output=target ${on.dataDirectory} | tail -n 1)" | sort -h | tail -n 20`,
     ]),
     danger: l10n.t('Do not delete anything in the folder member to make room: the files in wal and snap are the data.'),
@@ -291,7 +292,9 @@ export const hostCauseTexts = {
     remedy: `${l10n.t('First check that --trusted-ca-file and --peer-trusted-ca-file name the right CA.')} ${l10n.t("Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.")}`,
     commands: [
       ...reissue(words.cluster, words.members, words.subject ?? '', words.subject === 'client'),
-      ...(words.on.system === 'kubeadm' && words.members.length > 0 ? words.on.restart() : []),
+      ...(words.on.system === 'kubeadm' && words.members.length > 0 && words.subject !== 'client'
+        ? words.on.restart()
+        : []),
     ],
   }),
   'cert-missing-san': words => ({

@@ -249,8 +249,17 @@ export const memberCauseTexts = {
     };
   },
   'added-member-not-started': ({ cluster, names, members }) => ({
-    title: l10n.t('{0} was added as a voting member and has never started, so there is no quorum', names),
-    remedy: l10n.t('Start it with these settings. It cannot be removed instead: that needs a quorum too.'),
+    ...(cluster.quorum === 'kept'
+      ? {
+          title: l10n.t('{0} was added as a voting member and has never started', names),
+          remedy: l10n.t(
+            'It counts for the quorum like a member that is down. Start it with these settings, or remove it with etcdscope member remove.',
+          ),
+        }
+      : {
+          title: l10n.t('{0} was added as a voting member and has never started, so there is no quorum', names),
+          remedy: l10n.t('Start it with these settings. It cannot be removed instead: that needs a quorum too.'),
+        }),
     commands: members.flatMap(member => [
       new MemberCommands(cluster, member).on(),
       comment(l10n.t('Set {0}', shellWord(`--initial-cluster=${initialClusterFor(cluster, member)}`))),

@@ -61,6 +61,10 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
       'A member that has started without a quorum opens that port only when it has a leader. Diagnose all members together, and check that the process is not frozen.',
     ),
   }),
+  'peer-port-closed': ({ names }) => ({
+    title: l10n.t('{0} runs, but refuses the connections of the other members', names),
+    advice: l10n.t('Compare its --listen-peer-urls with its peer URL in the member list.'),
+  }),
   'host-silent': ({ names }) => ({
     title: l10n.t('The machine {0} does not answer ssh', names),
     advice: l10n.t('It is off, or this machine has no route to it. Its member was not checked.'),

@@ -4,9 +4,10 @@ import * as l10n from '@vscode/l10n';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
 import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
+import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
 import { distributions, isRancher } from '../../core/nodes/distributions';
 import { shellWord } from '../../report/etcdctlCommand';
-import { firstNames, nameText } from '../../report/messageText';
+import { firstNames, nameText, shortened } from '../../report/messageText';
 import { setMemberAside } from '../backups/restoreGuide/restoreCommands';
 import { directoriesOf } from './directorySection';
 import { chained, comment, isComment, MemberCommands } from './memberCommands';
@@ -131,6 +132,25 @@ const lossesOfData: readonly CauseId[] = [
 
 /** Returns the remedy for members whose own data cannot be used. */
 export function replace(cluster: Cluster, members: readonly Member[], causes: readonly Finding[]): Remedy {
+  const remedy = replaceOrRebuild(cluster, members, causes);
+  const isEmptied = (member: Member) =>
+    causes.some(
+      ({ id, members: own }) => ['already-bootstrapped', 'raft-log-lost'].includes(id) && own.includes(member),
+    );
+  const unused = members
+    .filter(isEmptied)
+    .flatMap(findUnusedDatabases)
+    .find(({ file }) => file.endsWith('/member/snap/db'));
+  const first =
+    unused &&
+    l10n.t(
+      'FIRST check {0}. If that is its latest data, point --data-dir, or hostPath in its manifest, back to it, and do nothing else. Otherwise:',
+      shortened(unused.file),
+    );
+  return first ? { ...remedy, remedy: `${first} ${remedy.remedy}` } : remedy;
+}
+
+function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: readonly Finding[]): Remedy {
   const [member] = members;
   const on = new MemberCommands(cluster, member);
   const alone = member && isAlone(cluster, member);

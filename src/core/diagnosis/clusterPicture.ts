@@ -168,6 +168,8 @@ function failuresOf(from: Member, members: readonly Member[]): readonly Failure[
     const isBroken = reason === 'closed' || reason === 'cut' || reason === 'silent';
     const isOver =
       !isAfter(last, connected) ||
+      // The connections from before an outage time out after it.
+      (isBroken && from.answer?.hasLeader && to?.answer?.hasLeader) ||
       (connected !== undefined &&
         !isBroken &&
         last.time - connected.time < proberInterval &&

@@ -10,6 +10,7 @@ import { type MaterialFile, readMaterial, type UnreadFile } from './readMaterial
 import {
   answeredAlarms,
   answersForOtherCluster,
+  neverStarted,
   silentMachines,
   startedEmpty,
   startedEmptyByLog,
@@ -62,6 +63,7 @@ const presentRules: readonly Rule[] = [
   answersForOtherCluster,
   lostAddress,
   silentMachines,
+  neverStarted,
   nodeCertificates,
   podMismatch,
   processState,
@@ -191,6 +193,10 @@ function merged<Id extends string>(findings: readonly Finding<Id>[]): readonly F
 const loggedCredential =
   /(?:Authorization\W{1,6}\w{1,20} |EnvVar\{Name:\w{1,100},Value:|user (?:add|passwd) [\w.@-]{1,80}:)([^\s",]{1,300})/g;
 
+/** A client can repeat what it tried to write, before the error. */
+const writtenValue =
+  /(["'](?:data|stringData|value)\\*["'] ?:|etcdctl.{0,600}?\bput\b).*?(?=etcdserver: |rpc error: |$)/g;
+
 function withoutCredentials(line: Evidence): Evidence {
   const found = [
     ...credentialsIn(line.text),
@@ -199,7 +205,7 @@ function withoutCredentials(line: Evidence): Evidence {
     .filter(credential => credential !== '')
     .sort((a, b) => b.length - a.length);
   const text = found
-    .reduce((rest, credential) => rest.replaceAll(credential, '(hidden)'), line.text)
+    .reduce((rest, credential) => rest.replaceAll(credential, '(hidden)'), line.text.replaceAll(writtenValue, '$1 … '))
     // A password can contain the characters at which the search has ended it.
     .replace(/(["'])\(hidden\).{0,300}?(?=\1)|\(hidden\)(?!@)\S*/g, '$1(hidden)');
   // The reason is at the end of a long error.

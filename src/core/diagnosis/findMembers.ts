@@ -54,7 +54,7 @@ export function ownPeerUrl(member: Member): string | undefined {
 }
 
 export function peerUrlOf(member: Member): string | undefined {
-  return ownPeerUrl(member) ?? member.listedUrl;
+  return ownPeerUrl(member) ?? member.listedUrl ?? initialClusterOf(member).find(([name]) => name === member.name)?.[1];
 }
 
 export function idOf({ runs, ids, listed }: Member): string | undefined {

@@ -55,6 +55,7 @@ export type SymptomId =
   | 'slow'
   | 'start-unfinished'
   | 'no-answer'
+  | 'peer-port-closed'
   | 'host-silent'
   | 'other-cluster'
   | 'empty'

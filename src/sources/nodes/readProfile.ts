@@ -60,11 +60,16 @@ export function readProfile(output: ProbeOutput): ProbedNode {
   const used = certificates.filter(({ role }) => role !== 'apiServer').map(({ path }) => path);
   const texts = [
     ...new Set([...settings, ...output.all('manifest').filter(part => !isOfApiServer(part))]),
-    ...output.all('log'),
+    ...output.all('log').map(part => (launcher?.kind === 'manifest' ? withoutUnits(part) : part)),
     ...output.all('certificate').filter(({ path }) => used.includes(path)),
     ...aboutData.map(part => ({ ...part, path: `/${part.kind}` })),
   ];
   return { profile, texts: texts.filter(({ text }) => text.trim() !== '') };
+}
+
+/** Beside a static Pod, a unit runs a different etcd, such as that of a package. The lines of the kernel remain. */
+function withoutUnits(part: ProbePart): ProbePart {
+  return part.path === '/journal' ? { ...part, text: part.text.replaceAll(/^(?!\S+ \S+ kernel: ).+/gm, '') } : part;
 }
 
 function isOfApiServer({ text }: ProbePart): boolean {

@@ -148,6 +148,24 @@ describe('the diagnosis of real nodes', () => {
       assert.match(await expectCauses('--ssh cp2', 'db-damaged cp2'), /Replace the member/);
     });
 
+    it('advises no restore for a stray etcd, a wrong volume, a closed peer port, or a member that never started', async () => {
+      await nodes.on(
+        'cp3',
+        whileDown('systemd-run --unit etcd --property Type=notify /share/etcd --data-dir /root/stray'),
+      );
+      await expectCauses(allHosts, 'port-in-use cp3');
+      await nodes.on(
+        'cp3',
+        whileDown(`cp ${manifest} /var/tmp/good; sed -i 's#path: /var/lib/etcd#&-new#' ${manifest}`),
+      );
+      assert.match(await expectCauses(allHosts, 'already-bootstrapped cp3'), /FIRST check cp3\/var\/lib\/etcd\/member/);
+      await nodes.on('cp3', whileDown(`sed '/listen-peer/s/10.77.0.13/127.0.0.1/' /var/tmp/good >${manifest}`));
+      await expectCauses(allHosts, 'cp3 runs, but refuses the connections of the other members');
+      await nodes.on('cp3', whileDown(`cp /var/tmp/good ${manifest}`));
+      await nodes.on('cp1', `until ${etcdctl} member add cp4 --peer-urls https://10.77.0.14:2380; do sleep 2; done`);
+      await expectCauses(allHosts, 'added-member-not-started 10.77.0.14');
+    });
+
     it('does not take an emptied first node for the only member', async () => {
       await nodes.on('cp1', whileDown('rm -r /var/lib/etcd/member'));
       await expectCauses(allHosts, 'raft-log-lost cp1');

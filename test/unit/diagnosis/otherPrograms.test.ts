@@ -168,6 +168,15 @@ describe('the lines of the programs around etcd', () => {
     }
   });
 
+  it('are quoted without the value that a client tried to write', async () => {
+    for (const request of ['{"data":{"db":"madeup"}}', "['etcdctl', 'put', '/k', 'madeup']", "{'value': 'madeup'}"]) {
+      assert.match(
+        await reportOf(`failed: ${request}: etcdserver: mvcc: database space exceeded`),
+        /^(?!.*madeup).*… etcdserver: mvcc/s,
+      );
+    }
+  });
+
   it('are quoted without any part of a credential', async () => {
     for (const secret of [
       'K10ab12::server:madeup',

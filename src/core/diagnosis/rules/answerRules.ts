@@ -87,6 +87,12 @@ export const silentMachines: Rule = ({ voters = [], states, quorum, main }) => {
   return [certain(isMajority ? 'quorum-lost' : 'host-unreachable', silent, lines)];
 };
 
+/** A member gets its name in the list when it first starts. If its node or its log is given, they have the reason. */
+export const neverStarted: Rule = ({ voters = [], main }) =>
+  voters
+    .filter(({ listed, node, runs, answer }) => main && listed?.name === '' && !node && !answer && runs.length === 0)
+    .map(member => certain('added-member-not-started', [member], [main?.evidence]));
+
 export const answeredAlarms: Rule = ({ members }) => {
   const linesAbout = (alarm: string) =>
     members.flatMap(({ answer }) => (answer?.alarms.includes(alarm) ? answer.evidence : []));

@@ -123,6 +123,13 @@ function findWaitSymptom(cluster: Cluster, member: Member): Finding<SymptomId> |
   if (state === 'starting' && run?.hasStart) {
     return certain('start-unfinished', [member], [findLastError(run), lastOf(run, 'starting', 'opened', 'identity')]);
   }
+  const refused = failures.find(
+    ({ to, signal }) =>
+      to === member && signal.reason === 'refused' && signal.last.time - (run?.from ?? 0) > 20 * second,
+  );
+  if (member.answer && member.node && refused) {
+    return certain('peer-port-closed', [member], [refused.signal.last]);
+  }
   // The client port of a different node can be closed by a firewall.
   const failure = failures.findLast(({ to }) => to === member)?.signal.last;
   return isUnresponsive(member) && state !== 'down' && (member.node || failure || ports.length > 0)

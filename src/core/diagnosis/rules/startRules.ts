@@ -35,6 +35,14 @@ export const ownFault: Rule = (cluster, earlier) =>
     ) {
       return [];
     }
+    // The kubelet keeps the log of the former Pod for a while. If no new one has started, that is the fault.
+    const isBlocked = cluster.reports.some(
+      ({ detail, last }) =>
+        ['noImage', 'noContainer'].includes(detail) && last.file === `${member.node?.folder}kubelet`,
+    );
+    if (isBlocked) {
+      return [];
+    }
     if (id === 'member-removed') {
       return isRetired(cluster, member) ? [] : [removal(cluster, member, fault)];
     }
