@@ -39,9 +39,9 @@ import {
 import { otherErrors, remarks, symptoms } from './rules/otherFindings';
 import { checkAgainstAnswers, isCoveredBy } from './rules/overruling';
 import { findPastTrouble } from './rules/pastRules';
-import { apiServerMismatch, podMismatch, processState } from './rules/podRules';
 import { programCause } from './rules/programRules';
 import { damagedDirectory, faultInFiles, ownFault, stoppedFromOutside } from './rules/startRules';
+import { apiServerMismatch, podMismatch, processState } from './rules/staticPodRules';
 
 export interface Diagnosis {
   readonly cluster: Cluster;
