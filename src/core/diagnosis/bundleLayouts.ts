@@ -46,3 +46,7 @@ export function findPod(path: string): { readonly name: string; readonly isOfCon
         isOfControlPlane: /^(?:kube-system$|openshift-(?:etcd|.*apiserver))/.test(namespace),
       };
 }
+
+export function isDumpOfObjects(path: string): boolean {
+  return /\.(?:ya?ml|json)$/.test(path);
+}

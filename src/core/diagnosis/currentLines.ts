@@ -2,7 +2,7 @@
 
 import { groupBy } from '../base/collections';
 import type { NodeProfile } from '../nodes/nodeProfile';
-import { folderOf } from './bundleLayouts';
+import { folderOf, isDumpOfObjects } from './bundleLayouts';
 import { type Evidence, elapsedBetween, hour, isAfter, minute, second } from './evidence';
 import type { Member } from './findMembers';
 import { findProgramMessage, type ProgramMessageId, programMessages } from './logs/programMessages';
@@ -51,7 +51,7 @@ export function judgeReports(
       (run.program === 'kubelet' && signal.last.time < changedAt) ||
       (healthy !== undefined && (isDisprovedBy(healthy, signal) || hasRestarted(healthy, run, signal))) ||
       // Events and conditions in a dump of objects have no order.
-      (areAllServing && signal.last.time === 0 && /\.(?:ya?ml|json)$/.test(run.file) && !isNamedCause(signal)) ||
+      (areAllServing && signal.last.time === 0 && isDumpOfObjects(run.file) && !isNamedCause(signal)) ||
       signsOfHealth.some(sign => isEndedBy(sign, signal));
     return signalsOf(run, 'clientFailed', 'clientRefused', 'reported', 'fatalLine', 'errorLine', 'pastError').map(
       signal => ({

@@ -45,6 +45,11 @@ describe('the lines of the programs around etcd', () => {
     }
   });
 
+  it('are found at the end of a long log', async () => {
+    const routine = Array<string>(3000).fill(klog('I0302 09:00:00', 'Syncing'));
+    assert.match(await reportOf(...routine, klog('W0302 09:00:01', refused)), /nothing listens/);
+  });
+
   it('are quoted if a program ends for a reason of its own', async () => {
     const log = [
       klog('W0302 13:59:01', refused),

@@ -1,5 +1,6 @@
 /** Records what the programs around etcd say in one file: its clients, and those that start it. */
 
+import { isDumpOfObjects } from '../bundleLayouts';
 import { maxTime, unknownYear } from '../evidence';
 import { decoded, fieldOf, type LogLine } from './logLine';
 import { findProgramMessage, type ProgramMessageId, programMessages } from './programMessages';
@@ -33,6 +34,11 @@ const cancelled = /operation was canceled|context canceled|use of closed network
 const foreignText =
   /(?:user-?[aA]gent[:=]|denied the request|calling webhook|(?:unknown|duplicate) field|Invalid value|\bBody: |(?<=ContainerError):|\boutput=|\bURI=).*?(?=\(total time: \d+ms\)|$)/;
 
+/** A bundle consists mostly of klog and of dumps of objects. After its first lines, those without one of these words are skipped. */
+const maxUnfilteredLines = 2000;
+const relevantWords =
+  /etcd|member|learner|leader|transform|storage (?:factory|backend)|total time|cached client|command failed|rpc|379\b|:6443/i;
+
 const fatalWords =
   /^(?:panic: |fatal error: |(?:error: )?error execution phase |"command failed")|^.{0,40}(?:\b(?:FATAL|CRITICAL)\b|\[emerg\])/;
 const errorWords =
@@ -55,11 +61,13 @@ export class ProgramLogs {
   /** The program that the name of the file or of its current section names. */
   private section: string;
   private mentionedAt = Number.NEGATIVE_INFINITY;
+  private readonly isDump: boolean;
   private service = '';
   /** The last line in which a script of Bitnami says what it does next. */
   private announcement = '';
 
   constructor(private readonly file: string) {
+    this.isDump = isDumpOfObjects(file);
     const isOfPod = /\/\d+\.log|\/(?:current|previous|logs)\.\w+$/.test(file);
     this.section =
       file
@@ -82,6 +90,11 @@ export class ProgramLogs {
     recorder.run.from ||= program.time;
     recorder.run.to = program.time;
     recorder.run.lines++;
+    const isBulk =
+      recorder.run.lines > maxUnfilteredLines && (line.format === 'klog' || (this.isDump && line.program === ''));
+    if (isBulk && line.level !== 'fatal' && !relevantWords.test(line.message)) {
+      return;
+    }
     const at = { line, number: given.number, time: program.time };
     if (talosEvent.test(line.message)) {
       if (this.service === 'etcd' && line.message.includes('Health check failed')) {

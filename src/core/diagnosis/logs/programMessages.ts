@@ -37,7 +37,7 @@ const [cause, symptom, hint, recovery] = [row('cause'), row('symptom'), row('hin
 
 /** The first match in a line counts, and so does the first row among those of several lines. */
 export const programMessages = {
-  invalidManifest: cause('kubelet', 'config/file.go', /([\w.-]{0,40}etcd[\w.-]{0,60}): couldn't parse as pod/),
+  invalidManifest: cause('kubelet', 'config/file.go', /(etcd[\w.-]{0,60}): couldn't parse as pod/),
   noImage: cause(
     'kubelet',
     'images/types.go',
@@ -174,7 +174,7 @@ export const programMessages = {
   crashLoop: symptom(
     'kubelet',
     'kuberuntime/kuberuntime_manager.go',
-    /restarting failed container[= ]etcd(?![\w-])(?: (?:in )?pod[= ]([\w.-]{1,320}))?|(?:^|\s)([\w-]{0,60}etcd-[\w.-]{1,100}) +\d\/\d +(?:CrashLoopBackOff|Error)/,
+    /restarting failed container[= ]etcd(?![\w-])(?: (?:in )?pod[= ]([\w.-]{1,320}))?|(etcd-[\w.-]{1,100}) +\d\/\d +(?:CrashLoopBackOff|Error)/,
   ),
   probeFailed: symptom(
     'kubelet',
@@ -311,12 +311,15 @@ export type ProgramMessageId = keyof typeof programMessages;
 
 export const programMessageIds = Object.keys(programMessages) as readonly ProgramMessageId[];
 
-/** Each pattern requires one of these words, which most lines of a large log lack. */
-const keywords =
-  /etcd|member|cluster|learner|snapshot|datastore|bootstrap|transform|storage|node (?:name|IP)|tombstone|CA certs|S3|data store|leader|cached client|endpoint|machines|DCS|revision|malformed|no action|up and running|total time|:6443|previous deployments/i;
+/** One search takes a fraction of the time of all. A reference to a group would get a wrong number in it, so such a pattern is cut there. */
+const anyMessage = new RegExp(
+  Object.values(programMessages)
+    .map(({ pattern: { source } }) => (/\\\d/.test(source) ? source.slice(0, source.indexOf('(')) : source))
+    .join('|'),
+);
 
 export function findProgramMessage(text: string): ProgramMessageId | undefined {
-  return keywords.test(text) ? programMessageIds.find(id => programMessages[id].pattern.test(text)) : undefined;
+  return anyMessage.test(text) ? programMessageIds.find(id => programMessages[id].pattern.test(text)) : undefined;
 }
 
 export function findSubject(id: ProgramMessageId, text: string): string | undefined {
