@@ -48,12 +48,15 @@ export async function readLiveAnswer(
   options: CallOptions,
 ): Promise<LiveAnswer> {
   store.requireEtcd();
-  const request = keyPrefix && { ...prefixRange(bytesFromText(keyPrefix)), countOnly: true, isSerializable: true };
+  // Somebody can have deleted the keys of the distribution, but hardly all Deployments too.
+  const prefixes = keyPrefix ? [keyPrefix, '/registry/deployments/'] : [];
+  const count = (prefix: string) =>
+    store.range({ ...prefixRange(bytesFromText(prefix)), countOnly: true, isSerializable: true }, options);
   const [status, members, keys] = await Promise.all([
     store.status(options),
     // A learner lists no members, and a user can lack the permission to read.
     store.members(options).catch(error => throwIfUnexpected(error)),
-    request ? store.range(request, options).catch(error => throwIfUnexpected(error)) : undefined,
+    Promise.all(prefixes.map(count)).catch(error => throwIfUnexpected(error)),
   ]);
   const { memberId, clusterId, revision } = status.header;
   const alarms = [...new Set(statusAlarms(status).map(({ type }) => type))];
@@ -82,7 +85,7 @@ export async function readLiveAnswer(
       clientUrl: withoutUsers(clientUrl),
       evidence,
     })),
-    lacksKubernetes: keys?.count === 0,
+    lacksKubernetes: prefixes.length > 0 && keys?.every(each => each.count === 0) === true,
     evidence,
   };
 }
