@@ -150,18 +150,18 @@ describe('the diagnosis of real nodes', () => {
 
     it('advises no restore for a stray etcd, a wrong volume, a closed peer port, or a member that never started', async () => {
       await nodes.on(
-        'cp3',
+        'cp2',
         whileDown('systemd-run --unit etcd --property Type=notify /share/etcd --data-dir /root/stray'),
       );
-      await expectCauses(allHosts, 'port-in-use cp3');
+      await expectCauses(allHosts, 'port-in-use cp2');
       await nodes.on(
-        'cp3',
+        'cp2',
         whileDown(`cp ${manifest} /var/tmp/good; sed -i 's#path: /var/lib/etcd#&-new#' ${manifest}`),
       );
-      assert.match(await expectCauses(allHosts, 'already-bootstrapped cp3'), /FIRST check cp3\/var\/lib\/etcd\/member/);
-      await nodes.on('cp3', whileDown(`sed '/listen-peer/s/10.77.0.13/127.0.0.1/' /var/tmp/good >${manifest}`));
-      await expectCauses(allHosts, 'cp3 runs, but refuses the connections of the other members');
-      await nodes.on('cp3', whileDown(`cp /var/tmp/good ${manifest}`));
+      assert.match(await expectCauses(allHosts, 'already-bootstrapped cp2'), /FIRST check cp2\/var\/lib\/etcd\/member/);
+      await nodes.on('cp2', whileDown(`sed '/listen-peer/s/10.77.0.12/127.0.0.1/' /var/tmp/good >${manifest}`));
+      await expectCauses(allHosts, 'cp2 runs, but refuses the connections of the other members');
+      await nodes.on('cp2', whileDown(`cp /var/tmp/good ${manifest}`));
       await nodes.on('cp1', `until ${etcdctl} member add cp4 --peer-urls https://10.77.0.14:2380; do sleep 2; done`);
       await expectCauses(allHosts, 'added-member-not-started 10.77.0.14');
     });
