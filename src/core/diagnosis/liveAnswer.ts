@@ -50,13 +50,16 @@ export async function readLiveAnswer(
   store.requireEtcd();
   // Somebody can have deleted the keys of the distribution, but hardly all Deployments too.
   const prefixes = keyPrefix ? [keyPrefix, '/registry/deployments/'] : [];
-  const count = (prefix: string) =>
-    store.range({ ...prefixRange(bytesFromText(prefix)), countOnly: true, isSerializable: true }, options);
+  const requests = prefixes.map(prefix => ({
+    ...prefixRange(bytesFromText(prefix)),
+    countOnly: true,
+    isSerializable: true,
+  }));
   const [status, members, keys] = await Promise.all([
     store.status(options),
     // A learner lists no members, and a user can lack the permission to read.
     store.members(options).catch(error => throwIfUnexpected(error)),
-    Promise.all(prefixes.map(count)).catch(error => throwIfUnexpected(error)),
+    Promise.all(requests.map(request => store.range(request, options))).catch(error => throwIfUnexpected(error)),
   ]);
   const { memberId, clusterId, revision } = status.header;
   const alarms = [...new Set(statusAlarms(status).map(({ type }) => type))];
