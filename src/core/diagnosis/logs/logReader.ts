@@ -2,6 +2,7 @@
 
 import { findPod } from '../bundleLayouts';
 import { hour, maxTime } from '../evidence';
+import { Continuations, isQuoted, libraryLine, shapeOf } from './embeddedLines';
 import { type Meaning, meaningOf } from './knownMessages';
 import { decoded, fieldOf, type LogLine, parseLogLine, withoutUsers } from './logLine';
 import { ProgramLogs } from './programLogs';
@@ -27,8 +28,6 @@ export interface ReadLog {
 const [maxOrigins, maxRuns, maxDetailedRuns] = [16, 100, 10];
 /** In characters. A dump of /metrics has about 200,000. */
 const [maxLine, maxOtherText] = [64 * 1024, 2 * 1024 * 1024];
-/** Characters. Container runtimes split a line after 16 KiB, and journald after 48 KiB. */
-const minSplitLine = 16_000;
 const maxOtherLines = 30_000;
 const maxCachedLength = 200;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: the sequences of a terminal begin with one.
@@ -41,9 +40,6 @@ const pastStart = 5;
 /** The programs whose lines in a journal can be those of etcd. */
 const runsEtcd = /etcd|^(?:|container|k3s|rke2|k0s|docker.*|podman|bash|sh|[\da-f]{12})$/;
 const etcdUnit = /^[\w@.-]{0,60}(?:etcd|k3s|rke2-server)[\w@.-]{0,60}: /;
-/** gRPC and Go's HTTP server write into the log of etcd, and repeat what a client has sent. */
-const libraryLine =
-  /^(?:\d{4}\/\d\d\/\d\d [\d:.]{8,20} (?!\[[a-z]+\] )|(?:WARNING|ERROR|INFO): (?:\d{4}\/|\[)|\[(?:core|transport)\] |(?:grpc|transport|http2?): )/;
 /** Beside its JSON, etcd itself writes only these. */
 const ownPlainLine =
   /^(?:panic: |fatal error: |flag provided but|invalid value "|Error: |go\.etcd\.io\/|github\.com\/)/;
@@ -51,10 +47,6 @@ const ownPlainLine =
 const etcdCaller =
   /"caller":"(?:etcd\w*|embed|mvcc|rafthttp|v3rpc|v3compactor|wal|snap|backend|membership|schema|lease|txn|fileutil|netutil)\//;
 const killedInDmesg = /^(?:kern:.{0,12})?(?:\[[^\]]{1,40}\]:? )?(?:Memory cgroup o|O)ut of memory: Killed process/;
-/** A paste can have a stray space. */
-const minIndentation = 8;
-const maxBodyLines = 50;
-
 /** etcd ends after these messages, whatever their level. */
 const lastWords =
   /^(?:panic: |fatal error: |failed to start etcd|creating \w+ listener failed|failed to verify flags|error verifying flags)/;
@@ -77,8 +69,7 @@ export class LogReader {
   private readonly otherLines = new Map<number, string>();
   /** The last message of each length. A map of the messages would have to hash each. */
   private readonly meanings: ({ readonly message: string; readonly meaning: Meaning | undefined } | undefined)[] = [];
-  /** The hosts and programs whose last line can continue in the next one. */
-  private readonly continued = new Set<string>();
+  private readonly continuations = new Continuations();
   private hasFailedLogin = false;
   private otherLength = 0;
   private rest = '';
@@ -89,10 +80,6 @@ export class LogReader {
   private spread = '';
   /** The text so far, while it is short enough to be pasted. */
   private pasted: string | undefined = '';
-  /** The indentation of the last line of a log, if it can continue in lines with more. */
-  private indentation: number | undefined;
-  /** The lines that can still be a response, which an API server logs as it is. */
-  private bodyLines = 0;
   private readonly canBeOfEtcd: boolean;
 
   constructor(private readonly file: string) {
@@ -148,7 +135,7 @@ export class LogReader {
     }
     const line = parseLogLine(text);
     const { format, program, message } = line;
-    const isRest = this.isRest(line, text.length);
+    const isRest = this.continuations.isRest(line, text.length);
     const stream = this.streams.get(line.origin);
     this.time = timeOf(line, stream?.dated, this.time);
     const at = { line, number: this.number, time: this.time };
@@ -156,9 +143,9 @@ export class LogReader {
     // The text format has the name of a user as it is, with any lines in it. The real message always ends like this.
     if (this.hasFailedLogin && (text.includes(' was issued') || text.length >= maxLine)) {
       this.streamOf(at, pastStart)?.recorder.stillServes(at);
-    } else if (isRest || this.isQuoted(line, stream)) {
+    } else if (isRest || isQuoted(line, stream?.jsonPrefix)) {
       return;
-    } else if (this.isContinuation(line, text)) {
+    } else if (this.continuations.isContinuation(line, text)) {
       // It can be the output of any Pod, but also a part of a pasted manifest.
     } else if (program === 'systemd' || program === 'kernel' || (format === 'raw' && killedInDmesg.test(message))) {
       this.readSupervisor(at);
@@ -179,47 +166,6 @@ export class LogReader {
     const all = (this.spread || '{') + text.trim().replace(/^("[^"]{1,80}"): /, '$1:');
     this.spread = text[0] === ' ' && all.length < maxLine ? all : '';
     return this.spread === '' ? all : '';
-  }
-
-  /** Returns true for the rest of a line that was split. It can be text that a client has chosen, but no JSON: etcd escapes its quotes. */
-  private isRest({ origin, program, format }: LogLine, length: number): boolean {
-    const isRest = this.continued.size > 0 && this.continued.delete(`${origin} ${program}`);
-    if (length >= minSplitLine && this.continued.size < maxOrigins) {
-      this.continued.add(decoded(`${origin} ${program}`, 400));
-    }
-    return isRest && format !== 'json';
-  }
-
-  /** Returns true if a line of a log is only repeated in a different one, where a client can have put it. */
-  private isQuoted({ prefix, format }: LogLine, stream: Stream | undefined): boolean {
-    if (prefix === '') {
-      return false;
-    }
-    const isLikeOthers = stream?.jsonPrefix === undefined || stream.jsonPrefix === shapeOf(prefix);
-    return (
-      !isLikeOthers ||
-      (libraryLine.test(prefix) && /[a-z]{4}.* .* /.test(prefix)) ||
-      (format !== 'raw' && prefix[0] === '\t')
-    );
-  }
-
-  /** Returns true for the further lines of a message, which klog and journalctl indent. */
-  private isContinuation({ program, format, prefix, message }: LogLine, text: string): boolean {
-    const indentation = text[0] === ' ' || text[0] === '\t' ? text.length - text.trimStart().length : 0;
-    if (this.bodyLines > 0 && format !== 'klog') {
-      this.bodyLines = message.includes(', Header: map[') ? 0 : this.bodyLines - 1;
-      return true;
-    }
-    this.bodyLines =
-      format === 'klog' && message.includes(', Body: ') && !message.includes(', Header: map[') ? maxBodyLines : 0;
-    if (this.indentation !== undefined) {
-      const isIndentedInside = program !== '' && /^(?:\s|#011)/.test(prefix || (format === 'raw' ? message : ''));
-      if (isIndentedInside || text[0] === '\t' || indentation >= this.indentation + minIndentation) {
-        return true;
-      }
-    }
-    this.indentation = format === 'klog' || format === 'logrus' || program !== '' ? indentation : undefined;
-    return false;
   }
 
   /** Returns false if the line is not one of etcd. */
@@ -388,11 +334,6 @@ export class LogReader {
     }
     return meaning;
   }
-}
-
-/** Returns what the prefixes of one wrapper have in common: their brackets, bars and quotes. */
-function shapeOf(prefix: string): string {
-  return prefix && `…${prefix.replace(/[^[\]|"]+/g, '')}`;
 }
 
 /** `etcd --version` prints the line with which etcd 3.4 starts. */
