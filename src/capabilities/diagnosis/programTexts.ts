@@ -130,10 +130,13 @@ export function programText({ message, subject = '', quoted }: Words): CauseText
     },
     serverNotServing: {
       title: subject
-        ? l10n.t('k3s or RKE2 cannot start: the server that it is to join does not serve at {0}', quoted)
-        : l10n.t('k3s or RKE2 cannot start: the server that it is to join does not serve'),
+        ? l10n.t(
+            'k3s or RKE2 cannot start: it gets no CA certificate from the server that it is to join, at {0}',
+            quoted,
+          )
+        : l10n.t('k3s or RKE2 cannot start: it gets no CA certificate from the server that it is to join'),
       remedy: l10n.t(
-        'Check the URL in the setting server, and diagnose that server. If it waits for a quorum after an outage, start the servers that are already members, and have their data, without that setting.',
+        'The end of the line has the reason. Check the URL in the setting server, that its name resolves, and diagnose that server. If it waits for a quorum after an outage, start the servers that are already members, and have their data, without that setting.',
       ),
     },
     noEtcdUser: {

@@ -71,7 +71,7 @@ describe('the lines of the programs around etcd', () => {
 
   const pastes: readonly (readonly [RegExp, ...string[]])[] = [
     [
-      /does not serve at "cp-1:6443"/,
+      /to join, at "cp-1:6443"/,
       logrus('fatal', 'failed to get CA certs at https://cp-1:6443/cacerts: 503 Service Unavailable'),
     ],
     [
