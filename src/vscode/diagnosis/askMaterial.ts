@@ -38,13 +38,11 @@ export async function askMaterial(services: Services): Promise<ChosenMaterial | 
   const { document } = vscode.window.activeTextEditor ?? {};
   const isSaved = document?.uri.scheme === 'file' && !document.isDirty;
   const connections = services.connections.all.filter(isCluster).map(({ configuration }) => configuration);
+  const throughSsh = l10n.t(
+    'Reads logs and settings, and asks each member with the client key of its node. Changes nothing.',
+  );
   const choices = [
-    choice(
-      'remote',
-      l10n.t('Through ssh…'),
-      l10n.t('Reads logs and settings, and asks each member with the client key of its node. Changes nothing.'),
-      askHosts,
-    ),
+    choice('remote', l10n.t('Through ssh…'), throughSsh, askHosts),
     choice(
       'folder-opened',
       l10n.t('Folder…'),
@@ -69,11 +67,12 @@ export async function askMaterial(services: Services): Promise<ChosenMaterial | 
       () => askContext(services),
     ),
     ...connections.map(each =>
-      choice('plug', shortened(each.name), shortened(each.ssh ?? each.endpoints.join(', ')), () => ({
-        ...sourcesOfConnection(each),
-        name: each.name,
-        connectionId: each.id,
-      })),
+      choice(
+        'plug',
+        shortened(each.name),
+        each.ssh ? `${shortened(each.ssh)}: ${throughSsh}` : shortened(each.endpoints.join(', ')),
+        () => ({ ...sourcesOfConnection(each), name: each.name, connectionId: each.id }),
+      ),
     ),
     choice('beaker', l10n.t('Sample'), l10n.t('The logs of a real cluster in which one member does not start'), () => ({
       name: l10n.t('Sample'),
