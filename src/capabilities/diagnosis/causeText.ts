@@ -1,6 +1,6 @@
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Finding } from '../../core/diagnosis/finding';
-import type { Member } from '../../core/diagnosis/findMembers';
+import type { Member } from '../../core/diagnosis/knownMember';
 import { quotedText, shortened, textLanguage } from '../../report/messageText';
 import { dateTimeText } from '../../report/timeText';
 import { MemberCommands } from './memberCommands';

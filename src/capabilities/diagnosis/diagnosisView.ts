@@ -4,7 +4,7 @@ import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { type Evidence, factIn, second } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
-import { idOf } from '../../core/diagnosis/findMembers';
+import { idOf } from '../../core/diagnosis/knownMember';
 import type { Run } from '../../core/diagnosis/logs/run';
 import type { UnreadReason } from '../../core/diagnosis/readMaterial';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';

@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { isAlone } from '../../core/diagnosis/clusterPicture';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
-import { flagOf, ownPeerUrl } from '../../core/diagnosis/findMembers';
+import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
 import { suggestFlag } from '../../core/diagnosis/suggestFlag';
 import { shellWord } from '../../report/etcdctlCommand';

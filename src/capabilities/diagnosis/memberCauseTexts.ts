@@ -1,7 +1,7 @@
 /** Causes in the data of a member, and in who the members are. */
 import * as l10n from '@vscode/l10n';
 import { currentRun } from '../../core/diagnosis/clusterPicture';
-import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/findMembers';
+import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { endOf } from '../../core/diagnosis/logs/run';
 import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
 import { shellWord } from '../../report/etcdctlCommand';

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
-import { flagOf, hostOf, idOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
+import { flagOf, hostOf, idOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { type DistributionId, distributions, isRancher, usualDataDirectory } from '../../core/nodes/distributions';
 import { shellWord } from '../../report/etcdctlCommand';
 import { nameText } from '../../report/messageText';

@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
-import type { Member } from '../../core/diagnosis/findMembers';
+import type { Member } from '../../core/diagnosis/knownMember';
 import { distributions } from '../../core/nodes/distributions';
 import { bytesText, nameText, numberText } from '../../report/messageText';
 import type { ReportSection } from '../../report/reportView';

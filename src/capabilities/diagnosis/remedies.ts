@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
-import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/findMembers';
+import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
 import { distributions, isRancher } from '../../core/nodes/distributions';
 import { shellWord } from '../../report/etcdctlCommand';

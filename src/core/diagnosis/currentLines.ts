@@ -4,7 +4,7 @@ import { groupBy } from '../base/collections';
 import type { NodeProfile } from '../nodes/nodeProfile';
 import { folderOf, isDumpOfObjects } from './bundleLayouts';
 import { type Evidence, elapsedBetween, hour, isAfter, minute, second } from './evidence';
-import type { Member } from './findMembers';
+import type { Member } from './knownMember';
 import { findProgramMessage, type ProgramMessageId, programMessages } from './logs/programMessages';
 import { lastOf, maxExcerptLines, type Run, type Signal, signalsOf } from './logs/run';
 import type { ReadFile } from './readMaterial';

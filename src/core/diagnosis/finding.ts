@@ -1,6 +1,6 @@
 import type { Cluster } from './clusterPicture';
 import type { Evidence } from './evidence';
-import type { Member } from './findMembers';
+import type { Member } from './knownMember';
 import type { ProgramMessageId } from './logs/programMessages';
 import type { Fault, Reason } from './logs/reasons';
 import type { Period } from './logs/run';

@@ -3,7 +3,7 @@
 import { getOrCreate } from '../../core/base/collections';
 import { isEtcdscopeError } from '../../core/base/errors';
 import { fullPath, readRegularFile } from '../../core/base/regularFile';
-import { parseInitialCluster } from '../../core/diagnosis/findMembers';
+import { parseInitialCluster } from '../../core/diagnosis/knownMember';
 import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
 import type { MaterialFile } from '../../core/diagnosis/readMaterial';
 import { parseEndpoints } from '../../core/etcd/endpoint';

@@ -3,7 +3,7 @@
 import { currentRun } from '../clusterPicture';
 import { type Evidence, hour } from '../evidence';
 import { certain, isExplained, likely, type Rule } from '../finding';
-import { flagOf, type Member } from '../findMembers';
+import { flagOf, type Member } from '../knownMember';
 import { isEmptyMember, type LiveAnswer } from '../liveAnswer';
 import { endOf, lastOf } from '../logs/run';
 import { defaultQuota, maxShareWithRoom } from './loadRules';

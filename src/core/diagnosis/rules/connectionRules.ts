@@ -4,7 +4,7 @@ import { type Cluster, currentRun, type Failure, isRecent } from '../clusterPict
 import { type Evidence, isAfter, second } from '../evidence';
 import { type FoundCertificate, isSignedBy } from '../files/certificateFile';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { addressOf, certificatesOf, flagOf, hostOf, type Member, peerUrlOf } from '../findMembers';
+import { addressOf, certificatesOf, flagOf, hostOf, type Member, peerUrlOf } from '../knownMember';
 import type { Reason } from '../logs/reasons';
 import { endOf, lastAbout, type Signal, signalsOf } from '../logs/run';
 import { listedUrlOf } from './membershipRules';

@@ -4,7 +4,7 @@ import { defaultThresholds } from '../../health/thresholds';
 import { type Cluster, currentRun, isRecent, memberWithId } from '../clusterPicture';
 import { type Evidence, factIn, hour, isAfter, latestOf, minute, second } from '../evidence';
 import { certain, type Finding, likely, type Rule } from '../finding';
-import { flagOf, type Member } from '../findMembers';
+import { flagOf, type Member } from '../knownMember';
 import {
   type Cost,
   lastOf,

@@ -9,7 +9,7 @@ import { currentRun } from '../clusterPicture';
 import { type Evidence, factIn, second } from '../evidence';
 import { isLiteral } from '../files/settingsFile';
 import { type CauseId, certain, isExplained, likely, type Rule, type SymptomId } from '../finding';
-import { absenceOf, factOnNode, hostOf, type Member } from '../findMembers';
+import { absenceOf, factOnNode, hostOf, type Member } from '../knownMember';
 import { isEmptyMember } from '../liveAnswer';
 import { endOf, faultsOf, lastOf } from '../logs/run';
 import type { ReadFile } from '../readMaterial';

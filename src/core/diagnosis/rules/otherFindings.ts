@@ -4,7 +4,7 @@ import { defaultThresholds } from '../../health/thresholds';
 import { type Cluster, currentRun, isRecent, isUnresponsive, memberWithId } from '../clusterPicture';
 import { type Evidence, factIn, hour, isAfter, latestOf, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type RemarkId, type Rule, type SymptomId } from '../finding';
-import { absenceOf, flagOf, type Member, ownPeerUrl } from '../findMembers';
+import { absenceOf, flagOf, type Member, ownPeerUrl } from '../knownMember';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, signalsOf } from '../logs/run';
 import { allCertificates, handshakesOf } from './connectionRules';
 import { isExcerpt, slowMembers } from './loadRules';

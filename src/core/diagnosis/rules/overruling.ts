@@ -2,7 +2,7 @@
 
 import type { Cluster } from '../clusterPicture';
 import type { CauseId, Finding } from '../finding';
-import type { Member } from '../findMembers';
+import type { Member } from '../knownMember';
 
 /** What a cause says about the present, if a stronger source can check it. By default: that its members do not work. */
 const claims: Partial<Record<CauseId, 'alarm' | 'certificate' | 'learner' | 'noQuorum' | 'ownData' | 'nothing'>> = {

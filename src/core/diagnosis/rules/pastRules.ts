@@ -3,7 +3,7 @@
 import type { Cluster } from '../clusterPicture';
 import { second } from '../evidence';
 import { certain, type Finding, type RemarkId } from '../finding';
-import type { Member } from '../findMembers';
+import type { Member } from '../knownMember';
 import { type ProgramMessageId, programMessages } from '../logs/programMessages';
 import { lastOf, type Period, type Run, type Signal, type SlowPeriod, signalsOf } from '../logs/run';
 

@@ -4,7 +4,7 @@ import { type Cluster, currentRun, isAlone } from '../clusterPicture';
 import { type Evidence, factIn, minute } from '../evidence';
 import type { DataDirectory, DirectoryProblem } from '../files/dataDirectory';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { factOnNode, flagOf, idOf, type Member, ownPeerUrl } from '../findMembers';
+import { factOnNode, flagOf, idOf, type Member, ownPeerUrl } from '../knownMember';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, type Signal } from '../logs/run';
 import type { ReadFile } from '../readMaterial';
 

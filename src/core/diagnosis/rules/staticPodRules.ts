@@ -5,7 +5,7 @@ import { type Evidence, factIn } from '../evidence';
 import { findMount, listProbePorts } from '../files/manifestFile';
 import { isLiteral } from '../files/settingsFile';
 import { certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { addressOf, factOnNode } from '../findMembers';
+import { addressOf, factOnNode } from '../knownMember';
 import { listManifests } from './nodeRules';
 
 export const podMismatch: Rule = ({ members }, earlier) =>

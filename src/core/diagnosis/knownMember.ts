@@ -1,0 +1,105 @@
+/** A member as a diagnosis knows it, and the questions that rules ask about one. */
+
+import type { NodeProfile } from '../nodes/nodeProfile';
+import { type Evidence, factIn } from './evidence';
+import type { FoundCertificate } from './files/certificateFile';
+import { certificateOf } from './files/certificateFile';
+import type { ListedMember } from './files/pastedOutput';
+import { isLiteral } from './files/settingsFile';
+import type { Inquiry, LiveAnswer } from './liveAnswer';
+import type { Run } from './logs/run';
+import type { ReadFile } from './readMaterial';
+
+export interface Member {
+  /** Its name, or else what is known of it: a folder, a host or an ID. It is hostile text. */
+  name: string;
+  isNamed: boolean;
+  /** All IDs that it has had. A restore or a replacement gives it a new one. */
+  readonly ids: Set<string>;
+  /** Oldest first; none if its log is not given. */
+  runs: Run[];
+  /** Its files other than logs. */
+  readonly files: ReadFile[];
+  /** The peer URL that the others have for it. */
+  listedUrl?: string;
+  /** Its row in a member list that was printed, or that a member has returned. */
+  listed?: ListedMember;
+  /** `folder` is the start of the names of its files. */
+  node?: NodeProfile & { readonly folder: string };
+  answer?: LiveAnswer;
+  /** Why it did not answer, if it was asked. */
+  refusal?: Inquiry;
+  /** What ssh got instead of an answer from its machine. */
+  silence?: Evidence;
+}
+
+/** A cluster has at most nine, but the files can be of several. */
+export const maxMembers = 40;
+
+/** Returns a setting of a member: from the probe of its node, from its last start, or else from its files. */
+export function flagOf({ runs, files, node }: Member, name: string): string | undefined {
+  const written = files
+    .flatMap(({ settings }) => settings?.settings ?? [])
+    .find(each => each.name === name && isLiteral(each.value));
+  const earlier = runs.findLast(({ flags }) => flags.has(name));
+  return node?.flags.get(name) ?? runs.at(-1)?.flags.get(name) ?? written?.value ?? earlier?.flags.get(name);
+}
+
+/** Returns the peer URL that a member is started with. */
+export function ownPeerUrl(member: Member): string | undefined {
+  return flagOf(member, 'initial-advertise-peer-urls')?.split(',')[0];
+}
+
+export function peerUrlOf(member: Member): string | undefined {
+  return ownPeerUrl(member) ?? member.listedUrl ?? initialClusterOf(member).find(([name]) => name === member.name)?.[1];
+}
+
+export function idOf({ runs, ids, listed }: Member): string | undefined {
+  return listed?.id ?? runs.findLast(({ id }) => id)?.id ?? [...ids].at(-1);
+}
+
+/** Returns what the probe has found at a path of the node of a member. */
+export function factOnNode({ node }: Member, path: string, text = ''): Evidence {
+  return factIn(`${node?.folder.slice(0, -1)}${path}`, text);
+}
+
+/** Returns the evidence that the node of a member runs no etcd. A killed process logs nothing, so only this shows that it is gone. */
+export function absenceOf(member: Member): Evidence | undefined {
+  return member.node?.isRunning === false ? factOnNode(member, '/proc', 'no etcd process') : undefined;
+}
+
+export function certificatesOf(member: Member): readonly FoundCertificate[] {
+  const all = member.files.flatMap(({ name, certificates, port }) =>
+    port?.certificate
+      ? [certificateOf(port.certificate, port.side === 'peer' ? 'peer' : 'server', name)]
+      : certificates,
+  );
+  const used = ['cert-file', 'peer-cert-file'].flatMap(flag => flagOf(member, flag)?.split('/').at(-1) ?? []);
+  const isUsed = ({ evidence }: FoundCertificate) =>
+    evidence.line === 0 || used.some(name => evidence.file.endsWith(`/${name}`));
+  // A certificate beside the one that the settings name is not the server's.
+  const hasOwn = all.some(each => each.role === 'server' && each.evidence.line > 0 && isUsed(each));
+  return all.map(each => (hasOwn && each.role === 'server' && !isUsed(each) ? { ...each, role: 'client' } : each));
+}
+
+/** Returns the host of a URL or of `host:port`, without the brackets of IPv6. */
+export function hostOf(address: string | undefined): string {
+  return addressOf(address)
+    .replace(/:\d+$/, '')
+    .replace(/^\[|\]$/g, '');
+}
+
+/** Returns `host:port` of a URL. */
+export function addressOf(url: string | undefined): string {
+  return (url ?? '').replace(/^\w+:\/\//, '').replace(/\/$/, '');
+}
+
+/** Returns the entries of `--initial-cluster`. */
+export function initialClusterOf(member: Member): readonly (readonly [name: string, url: string])[] {
+  return parseInitialCluster(flagOf(member, 'initial-cluster'));
+}
+
+export function parseInitialCluster(value = ''): readonly (readonly [name: string, url: string])[] {
+  const entries = value.split(',', maxMembers).map(entry => entry.split('='));
+  return entries.flatMap(([name, url]) => (name && url ? [[name, url] as const] : []));
+}
