@@ -21,6 +21,7 @@ export interface ProgramMessage {
    * if nothing else is known. A `recovery` ends the trouble before it.
    */
   readonly kind: 'cause' | 'symptom' | 'hint' | 'recovery';
+  /** The file with its main wording. Alternatives can be from neighboring files, or from older releases. */
   readonly source: string;
   /** Its first group that matches is the subject of the text. */
   readonly pattern: RegExp;
@@ -101,7 +102,7 @@ export const programMessages = {
   ),
   noEtcdUser: cause('rke2', 'cli/cmds/profile_linux.go', /missing required.{0,40}unknown (?:user|group) etcd/),
 
-  noTalosAddress: cause('talos', 'controllers/etcd/spec.go', /Waiting for etcd spec/),
+  noTalosAddress: cause('talos', 'system/service_runner.go', /Waiting for etcd spec/),
   alreadyBootstrapped: cause('talos', 'system/services/etcd.go', /etcd data directory is not empty/),
   twoMembers: cause(
     'talos',
@@ -154,7 +155,7 @@ export const programMessages = {
   upgradeFailed: symptom(
     'kubeadm',
     'phases/upgrade/staticpods.go',
-    /Failed to upgrade etcd|when trying to upgrade the etcd cluster|rolling back local etcd|[Pp]od hash for component etcd/,
+    /Failed to upgrade etcd|when trying to upgrade the etcd cluster|rolling back local etcd|Pod hash for component etcd/,
   ),
   memberCheckFailed: symptom(
     'kubeadm',
@@ -183,7 +184,7 @@ export const programMessages = {
   ),
   noStorage: symptom(
     'apiServer',
-    'storage/storagebackend/factory/etcd3.go',
+    'registry/generic/storage_decorator.go; kubernetes, pkg/controlplane/reconcilers/lease.go',
     /[Ee]rror creating storage factory|Unable to create storage backend/,
   ),
   notReady: symptom(
@@ -287,10 +288,14 @@ export const programMessages = {
   scriptOnly: hint('bitnami', 'libetcd.sh', /==> (?:Initializing etcd|Detected data from previous deployments)/),
   slowApiServer: hint(
     'apiServer',
-    'storage/etcd3/store.go',
+    'k8s.io/utils, trace/trace.go; kube-controller-manager, app/controllermanager.go',
     /^Trace\[\d{1,12}\]: .{0,600}\(total time: (?:[2-9]|\d{2,4})\d{3}ms\)|leaderelection lost/,
   ),
-  apiServerDown: hint('kubelet', 'kubelet_node_status.go', /:6443(?:: connect: connection refused| was refused)/),
+  apiServerDown: hint(
+    'kubelet',
+    'kubelet_node_status.go; kubectl, pkg/cmd/util/helpers.go',
+    /:6443(?:: connect: connection refused| was refused)/,
+  ),
 
   kubeadmDone: recovery(
     'kubeadm',
