@@ -1,7 +1,8 @@
 /** Writes the command line that runs a capability, for a person to paste. */
+
 import { bytesFromText } from '../core/base/bytes';
+import { shellWord } from '../core/base/shellWord';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import { shellWord } from '../report/etcdctlCommand';
 import { prefixFromInput } from '../report/keyInput';
 import type { InputField } from './capability';
 

@@ -1,9 +1,9 @@
 import type { Capability, RunContext } from '../capabilities/capability';
 import type { ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
+import { shellWord } from '../core/base/shellWord';
 import type { EtcdStore } from '../core/etcd';
 import { interruptedChanges } from '../core/writes/changeJournal';
-import { shellWord } from '../report/etcdctlCommand';
 import { levelSymbols } from '../report/levels';
 import { shortened, textLanguage } from '../report/messageText';
 import { dateTimeText } from '../report/timeText';

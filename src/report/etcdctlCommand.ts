@@ -1,5 +1,5 @@
+import { shellWord } from '../core/base/shellWord';
 import type { ConnectionConfiguration } from './connectionConfiguration';
-import { visible } from './writers/markdownText';
 
 /**
  * For commands that rewrite or compact a database: by default, etcdctl gives up after five seconds while the member continues, and the
@@ -9,22 +9,6 @@ export const patient = '--command-timeout=10m';
 
 /** The number of characters that fit on a line beside the sidebar. */
 const maxLineLength = 90;
-
-/** Ends single quotes in PowerShell, or is an operator of cmd, which only knows double quotes. */
-const unsafeInSingleQuotes = /(['‘’‚‛&|<>^]+)/;
-
-/**
- * Returns a value quoted as a single argument for a POSIX shell, on one line. Nothing in it is run either if the command is pasted into
- * PowerShell or cmd. Double quotes are replaced: PowerShell before 7.3 does not escape them for programs, so that a name could add options.
- */
-export function shellWord(given: string): string {
-  const text = visible(given).replaceAll('"', '\uFFFD');
-  if (/^[\w@+=:,./-]+$/.test(text)) {
-    return text;
-  }
-  const parts = text.split(unsafeInSingleQuotes);
-  return parts.map((part, index) => (index % 2 === 1 ? `"${part}"` : `'${part}'`)).join('');
-}
 
 export type ReachedBy = Pick<ConnectionConfiguration, 'endpoints' | 'tls' | 'username'>;
 

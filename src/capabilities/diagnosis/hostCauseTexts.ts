@@ -1,12 +1,12 @@
 /** Causes outside of the data: settings, the machine, the network and certificates. */
 
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../core/base/shellWord';
 import { isAlone } from '../../core/diagnosis/clusterPicture';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
 import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
 import { suggestFlag } from '../../core/diagnosis/suggestFlag';
-import { shellWord } from '../../report/etcdctlCommand';
 import { millisecondsText } from '../../report/messageText';
 import type { CauseText, Words } from './causeText';
 import { chained } from './memberCommands';

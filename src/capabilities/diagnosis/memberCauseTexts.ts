@@ -1,10 +1,11 @@
 /** Causes in the data of a member, and in who the members are. */
+
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../core/base/shellWord';
 import { currentRun } from '../../core/diagnosis/clusterPicture';
 import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { endOf } from '../../core/diagnosis/logs/run';
 import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
-import { shellWord } from '../../report/etcdctlCommand';
 import { shortened } from '../../report/messageText';
 import { forceNewClusterAdvice } from '../../report/quorumText';
 import type { CauseText, Words } from './causeText';

@@ -1,10 +1,10 @@
 /** Shell commands for one member, as its distribution runs it. All are for root. What comes from the material is quoted, or is not used. */
 
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../core/base/shellWord';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import { flagOf, hostOf, idOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { type DistributionId, distributions, isRancher, usualDataDirectory } from '../../core/nodes/distributions';
-import { shellWord } from '../../report/etcdctlCommand';
 import { nameText } from '../../report/messageText';
 import { manifests, stoppedManifests } from '../backups/restoreGuide/restoreSteps';
 

@@ -1,8 +1,8 @@
 /** Causes in what starts etcd on a node. */
 
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../core/base/shellWord';
 import { distributions } from '../../core/nodes/distributions';
-import { shellWord } from '../../report/etcdctlCommand';
 import type { CauseText, Words } from './causeText';
 import { programText } from './programTexts';
 import { othersAreNewer, rejoin } from './remedies';

@@ -1,12 +1,12 @@
 /** The remedies that several causes share. Each was tried on real members: see test/integration/diagnosis. */
 
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
 import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
 import { distributions, isRancher } from '../../core/nodes/distributions';
-import { shellWord } from '../../report/etcdctlCommand';
 import { firstNames, nameText, shortened } from '../../report/messageText';
 import { setMemberAside } from '../backups/restoreGuide/restoreCommands';
 import { directoriesOf } from './directorySection';

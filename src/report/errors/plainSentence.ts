@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
-import { shellWord } from '../etcdctlCommand';
+import { shellWord } from '../../core/base/shellWord';
 import { shortened, withSuggestion } from '../messageText';
 import { terminalAdvice } from '../writers/terminalCommands';
 import { errorSentence } from './errorSentences';

@@ -4,6 +4,7 @@
  * (backslash escapes, code spans, fenced code), GitHub Flavored Markdown (tables, and bare addresses that become
  * links).
  */
+import { visible } from '../../core/base/visible';
 import { shortened } from '../messageText';
 
 /** What a preview turns into a link, or GitHub into a mention: with a domain, an at sign, two slashes, or the number of an issue. */
@@ -87,14 +88,6 @@ export function markdownTable(
   const line = (cells: readonly string[]) => `| ${cells.map(cell => cell.replaceAll(/\\?\|/g, '\\|')).join(' | ')} |`;
   const rule = head.map((_, column) => (numbers.includes(column) ? '---:' : '---'));
   return rows.length === 0 ? [] : [line(head), line(rule), ...rows.map(line)];
-}
-
-/**
- * Returns text on one line, without characters that are invisible or change the writing direction (Unicode: Cc, Cf, Zl,
- * Zp and Default_Ignorable_Code_Point): a name must not look like a different one.
- */
-export function visible(text: string): string {
-  return text.replaceAll(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{DI}]/gu, '\uFFFD');
 }
 
 function longestRun(text: string): number {

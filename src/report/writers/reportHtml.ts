@@ -1,8 +1,8 @@
+import { visible } from '../../core/base/visible';
 import { levelSymbols } from '../levels';
 import { escapedHtml } from '../messageText';
 import type { Prose, ReportFinding, ReportSection, ReportTable, ReportView } from '../reportView';
 import { verdictsOf } from '../reportView';
-import { visible } from './markdownText';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 
 /** For paper too: dark text on white, and no finding or row that continues on the next page. */

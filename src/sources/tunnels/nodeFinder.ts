@@ -1,9 +1,9 @@
 /** Finds the etcd of a control plane node, and reads its certificates there. */
 
 import { posix } from 'node:path';
+import { shellWord } from '../../core/base/shellWord';
 import { allDistributions } from '../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import { shellWord } from '../../report/etcdctlCommand';
 import { mayExist } from '../nodes/probeScript';
 import { type ProbeOutput, runProbe, singleQuoted } from '../nodes/runProbe';
 import { type ProgramTools, programError } from './programs';

@@ -3,10 +3,11 @@
  * PowerShell before 7.3 passes quotes to programs without escaping them (about_Parsing, "Passing arguments that contain quote characters").
  * So arguments are only used for what the shell passes on unchanged. Everything else goes through the standard input of `etcdctl txn`.
  */
+
 import { win32 } from 'node:path';
 import { textFromBytes } from '../../core/base/bytes';
+import { visible } from '../../core/base/visible';
 import { etcdctlStart, type ReachedBy } from '../../report/etcdctlCommand';
-import { visible } from '../../report/writers/markdownText';
 
 /** `bash` includes zsh. `posix` is any other shell with `printf`, such as fish. */
 export type Shell = 'bash' | 'posix' | 'powershell' | 'other';

@@ -8,8 +8,8 @@ import { parse } from 'yaml';
 import { systemdFiles } from '../../../src/capabilities/backups/schedule/backupFiles';
 import { type BackupPlan, schedules } from '../../../src/capabilities/backups/schedule/backupScript';
 import { cronJobFiles } from '../../../src/capabilities/backups/schedule/cronJob';
+import { shellWord } from '../../../src/core/base/shellWord';
 import { openSnapshot } from '../../../src/core/snapshot';
-import { shellWord } from '../../../src/report/etcdctlCommand';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';
 

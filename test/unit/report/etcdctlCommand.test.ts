@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { etcdctlCommand, shellWord } from '../../../src/report/etcdctlCommand';
+import { shellWord } from '../../../src/core/base/shellWord';
+import { etcdctlCommand } from '../../../src/report/etcdctlCommand';
 import { runInPowerShell } from '../../support/powerShell';
 import { seededRandom } from '../../support/seededRandom';
 import { skip } from '../../support/skip';

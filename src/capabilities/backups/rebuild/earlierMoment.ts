@@ -1,7 +1,8 @@
 /** What reports about changes and deletions offer: the whole cluster as it was before them. */
+
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../../core/base/shellWord';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { shellWord } from '../../../report/etcdctlCommand';
 import type { ReportAction, ReportSection } from '../../../report/reportView';
 import type { SourceFacts } from '../../sourceFacts';
 

@@ -3,13 +3,13 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
+import { shellWord } from '../../../core/base/shellWord';
 import { isShortLived } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, resourceNameOf } from '../../../core/kubernetes/registryPath';
 import type { WalFileState } from '../../../core/snapshot/kine/walFile';
 import type { KeyList } from '../../../core/snapshot/rebuild/chooseKeys';
 import type { DatabaseAccount, LostEnd, RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
 import type { RevisionRange } from '../../../core/snapshot/rebuild/revisionRanges';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { keyItems, maxNamed } from '../../../report/foundObjects';
 import { quoted } from '../../../report/keyInput';
 import { firstNames, keysText, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';

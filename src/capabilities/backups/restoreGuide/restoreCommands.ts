@@ -2,7 +2,8 @@
  * The commands that restore a member from a snapshot, to be run as root. They work with the old disk and with a new one. Source: etcd.io,
  * "Disaster recovery".
  */
-import { shellWord } from '../../../report/etcdctlCommand';
+
+import { shellWord } from '../../../core/base/shellWord';
 
 export interface RestoredMember {
   readonly name: string;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../../core/base/shellWord';
 import type { SnapshotDescription } from '../../../core/snapshot';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { keysText, nameText, numberText } from '../../../report/messageText';
 import {
   againAction,

@@ -4,8 +4,8 @@
  */
 
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../../core/base/shellWord';
 import { type DistributionId, distributions, isRancher, usualDataDirectory } from '../../../core/nodes/distributions';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { nameText } from '../../../report/messageText';
 import { type RestoredCluster, restoreMemberCommands, setMemberAside } from './restoreCommands';
 

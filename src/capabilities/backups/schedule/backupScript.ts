@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../../core/base/shellWord';
+import { visible } from '../../../core/base/visible';
 import { distributions } from '../../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { nameText } from '../../../report/messageText';
-import { visible } from '../../../report/writers/markdownText';
 import { restoreMemberCommands, setMemberAside } from '../restoreGuide/restoreCommands';
 
 /** When backups are saved, and how many are kept. */

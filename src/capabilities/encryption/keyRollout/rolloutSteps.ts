@@ -1,8 +1,9 @@
 /** The steps of rolling out an EncryptionConfiguration, in the order of kubernetes.io, "Encrypting Confidential Data at Rest". */
+
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../../core/base/shellWord';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { RolloutStage } from '../../../core/encryption/rollout/rolloutStage';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { numberTexts } from '../../../report/messageText';
 import { paragraph, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';
 import { rewriteCommands } from '../../../report/rewriteCommands';

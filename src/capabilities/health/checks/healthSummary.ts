@@ -1,6 +1,6 @@
+import { visible } from '../../../core/base/visible';
 import { problemText } from '../../../report/errors/problemText';
 import { firstTexts } from '../../../report/messageText';
-import { visible } from '../../../report/writers/markdownText';
 import type { HealthOutcome, HealthResult, Unreached } from './healthOutcome';
 import { clusterText, countsText, statusSymbols, verdictReason, verdictWord } from './healthVerdict';
 import { checkViews, type Wording } from './healthView';

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { batchesOf } from '../../../core/base/collections';
+import { shellWord } from '../../../core/base/shellWord';
 import type { CustomResourceVersions } from '../../../core/inspection/versions/storedVersions';
 import { objectCommands } from '../../../core/kubernetes/kubectlCommands';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { counted, type FoundObjects, keyItems, maxNamed } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
 import { andMore, numberText } from '../../../report/messageText';

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../../core/base/shellWord';
 import type {
   MemberObstacle,
   MemberPlan,
@@ -9,7 +10,6 @@ import type {
   StepReport,
 } from '../../../core/operations';
 import { votesOf } from '../../../core/operations/plan';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { millisecondsText, nameText } from '../../../report/messageText';
 import { quorumText } from '../../../report/quorumText';
 import type { ReportSeats, ReportSection, ReportView } from '../../../report/reportView';

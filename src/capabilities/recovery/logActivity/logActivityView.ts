@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import { groupBy } from '../../../core/base/collections';
+import { shellWord } from '../../../core/base/shellWord';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
-import { shellWord } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
 import { firstNames, nameText, numberText, numberTexts } from '../../../report/messageText';
 import { prose, type ReportSection, type ReportView } from '../../../report/reportView';

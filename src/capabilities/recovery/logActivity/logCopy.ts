@@ -2,10 +2,10 @@
 
 import { bytesFromText } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
+import { shellWord } from '../../../core/base/shellWord';
 import type { EtcdStore } from '../../../core/etcd';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { allDistributions, type DistributionId, distributions, isRancher } from '../../../core/nodes/distributions';
-import { shellWord } from '../../../report/etcdctlCommand';
 
 export interface LogCopy {
   /** Packs the log on the node, and writes the archive to this machine. */

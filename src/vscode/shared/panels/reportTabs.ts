@@ -5,6 +5,7 @@ import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
 import { count, optional, record, text } from '../../../core/base/shape';
+import { visible } from '../../../core/base/visible';
 import type { StartData } from '../../../protocol/contract';
 import { report } from '../../../protocol/report';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
@@ -20,7 +21,6 @@ import {
 } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { unconfirmed } from '../../../report/verdict';
-import { visible } from '../../../report/writers/markdownText';
 import { showError } from '../commandRegistry';
 import { saveResult } from '../dialogs/saveReport';
 import type { Services } from '../services';

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import MarkdownIt from 'markdown-it';
+import { visible } from '../../../../src/core/base/visible';
 import type { Prose } from '../../../../src/report/reportView';
-import { markdownCode, markdownTable, markdownText, visible } from '../../../../src/report/writers/markdownText';
+import { markdownCode, markdownTable, markdownText } from '../../../../src/report/writers/markdownText';
 import { markdownOfReport } from '../../../../src/report/writers/reportMarkdown';
 import { seededRandom } from '../../../support/seededRandom';
 

@@ -1,0 +1,17 @@
+import { visible } from './visible';
+
+/** Ends single quotes in PowerShell, or is an operator of cmd, which only knows double quotes. */
+const unsafeInSingleQuotes = /(['‘’‚‛&|<>^]+)/;
+
+/**
+ * Returns a value quoted as a single argument for a POSIX shell, on one line. Nothing in it is run either if the command is pasted into
+ * PowerShell or cmd. Double quotes are replaced: PowerShell before 7.3 does not escape them for programs, so that a name could add options.
+ */
+export function shellWord(given: string): string {
+  const text = visible(given).replaceAll('"', '\uFFFD');
+  if (/^[\w@+=:,./-]+$/.test(text)) {
+    return text;
+  }
+  const parts = text.split(unsafeInSingleQuotes);
+  return parts.map((part, index) => (index % 2 === 1 ? `"${part}"` : `'${part}'`)).join('');
+}
