@@ -128,6 +128,8 @@ describe('a directory that is opened as a folder', function () {
     // The connection can resume and expand automatically, and a click would then collapse it.
     await runCommand(page, 'etcd: Search Keys…');
     await enterText(page, '/shop/');
+    // The search ends by giving the row the focus, which would close a menu.
+    await page.locator('.monaco-list:focus .monaco-list-row.selected', { hasText: '/shop' }).waitFor();
     await treeRow(page, 'orders').waitFor();
     await chooseFromContextMenu(treeRow(page, '/shop'), 'Pin to Explorer');
     // It opens instead of the workspace that VS Code has made.

@@ -41,8 +41,10 @@ describe('a snapshot file without a cluster', () => {
     await chooseFromContextMenu(treeRow(page, 'snapshot.db'), 'Open Snapshot File…');
     await treeRow(page, 'configmaps').waitFor();
     await screenshot('snapshot tree');
-    const rows = await treeTexts(page);
-    assert.deepEqual(rows[0], { label: 'snapshot.db', description: 'revision 1,460 · snapshot' });
+    // VS Code can draw the children of a row before its new description.
+    await eventually('the revision', async () =>
+      assert.deepEqual((await treeTexts(page))[0], { label: 'snapshot.db', description: 'revision 1,460 · snapshot' }),
+    );
   });
 
   it('opens when it is dropped on the view', async () => {
