@@ -16,6 +16,9 @@ const input = inputOf({
   withoutHistory: field.flag(l10n.t('Keeps only the last value of each key.')),
   without: field.texts(l10n.t('Leaves out the keys with this prefix, such as /registry/events/, and all history.')),
   include: field.texts(l10n.t('Includes the keys with this prefix although they may have been deleted.')),
+  bumpRevision: field.count(
+    l10n.t('Raises the revision by this much and drops the history, for restores that cannot.'),
+  ),
   overwrite: field.flag(l10n.t('Replace an existing file, after the new one is verified.')),
 });
 
@@ -31,6 +34,7 @@ export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, R
       path: given.file,
       replacesFile: given.overwrite,
       revision: moment?.revision,
+      bump: BigInt(given.bumpRevision ?? 0),
       isWithoutHistory: given.withoutHistory,
       // An empty prefix, as from a variable that is not set, would leave out every key.
       without: given.without?.map(keyFromInput),

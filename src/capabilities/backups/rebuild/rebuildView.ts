@@ -51,6 +51,8 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
         'The cluster had {0} members. One that is not among the sources can have later writes.',
         numberText(members.length),
       ),
+    rebuilt.raisedRevision !== undefined &&
+      l10n.t('A cluster that is restored from it starts at revision {0}.', numberText(rebuilt.raisedRevision)),
     unmatched.length > 0 &&
       l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted)),
   ].filter(notice => notice !== false);
@@ -60,15 +62,16 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
     revision < rebuilt.lastRevision && discardedSection(rebuilt),
     { title: l10n.t('What It Has'), items: contentTexts(rebuilt).map(text => [text]) },
     { title: l10n.t('What Was Read and Checked'), items: sourceTexts(rebuilt) },
-    path !== undefined && {
-      title: l10n.t('Next'),
-      text: [
-        l10n.t(
-          'The plan lists the commands that restore a cluster from this file. Keep the sources until everything works again.',
-        ),
-      ],
-      commands: [`etcdscope snapshot restore-plan ${shellWord(path)} --system SYSTEM`],
-    },
+    path !== undefined &&
+      rebuilt.raisedRevision === undefined && {
+        title: l10n.t('Next'),
+        text: [
+          l10n.t(
+            'The plan lists the commands that restore a cluster from this file. Keep the sources until everything works again.',
+          ),
+        ],
+        commands: [`etcdscope snapshot restore-plan ${shellWord(path)} --system SYSTEM`],
+      },
   ];
   return {
     title: l10n.t('Rebuild Snapshot'),

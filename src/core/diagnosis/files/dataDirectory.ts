@@ -9,6 +9,7 @@ import { readFields, WireReader } from '../../kubernetes/protobuf/wireReader';
 import { type JobOptions, runJob } from '../../snapshot/jobs/runJob';
 import { describeSnapshot, readBesideEtcd } from '../../snapshot/openSnapshot';
 import type { SnapshotDescription } from '../../snapshot/snapshotDescription';
+import { findRelease } from '../../snapshot/survey/fileFacts';
 import { segmentsIn } from '../../snapshot/wal/logFiles';
 import type { LogState } from '../../snapshot/wal/logState';
 
@@ -81,7 +82,7 @@ async function readFiles(name: string, path: string, options: JobOptions): Promi
     });
   }
   const facts = typeof database === 'object' ? database : undefined;
-  const release = /^\d+\.\d+/.exec(facts?.storageVersion ?? facts?.clusterVersion ?? '')?.[0];
+  const release = facts && findRelease(facts);
   const found = { name, database, log, snaps, release };
   return { ...found, problem: problemOf(found, names) };
 }

@@ -12,13 +12,15 @@ import { type RevisionRange, rangeWith } from './revisionRanges';
 import type { SideAccount } from './sideState';
 import { type ReadSources, SourceReader } from './sourceReader';
 import type { DatabaseFile, StoredTree } from './storedTree';
-import { type SnapshotContent, writeSnapshot } from './writeSnapshot';
+import { raiseRevision, type SnapshotContent, writeSnapshot } from './writeSnapshot';
 
 export interface RebuildFiles extends KeyChoices {
   readonly databases: readonly DatabaseFile[];
   readonly logs: readonly LogOfSource[];
   /** The revision of the result; the newest one by default. */
   readonly revision?: number | undefined;
+  /** Added to the revision of the file, which is then marked as compacted. Requires `isWithoutHistory`. */
+  readonly bump?: bigint | undefined;
   /** An empty file that is open for reading and writing, and the bytes that it may take. Without it, there is only the account. */
   readonly output?: { readonly file: number; readonly free: number } | undefined;
 }
@@ -59,6 +61,8 @@ export type LostEnd = 'unreadable' | 'noLog' | 'walFile';
 
 export interface RebuildAccount extends SideAccount {
   readonly revision: number;
+  /** The revision with which a restored cluster starts, if it was raised. */
+  readonly raisedRevision?: number;
   /** The newest revision that the sources have. */
   readonly lastRevision: number;
   /** The oldest readable revision of the result; 0 if all are. */
@@ -77,6 +81,8 @@ export interface RebuildAccount extends SideAccount {
   readonly contradiction: number | undefined;
   readonly databases: readonly DatabaseAccount[];
   readonly log: LogAccount | undefined;
+  /** About how many bytes the result has. */
+  readonly bytes: number;
   /** The SHA-256 digest of the result, if it was written. */
   readonly digest: string | undefined;
 }
@@ -98,13 +104,15 @@ export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAcco
   if (output && content.bytes > output.free) {
     throw new EtcdscopeError('snapshot.notSaved', { reason: 'noSpace', needed: content.bytes, free: output.free });
   }
-  const digest = output && (yield* scaled(writeSnapshot(output.file, content), 0.5, 1));
+  const raisedRevision = files.bump ? BigInt(account.revision) + files.bump : undefined;
+  const written = raisedRevision ? raiseRevision(content, raisedRevision) : content;
+  const digest = output && (yield* scaled(writeSnapshot(output.file, written), 0.5, 1));
   if (
     ofAll.trees.some(({ kind, database, layout }) => kind === 'current' && hasNewTransaction(database.file, layout))
   ) {
     throw new EtcdscopeError('snapshot.changed', { change: 'inUse' });
   }
-  return { ...account, digest };
+  return { ...account, digest, ...(raisedRevision && { raisedRevision: Number(raisedRevision) }) };
 }
 
 interface PlannedResult {
@@ -200,6 +208,7 @@ function* planResult(
       isRestUnacknowledged: log.isRestUnacknowledged,
       others: log.others,
     },
+    bytes: chosen.bytes,
     digest: undefined,
   };
   const content = { ...chosen, buckets: () => buckets, compactRevision: BigInt(chosen.compactRevision) };

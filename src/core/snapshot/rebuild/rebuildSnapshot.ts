@@ -28,6 +28,8 @@ export interface RebuildSource {
 export interface RebuildOptions extends KeyChoices, Pick<JobOptions, 'signal' | 'onProgress'> {
   /** The newest one by default. */
   readonly revision?: bigint | undefined;
+  /** Raises the revision of the file by this much, and drops its history. */
+  readonly bump?: bigint | undefined;
   /** The file to write. Without it, there is only the account of what it would have. */
   readonly path?: string | undefined;
   readonly replacesFile?: boolean | undefined;
@@ -44,7 +46,7 @@ export async function rebuildSnapshot(
   sources: readonly RebuildSource[],
   options: RebuildOptions,
 ): Promise<RebuildAccount> {
-  const { path, revision, without, include, isWithoutHistory, signal } = options;
+  const { path, revision, without, include, isWithoutHistory, bump, signal } = options;
   if (sources.length > maxSources) {
     throw new EtcdscopeError('snapshot.notRebuilt', { reason: 'tooMany', limit: maxSources });
   }
@@ -59,7 +61,8 @@ export async function rebuildSnapshot(
       // Copied, because the memory is transferred to a thread.
       without: without?.map(prefix => Uint8Array.from(prefix)),
       include: include?.map(prefix => Uint8Array.from(prefix)),
-      isWithoutHistory,
+      isWithoutHistory: bump ? true : isWithoutHistory,
+      bump,
     };
     return path === undefined
       ? await runInThread('rebuild', files, options)

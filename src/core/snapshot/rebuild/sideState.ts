@@ -4,7 +4,7 @@ import { bytesFromText, textFromBytes } from '../../base/bytes';
 import { firstNotBefore } from '../../base/collections';
 import type { BucketEntry } from '../pages/buckets';
 import { SmallMessage } from '../smallMessages';
-import { factsFrom, type SnapshotMember } from '../survey/fileFacts';
+import { factsFrom, findRelease, type SnapshotMember } from '../survey/fileFacts';
 import { AlarmHistory } from './alarmHistory';
 import type { JoinedLog } from './joinedLog';
 import { type ChosenLeases, contradict, encodeLeases, LeaseHistory, leasesById } from './leaseHistory';
@@ -24,6 +24,8 @@ export interface SideAccount extends Omit<ChosenLeases, 'leases'> {
   readonly discardedUserChanges: number;
   readonly isAuthEnabled: boolean;
   readonly members: readonly SnapshotMember[];
+  /** See `findRelease`. */
+  readonly release: string | undefined;
   /** The alarms that the newest database has, and the result does not. */
   readonly clearedAlarms: readonly string[];
 }
@@ -129,6 +131,8 @@ export class SideState {
       trees.findLast(tree => tree !== this.origin && tree.buckets.has('members'))?.buckets.get('members') ?? added,
     );
     buckets.set('alarm', []);
+    // A downgrade would continue in the restored cluster.
+    buckets.set('cluster', buckets.get('cluster')?.filter(({ key }) => textFromBytes(key) !== 'downgrade') ?? []);
     const isOfTree = nearest.at(-1)?.revision === revision;
     buckets.set('meta', withIndex(buckets.get('meta') ?? [], index ?? (isOfTree ? undefined : 0), log));
 
@@ -145,6 +149,7 @@ export class SideState {
       usersWithoutPassword: auth?.withoutPassword.slice(0, 100) ?? [],
       isAuthEnabled: auth?.isEnabled ?? false,
       members: factsFrom(new Map([['members', buckets.get('members') ?? []]])).members,
+      release: findRelease(factsFrom(buckets)),
       clearedAlarms: [...new Set(trees.at(-1)?.facts.alarms.map(({ alarm }) => alarm))],
     };
     return { buckets, account };

@@ -56,6 +56,24 @@ export function* writeSnapshot(file: number, content: SnapshotContent): Generato
   return digest.toString('hex');
 }
 
+/** Does what `etcdutl snapshot restore --bump-revision --mark-compacted` does: it adds an empty record, and marks it as compacted. */
+export function raiseRevision(content: SnapshotContent, revision: bigint): SnapshotContent {
+  const empty = new Uint8Array(0);
+  function* records(): Generator<WrittenRecord, void> {
+    yield* content.records;
+    yield {
+      key: empty,
+      value: empty,
+      modRevision: revision,
+      createRevision: 0n,
+      version: 0n,
+      lease: 0n,
+      isDeletion: false,
+    };
+  }
+  return { ...content, records: records(), compactRevision: revision };
+}
+
 /** Returns an entry of the bucket `lease` (server/lease/leasepb/lease.proto). @param timeToLive Seconds. */
 export function leaseEntry(id: bigint, timeToLive: bigint): BucketEntry {
   return {
@@ -128,7 +146,7 @@ function* writeRecords(pages: PageWriter, { records, count }: SnapshotContent): 
       bucket.add(deletionKey, beforeKey, key);
     } else {
       addField(2 * 8, createRevision);
-      addField(3 * 8, modRevision);
+      addField(3 * 8, key.length > 0 ? modRevision : 0);
       addField(4 * 8, version);
       addField(5 * 8 + 2, value.length);
       const valueStart = at;

@@ -111,6 +111,14 @@ export function factsFrom(buckets: Buckets): SnapshotFacts {
   });
 }
 
+/** Returns the minor release that has last written a database, such as `3.5`. An older one refuses it. */
+export function findRelease({
+  storageVersion,
+  clusterVersion,
+}: Pick<SnapshotFacts, 'storageVersion' | 'clusterVersion'>): string | undefined {
+  return /^\d{1,3}\.\d{1,3}/.exec(storageVersion ?? clusterVersion ?? '')?.[0];
+}
+
 function unsigned64(value: Uint8Array | undefined): bigint | undefined {
   return value?.length === 8 ? BigInt(`0x${hexFromBytes(value)}`) : undefined;
 }
