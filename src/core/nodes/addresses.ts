@@ -1,0 +1,11 @@
+/** Returns the host of a URL or of `host:port`, without the brackets of IPv6. */
+export function hostOf(address: string | undefined): string {
+  return addressOf(address)
+    .replace(/:\d+$/, '')
+    .replace(/^\[|\]$/g, '');
+}
+
+/** Returns `host:port` of a URL. */
+export function addressOf(url: string | undefined): string {
+  return (url ?? '').replace(/^\w+:\/\//, '').replace(/\/$/, '');
+}

@@ -1,0 +1,120 @@
+/** Steps on a node are data. A driver turns each into commands, which are the same whether they are printed or carried out. */
+
+import type { NodeSetup } from './nodeSetup';
+
+export type CertificateRole = 'server' | 'peer' | 'client' | 'healthcheck' | 'apiServer';
+
+/** The client URLs of the members that a step asks. */
+interface Through {
+  readonly through: readonly string[];
+}
+
+/** Without an ID in hexadecimal digits, the step looks for the member at `listedUrl`, or else at the peer URL of the node. */
+export interface ListedAs {
+  readonly id?: string | undefined;
+  readonly listedUrl?: string | undefined;
+}
+
+/** What a node must have before it can serve a snapshot. */
+export interface SnapshotNeeds {
+  /** The size of the file. */
+  readonly bytes: number;
+  /** The oldest minor release of etcd that reads it, such as `3.6`. */
+  readonly release: string | undefined;
+  /** The names of the keys in the EncryptionConfiguration with which its values are encrypted. */
+  readonly keyNames: readonly string[];
+}
+
+/** The fields of each kind of step. */
+export interface StepFields {
+  /** Writes a snapshot on the user's machine. */
+  rebuild: { readonly file: string; readonly sources: readonly string[]; readonly bump?: bigint };
+  /** Copies a snapshot from the user's machine into the work folder. */
+  upload: { readonly file: string };
+
+  /** Checks that this is the right machine, and keeps a copy of its logs and settings in the work folder. */
+  prepare: object;
+  provideTools: object;
+  /** Proves that what starts etcd works. */
+  checkLauncher: object;
+  checkSnapshot: SnapshotNeeds;
+  /** Proves that at least `minMembers` others work, belong to one cluster, and are its majority. */
+  requireMajority: Through & { readonly minMembers: number; readonly clusterId?: string | undefined };
+  /** A log can be outdated, or forged by a client. */
+  requireDown: object;
+  /** Checks that a server of k3s or RKE2 is configured for joining the others, or else for a reset. */
+  checkRole: { readonly joins: boolean };
+  saveSnapshot: object;
+  /** Restores the uploaded snapshot beside the current data. */
+  stageData: { readonly initialCluster: string; readonly bump: bigint | undefined };
+
+  stopApiServer: object;
+  /** The member stays stopped if its machine restarts. */
+  stop: object;
+  setAside: object;
+  /** Sets the data aside, and puts the staged data in its place. */
+  swapData: object;
+  /** An undefined value removes its flag. */
+  setFlags: { readonly flags: Readonly<Record<string, string | undefined>> };
+  /** Restores with the procedure of the distribution. */
+  resetCluster: { readonly file: string };
+  start: object;
+  restart: object;
+  /** Runs a new member by hand. `quota` is in bytes. */
+  launch: { readonly initialCluster: string; readonly quota?: number | undefined };
+  /** Starts the API server, and restarts all that has cached the former data. */
+  restartKubernetes: object;
+
+  removeMember: Through & ListedAs;
+  /** Adds the member as a learner, which cannot cost the quorum. */
+  addMember: Through;
+  promoteMember: Through & ListedAs;
+  updateMember: Through & ListedAs;
+  /** Compacts all history, and defragments one member at a time. */
+  freeSpace: Through;
+  disarmAlarms: object;
+
+  keepCertificates: object;
+  /** Without a role, all of them. They keep their names and addresses. */
+  renewCertificates: { readonly role?: CertificateRole };
+  /** Issues one for the address in the peer URL of the node. It keeps its other names if it is from the CA. */
+  issueCertificate: { readonly role: CertificateRole };
+  /** Replaces an IPv4 address with that in the peer URL of the node. */
+  changeAddress: { readonly from: string };
+  /** Gives the data directory to the user that runs etcd. */
+  grantData: object;
+  /** Moves a file out of the folder of the static Pods. */
+  parkCopy: { readonly fileName: string };
+  /** Indents the flags in the manifest as kubeadm does. */
+  alignFlags: object;
+  resumeProcess: object;
+  /** No driver has commands for it: the upgrade of each distribution does this. */
+  replaceRelease: { readonly version: string };
+
+  /** Waits until the member serves, with at least this revision. An empty member is healthy too. */
+  awaitMember: { readonly minRevision: bigint };
+  awaitKubectl: object;
+  showState: object;
+  compareHashes: Through;
+  /** Commands that only read, and that etcdscope never runs. */
+  inspect: { readonly commands: readonly string[] };
+}
+
+export type StepKind = keyof StepFields;
+
+export type NodeStep<Kind extends StepKind = StepKind> = {
+  [Each in Kind]: { readonly kind: Each; readonly node: NodeSetup } & StepFields[Each];
+}[Kind];
+
+/** Returns steps without fields: each kind for all nodes, before the next kind. */
+export function stepsOn(
+  nodes: NodeSetup | readonly NodeSetup[],
+  ...kinds: readonly { [Kind in StepKind]: object extends StepFields[Kind] ? Kind : never }[StepKind][]
+): readonly NodeStep[] {
+  return kinds.flatMap(kind => [nodes].flat().map(node => ({ kind, node })));
+}
+
+/** Returns a name for one run, such as `20270102-031500`. The folders that it creates or sets aside have it. */
+export function nameRun(time = Date.now()): string {
+  return new Date(time).toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
+}
