@@ -1,0 +1,78 @@
+/** The steps for the programs of Kubernetes on a node, which can be static Pods or units, whatever runs etcd. */
+
+import { shellWord } from '../../base/shellWord';
+import { distributions } from '../distributions';
+import { type Commands, check, type Driver, patience, waitUntil } from './driver';
+
+export const { manifests } = distributions.kubeadm;
+/** The kubelet reads every file in its folder, so a manifest waits outside of it. */
+export const stoppedManifests = '/etc/kubernetes/stopped';
+export const adminConfiguration = '/etc/kubernetes/admin.conf';
+
+/** A kubelet that starts has read the manifests again, and has forgotten its back-off of up to five minutes. */
+export const restartKubelet = 'systemctl restart kubelet';
+
+export function parkManifest(name: string): Commands {
+  return [
+    `mkdir -p ${stoppedManifests}`,
+    `[ ! -e ${manifests}/${name} ] || mv --backup=numbered ${manifests}/${name} ${stoppedManifests}/`,
+    `sync -f ${stoppedManifests}`,
+  ];
+}
+
+export function returnManifest(name: string): Commands {
+  return [
+    `[ -e ${manifests}/${name} ] || [ ! -e ${stoppedManifests}/${name} ] ||\n  mv ${stoppedManifests}/${name} ${manifests}/`,
+    'sync -f /etc',
+  ];
+}
+
+/**
+ * Returns a command that sends a signal, and succeeds if no process was left to receive it. Those with a separate network belong to
+ * applications. This requires no crictl, which kubeadm no longer installs.
+ * @param pattern Quoted.
+ */
+export function signalAll(signal: 'TERM' | 'KILL', pattern: string): string {
+  return `{ pkill -${signal} --ns 1 --nslist net -f ${pattern}; [ $? = 1 ]; }`;
+}
+
+const hasApiServerUnit = 'systemctl cat kube-apiserver >/dev/null 2>&1';
+const hasApiServerPod = `[ -e ${manifests}/kube-apiserver.yaml ]`;
+
+/** Sets `$server` to the settings of the API server, and `$keys` to the path of its EncryptionConfiguration. Both can be empty. */
+export const findEncryptionConfiguration: Commands = [
+  `server=$({ cat ${manifests}/kube-apiserver.yaml || cat ${stoppedManifests}/kube-apiserver.yaml ||\n  systemctl cat kube-apiserver || true; } 2>/dev/null)`,
+  String.raw`keys=$(echo "$server" | sed -nE 's,^[^#]*--encryption-provider-config[= ]"?(/[^ "\\]+).*,\1,p' | tail -n 1)`,
+  // A volume can have a different path on the node.
+  `for volume in $(echo "$server" | sed -n 's,^ *path: /,/,p')\n  do [ -f "$keys" ] || [ ! -f "$volume/\${keys##*/}" ] || keys=$volume/\${keys##*/}; done`,
+];
+
+export function checkKeyNames(names: readonly string[]): Commands {
+  const checks = names.map(name =>
+    check(
+      `[ -z "$server" ] || grep -sF name "$keys" | grep -qwF -e ${shellWord(name)}`,
+      `The EncryptionConfiguration of this API server lacks the key ${name}.`,
+    ),
+  );
+  return names.length > 0 ? [...findEncryptionConfiguration, ...checks] : [];
+}
+
+export const controlPlaneSteps = {
+  // It has no state, and takes up to a minute to end on request.
+  stopApiServer: () => [
+    `if ${hasApiServerPod}; then\n  ${[...parkManifest('kube-apiserver.yaml'), restartKubelet].map(each => `{ ${each}; }`).join(' &&\n  ')}; fi`,
+    `! ${hasApiServerUnit} || systemctl stop kube-apiserver`,
+    waitUntil(patience.brief, signalAll('KILL', "'^[^ ]*kube-apiserver '"), 'The API server does not stop.'),
+  ],
+  restartKubernetes: () => [
+    `! ${hasApiServerUnit} || systemctl restart --no-block kube-apiserver 'kube-controller-manager*' 'kube-scheduler*'`,
+    ...returnManifest('kube-apiserver.yaml'),
+    `! ${hasApiServerPod} ||\n  { pkill -KILL --ns 1 --nslist net -f '^[^ ]*kube-(apiserver|controller-manager|scheduler) '; [ $? -le 1 ]; }`,
+    "systemctl try-restart 'kubelet.servic[e]'",
+  ],
+  awaitKubectl: () => {
+    const kubectl = `kubectl --kubeconfig=${adminConfiguration} --request-timeout=10s`;
+    const works = `${kubectl} get --raw=/readyz </dev/null &&\n  ${kubectl} get namespace kube-system </dev/null`;
+    return [waitUntil(patience.start, `[ ! -e ${adminConfiguration} ] ||\n  { ${works}; }`, 'kubectl does not work.')];
+  },
+} satisfies Driver;

@@ -1,0 +1,172 @@
+/** etcd as the static Pod that kubeadm writes. Tried on real nodes: see test/nodes. */
+
+import { shellWord } from '../../base/shellWord';
+import { hostOf } from '../addresses';
+import { blanks, type NodeSetup } from '../nodeSetup';
+import type { CertificateRole } from '../nodeStep';
+import { checkRelease, commonDriver, createWorkFolder, isStopped } from './commonDriver';
+import {
+  checkKeyNames,
+  controlPlaneSteps,
+  manifests,
+  parkManifest,
+  restartKubelet,
+  returnManifest,
+  signalAll,
+  stoppedManifests,
+} from './controlPlaneSteps';
+import { type Commands, check, type Driver, isSimpleFlag, patience, waitUntil } from './driver';
+
+export const pki = '/etc/kubernetes/pki';
+
+/** The name of each certificate in the commands of kubeadm, and the paths of its pair and of its CA below {@link pki}. */
+export const kubeadmCertificates = {
+  server: { name: 'etcd-server', pair: 'etcd/server', ca: 'etcd/ca' },
+  peer: { name: 'etcd-peer', pair: 'etcd/peer', ca: 'etcd/ca' },
+  client: { name: 'apiserver-etcd-client', pair: 'apiserver-etcd-client', ca: 'etcd/ca' },
+  healthcheck: { name: 'etcd-healthcheck-client', pair: 'etcd/healthcheck-client', ca: 'etcd/ca' },
+  apiServer: { name: 'apiserver', pair: 'apiserver', ca: 'ca' },
+} as const satisfies Record<CertificateRole, object>;
+
+const findManifest = `manifest=$(ls ${manifests}/etcd.yaml 2>/dev/null || ls ${stoppedManifests}/etcd.yaml)`;
+
+/** Edits a copy, because the kubelet would also read the temporary file of `sed -i`. It ignores names that begin with a dot. */
+function editManifest(...expressions: readonly string[]): Commands {
+  const copy = `"\${manifest%/*}/.etcd.new"`;
+  return [
+    findManifest,
+    `(umask 077 && sed -E ${expressions.map(each => `-e '${each}'`).join(' \\\n  ')} "$manifest" >${copy})`,
+    `sync ${copy}`,
+    `mv -f ${copy} "$manifest"`,
+  ];
+}
+
+/** Ends the etcd with the peer URL of the manifest. A node can have a second one, for Events. */
+const endProcess: Commands = [
+  findManifest,
+  `flag=$(grep -oe '--initial-advertise-peer-urls=.*' "$manifest" | tr '[]' ..)`,
+  '[ -n "$flag" ]',
+  // It waits for its clients, and a suspended process ignores the request.
+  `for second in $(seq 15); do ${signalAll('TERM', '"^[^ ]*etcd .*$flag"')} && break; sleep 1; done`,
+  waitUntil(patience.brief, `${signalAll('KILL', '"^[^ ]*etcd .*$flag"')} &&\n  ${isStopped}`, 'etcd does not stop.'),
+];
+
+/** Without a configuration, kubeadm takes the address of the default route, and fails if there is none. */
+function writeConfiguration({ name, peerUrl }: NodeSetup, ...lines: readonly string[]): Commands {
+  const ofNode = [`localAPIEndpoint: {advertiseAddress: ${hostOf(peerUrl)}}`, `nodeRegistration: {name: ${name}}`];
+  const words = [
+    `"$api" 'kind: InitConfiguration' ${ofNode.map(shellWord).join(' ')}`,
+    `--- "$api" 'kind: ClusterConfiguration' "kubernetesVersion: $(kubeadm version -o short)"`,
+    ...lines,
+  ];
+  return [
+    "api=$(kubeadm config print init-defaults | grep -m 1 '^apiVersion')",
+    `printf '%s\\n' ${words.join(' \\\n  ')} >"$work/kubeadm.yaml"`,
+  ];
+}
+
+export const kubeadmDriver: Driver = {
+  ...commonDriver,
+  ...controlPlaneSteps,
+  prepare: ({ node }) => [
+    findManifest,
+    ...(node.peerUrl === blanks.peerUrl
+      ? []
+      : [
+          check(
+            `grep -qF -e ${shellWord(`- --initial-advertise-peer-urls=${node.peerUrl}`)} "$manifest"`,
+            `This is not the node with the peer URL ${node.peerUrl}.`,
+          ),
+        ]),
+    createWorkFolder,
+    // The kubelet deletes the logs of a Pod within seconds after its manifest is gone.
+    `find /var/log/pods -maxdepth 1 -name 'kube-system_etcd-*' -exec cp -rL {} "$work/" ';'`,
+    '[ -s "$work/etcd.yaml" ] || cp "$manifest" "$work/"',
+  ],
+  // kubeadm installs neither etcdctl nor etcdutl. Those of the image have the release of the member.
+  provideTools: () => [
+    findManifest,
+    `image=$(sed -n 's/^[ -]*image: *//p' "$manifest" | head -n 1 | tr -d '"')`,
+    'ctr -n k8s.io images unmount --rm "$work/image" >/dev/null 2>&1 || true',
+    'mkdir -p "$work/image"',
+    `! ctr -n k8s.io images mount "$image" "$work/image" ||\n  { cp -fL "$work"/image/usr/local/bin/etcd?tl "$work/bin/" && ctr -n k8s.io images unmount --rm "$work/image"; }`,
+    check('etcdctl version', 'containerd does not have the image of etcd. Pull it, or install etcdctl and etcdutl.'),
+  ],
+  checkLauncher: () => [
+    findManifest,
+    check(
+      `grep -qE "^ *path: ($data|\${data%/*})/?$" "$manifest" && ! grep -qe --wal-dir "$manifest"`,
+      'The manifest has a different data directory, or a separate one for the log.',
+    ),
+    check(
+      `[ "$(grep -rlE --exclude='.*' '^  name: etcd$' ${manifests} | grep -cv '/etcd.yaml$')" = 0 ]`,
+      `${manifests} has a copy of etcd.yaml.`,
+    ),
+    // It keeps running with an expired certificate, but does not start with one.
+    check(
+      "! openssl x509 -checkend 0 -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>&1 | grep -q 'will expire'",
+      'The client certificate of the kubelet has expired. Replace it first.',
+    ),
+    check(`${restartKubelet} && sleep 3 && systemctl is-active kubelet`, 'The kubelet does not start.'),
+  ],
+  checkSnapshot: step => [
+    ...commonDriver.checkSnapshot(step),
+    ...checkRelease(step.release, 'etcdctl version'),
+    ...checkKeyNames(step.keyNames),
+  ],
+  // The container runtime can still be starting a container that the former kubelet has asked for.
+  stop: () => [...parkManifest('etcd.yaml'), restartKubelet, 'sleep 2', ...endProcess],
+  start: () => [...returnManifest('etcd.yaml'), restartKubelet],
+  restart: () => [
+    'systemctl stop kubelet',
+    "trap 'systemctl start kubelet' EXIT",
+    ...endProcess,
+    'systemctl start kubelet',
+  ],
+  setFlags: ({ flags }) => {
+    const entries = Object.entries(flags);
+    const added = entries.flatMap(([name, value]) =>
+      value === undefined ? [] : String.raw`s#^( *- )--data-dir=.*#&\n\1--${name}=${value}#`,
+    );
+    return entries.every(isSimpleFlag) && !('data-dir' in flags)
+      ? editManifest(`/- --(${Object.keys(flags).join('|')})(=|$)/d`, ...added)
+      : undefined;
+  },
+  alignFlags: () => editManifest(String.raw`s/^\s*- --/    - --/`),
+  parkCopy: ({ fileName }) => [`mv ${shellWord(`${manifests}/${fileName}`)} "$work/"`],
+  // The keys of the CAs never change, and must not be spread.
+  keepCertificates: () => [
+    `[ -e "$work/kubernetes.tar" ] || (cd /etc/kubernetes &&\n  tar -chf "$work/partial" --exclude='*ca.key' --exclude=sa.key pki manifests *.conf && mv "$work/partial" "$work/kubernetes.tar")`,
+  ],
+  // etcd and the API server read new certificates without a restart.
+  renewCertificates: ({ role }) => [`kubeadm certs renew ${role ? kubeadmCertificates[role].name : 'all'}`],
+  // kubeadm creates a pair only if its files are missing, so it works in an empty folder.
+  issueCertificate: ({ node, role }) => {
+    const { name, pair, ca } = kubeadmCertificates[role];
+    return [
+      'mkdir -p "$work/pki/etcd"',
+      `ln -sf ${pki}/${ca}.crt ${pki}/${ca}.key "$work/pki/${ca.replace(/ca$/, '')}"`,
+      String.raw`names=$(! openssl verify -no_check_time -CAfile ${pki}/${ca}.crt ${pki}/${pair}.crt >&2 ||
+  openssl x509 -in ${pki}/${pair}.crt -noout -ext subjectAltName | sed -nE 's/(DNS|IP Address):([^,]+)/"\2"/gp')`,
+      ...writeConfiguration(
+        node,
+        '"certificatesDir: $work/pki" "apiServer: {certSANs: [$names]}" "etcd: {local: {serverCertSANs: [$names], peerCertSANs: [$names]}}"',
+      ),
+      `kubeadm init phase certs ${name} --config "$work/kubeadm.yaml"`,
+      `cat "$work/pki/${pair}.crt" >${pki}/${pair}.crt`,
+      `install -m 600 "$work/pki/${pair}.key" ${pki}/${pair}.key`,
+    ];
+  },
+  changeAddress: ({ node, from }) => {
+    const to = hostOf(node.peerUrl);
+    const files = `${manifests}/*.yaml /etc/kubernetes/*.conf /var/lib/kubelet/kubeadm-flags.env /etc/hosts`;
+    return /^[\d.]+ [\w.]+$/.test(`${from} ${to}`)
+      ? [
+          check(`ip -o address | grep -qF ' ${to}/'`, `This machine does not have the address ${to}.`),
+          `sed -i 's/\\b${from.replaceAll('.', '\\.')}\\b/${to}/g' \\\n  ${files}`,
+        ]
+      : undefined;
+  },
+  // The container runtime is asked, because the API server may be down if its etcd is.
+  showState: () => ['crictl ps --all --name etcd', 'journalctl --unit kubelet --since=-15min --no-pager | tail -n 50'],
+};

@@ -1,0 +1,132 @@
+/** etcd as a unit of systemd. Its settings can be flags, variables or a configuration file, so they are looked up on the node. */
+
+import { shellWord } from '../../base/shellWord';
+import { hostOf } from '../addresses';
+import { blanks, type NodeSetup } from '../nodeSetup';
+import { checkRelease, commonDriver, createWorkFolder, requireStopped } from './commonDriver';
+import { checkKeyNames, controlPlaneSteps } from './controlPlaneSteps';
+import { type Commands, check, type Driver, isSimpleFlag } from './driver';
+
+const show = ({ unit }: NodeSetup, properties: string) => `systemctl show ${shellWord(unit)} -p ${properties} --value`;
+const dropIns = ({ unit }: NodeSetup) => shellWord(`/etc/systemd/system/${unit}.service.d`);
+const findProgram = (node: NodeSetup) =>
+  `program=$(${show(node, 'ExecStart')} | sed -n 's/^{ path=\\([^ ]*\\).*/\\1/p')`;
+
+/** Sets the arguments of the shell to the files of the unit, and `$config` to its `--config-file`, which is among them. */
+export function findSettings(node: NodeSetup): Commands {
+  return [
+    `set -- $(${show(node, 'FragmentPath,DropInPaths,EnvironmentFiles')} | grep -o '/[^ ]*' | xargs -r ls -d 2>/dev/null)`,
+    check('[ $# -gt 0 ]', `This machine has no unit ${node.unit}.`),
+    String.raw`config=$(sed -nE 's,^[^#]*(--config-file[= ]+|ETCD_CONFIG_FILE=)"?(/[^ "\\]+).*,\2,p' "$@" | tail -n 1)`,
+    'set -- "$@" $config',
+  ];
+}
+
+const variableName = (flag: string) => `ETCD_${flag.replaceAll('-', '_').toUpperCase()}`;
+
+/** Returns an expression for what comes before the value of a setting, in each of its forms. */
+function settingPattern(flag: string): string {
+  return String.raw`^([^#]*(--${flag}[= ]+|\b${variableName(flag)}=)|${flag}: *)[\x22\x27]?`;
+}
+const valuePattern = String.raw`[^\x22\x27 \\]*`;
+
+/** Returns a command that prints the value of a setting. */
+function readSetting(flag: string): string {
+  return `sed -nE 's%${settingPattern(flag)}(${valuePattern}).*%\\3%p' "$@"`;
+}
+
+/** Changes a setting wherever it is. etcd refuses one that is both a flag and a variable. */
+function setFlag(node: NodeSetup, [flag, value]: readonly [string, string | undefined]): Commands {
+  if (value === undefined) {
+    // This also ends the conflict of a flag with its variable, which then remains.
+    return [
+      `if grep -qE -e '--${flag}([= ]|$)' "$@"
+  then sed -i --follow-symlinks -E 's%--${flag}(=[^ ]*| [^ \\\\-][^ ]*|$| )%%' "$@"
+  else sed -i --follow-symlinks -E '/^${flag}:/d; /^(Environment="?)?${variableName(flag)}=[^ ]*$/d' "$@"; fi`,
+    ];
+  }
+  return [
+    `if ${readSetting(flag)} | grep -q ''
+  then sed -i --follow-symlinks -E 's%(${settingPattern(flag)})${valuePattern}%\\1${value}%' "$@"
+  elif [ -n "$config" ]; then printf '\\n%s\\n' '${flag}: ${value}' >>"$config"
+  else mkdir -p ${dropIns(node)} &&
+  printf '%s\\n' '[Service]' 'Environment=${variableName(flag)}=${value}' >${dropIns(node)}/${flag}.conf; fi`,
+  ];
+}
+
+/** For root, the name is empty, and `chown :` changes nothing. */
+const unitOwner = (node: NodeSetup) => `"$(${show(node, 'User')})":`;
+
+export const systemdDriver: Driver = {
+  ...commonDriver,
+  ...controlPlaneSteps,
+  prepare: ({ node }) => [
+    // Without a setting, the peer URL is at localhost.
+    ...(node.peerUrl === blanks.peerUrl || hostOf(node.peerUrl) === 'localhost'
+      ? []
+      : [
+          check(
+            `${readSetting('initial-advertise-peer-urls')} |\n  grep -qF -e ${shellWord(node.peerUrl)} -e '$' -e %`,
+            `The unit ${node.unit} of this machine does not have the peer URL ${node.peerUrl}.`,
+          ),
+        ]),
+    createWorkFolder,
+    `journalctl -u ${shellWord(node.unit)} -n 10000 -o short-iso >>"$work/etcd.log"`,
+    '[ -e "$work/settings.tar" ] || { tar -chPf "$work/partial" "$@" && mv "$work/partial" "$work/settings.tar"; }',
+  ],
+  provideTools: ({ node }) => [
+    findProgram(node),
+    // Only root may have chosen what root runs.
+    `find -L "\${program%/*}/" -maxdepth 1 -name 'etcd?tl' -user root ! -perm /022 -exec cp -f {} "$work/bin/" ';'`,
+    check('etcdctl version', 'Install etcdctl and etcdutl beside etcd.'),
+  ],
+  checkLauncher: ({ node }) => [
+    check(
+      `grep -qE "$data/?([^[:alnum:]/._-]|$)" "$@" &&\n  [ -z "$(${readSetting('wal-dir')})" ]`,
+      'The unit has a different data directory, or a separate one for the log.',
+    ),
+    `[ -d "$data" ] || { mkdir -p -m 700 "$data" && chown ${unitOwner(node)} "$data"; }`,
+  ],
+  checkSnapshot: step => [
+    ...commonDriver.checkSnapshot(step),
+    findProgram(step.node),
+    // A script, such as that of Kubespray, would start a container.
+    `if [ "\${program##*/}" = etcd ] && [ -O "$program" ] && head -c 4 "$program" | grep -q ELF\n  then version=$("$program" --version); else version=$(etcdctl version); fi`,
+    ...checkRelease(step.release, 'echo "$version"'),
+    ...checkKeyNames(step.keyNames),
+  ],
+  stop: ({ node }) => [
+    `mkdir -p ${dropIns(node)}`,
+    `printf '%s\\n' '[Unit]' AssertPathExists=/stopped/by/etcdscope >${dropIns(node)}/stopped.conf`,
+    'sync -f /etc',
+    'systemctl daemon-reload',
+    `systemctl stop ${shellWord(node.unit)}`,
+    requireStopped,
+  ],
+  start: ({ node }) => [`rm -f ${dropIns(node)}/stopped.conf`, 'sync -f /etc', ...launch(node, 'start')],
+  restart: ({ node }) => launch(node, 'restart'),
+  // The instances of a template share its files.
+  setFlags: ({ node, flags }) =>
+    Object.entries(flags).every(isSimpleFlag) && !node.unit.includes('@')
+      ? [...Object.entries(flags).flatMap(entry => setFlag(node, entry)), 'sync "$@"']
+      : undefined,
+  grantData: ({ node }) => [
+    // A log can name any folder.
+    check('[ -d "$data/member/snap" ] || [ -z "$(ls -A "$data")" ]', 'This is not a data directory.'),
+    `chown -hR ${unitOwner(node)} "$data"`,
+    'chmod -R u+rwX "$data"',
+  ],
+  showState: ({ node: { unit } }) => [
+    `systemctl status ${shellWord(unit)}`,
+    `journalctl --unit ${shellWord(unit)} --since=-15min --no-pager | tail -n 50`,
+  ],
+};
+
+/** A unit of the type notify would wait for a quorum, and one that has failed too often refuses to start. */
+function launch({ unit }: NodeSetup, verb: 'start' | 'restart'): Commands {
+  return [
+    'systemctl daemon-reload',
+    `systemctl reset-failed ${shellWord(unit)} 2>/dev/null || true`,
+    `systemctl ${verb} --no-block ${shellWord(unit)}`,
+  ];
+}
