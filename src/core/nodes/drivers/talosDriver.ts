@@ -1,0 +1,35 @@
+/** Talos has no shell, so these commands run on the user's machine. Not run on it. Source: siderolabs/talos, "Disaster Recovery". */
+
+import { shellWord } from '../../base/shellWord';
+import type { NodeSetup } from '../nodeSetup';
+import { commonDriver } from './commonDriver';
+import { check, type Driver, patience, waitUntil } from './driver';
+
+const talosctl = ({ host }: NodeSetup) => `talosctl --nodes=${shellWord(host)}`;
+const copyFolder = ({ name }: NodeSetup) => `"etcd-$run-"${shellWord(name.replaceAll('/', '_'))}`;
+
+export const talosDriver: Driver = {
+  rebuild: commonDriver.rebuild,
+  prepare: ({ node }) => [
+    check(`${talosctl(node)} get machinetype | grep -qw controlplane`, 'The type of each node must be controlplane.'),
+    `mkdir -m 700 ${copyFolder(node)}`,
+    `${talosctl(node)} logs etcd >${copyFolder(node)}/etcd.log || echo 'It has no log.'`,
+    `${talosctl(node)} copy /var/lib/etcd ${copyFolder(node)}/data`,
+    `touch ${copyFolder(node)}/complete`,
+  ],
+  setAside: ({ node }) => [
+    check(`[ -e ${copyFolder(node)}/complete ]`, 'Copy the data of this node first, in this folder.'),
+    // Since Talos 1.14, etcd can have its own partition. Older releases do not know the resource.
+    `if ${talosctl(node)} get volumestatus ETCD 2>/dev/null | grep -qw partition; then label=ETCD; else label=EPHEMERAL; fi`,
+    `${talosctl(node)} reset --graceful=false --reboot --system-labels-to-wipe="$label"`,
+    waitUntil(
+      patience.transfer,
+      `${talosctl(node)} service etcd | grep -q '^STATE.*Preparing'`,
+      'etcd is not waiting for a cluster.',
+    ),
+  ],
+  resetCluster: ({ node, file }) => [`${talosctl(node)} bootstrap --recover-from=${shellWord(file)}`],
+  awaitMember: ({ node }) => [
+    waitUntil(patience.start, `${talosctl(node)} etcd members`, 'The member does not serve.'),
+  ],
+};
