@@ -79,7 +79,8 @@ export function commandLines(commands: readonly string[], copy: (text: string) =
     element(
       'div',
       { class: 'command' },
-      element('code', { text: command }),
+      // A long block scrolls, which must also work with the keyboard.
+      Object.assign(element('code', { text: command }), isBlock(command) && { className: 'block', tabIndex: 0 }),
       iconButton({ label: l10n.t('Copy'), icon: icons.copy, onClick: () => copy(command) }),
     ),
   );

@@ -4,6 +4,9 @@ import { count, flag, nothing, optional, record, text } from '../core/base/shape
 import type { ListPage, ReportView } from '../report/reportView';
 import { contract, unchecked } from './contract';
 
+/** Characters. The block that replaces a member has about 7,000. */
+export const maxCopiedText = 20_000;
+
 const listQuery = record({
   from: count,
   limit: count,
@@ -18,7 +21,7 @@ export const report = contract({
     requests: { rows: { params: listQuery, result: unchecked<ListPage>() } },
     events: {
       ready: nothing,
-      copy: record({ text: text(20_000) }),
+      copy: record({ text: text(maxCopiedText) }),
       act: record({ id: text(100), row: optional(count) }),
     },
   },

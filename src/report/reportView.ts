@@ -268,6 +268,11 @@ export interface ReportView {
   readonly actions: readonly ReportAction[];
 }
 
+/** Returns true for a script below the comment that names its machine. It must not be copied together with the next one. */
+export function isBlock(command: string): boolean {
+  return /^#.*\n/.test(command);
+}
+
 export function verdictsOf({ verdict, secondVerdict }: ReportView): readonly Verdict[] {
   return secondVerdict ? [verdict, secondVerdict] : [verdict];
 }

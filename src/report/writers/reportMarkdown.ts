@@ -2,6 +2,7 @@ import { levelSymbols } from '../levels';
 import { textLanguage } from '../messageText';
 import { quantityText } from '../quantityText';
 import {
+  isBlock,
   laneSymbols,
   type Prose,
   type ReportArea,
@@ -129,6 +130,9 @@ function itemsMarkdown(items: readonly Prose[]): string[] {
 }
 
 function commandsMarkdown(commands: readonly string[]): string[] {
+  if (commands.some(isBlock)) {
+    return commands.flatMap(block => [markdownCodeBlock([block]), '']).slice(0, -1);
+  }
   return commands.length === 0 ? [] : [markdownCodeBlock(commands)];
 }
 

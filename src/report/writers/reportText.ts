@@ -1,7 +1,15 @@
 import * as l10n from '@vscode/l10n';
 import { levelSymbols } from '../levels';
-import type { Prose, ReportFinding, ReportSection, ReportStep, ReportTable, ReportView } from '../reportView';
-import { verdictsOf } from '../reportView';
+import {
+  isBlock,
+  type Prose,
+  type ReportFinding,
+  type ReportSection,
+  type ReportStep,
+  type ReportTable,
+  type ReportView,
+  verdictsOf,
+} from '../reportView';
 import type { Level } from '../verdict';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 import { terminalAdvice, terminalCommand, terminalName } from './terminalCommands';
@@ -136,7 +144,9 @@ class Page {
   }
 
   private commands(commands: readonly string[], indent: string): void {
-    for (const line of commands.flatMap(command => terminalText(command).split('\n'))) {
+    for (const line of commands.flatMap(command =>
+      terminalText(isBlock(command) ? `\n${command}` : command).split('\n'),
+    )) {
       this.lines.push(`${indent}${line}`);
     }
   }

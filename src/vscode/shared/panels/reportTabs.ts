@@ -7,13 +7,14 @@ import { hasCode } from '../../../core/base/errors';
 import { count, optional, record, text } from '../../../core/base/shape';
 import { visible } from '../../../core/base/visible';
 import type { StartData } from '../../../protocol/contract';
-import { report } from '../../../protocol/report';
+import { maxCopiedText, report } from '../../../protocol/report';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened, textLanguage } from '../../../report/messageText';
 import {
   againAction,
   exportAction,
+  isBlock,
   type ListPage,
   type ListQuery,
   type ReportArea,
@@ -395,7 +396,8 @@ function readable<T>(json: string): T {
     if (name === 'code') {
       return visible(shortened(value));
     }
-    const text = value.length > maxText ? `${value.slice(0, maxText)}…` : value;
+    const limit = isBlock(value) ? maxCopiedText : maxText;
+    const text = value.length > limit ? `${value.slice(0, limit)}…` : value;
     // Commands have several lines.
     return text.split('\n').map(visible).join('\n');
   }) as T;

@@ -1,0 +1,78 @@
+/** Turns steps into scripts. */
+
+import { shellWord } from '../base/shellWord';
+import { distributions } from './distributions';
+import { commonDriver } from './drivers/commonDriver';
+import { type Commands, check, type Driver, findWorkFolder } from './drivers/driver';
+import { kubeadmDriver } from './drivers/kubeadmDriver';
+import { openShiftDriver } from './drivers/openShiftDriver';
+import { rancherDriver } from './drivers/rancherDriver';
+import { findSettings, systemdDriver } from './drivers/systemdDriver';
+import { talosDriver } from './drivers/talosDriver';
+import { blanks, type NodeSetup } from './nodeSetup';
+import type { NodeStep, StepKind } from './nodeStep';
+
+const drivers: Readonly<Record<NodeSetup['system'], Driver>> = {
+  kubeadm: kubeadmDriver,
+  systemd: systemdDriver,
+  k3s: rancherDriver('k3s', distributions.k3s.service),
+  rke2: rancherDriver('rke2', distributions.rke2.service),
+  openshift: openShiftDriver,
+  talos: talosDriver,
+  other: commonDriver,
+};
+
+/**
+ * Returns the commands of a step; undefined if a person has to carry it out.
+ * @param run See `nameRun`. Only a step with a work folder requires it.
+ */
+export function writeCommands<Kind extends StepKind>(step: NodeStep<Kind>, run = ''): Commands | undefined {
+  return drivers[step.node.system][step.kind]?.(step, run);
+}
+
+/** Returns true if a step runs on the user's machine, and not on its node. */
+export function isLocalStep({ kind, node }: NodeStep): boolean {
+  return kind === 'rebuild' || kind === 'upload' || node.system === 'talos';
+}
+
+/**
+ * Returns a script in which each command runs only if those before it have succeeded, whatever the options of the shell. It is one
+ * subshell: a part of it runs nothing, and it neither ends nor changes the shell into which it is pasted. It has no comments, because an
+ * interactive zsh would run them.
+ */
+export function writeScript(node: NodeSetup, run: string, commands: Commands): string {
+  const all = [...checkBlanks([...defineNames(node, run, commands), ...commands].join()), ...commands];
+  const definitions = defineNames(node, run, all);
+  if (definitions.length === 0 && all.length === 1) {
+    return all.join();
+  }
+  const chain = all.map(command => (command.includes(' ||') ? `{ ${command}; }` : command));
+  return ['(', ...definitions, chain.join(' &&\n'), ')'].join('\n');
+}
+
+/** The quotes keep an editor from replacing the blank in all places. */
+function checkBlanks(script: string): Commands {
+  return Object.values(blanks)
+    .filter(blank => new RegExp(`\\b${blank}\\b`).test(script))
+    .map(blank => check(`[ ${blank} != ${blank.replace('_', "''_")} ]`, `Replace ${blank} everywhere first.`));
+}
+
+/** Returns the definitions that the commands use. */
+function defineNames(node: NodeSetup, run: string, commands: Commands): readonly string[] {
+  const { caFile, certificateFile, keyFile } = node.client ?? {};
+  const files = Object.entries({ CACERT: caFile, CERT: certificateFile, KEY: keyFile }).flatMap(([name, path]) =>
+    path ? `ETCDCTL_${name}=${shellWord(path)}` : [],
+  );
+  const definitions: readonly (readonly [use: RegExp, definition: string])[] = [
+    [/\$run\b/, `run=${shellWord(run)}`],
+    [/\$\{?data\b/, `data=${shellWord(node.dataDirectory)}`],
+    [/\$work\b|\betcdctl /, `work=${findWorkFolder(node, run)}`],
+    [/\betcd[cu]tl /, ['export PATH="$work/bin:$PATH:/usr/local/bin"', ...files].join(' \\\n  ')],
+    [/\b(?:fail|pause) |"\$@"/, `fail() { printf '%s\\n' "$1" >&2; exit 1; }`],
+    [/\bpause /, 'within() { end=$(($(date +%s) + $1)); }'],
+    // Its output also ends a script whose connection is gone.
+    [/\bpause /, 'pause() { [ "$(date +%s)" -lt "$end" ] && echo Waiting && sleep 2 || fail "$1"; }'],
+    [/"\$@"/, findSettings(node).join('\n')],
+  ];
+  return definitions.flatMap(([use, definition]) => (commands.some(command => use.test(command)) ? definition : []));
+}

@@ -1,0 +1,75 @@
+import * as l10n from '@vscode/l10n';
+import { kubeadmCertificates } from '../core/nodes/drivers/kubeadmDriver';
+import { writeCommands } from '../core/nodes/nodeScript';
+import type { NodeStep } from '../core/nodes/nodeStep';
+import { nameText } from './messageText';
+
+/** Returns what a step does, without its node. For a step without commands, this is the instruction. */
+export function describeNodeStep(step: NodeStep): string {
+  switch (step.kind) {
+    case 'setFlags':
+      return writeCommands(step)
+        ? l10n.t('Change the settings')
+        : Object.entries(step.flags)
+            .map(([name, value]) =>
+              value === undefined
+                ? l10n.t('Remove the setting {0}', `--${name}`)
+                : l10n.t('Set {0}', `--${name}=${value}`),
+            )
+            .join('. ');
+    case 'issueCertificate':
+      return l10n.t('Issue the certificate {0} from the CA', kubeadmCertificates[step.role].name);
+    case 'changeAddress':
+      return l10n.t('Replace the address {0} in the settings', step.from);
+    case 'replaceRelease':
+      return l10n.t('Replace etcd with {recommended} on {name}', {
+        recommended: step.version,
+        name: nameText(step.node.host),
+      });
+    default:
+      return fixedTexts()[step.kind];
+  }
+}
+
+function fixedTexts() {
+  const show = l10n.t('Show the state of etcd');
+  return {
+    rebuild: l10n.t('Write the snapshot to restore'),
+    upload: l10n.t('Copy the snapshot'),
+    prepare: l10n.t('Keep a copy of the logs and the settings'),
+    provideTools: l10n.t('Get etcdctl and etcdutl'),
+    checkLauncher: l10n.t('Check that etcd can be started'),
+    checkSnapshot: l10n.t('Check the digest, the free space, the release and the encryption keys'),
+    requireMajority: l10n.t('Prove that the other members are a working majority'),
+    requireDown: l10n.t('Check that the member is still down'),
+    checkRole: l10n.t('Check the setting server'),
+    saveSnapshot: l10n.t('Save a snapshot'),
+    stageData: l10n.t('Restore the snapshot beside the current data'),
+    stopApiServer: l10n.t('Stop the API server'),
+    stop: l10n.t('Stop etcd'),
+    setAside: l10n.t('Set the data aside'),
+    swapData: l10n.t('Set the data aside, and put the restored data in its place'),
+    resetCluster: l10n.t('Restore the first node'),
+    start: l10n.t('Start etcd'),
+    launch: l10n.t('Start etcd'),
+    restart: l10n.t('Restart etcd'),
+    restartKubernetes: l10n.t('Restart the API server, the controllers and the kubelet'),
+    removeMember: l10n.t('Remove the old member'),
+    addMember: l10n.t('Add the member as a learner'),
+    promoteMember: l10n.t('Wait until it has the data, and promote it'),
+    updateMember: l10n.t('Correct the peer URL in the member list'),
+    freeSpace: l10n.t('Compact and defragment'),
+    disarmAlarms: l10n.t('Disarm the alarms'),
+    keepCertificates: l10n.t('Keep a copy of the certificates'),
+    renewCertificates: l10n.t('Renew the certificates'),
+    grantData: l10n.t('Give the data directory to the user that runs etcd'),
+    parkCopy: l10n.t('Move the copy out of the folder of the manifests'),
+    alignFlags: l10n.t('Correct the indentation of the manifest'),
+    resumeProcess: l10n.t('Resume the process'),
+    awaitMember: l10n.t('Wait until the member serves the right data'),
+    awaitKubectl: l10n.t('Wait until kubectl works'),
+    showState: show,
+    compareHashes: show,
+    inspect: show,
+  };
+}

@@ -1,0 +1,91 @@
+/** Prints steps as blocks. Each is for one machine, and is safe to paste into bash or zsh. */
+
+import * as l10n from '@vscode/l10n';
+import { groupBy } from '../core/base/collections';
+import { shellWord } from '../core/base/shellWord';
+import { distributions } from '../core/nodes/distributions';
+import { check } from '../core/nodes/drivers/driver';
+import { isLocalStep, writeCommands, writeScript } from '../core/nodes/nodeScript';
+import type { NodeSetup } from '../core/nodes/nodeSetup';
+import type { NodeStep } from '../core/nodes/nodeStep';
+import { shortened } from './messageText';
+import { describeNodeStep } from './nodeStepTexts';
+
+interface Block {
+  readonly node: NodeSetup;
+  /** The commands of `inspection` only read, so a failure among them stops nothing. */
+  readonly type: 'node' | 'local' | 'inspection' | 'manual';
+  readonly lines: string[];
+  readonly hasPreparation: boolean;
+}
+
+/** Returns the blocks for some steps, in their order. @param run See `nameRun`. */
+export function printSteps(steps: readonly NodeStep[], run: string): readonly string[] {
+  return printPhases([steps], run).flat();
+}
+
+/** Returns the blocks of each phase. After its preparation, a node runs each of its blocks only once, and only in their order. */
+export function printPhases(phases: readonly (readonly NodeStep[])[], run: string): readonly (readonly string[])[] {
+  const blocks = phases.map(steps => divide(steps, run));
+  const onNodes = blocks.flat().filter(({ type }) => type === 'node');
+  for (const own of groupBy(onNodes, identifyNode).values()) {
+    if (own.length > 1 && own[0]?.hasPreparation) {
+      enforceOrder(own);
+    }
+  }
+  return blocks.map(phase => phase.map(block => printBlock(block, run)));
+}
+
+/** A machine can have several members. */
+function identifyNode({ node }: Pick<Block, 'node'>): string {
+  return `${node.host} ${node.name}`;
+}
+
+function divide(steps: readonly NodeStep[], run: string): readonly Block[] {
+  const blocks: Block[] = [];
+  for (const step of steps) {
+    const commands = writeCommands(step, run);
+    const type = !commands ? 'manual' : step.kind === 'inspect' ? 'inspection' : isLocalStep(step) ? 'local' : 'node';
+    const title = comment(describeNodeStep(step));
+    // The title shows the reader what follows, and how far the script has come.
+    const hasTitle = type === 'node' && commands?.length !== 0 && steps.some(({ kind }) => kind !== step.kind);
+    const lines = commands ? [...(hasTitle ? [`\necho ${shellWord(title)}`] : []), ...commands] : [title];
+    const last = blocks.at(-1);
+    if (last?.type === type && identifyNode(last) === identifyNode(step)) {
+      last.lines.push(...lines);
+    } else if (lines.length > 0) {
+      blocks.push({ node: step.node, type, lines: [...lines], hasPreparation: step.kind === 'prepare' });
+    }
+  }
+  return blocks;
+}
+
+function enforceOrder(blocks: readonly Block[]): void {
+  for (const [index, { lines }] of blocks.entries()) {
+    if (index > 0) {
+      lines.unshift(check(`[ "$(cat "$work/block")" = ${index} ]`, 'This is not the next block for this machine.'));
+    }
+    lines.push(`echo ${index + 1} >"$work/block"`);
+  }
+}
+
+function printBlock({ node, type, lines }: Block, run: string): string {
+  const onNode = node.host ? l10n.t('On {0}, as root:', shortened(node.host)) : l10n.t('On one member, as root:');
+  const body = type === 'node' || type === 'local' ? [writeScript(node, run, lines)] : lines;
+  return [comment(type === 'local' ? l10n.t('On this machine:') : onNode), ...body].join('\n');
+}
+
+/** An interactive zsh runs a comment as a command, so it has only characters that mean nothing there. */
+export function comment(text: string): string {
+  return `# ${text.replaceAll(/[^\p{L}\p{N} .,:/=@_[\]…，。：-]/gu, '?')}`;
+}
+
+/** Returns the warning for steps that follow the documentation of a system, and were never run on it. */
+export function untriedText(system: NodeSetup['system']): string | undefined {
+  return system === 'kubeadm' || system === 'systemd' || system === 'other'
+    ? undefined
+    : l10n.t(
+        'These steps follow the documentation and the source of {0}. They were not run on that system.',
+        distributions[system].label,
+      );
+}
