@@ -1,9 +1,11 @@
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import type { Finding } from '../../core/diagnosis/finding';
+import { inferSetup } from '../../core/diagnosis/inferSetup';
 import type { Member } from '../../core/diagnosis/knownMember';
+import type { NodeSetup } from '../../core/nodes/nodeSetup';
+import type { NodeStep } from '../../core/nodes/nodeStep';
 import { quotedText, shortened, textLanguage } from '../../report/messageText';
 import { dateTimeText } from '../../report/timeText';
-import { MemberCommands } from './memberCommands';
 import { namesOfMembers, type Remedy } from './remedies';
 
 export interface CauseText extends Remedy {
@@ -23,13 +25,16 @@ export interface Words
   readonly quoted: string;
   readonly time: string | undefined;
   /** For the first of its members. */
-  readonly on: MemberCommands;
-  /** Returns commands for each of its members, after a comment that names it. */
-  each(commands: (on: MemberCommands, member: Member) => readonly string[]): readonly string[];
+  readonly node: NodeSetup;
+  /** Returns steps for each of its members. */
+  each(steps: (node: NodeSetup, member: Member) => readonly NodeStep[]): readonly NodeStep[];
+  /** Returns commands that only read, for each of its members. */
+  inspect(commands: (node: NodeSetup, member: Member) => readonly string[]): readonly NodeStep[];
 }
 
 export function wordsOf({ cluster, causes }: Diagnosis, finding: Finding<string>): Words {
   const { members, subject, time } = finding;
+  const each: Words['each'] = steps => members.flatMap(member => steps(inferSetup(cluster, member), member));
   return {
     ...finding,
     cluster,
@@ -37,13 +42,8 @@ export function wordsOf({ cluster, causes }: Diagnosis, finding: Finding<string>
     names: namesOfMembers(members),
     quoted: quotedText(shortened(subject ?? '')),
     time: time ? dateTimeText(time, textLanguage) : undefined,
-    on: new MemberCommands(cluster, members[0]),
-    each: commands =>
-      members.flatMap(member => {
-        const on = new MemberCommands(cluster, member);
-        const own = commands(on, member);
-        const start = own.some(command => command.includes(' etcdctl ')) ? on.onWithEtcdctl() : [on.on()];
-        return own.length > 0 ? [...start, ...own] : [];
-      }),
+    node: inferSetup(cluster, members[0]),
+    each,
+    inspect: commands => each((node, member) => [{ kind: 'inspect', node, commands: commands(node, member) }]),
   };
 }

@@ -9,8 +9,10 @@ import type { Run } from '../../core/diagnosis/logs/run';
 import type { UnreadReason } from '../../core/diagnosis/readMaterial';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
+import { nameRun } from '../../core/nodes/nodeStep';
 import { plainSentence } from '../../report/errors/plainSentence';
 import { andMore, bytesText, millisecondsText, numberText, shortened, withoutControls } from '../../report/messageText';
+import { comment, printSteps, untriedText } from '../../report/printSteps';
 import {
   againAction,
   exportAction,
@@ -51,10 +53,18 @@ export function evidenceOf({ causes, symptoms, remarks }: Diagnosis): readonly E
   return [...causes, ...symptoms, ...remarks].flatMap(({ evidence }) => evidence);
 }
 
-function textOf(diagnosis: Diagnosis, cause: Finding): CauseText & { readonly danger: string } {
-  const text = (cause.message ? programText : causeTexts[cause.id])(wordsOf(diagnosis, cause));
+/** `commands` and `alternative` are blocks, each for one machine. */
+function textOf(diagnosis: Diagnosis, cause: Finding) {
+  const text: CauseText = (cause.message ? programText : causeTexts[cause.id])(wordsOf(diagnosis, cause));
+  const { steps = [], commands = [], alternative } = text;
+  const run = nameRun(diagnosis.cluster.now);
+  const change = steps.find(({ kind }) => kind === 'stop' || kind === 'renewCertificates');
   return {
     ...text,
+    remedy: [text.remedy, change && untriedText(change.node.system)].filter(Boolean).join(' '),
+    commands: [...printSteps(steps, run), ...(commands.length > 0 ? [commands.join('\n')] : [])],
+    alternative:
+      alternative && printSteps(alternative.steps, run).map(block => `${comment(alternative.condition)}\n${block}`),
     title: cause.certainty === 'likely' ? l10n.t('Probably: {0}', text.title) : text.title,
     danger:
       text.danger ??
@@ -90,7 +100,7 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
       };
     });
   const findings = causes.map((cause): ReportFinding => {
-    const { title, meaning, remedy, danger, commands = [], alternative = [], plan } = textOf(diagnosis, cause);
+    const { title, meaning, remedy, danger, commands, alternative = [], plan } = textOf(diagnosis, cause);
     const paragraphs = [
       ...(meaning ? [{ text: [meaning] }] : []),
       { label: l10n.t('What to do'), text: [remedy] },
@@ -103,7 +113,7 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
       title: heading,
       ...linesOf(cause),
       paragraphs,
-      commands: [commands, alternative].filter(lines => lines.length > 0).map(lines => lines.join('\n')),
+      commands: [...commands, ...alternative],
       action: plan && planAction(plan),
     };
   });
@@ -358,7 +368,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
   return {
     verdict: verdictOf(diagnosis),
     causes: causes.map(cause => {
-      const { title, remedy, commands = [], alternative, danger } = textOf(diagnosis, cause);
+      const { title, remedy, commands, alternative, danger } = textOf(diagnosis, cause);
       return { ...dataOf(cause), title, remedy, commands, alternative, danger };
     }),
     symptoms: symptoms.map(each => ({ ...dataOf(each), ...symptomTexts[each.id](wordsOf(diagnosis, each)) })),

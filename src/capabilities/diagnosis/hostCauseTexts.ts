@@ -4,16 +4,28 @@ import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellWord';
 import { isAlone } from '../../core/diagnosis/clusterPicture';
 import { flagName } from '../../core/diagnosis/files/settingsFile';
+import { inferFlag } from '../../core/diagnosis/inferSetup';
 import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
 import { suggestFlag } from '../../core/diagnosis/suggestFlag';
+import { hostOf } from '../../core/nodes/addresses';
+import { isRancher } from '../../core/nodes/distributions';
+import { blanks } from '../../core/nodes/nodeSetup';
+import { stepsOn } from '../../core/nodes/nodeStep';
 import { millisecondsText } from '../../report/messageText';
 import type { CauseText, Words } from './causeText';
-import { chained } from './memberCommands';
-import { peerPortOf, reissue, updatePeerUrl } from './remedies';
+import {
+  changeFlags,
+  moveToNewAddress,
+  peerPortOf,
+  reissue,
+  renewCertificates,
+  updatePeerUrl,
+  withTools,
+} from './remedies';
 
-const noRestart = ({ on }: Words) =>
-  on.isRancher ? '' : ` ${l10n.t('etcd reads a new certificate without a restart.')}`;
+const noRestart = ({ node }: Words) =>
+  isRancher(node.system) ? '' : ` ${l10n.t('etcd reads a new certificate without a restart.')}`;
 const notAtFault = () => l10n.t('etcd is not at fault.');
 
 function rolesText(roles = ''): string {
@@ -36,13 +48,13 @@ function certificateText({ subject, members, names }: Words): string {
 }
 
 export const hostCauseTexts = {
-  'unknown-flag': ({ names, subject, each }) => ({
+  'unknown-flag': ({ cluster, names, subject, each }) => ({
     title: l10n.t('{0} cannot start: this release of etcd does not know one of its flags', names),
     meaning:
       suggestFlag(subject) &&
       l10n.t('--{0} is probably a misspelling of --{1}.', subject ?? '', suggestFlag(subject) ?? ''),
     remedy: l10n.t('Remove or replace each such flag. etcd names only the first, and some have become feature gates.'),
-    commands: each((on, member) => {
+    steps: each((node, member) => {
       const known = refusedFlagsOf(member, subject);
       const meant = suggestFlag(subject);
       const corrected = meant ? [[meant, flagOf(member, subject ?? '') ?? '…'] as const] : [];
@@ -56,14 +68,16 @@ export const hostCauseTexts = {
         name => [name, undefined] as const,
       );
       const merged =
-        gates.length > 0 ? [['feature-gates', [on.flag('feature-gates') ?? [], gates].flat().join(',')] as const] : [];
-      return [...on.set(Object.fromEntries([...removed, ...corrected, ...renamed, ...merged])), ...on.restart(true)];
+        gates.length > 0
+          ? [['feature-gates', [inferFlag(cluster, member, 'feature-gates') ?? [], gates].flat().join(',')] as const]
+          : [];
+      return changeFlags(node, Object.fromEntries([...removed, ...corrected, ...renamed, ...merged]));
     }),
   }),
   'env-shadows-flag': ({ names, subject, each }) => ({
     title: l10n.t('{0} cannot start: a setting is given both as a flag and as a variable', names),
     remedy: l10n.t('Set it in one place only, even if both values are the same. These commands keep the variable.'),
-    commands: each((on, { files }) => {
+    steps: each((node, { files }) => {
       const all = files.flatMap(({ settings }) => settings?.settings ?? []);
       const both = all
         .filter(
@@ -71,7 +85,7 @@ export const hostCauseTexts = {
         )
         .map(({ name }) => name);
       const flags = [...both, ...(subject ? [flagName(subject)] : [])];
-      return [...on.set(Object.fromEntries(flags.map(name => [name, undefined]))), ...on.restart(true)];
+      return changeFlags(node, Object.fromEntries(flags.map(name => [name, undefined])));
     }),
   }),
   'invalid-flags': ({ names, subject }) => ({
@@ -89,16 +103,16 @@ export const hostCauseTexts = {
     ),
     danger: l10n.t('Keep a copy of the data directory before you change anything in it.'),
   }),
-  'port-in-use': ({ names, subject = '', quoted, each }) => ({
+  'port-in-use': ({ names, subject = '', quoted, inspect }) => ({
     title: l10n.t('{0} cannot start: a different process listens on {1}', names, quoted),
     remedy: l10n.t('Find that process, and stop it. It is often a second etcd.'),
-    commands: each(() => [`ss -ltnp 'sport = :${/:(\d+)$/.exec(subject)?.[1] ?? 2379}'`]),
+    steps: inspect(() => [`ss -ltnp 'sport = :${/:(\d+)$/.exec(subject)?.[1] ?? 2379}'`]),
   }),
-  'data-dir-locked': ({ names, each }) => ({
+  'data-dir-locked': ({ names, inspect }) => ({
     title: l10n.t('{0} cannot start: a different process has locked its files', names),
     meaning: l10n.t('A very large database also causes this message while it opens.'),
     remedy: l10n.t('Find that process, and stop it.'),
-    commands: each(on => [`fuser -v ${on.dataDirectory}/member/snap/db`]),
+    steps: inspect(node => [`fuser -v ${shellWord(node.dataDirectory)}/member/snap/db`]),
     danger: l10n.t('Do not delete or replace the database file while the other process uses it.'),
   }),
   'data-dir-permission': ({ names, each }) => ({
@@ -106,29 +120,23 @@ export const hostCauseTexts = {
     remedy: l10n.t(
       'Give the directory to the user that runs etcd. After a restore or a copy, it often belongs to root.',
     ),
-    commands: each((on, { files }) => {
-      const user =
-        files.find(({ settings }) => settings?.user)?.settings?.user ??
-        (on.system === 'systemd' ? '"$(systemctl show etcd --property=User --value)"' : undefined);
-      const directory = on.dataDirectory;
-      // The material can name any folder.
-      const isDataDirectory = `{ [ -d ${directory}/member/snap ] || [ -z "$(ls -A ${directory})" ]; }`;
-      return user
-        ? chained([isDataDirectory, `chown -R ${user}: ${directory}`, `chmod -R u+rwX ${directory}`, ...on.restart()])
-        : [`ls -lanZR ${on.dataDirectory}`];
-    }),
+    steps: each(node =>
+      node.system === 'systemd'
+        ? stepsOn(node, 'grantData', 'restart')
+        : [{ kind: 'inspect', node, commands: [`ls -lanZR ${shellWord(node.dataDirectory)}`] }],
+    ),
   }),
-  'disk-full': ({ names, each }) => ({
+  'disk-full': ({ names, inspect }) => ({
     title: l10n.t('The disk of {0} is full', names),
     remedy: l10n.t('Move other files away, such as backups, then start etcd. It needs no repair.'),
-    commands: each(on => [
-      `df -h ${on.dataDirectory}`,
-      `df -i ${on.dataDirectory}`,
-      `du -ahx "$(df --output=target ${on.dataDirectory} | tail -n 1)" | sort -h | tail -n 20`,
+    steps: inspect(node => [
+      `df -h ${shellWord(node.dataDirectory)}`,
+      `df -i ${shellWord(node.dataDirectory)}`,
+      `du -ahx "$(df --output=target ${shellWord(node.dataDirectory)} | tail -n 1)" | sort -h | tail -n 20`,
     ]),
     danger: l10n.t('Do not delete anything in the folder member to make room: the files in wal and snap are the data.'),
   }),
-  'disk-failure': ({ names, each, cluster, members }) => ({
+  'disk-failure': ({ names, inspect, cluster, members }) => ({
     title: l10n.t('The disk of {0} fails, or is read-only', names),
     remedy: members.some(member => isAlone(cluster, member) !== false)
       ? l10n.t(
@@ -137,43 +145,48 @@ export const hostCauseTexts = {
       : l10n.t(
           'Check the disk and its file system. If they cannot be trusted, replace the member on a different disk.',
         ),
-    commands: each(on => [`findmnt --target ${on.dataDirectory}`, 'dmesg --level=err,crit | tail -n 30']),
+    steps: inspect(node => [
+      `findmnt --target ${shellWord(node.dataDirectory)}`,
+      'dmesg --level=err,crit | tail -n 30',
+    ]),
     danger: l10n.t('Keep a copy of the data directory before you change anything in it.'),
   }),
-  'stopped-by-signal': ({ names, subject, on, each }) => ({
+  'stopped-by-signal': ({ names, subject, node, inspect }) => ({
     title: subject
       ? l10n.t('Something outside of etcd stops {0} repeatedly', names)
       : l10n.t('Something outside of etcd has stopped {0}', names),
     meaning:
-      `${notAtFault()} ${on.system === 'systemd' ? '' : l10n.t('Under a kubelet, the usual reasons are a failing probe, or a container runtime without SystemdCgroup = true.')}`.trim(),
+      `${notAtFault()} ${node.system === 'systemd' ? '' : l10n.t('Under a kubelet, the usual reasons are a failing probe, or a container runtime without SystemdCgroup = true.')}`.trim(),
     remedy: l10n.t('Find out what sends the signal.'),
-    commands: each(({ system, service }) =>
+    steps: inspect(({ system, unit }) =>
       system === 'kubeadm' || system === 'other'
         ? [
             "journalctl -u kubelet --since=-30min | grep -iE 'killing|probe|sandbox' | tail -n 30",
             'containerd config dump | grep SystemdCgroup',
           ]
-        : [`journalctl --since=-30min | grep -B 5 'Stopping.*${service}' | tail -n 30`],
+        : [
+            `journalctl --since=-30min | grep -B 5 ${shellWord(`Stopping.*${unit === blanks.unit ? 'etcd' : unit}`)} | tail -n 30`,
+          ],
     ),
   }),
-  killed: ({ names, subject, each }) => ({
+  killed: ({ names, subject, inspect }) => ({
     title: subject
       ? l10n.t('{0} is killed for lack of memory', names)
       : l10n.t('Something outside of etcd kills {0}', names),
     meaning: subject ? undefined : `${notAtFault()} ${l10n.t('The usual reason is a lack of memory.')}`,
     remedy: l10n.t('Check the log of the kernel, and the memory limit of etcd.'),
-    commands: each(() => ["journalctl -k --since=-2h | grep -iE 'oom|killed process' | tail -n 30"]),
+    steps: inspect(() => ["journalctl -k --since=-2h | grep -iE 'oom|killed process' | tail -n 30"]),
   }),
-  'process-paused': ({ names, each }) => ({
+  'process-paused': ({ names, inspect }) => ({
     title: l10n.t('The whole process of {0} pauses for seconds', names),
     meaning: l10n.t('Its messages about a slow disk or a clock drift follow from that.'),
     remedy: l10n.t('Check for a frozen virtual machine, swapping and a CPU limit.'),
-    commands: each(() => ['vmstat 1 10', 'cat /proc/pressure/cpu /proc/pressure/memory']),
+    steps: inspect(() => ['vmstat 1 10', 'cat /proc/pressure/cpu /proc/pressure/memory']),
   }),
-  'slow-disk': ({ names, subject, each }) => ({
+  'slow-disk': ({ names, subject, inspect }) => ({
     title: l10n.t('The disk of {0} is too slow: a sync takes up to {1}', names, millisecondsText(Number(subject))),
     remedy: l10n.t('Give etcd a faster disk, or one that nothing else writes to. A sync should take less than 10 ms.'),
-    commands: each(() => ['iostat -x 1 10']),
+    steps: inspect(() => ['iostat -x 1 10']),
     danger: l10n.t('Do not use --unsafe-no-fsync or a tmpfs: a crash then loses data. A restore does not help.'),
   }),
   'expensive-reads': ({ quoted }) => ({
@@ -188,7 +201,7 @@ export const hostCauseTexts = {
     remedy: l10n.t('Check the time synchronization on each of them.'),
     commands: ['timedatectl'],
   }),
-  'address-changed': ({ cluster, members, names, quoted, subject, on, each }) => {
+  'address-changed': ({ cluster, members, names, quoted, subject, node, each }) => {
     const isDown = members.some(member => cluster.states.get(member) === 'down');
     return {
       title:
@@ -196,7 +209,7 @@ export const hostCauseTexts = {
           ? l10n.t('The address of {0} differs from the one in the member list', names)
           : l10n.t('{0} no longer has the address {1}', names, quoted),
       meaning: isDown ? l10n.t('If only a flag has a wrong address, correct that flag.') : undefined,
-      remedy: on.isRancher
+      remedy: isRancher(node.system)
         ? l10n.t(
             'Give the machine its old address back. Otherwise, let it join again, or reset a single server with --cluster-reset.',
           )
@@ -207,27 +220,16 @@ export const hostCauseTexts = {
           : l10n.t(
               'Correct its peer URL in the member list. With TLS, its certificates must name the new address too.',
             ),
-      commands: on.isRancher
+      steps: isRancher(node.system)
         ? []
-        : each((own, member) => {
-            const url = ownPeerUrl(member);
-            const moved = isDown ? url?.replace(/\/\/.*(?=:\d+$)/, '//NEW_ADDRESS') : (url ?? 'NEW_PEER_URL');
-            const edit =
-              own.system === 'kubeadm' && /^[\d.]+$/.test(subject ?? '')
-                ? [
-                    `sed -i 's/\\b${subject?.replaceAll('.', '\\.')}\\b/NEW_ADDRESS/g' /etc/kubernetes/manifests/etcd.yaml`,
-                  ]
-                : [];
-            const update = updatePeerUrl(cluster, member, moved);
-            return isDown
-              ? [
-                  'ip -brief address',
-                  ...reissue(cluster, members, 'server,peer', false).slice(1),
-                  ...edit,
-                  subject && /^[\w.-]+$/.test(subject) ? update.replaceAll(`//${subject}:`, '//NEW_ADDRESS:') : update,
-                ]
-              : [update];
-          }),
+        : each((own, member) =>
+            isDown
+              ? moveToNewAddress(cluster, member, subject ?? hostOf(own.peerUrl))
+              : [
+                  ...withTools(own),
+                  updatePeerUrl(cluster, member, { ...own, peerUrl: ownPeerUrl(member) ?? blanks.peerUrl }),
+                ],
+          ),
       plan: isDown ? undefined : 'members',
     };
   },
@@ -263,7 +265,7 @@ export const hostCauseTexts = {
       ? l10n.t('{0} expired at {1}', certificateText(words), words.time)
       : l10n.t('{0} has expired', certificateText(words)),
     // kubeadm, k3s and RKE2 issue all of them on the same day.
-    ...(words.subject === 'client' && words.on.system !== 'kubeadm' && !words.on.isRancher
+    ...(words.subject === 'client' && words.node.system !== 'kubeadm' && !isRancher(words.node.system)
       ? { remedy: l10n.t('Renew the certificate of that client.') }
       : words.subject?.includes('ca')
         ? {
@@ -273,15 +275,10 @@ export const hostCauseTexts = {
           }
         : {
             remedy: `${l10n.t('Renew the certificates on ALL members: they usually expire together.')}${noRestart(words)}`,
-            commands: reissue(
-              words.cluster,
-              words.cluster.members.length > 1 ? words.cluster.members : words.members,
-              'server,peer,client',
-              true,
-            ),
+            steps: renewCertificates(words.cluster),
           }),
     danger:
-      words.on.isRancher || words.subject?.includes('ca')
+      isRancher(words.node.system) || words.subject?.includes('ca')
         ? l10n.t('The data is intact, so do not restore a backup.')
         : l10n.t(
             'Do not restart a member that runs: it loses the connections that still work. The data is intact, so do not restore a backup.',
@@ -290,12 +287,10 @@ export const hostCauseTexts = {
   'cert-wrong-ca': words => ({
     title: l10n.t('{0} is not signed by the CA that the other side trusts', certificateText(words)),
     remedy: `${l10n.t('First check that --trusted-ca-file and --peer-trusted-ca-file name the right CA.')} ${l10n.t("Install the cluster's CA there, issue the certificates from it, and RESTART etcd: it does not read the CA file again.")}`,
-    commands: [
-      ...reissue(words.cluster, words.members, words.subject ?? '', words.subject === 'client'),
-      ...(words.on.system === 'kubeadm' && words.members.length > 0 && words.subject !== 'client'
-        ? words.on.restart()
-        : []),
-    ],
+    steps: words.each((node, member) => [
+      ...reissue(words.cluster, member, words.subject),
+      ...(node.system === 'kubeadm' && words.subject !== 'client' ? stepsOn(node, 'restart') : []),
+    ]),
   }),
   'cert-missing-san': words => ({
     title: l10n.t('{0} does not name the address at which it is used', certificateText(words)),
@@ -303,23 +298,23 @@ export const hostCauseTexts = {
       'It can be the certificate of a different member, or the member calls from a different network interface.',
     ),
     remedy: `${l10n.t('Issue it again, with that address.')}${noRestart(words)}`,
-    commands: reissue(words.cluster, words.members, words.subject ?? '', false),
+    steps: words.each((_, member) => reissue(words.cluster, member, words.subject)),
   }),
   'cert-usage': words => ({
     title: l10n.t('{0} cannot be used for outgoing connections: it lacks the usage clientAuth', certificateText(words)),
     remedy: `${l10n.t('Issue it again, with both serverAuth and clientAuth.')}${noRestart(words)}`,
-    commands: reissue(words.cluster, words.members, words.subject ?? '', false),
+    steps: words.each((_, member) => reissue(words.cluster, member, words.subject)),
   }),
-  'cert-key-mismatch': ({ names, each }) => ({
+  'cert-key-mismatch': ({ cluster, names, inspect }) => ({
     title: l10n.t('{0} cannot start: a private key does not belong to its certificate', names),
     remedy: l10n.t(
       'Install a certificate and a key that belong together. These commands print nothing for such a pair.',
     ),
-    commands: each(on =>
+    steps: inspect((_, member) =>
       ['', 'peer-'].flatMap(side => {
         const [certificate, key] = [
-          on.flag(`${side}cert-file`) ?? (side ? '' : 'CERTIFICATE'),
-          on.flag(`${side}key-file`) ?? 'KEY',
+          inferFlag(cluster, member, `${side}cert-file`) ?? (side ? '' : 'CERTIFICATE'),
+          inferFlag(cluster, member, `${side}key-file`) ?? 'KEY',
         ];
         return certificate && key
           ? [
@@ -329,9 +324,9 @@ export const hostCauseTexts = {
       }),
     ),
   }),
-  'cert-unreadable': ({ names, subject, each }) => ({
+  'cert-unreadable': ({ names, subject, inspect }) => ({
     title: l10n.t('{0} cannot start: it cannot read a certificate or a key', names),
     remedy: l10n.t('Check that the file exists, is in PEM format, and can be read by the user that runs etcd.'),
-    commands: each(() => (subject ? [`namei -l ${shellWord(subject)}`] : [])),
+    steps: inspect(() => (subject ? [`namei -l ${shellWord(subject)}`] : [])),
   }),
 } satisfies Record<string, (words: Words) => CauseText>;

@@ -3,23 +3,31 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellWord';
 import { currentRun } from '../../core/diagnosis/clusterPicture';
+import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { idOf, type Member, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { endOf } from '../../core/diagnosis/logs/run';
 import { defaultPeerUrl } from '../../core/diagnosis/rules/membershipRules';
+import { isRancher } from '../../core/nodes/distributions';
+import { formatInitialCluster } from '../../core/nodes/nodeSetup';
+import { type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
+import { joinExisting, planJoin } from '../../core/nodes/planRejoin';
 import { shortened } from '../../report/messageText';
+import { comment } from '../../report/printSteps';
 import { forceNewClusterAdvice } from '../../report/quorumText';
 import type { CauseText, Words } from './causeText';
-import { chained, comment, MemberCommands } from './memberCommands';
 import {
+  changeFlags,
   freeSpace,
-  initialClusterFor,
-  join,
+  listEndpoints,
+  locateMember,
   namesOfMembers,
   othersAreNewer,
   othersOf,
   rejoin,
   replace,
+  restorePlanCommand,
   updatePeerUrl,
+  withTools,
 } from './remedies';
 
 const replaced =
@@ -47,7 +55,7 @@ export const memberCauseTexts = {
       othersOf(cluster, member).some(other =>
         [...member.ids].some(id => id !== idOf(member) && currentRun(other)?.peerUrls.has(id)),
       );
-    const commands = members.flatMap(member => rejoin(cluster, member, isListed(member) ? 'start' : 'add'));
+    const steps = members.flatMap(member => rejoin(cluster, member, isListed(member) ? 'added' : 'absent'));
     const removed = time
       ? l10n.t('{0} was removed from the cluster at {1}, and starts again with its old data', names, time)
       : l10n.t('{0} was removed from the cluster, and starts again with its old data', names);
@@ -60,7 +68,7 @@ export const memberCauseTexts = {
           title: removed,
           remedy: l10n.t('To bring it back, add it again and start it without its old data. It needs both.'),
         };
-    return { ...texts, commands, danger: othersAreNewer(), plan: 'members' };
+    return { ...texts, steps, danger: othersAreNewer(), plan: 'members' };
   },
   'already-bootstrapped': replaced(
     names =>
@@ -99,7 +107,7 @@ export const memberCauseTexts = {
           ...replace(words.cluster, words.members, words.causes),
         }),
   }),
-  'data-inconsistent': ({ cluster, on }) => ({
+  'data-inconsistent': ({ cluster, node }) => ({
     title: l10n.t('The members have different data'),
     remedy:
       cluster.voters?.length === 2
@@ -107,7 +115,10 @@ export const memberCauseTexts = {
         : l10n.t(
             'Compare their hashes, replace the member that differs from the majority, then disarm the alarm. If no majority agrees, restore all from one snapshot.',
           ),
-    commands: [...on.onWithEtcdctl(), on.etcdctl(['endpoint hashkv -w table'], cluster.voters ?? cluster.members)],
+    steps: [
+      ...withTools(node),
+      { kind: 'compareHashes', node, through: listEndpoints(cluster, cluster.voters ?? cluster.members) },
+    ],
     danger: l10n.t(
       'Do not disarm the alarm first: clients would write based on wrong data. Save a snapshot of each member.',
     ),
@@ -129,8 +140,17 @@ export const memberCauseTexts = {
       return {
         title: l10n.t('{0} cannot join: its --initial-cluster differs from the member list', names),
         remedy: l10n.t('Add the member if it is not listed, then start it with exactly the members of the list.'),
-        commands: each((on, member) =>
-          on.isRancher ? [] : chained([...on.stop(), ...join(cluster, member, member.listedUrl !== undefined)]),
+        steps: each((node, member) =>
+          isRancher(node.system)
+            ? []
+            : [
+                ...withTools(node),
+                ...stepsOn(node, 'requireDown', 'stop'),
+                ...planJoin({
+                  ...locateMember(cluster, member),
+                  membership: member.listedUrl === undefined ? 'absent' : 'added',
+                }),
+              ],
         ),
         danger,
         plan: 'members',
@@ -147,9 +167,14 @@ export const memberCauseTexts = {
       remedy: isLost
         ? `${l10n.t('Without a quorum, the list cannot be corrected. Start it with the URL of the list. Otherwise:')} ${(cluster.voters?.length ?? 0) > 2 ? l10n.t('Start the members that are down, then check again.') : forceNewClusterAdvice().replaceAll('`', '')}`
         : l10n.t('Correct its peer URL in the member list. With TLS, its certificates must name the new address too.'),
-      commands: isLost
+      steps: isLost
         ? []
-        : each((on, member) => chained([...on.stop(), updatePeerUrl(cluster, member), ...join(cluster, member, true)])),
+        : each((node, member) => [
+            ...withTools(node),
+            ...stepsOn(node, 'requireDown', 'stop'),
+            updatePeerUrl(cluster, member, node),
+            ...planJoin({ ...locateMember(cluster, member), membership: 'added' }),
+          ]),
       danger,
     };
   },
@@ -164,19 +189,12 @@ export const memberCauseTexts = {
     remedy: l10n.t(
       'Decide which side has the right data. Save what clients wrote to the other one, then let it join without its data.',
     ),
-    commands: members.flatMap(member => {
-      const on = new MemberCommands(cluster, member);
+    steps: members.flatMap(member => {
       // If it has run in the right cluster before, it must be removed there first.
       const hasRunThere = member.runs.some(({ clusterId }) =>
         othersOf(cluster, member).some(other => clusterId !== undefined && currentRun(other)?.clusterId === clusterId),
       );
-      const save = on.etcdctl(['snapshot save', '~/etcd-before-rejoin.db'], [member]);
-      return rejoin(
-        cluster,
-        member,
-        hasRunThere ? 'remove' : 'start',
-        cluster.states.get(member) === 'serving' ? [save] : [],
-      );
+      return rejoin(cluster, member, hasRunThere ? 'listed' : 'added');
     }),
     danger: l10n.t('Do not empty a member before you know which side has the right data.'),
   }),
@@ -184,42 +202,42 @@ export const memberCauseTexts = {
     title: l10n.t('{0} was started with --force-new-cluster while other members were running', names),
     meaning: l10n.t('Remove that flag. With it, each start removes all other members.'),
     remedy: l10n.t('Then add the others again, one at a time, and start them without their old data.'),
-    commands: each(on => chained([...on.set({ 'force-new-cluster': undefined }), ...on.restart(true)])),
+    steps: each(node => changeFlags(node, { 'force-new-cluster': undefined })),
     danger: l10n.t('Keep the data directories of the others: they can have writes that this member lacks.'),
     plan: 'members',
   }),
-  'restored-alone': ({ cluster, members, names, on }) => ({
+  'restored-alone': ({ cluster, members, names, node }) => ({
     title: l10n.t('{0} was restored from a snapshot while the other members kept their data', names),
     remedy: l10n.t(
       'Choose: if the restore was meant, restore ALL members from the same snapshot. If not, replace this member.',
     ),
-    commands: [comment(l10n.t('EITHER keep the restore, and lose all writes since the snapshot:')), on.restorePlan],
-    alternative: [
-      comment(l10n.t('OR keep the data of the others, and lose the restore:')),
-      ...members.flatMap(member => rejoin(cluster, member, 'remove')),
+    commands: [
+      comment(l10n.t('EITHER keep the restore, and lose all writes since the snapshot:')),
+      restorePlanCommand(node),
     ],
+    alternative: {
+      condition: l10n.t('OR keep the data of the others, and lose the restore:'),
+      steps: members.flatMap(member => rejoin(cluster, member, 'listed')),
+    },
     danger: l10n.t('Each choice discards the data of one side. Save a snapshot of the other members first.'),
     plan: 'restore',
   }),
-  'restored-wrong-identity': ({ cluster, members, names, subject, quoted, on }) => {
+  'restored-wrong-identity': ({ cluster, members, names, subject, quoted, node }) => {
     const canUpdate =
       subject === defaultPeerUrl && members.length === 1 && cluster.states.get(members[0] as Member) === 'serving';
     const joiners = cluster.members.filter(member => !members.includes(member) && endOf(currentRun(member)));
     const updated = {
       ...cluster,
       voters: undefined,
-      members: cluster.members.map(each =>
-        members.includes(each) ? { ...each, listedUrl: on.flag('initial-advertise-peer-urls') } : each,
-      ),
+      members: cluster.members.map(each => (members.includes(each) ? { ...each, listedUrl: node.peerUrl } : each)),
     };
-    const correct = (joiner: Member) => {
-      const own = new MemberCommands(cluster, joiner);
-      const list = initialClusterFor(updated, joiner);
-      const promote =
-        joiner.listed?.isLearner === false
-          ? []
-          : [`until ${own.etcdctl(['member promote', idOf(joiner) ?? 'MEMBER_ID'], members)}; do sleep 5; done`];
-      return [...own.onWithEtcdctl(), ...own.set({ 'initial-cluster': list }), ...own.restart(true), ...promote];
+    const correct = (joiner: Member): readonly NodeStep[] => {
+      const { node: own, others } = locateMember(updated, joiner);
+      return [
+        ...changeFlags(own, { 'initial-cluster': formatInitialCluster([...others, own]) }),
+        { kind: 'provideTools', node: own },
+        { kind: 'promoteMember', node: own, through: listEndpoints(cluster, members) },
+      ];
     };
     return {
       title:
@@ -235,13 +253,14 @@ export const memberCauseTexts = {
         : l10n.t(
             'Restore again from the same snapshot, each member with its own --name and --initial-advertise-peer-urls.',
           ),
-      commands: canUpdate
+      steps: canUpdate
         ? [
-            ...on.onWithEtcdctl(),
-            updatePeerUrl({ ...cluster, members, voters: members }, members[0] as Member),
+            ...withTools(node),
+            updatePeerUrl({ ...cluster, members, voters: members }, members[0] as Member, node),
             ...joiners.flatMap(correct),
           ]
-        : [on.restorePlan],
+        : [],
+      commands: canUpdate ? [] : [restorePlanCommand(node)],
       danger:
         !canUpdate && cluster.members.some(each => cluster.states.get(each) === 'serving')
           ? `${l10n.t('This discards the writes since the first restore: save a snapshot of each member that runs.')} ${keepSnapshot()}`
@@ -261,45 +280,36 @@ export const memberCauseTexts = {
           title: l10n.t('{0} was added as a voting member and has never started, so there is no quorum', names),
           remedy: l10n.t('Start it with these settings. It cannot be removed instead: that needs a quorum too.'),
         }),
-    commands: members.flatMap(member => [
-      new MemberCommands(cluster, member).on(),
-      comment(l10n.t('Set {0}', shellWord(`--initial-cluster=${initialClusterFor(cluster, member)}`))),
-      comment(l10n.t('Set {0}', '--initial-cluster-state=existing')),
-      comment(l10n.t('Start etcd.')),
-    ]),
+    steps: members.flatMap(member => {
+      const { node: known, others } = locateMember(cluster, member);
+      // Its machine may have no manifest or unit yet.
+      const node = { ...known, system: 'other' } as const;
+      return [joinExisting(node, formatInitialCluster([...others, node])), ...stepsOn(node, 'start')];
+    }),
     danger: l10n.t(
       'Do not empty {0}, and do not restore a backup: there is no other copy of the newest data.',
       namesOfMembers(othersOf(cluster, members[0])),
     ),
   }),
-  'learner-not-promoted': ({ cluster, members, names, on }) => ({
+  'learner-not-promoted': ({ cluster, members, names, each }) => ({
     title:
       members.length > 0
         ? l10n.t('{0} has joined as a learner, and was never promoted', names)
         : l10n.t('A learner was never promoted'),
     meaning: l10n.t('A learner has no vote and refuses most requests. No further member can join as one.'),
     remedy: l10n.t('Promote it. A restart does not help.'),
-    commands: [
-      ...on.onWithEtcdctl(),
-      ...(members.length > 0
-        ? members.map(member =>
-            on.etcdctl(['member promote', on.idOf(member, othersOf(cluster, member))], othersOf(cluster, member)),
-          )
-        : [on.etcdctl(['member list'], [])]),
-    ],
+    steps: each((node, member) => [...withTools(node), { kind: 'promoteMember', ...locateMember(cluster, member) }]),
+    commands: members.length > 0 ? [] : ['etcdscope members'],
     plan: 'members',
   }),
   'quorum-lost': ({ cluster, members, names }) => {
     const survivors = (cluster.voters ?? cluster.members).filter(member => !members.includes(member));
-    const on = new MemberCommands(cluster, survivors[0]);
+    const node = inferSetup(cluster, survivors[0]);
     return {
       title: l10n.t('Quorum is lost. Down: {0}', names),
       meaning: l10n.t('{0} shows no fault. Writes and linearizable reads are blocked.', namesOfMembers(survivors)),
       remedy: `${l10n.t('Save a snapshot of a member that runs, before you restart it. Then start the others with their data, or diagnose their logs.')} ${l10n.t('Only if they are gone for good, restore that snapshot as a cluster of the remaining members alone, and add new ones.')}`,
-      commands: [
-        ...on.onWithEtcdctl(),
-        on.etcdctl(['snapshot save', '~/etcd-without-quorum.db'], survivors.slice(0, 1)),
-      ],
+      steps: [...withTools(node), ...stepsOn(node, 'saveSnapshot')],
       danger: l10n.t(
         'Do not empty a member or restore an older backup. Do not use --force-new-cluster while the others can return: that splits the cluster.',
       ),
@@ -310,19 +320,19 @@ export const memberCauseTexts = {
     remedy: subject ? l10n.t('Run etcd {0} on it again.', subject) : l10n.t('Run the newer release on it again.'),
     danger: l10n.t('Do not empty the data directory to make the older release start.'),
   }),
-  'v2-data': ({ names, each }) => ({
+  'v2-data': ({ names, inspect }) => ({
     title: l10n.t('{0} cannot start: its data has writes of the v2 API, which etcd 3.6 and later refuse', names),
     remedy: l10n.t(
       'Run etcd 3.5 again. Move the clients of the v2 API to v3, and delete their keys. Upgrade when this check passes.',
     ),
-    commands: each(on => [`etcdutl check v2store --data-dir ${on.dataDirectory}`]),
+    steps: inspect(node => [`etcdutl check v2store --data-dir ${shellWord(node.dataDirectory)}`]),
   }),
   'quota-exceeded': ({ cluster }) => ({
     title: l10n.t('The database has reached its quota, and refuses writes'),
     remedy: l10n.t(
       'Compact, defragment each member, then disarm the alarm. Without the compaction, the alarm returns.',
     ),
-    commands: freeSpace(cluster, false),
+    steps: freeSpace(cluster, false),
     danger: l10n.t(
       'Do not delete keys blindly, and do not restore a backup. The compaction removes the history, but no key.',
     ),
@@ -331,7 +341,7 @@ export const memberCauseTexts = {
   'alarm-not-disarmed': ({ cluster }) => ({
     title: l10n.t('There is room in the database again, but the alarm NOSPACE was never disarmed'),
     remedy: l10n.t('Disarm it. It outlasts a compaction, a defragmentation, a higher quota and a restart.'),
-    commands: freeSpace(cluster, true),
+    steps: freeSpace(cluster, true),
     plan: 'freeSpace',
   }),
 } satisfies Record<string, (words: Words) => CauseText>;

@@ -3,6 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellWord';
 import { distributions } from '../../core/nodes/distributions';
+import { stepsOn } from '../../core/nodes/nodeStep';
 import type { CauseText, Words } from './causeText';
 import { programText } from './programTexts';
 import { othersAreNewer, rejoin } from './remedies';
@@ -16,7 +17,7 @@ export const nodeCauseTexts = {
           title: l10n.t('{0} has started a new, empty cluster, while the other members have the data', names),
           meaning: l10n.t('It looks healthy, and its clients see none of the keys.'),
           remedy: `${l10n.t('First check that its disk is mounted and that --data-dir is right: then nothing else is needed.')} ${cluster.quorum === 'kept' ? l10n.t('Replace the member. It gets a new copy of the data from the others.') : l10n.t('Otherwise, save a snapshot of a member with data before you restart it.')}`,
-          commands: cluster.quorum === 'kept' ? members.flatMap(member => rejoin(cluster, member, 'remove')) : [],
+          steps: cluster.quorum === 'kept' ? members.flatMap(member => rejoin(cluster, member, 'listed')) : [],
           danger: othersAreNewer(),
           plan: 'members',
         }
@@ -43,12 +44,18 @@ export const nodeCauseTexts = {
     remedy: l10n.t(
       'Check that the remaining manifest is right, above all its data directory. Then move the copy out of the folder, which restarts etcd.',
     ),
-    commands: each(() => [`mv -n ${shellWord(`${manifests}/${subject}`)} /root/`]),
+    steps: each(node => [
+      { kind: 'prepare', node },
+      { kind: 'parkCopy', node, fileName: subject },
+      { kind: 'restart', node },
+    ]),
   }),
   'manifest-invalid': words => ({
     ...programText({ ...words, message: 'invalidManifest' }),
     title: l10n.t('The kubelet of {0} cannot read the manifest of etcd: {1}', words.names, words.quoted),
-    commands: words.each(() => ["journalctl -u kubelet --since=-2min | grep 'manifest file' | tail -n 1"]),
+    steps: words.evidence.some(({ text }) => text.startsWith('- --'))
+      ? words.each(node => stepsOn(node, 'prepare', 'alignFlags', 'restart'))
+      : words.inspect(() => ["journalctl -u kubelet --since=-2min | grep 'manifest file' | tail -n 1"]),
   }),
   'manifest-missing': ({ names, subject, quoted }) => ({
     title: l10n.t('etcd is not running on {0}: its manifest is not in {1}', names, manifests),
@@ -60,12 +67,12 @@ export const nodeCauseTexts = {
         ),
     danger: l10n.t('Without the file member/snap/db in its data directory, etcd can start as a new, empty cluster.'),
   }),
-  'service-stopped': ({ names, subject = '', each }) => ({
+  'service-stopped': ({ names, subject = '', inspect }) => ({
     title: l10n.t('etcd is not running on {0}: the unit {1} is not active', names, subject),
     remedy: l10n.t(
       'Read in its journal why it has stopped, then start it. Enable it too, so that it starts with the machine.',
     ),
-    commands: each(() => [`journalctl -u ${shellWord(subject)} -n 30`]),
+    steps: inspect(() => [`journalctl -u ${shellWord(subject)} -n 30`]),
   }),
   'data-dir-not-mounted': ({ names, quoted }) => ({
     title: l10n.t('The data directory of {0} is on no volume of its Pod: {1}', names, quoted),
@@ -94,13 +101,13 @@ export const nodeCauseTexts = {
   'process-suspended': ({ names, each }) => ({
     title: l10n.t('The process of {0} is suspended by a signal', names),
     remedy: l10n.t('Let it continue.'),
-    commands: each(() => ['pkill -CONT -x etcd']),
+    steps: each(node => stepsOn(node, 'resumeProcess')),
   }),
-  'settings-unreadable': ({ names, subject, quoted, each }) => ({
+  'settings-unreadable': ({ names, subject, quoted, inspect }) => ({
     title: l10n.t('{0} cannot start: it cannot read {1}', names, quoted),
     remedy: l10n.t(
       'Check that the file exists, and the owner and the mode of each folder along its path. A strict umask during a restore can cause this.',
     ),
-    commands: each(() => (subject ? [`namei -l ${shellWord(subject)}`] : [])),
+    steps: inspect(() => (subject ? [`namei -l ${shellWord(subject)}`] : [])),
   }),
 } satisfies Record<string, (words: Words) => CauseText>;

@@ -1,23 +1,30 @@
 /** The remedies that several causes share. Each was tried on real members: see test/integration/diagnosis. */
 
+import { isIPv4 } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
 import type { CauseId, Finding } from '../../core/diagnosis/finding';
-import { flagOf, hostOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
+import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
+import { flagOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
-import { distributions, isRancher } from '../../core/nodes/distributions';
+import { hostOf } from '../../core/nodes/addresses';
+import { distributions } from '../../core/nodes/distributions';
+import { writeCommands } from '../../core/nodes/nodeScript';
+import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
+import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
+import { planRejoin, type Rejoin } from '../../core/nodes/planRejoin';
 import { firstNames, nameText, shortened } from '../../report/messageText';
-import { setMemberAside } from '../backups/restoreGuide/restoreCommands';
 import { directoriesOf } from './directorySection';
-import { chained, comment, isComment, MemberCommands } from './memberCommands';
 
 export interface Remedy {
   /** What to do, in a sentence or two. */
   readonly remedy: string;
+  readonly steps?: readonly NodeStep[];
+  /** Commands of etcdscope, or others that change nothing, to run after the steps on any machine. */
   readonly commands?: readonly string[];
-  /** To run instead of `commands`, if the user decides so. */
-  readonly alternative?: readonly string[];
+  /** To run instead, if the user decides so. */
+  readonly alternative?: { readonly condition: string; readonly steps: readonly NodeStep[] };
   /** What would lose data here. By default: any repair of the data, because it is intact. */
   readonly danger?: string;
   /** The plan of etcdscope that it leads to. */
@@ -40,83 +47,56 @@ export function othersOf({ members, voters, states }: Cluster, member: Member | 
   return [serving, all.filter(each => states.get(each) !== 'down'), named].find(list => list.length > 0) ?? [];
 }
 
-function nameOf({ name, isNamed }: Member): string {
-  // A name that begins with a hyphen would be an option.
-  return isNamed && /^\w/.test(name) ? name : 'NAME';
+/** Returns the client URLs of some members. */
+export function listEndpoints(cluster: Cluster, members: readonly Member[]): readonly string[] {
+  const known = members.flatMap(member => inferEndpoint(cluster, member) ?? []);
+  return known.length > 0 ? known : [blanks.healthyEndpoint];
 }
 
-/** Returns `--initial-cluster` for a member that joins. etcd compares only the URLs, so any name will do for the others. */
-export function initialClusterFor({ members, voters }: Cluster, joiner: Member): string {
-  const listed = (voters ?? members).filter(each => each !== joiner && peerUrlOf(each));
+/** Returns a member as the others know it, and the way to them. */
+export function locateMember(cluster: Cluster, member: Member): Omit<Rejoin, 'membership'> {
+  const state = cluster.states.get(member);
+  const listed = (cluster.voters ?? cluster.members).filter(each => each !== member && peerUrlOf(each));
+  // etcd compares only the URLs, so any name will do for the others.
   const others =
     listed.length > 0
-      ? listed.map(each => [each.isNamed ? each.name : (idOf(each) ?? each.name), each.listedUrl ?? peerUrlOf(each)])
-      : initialClusterOf(joiner);
-  const entries = [
-    ...others.filter(([name]) => name !== joiner.name),
-    [nameOf(joiner), peerUrlOf(joiner) ?? 'PEER_URL'],
-  ];
-  return entries.length > 1 ? entries.map(entry => entry.join('=')).join(',') : 'LIST_THAT_MEMBER_ADD_PRINTS';
+      ? listed.map(each => ({
+          name: each.isNamed ? each.name : (idOf(each) ?? each.name),
+          peerUrl: each.listedUrl ?? peerUrlOf(each) ?? '',
+        }))
+      : initialClusterOf(member).map(([name, peerUrl]) => ({ name, peerUrl }));
+  return {
+    node: inferSetup(cluster, member),
+    // The ID in its own log can be that of a different cluster.
+    id: member.listed?.id ?? (member.ids.size === 1 ? idOf(member) : undefined),
+    listedUrl: member.listedUrl,
+    isServing: state === 'serving' || (state === 'down' ? false : undefined),
+    through: listEndpoints(cluster, othersOf(cluster, member)),
+    others: others.filter(({ name }) => name !== member.name),
+    clusterId: cluster.main?.clusterId,
+  };
 }
 
-/** Returns the commands with which a stopped member without data joins. */
-export function join(cluster: Cluster, member: Member, isListed = false): readonly string[] {
-  const on = new MemberCommands(cluster, member);
-  const add = ['member add', shellWord(nameOf(member)), `--peer-urls=${shellWord(peerUrlOf(member) ?? 'PEER_URL')}`];
-  const settings = { 'initial-cluster': initialClusterFor(cluster, member), 'initial-cluster-state': 'existing' };
-  const edits = on.set(settings, true);
-  // With its old settings, it would start under its old ID.
-  const start = edits.some(isComment) ? [comment(l10n.t('Start etcd.'))] : on.start();
-  return [...(isListed ? [] : [on.etcdctl(add, othersOf(cluster, member))]), ...edits, ...start];
+export function rejoin(cluster: Cluster, member: Member, membership: Rejoin['membership']): readonly NodeStep[] {
+  return planRejoin({ ...locateMember(cluster, member), membership });
 }
 
-/**
- * Returns the commands that give a member a new copy of the data. Its old files are kept beside the new ones.
- * @param step `remove` if it is still in the member list, `add` if it is not, `start` if it is listed but has never run there.
- * @param first Commands of etcdctl to run while the member still does.
- */
-export function rejoin(
-  cluster: Cluster,
-  member: Member,
-  step: 'remove' | 'add' | 'start',
-  first: readonly string[] = [],
-): readonly string[] {
-  const on = new MemberCommands(cluster, member);
-  const others = othersOf(cluster, member);
-  if (isRancher(on.system)) {
-    // Their controller removes the member of a node that is deleted, and a server without data joins as a new one.
-    const folder = `${distributions[on.system].serverFolder}/db`;
-    const node = shellWord(nameOf(member).replace(/-[\da-f]{8}$/, ''));
-    const elsewhere = [comment(l10n.t('On a healthy server:')), `kubectl delete node ${node}`];
-    const again = comment(
-      l10n.t('On {0}, which must have the setting server with the URL of a healthy server:', nameText(member.name)),
-    );
-    return [
-      on.on(),
-      ...on.stop(),
-      ...elsewhere,
-      again,
-      `mv ${folder} ${folder}.before-rejoin.$(date +%s)`,
-      ...on.start(),
-    ];
-  }
-  // The log can be outdated, or forged by a client.
-  const isDown = cluster.states.get(member) === 'down' && flagOf(member, 'advertise-client-urls') !== undefined;
-  const unlessHealthy = isDown ? [`! ${on.etcdctl(['endpoint health'], [member])}`] : [];
-  // Without a quorum or without credentials, nothing else runs.
-  const ifPossible = on.etcdctl(['endpoint health'], others.slice(0, 1));
-  const remove = step === 'remove' ? [on.etcdctl(['member remove', on.idOf(member, others)], others)] : [];
-  const aside = `{ ${setMemberAside(on.dataDirectory, 'rejoin')}; }`;
-  const steps = [
-    ifPossible,
-    ...first,
-    ...unlessHealthy,
-    ...on.stop(),
-    ...remove,
-    aside,
-    ...join(cluster, member, step === 'start'),
-  ];
-  return [...on.onWithEtcdctl(), ...chained(steps)];
+/** Returns the steps before any that uses etcdctl. */
+export function withTools(node: NodeSetup): readonly NodeStep[] {
+  return stepsOn(node, 'prepare', 'provideTools');
+}
+
+/** Returns the steps that change the settings of a member, after keeping a copy. An undefined value removes its flag. */
+export function changeFlags(node: NodeSetup, flags: NodeStep<'setFlags'>['flags']): readonly NodeStep[] {
+  const change: NodeStep = { kind: 'setFlags', node, flags };
+  const copy = writeCommands(change) ? stepsOn(node, 'prepare') : [];
+  return Object.keys(flags).length > 0 ? [...copy, change, { kind: 'restart', node }] : [];
+}
+
+export function restorePlanCommand({ system, dataDirectory }: NodeSetup, file = 'BACKUP.db'): string {
+  const isUnusual = system !== 'other' && dataDirectory !== distributions[system].dataDirectory;
+  const directory = isUnusual ? ` --data-directory ${shellWord(dataDirectory)}` : '';
+  return `etcdscope snapshot restore-plan ${file} --system ${system === 'other' ? 'SYSTEM' : system}${directory}`;
 }
 
 export const othersAreNewer = () =>
@@ -152,7 +132,7 @@ export function replace(cluster: Cluster, members: readonly Member[], causes: re
 
 function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: readonly Finding[]): Remedy {
   const [member] = members;
-  const on = new MemberCommands(cluster, member);
+  const node = inferSetup(cluster, member);
   const alone = member && isAlone(cluster, member);
   const { voters = [], states, quorum } = cluster;
   const intact = voters.filter(
@@ -175,16 +155,14 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
     };
     return {
       remedy: remedies[quorum],
-      commands: members.flatMap(each => rejoin(cluster, each, 'remove')),
+      steps: members.flatMap(each => rejoin(cluster, each, 'listed')),
       ...(quorum === 'unknown' && {
-        alternative: [
-          comment(
-            l10n.t(
-              'ONLY if a majority of the members is lost for good. Add --from for each other member, and for the newest backup:',
-            ),
+        alternative: {
+          condition: l10n.t(
+            'ONLY if a majority of the members is lost for good. Add --from for each other member, and for the newest backup:',
           ),
-          `etcdscope snapshot rebuild rebuilt.db --from ${on.dataDirectory}`,
-        ],
+          steps: [{ kind: 'rebuild', node, file: 'rebuilt.db', sources: [node.dataDirectory] }],
+        },
       }),
       danger: `${othersAreNewer()} ${l10n.t('Do not delete single files of the data directory.')}`,
       plan: 'members',
@@ -193,12 +171,9 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
   const survivors = othersOf(cluster, member).filter(each => !members.includes(each) && each.runs.length > 0);
   const newest =
     survivors.length > 0 ? l10n.t('The newest data is in the data directory of {0}.', namesOfMembers(survivors)) : '';
-  const given = member?.files.find(({ directory }) => directory)?.name;
-  const directory =
-    given !== undefined && !on.flag('data-dir') ? shellWord(given.replace(/^-/, './-')) : on.dataDirectory;
-  const further = directoriesOf(cluster)
-    .filter(({ name }) => name !== given && !on.flag('data-dir'))
-    .map(({ name }) => ` --from ${shellWord(name.replace(/^-/, './-'))}`);
+  const given = inferFlag(cluster, member, 'data-dir')
+    ? []
+    : directoriesOf(cluster).map(({ name }) => name.replace(/^-/, './-'));
   return {
     remedy: [
       alone === undefined
@@ -207,21 +182,15 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
           )
         : '',
       l10n.t('Keep a copy of the data directory, rebuild a snapshot from what is left in it, and restore that.'),
+      alone || given.length > 1
+        ? l10n.t('Add --from for the newest backup.')
+        : l10n.t('Add --from for the newest backup, and for the data directory of each other member.'),
       newest,
     ]
       .join(' ')
       .trim(),
-    commands: [
-      on.on(),
-      `cp -a ${directory} ${directory}.copy.$(date +%s)`,
-      comment(
-        alone || further.length > 0
-          ? l10n.t('Add --from for the newest backup:')
-          : l10n.t('Add --from for the newest backup, and for the data directory of each other member:'),
-      ),
-      `etcdscope snapshot rebuild rebuilt.db --from ${directory}${further.join('')}`,
-      on.restorePlan.replace('BACKUP.db', 'rebuilt.db'),
-    ],
+    steps: [{ kind: 'rebuild', node, file: 'rebuilt.db', sources: given.length > 0 ? given : [node.dataDirectory] }],
+    commands: [restorePlanCommand(node, 'rebuilt.db')],
     danger: l10n.t(
       'Do not move or delete the data directory to make etcd start: it then looks healthy, but has no keys.',
     ),
@@ -229,85 +198,76 @@ function replaceOrRebuild(cluster: Cluster, members: readonly Member[], causes: 
   };
 }
 
-/** Returns the command that gives the others the peer URL that a member really has. */
-export function updatePeerUrl(cluster: Cluster, member: Member, url = peerUrlOf(member)): string {
+/** Returns the step that gives the others the peer URL of a node. */
+export function updatePeerUrl(cluster: Cluster, member: Member, node: NodeSetup): NodeStep {
   const others = othersOf(cluster, member).filter(each => cluster.states.get(each) !== 'down');
-  const [on, through] = [new MemberCommands(cluster, member), others.length > 0 ? others : [member]];
-  return on.etcdctl(
-    ['member update', on.idOf(member, through), `--peer-urls=${shellWord(url ?? 'PEER_URL')}`],
-    through,
-  );
-}
-
-/** Returns the commands that issue certificates again. `roles` are those of `FoundCertificate`, with commas. */
-export function reissue(
-  cluster: Cluster,
-  members: readonly Member[],
-  roles: string,
-  isRenewal: boolean,
-): readonly string[] {
-  const names: Readonly<Record<string, string>> = {
-    server: 'etcd-server',
-    peer: 'etcd-peer',
-    client: 'apiserver-etcd-client',
+  const { id, listedUrl = peerUrlOf(member) } = locateMember(cluster, member);
+  return {
+    kind: 'updateMember',
+    node,
+    id,
+    listedUrl,
+    through: others.length > 0 ? listEndpoints(cluster, others) : [node.endpoint],
   };
-  const chosen = roles.split(',').filter(role => role in names);
-  const on = new MemberCommands(cluster, members[0]);
-  const where = comment(
-    l10n.t('On {0}:', members.length > 0 ? namesOfMembers(members) : l10n.t('each node of the control plane')),
-  );
-  if (on.isRancher) {
-    // A rotation keeps the names and usages of a certificate.
-    return isRenewal
-      ? [where, comment(l10n.t('One node at a time:')), ...on.stop(), `${on.system} certificate rotate`, ...on.start()]
-      : [];
-  }
-  if (on.system === 'kubeadm' && isRenewal && chosen.length > 1) {
-    // Those of the API server and of kubectl expire on the same day.
-    return [where, 'kubeadm certs renew all'];
-  }
-  if (on.system === 'kubeadm') {
-    const fileOf = (role: string) => `/etc/kubernetes/pki/${role === 'client' ? names[role] : `etcd/${role}`}`;
-    // kubeadm renews a certificate with the names that it has, and creates one only if its files are missing.
-    const issue = (role: string) =>
-      isRenewal
-        ? [`kubeadm certs renew ${names[role]}`]
-        : [
-            `for file in ${fileOf(role)}.crt ${fileOf(role)}.key; do mv $file $file.old; done`,
-            `kubeadm init phase certs ${names[role]}`,
-          ];
-    return chosen.length > 0
-      ? [
-          where,
-          ...chosen.flatMap(issue),
-          ...(chosen.includes('client') ? ['kubeadm certs renew etcd-healthcheck-client'] : []),
-        ]
-      : [];
-  }
-  const paths = chosen.flatMap(role =>
-    role === 'client' ? [] : (on.flag(role === 'peer' ? 'peer-cert-file' : 'cert-file') ?? []),
-  );
-  return paths.length > 0
-    ? [
-        where,
-        ...paths.map(
-          path => `openssl x509 -in ${shellWord(path)} -noout -issuer -dates -ext subjectAltName,extendedKeyUsage`,
-        ),
-      ]
-    : [];
 }
 
-/** Returns the commands that compact and defragment, or only the one that disarms the alarm. */
-export function freeSpace(cluster: Cluster, hasRoom: boolean): readonly string[] {
-  const on = new MemberCommands(cluster, undefined);
-  const all = cluster.voters ?? cluster.members;
-  const first = all.slice(0, 1);
-  const revision = `"$(${on.etcdctl(['endpoint status -w fields'], first)} | sed -n 's/^"Revision" : //p')"`;
-  const steps = [
-    on.etcdctl(['compact --physical', revision], first),
-    ...(all.length > 0 ? all.map(each => [each]) : [[]]).map(one => on.etcdctl(['defrag --command-timeout=10m'], one)),
+/** Returns the steps for a member that cannot listen at its former address. */
+export function moveToNewAddress(cluster: Cluster, member: Member, from: string): readonly NodeStep[] {
+  const former = inferSetup(cluster, member);
+  const { addresses = [], folder } = member.node ?? {};
+  const usable = addresses.filter(address => isIPv4(address) && !address.startsWith('127.'));
+  const address = usable.find(each => usable.length === 1 || folder === `${each}/`) ?? blanks.address;
+  const move = (url: string) => url.replace(`//${from}:`, `//${address}:`);
+  const node = { ...former, peerUrl: move(former.peerUrl), endpoint: move(former.endpoint) };
+  const roles = node.system === 'kubeadm' ? (['server', 'peer', 'apiServer'] as const) : [];
+  return [
+    ...stepsOn(former, 'prepare', 'provideTools', 'keepCertificates'),
+    ...roles.map((role): NodeStep => ({ kind: 'issueCertificate', node, role })),
+    { kind: 'changeAddress', node, from },
+    { kind: 'restart', node },
+    updatePeerUrl(cluster, member, node),
+    ...(node.system === 'kubeadm' ? stepsOn(node, 'restartKubernetes') : []),
   ];
-  return [...on.onWithEtcdctl(), ...(hasRoom ? [] : steps), on.etcdctl(['alarm disarm'], first)];
+}
+
+/** Returns the steps that renew all certificates, because those of the API server and of kubectl expire on the same day. */
+export function renewCertificates(cluster: Cluster): readonly NodeStep[] {
+  return (cluster.members.length > 0 ? cluster.members : [undefined]).flatMap(member => {
+    const node = inferSetup(cluster, member);
+    const renewal: NodeStep = { kind: 'renewCertificates', node };
+    return writeCommands(renewal) ? renewal : reissue(cluster, member, 'server,peer');
+  });
+}
+
+/** Returns the steps that issue certificates again, or else show them. `roles` are those of `FoundCertificate`, with commas. */
+export function reissue(cluster: Cluster, member: Member | undefined, roles = ''): readonly NodeStep[] {
+  const node = inferSetup(cluster, member);
+  const chosen = (['server', 'peer', 'client', 'healthcheck'] as const).filter(role =>
+    roles.split(',').includes(role === 'healthcheck' ? 'client' : role),
+  );
+  if (node.system === 'kubeadm' && chosen.length > 0) {
+    return [
+      ...stepsOn(node, 'prepare', 'keepCertificates'),
+      ...chosen.map((role): NodeStep => ({ kind: 'issueCertificate', node, role })),
+    ];
+  }
+  const flags: Partial<Record<CertificateRole, string>> = { server: 'cert-file', peer: 'peer-cert-file' };
+  const commands = chosen
+    .flatMap(role => inferFlag(cluster, member, flags[role] ?? '') ?? [])
+    .map(path => `openssl x509 -in ${shellWord(path)} -noout -issuer -dates -ext subjectAltName,extendedKeyUsage`);
+  return [{ kind: 'inspect', node, commands }];
+}
+
+/** Returns the steps that compact and defragment, or only those that disarm the alarm. */
+export function freeSpace(cluster: Cluster, hasRoom: boolean): readonly NodeStep[] {
+  const all = cluster.voters ?? cluster.members;
+  const node = inferSetup(cluster, all[0]);
+  const through = all.length > 1 ? listEndpoints(cluster, all) : [node.endpoint];
+  return [
+    ...withTools(node),
+    ...(hasRoom ? [] : [{ kind: 'freeSpace', node, through } as const]),
+    { kind: 'disarmAlarms', node },
+  ];
 }
 
 /** Returns the host and the port at which the others reach a member. */

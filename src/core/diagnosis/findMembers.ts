@@ -1,19 +1,11 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
+import { addressOf, hostOf } from '../nodes/addresses';
 import type { SnapshotMember } from '../snapshot/survey/fileFacts';
 import { findNodeFolder, folderOf } from './bundleLayouts';
 import type { Evidence } from './evidence';
 import { type ListedMember, membersInError } from './files/pastedOutput';
-import {
-  addressOf,
-  flagOf,
-  hostOf,
-  initialClusterOf,
-  type Member,
-  maxMembers,
-  ownPeerUrl,
-  peerUrlOf,
-} from './knownMember';
+import { flagOf, initialClusterOf, type Member, maxMembers, ownPeerUrl, peerUrlOf } from './knownMember';
 import type { LiveAnswer } from './liveAnswer';
 import { withoutUsers } from './logs/logLine';
 import { endOf, joinedRuns, type Run, signalsOf } from './logs/run';

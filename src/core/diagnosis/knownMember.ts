@@ -82,18 +82,6 @@ export function certificatesOf(member: Member): readonly FoundCertificate[] {
   return all.map(each => (hasOwn && each.role === 'server' && !isUsed(each) ? { ...each, role: 'client' } : each));
 }
 
-/** Returns the host of a URL or of `host:port`, without the brackets of IPv6. */
-export function hostOf(address: string | undefined): string {
-  return addressOf(address)
-    .replace(/:\d+$/, '')
-    .replace(/^\[|\]$/g, '');
-}
-
-/** Returns `host:port` of a URL. */
-export function addressOf(url: string | undefined): string {
-  return (url ?? '').replace(/^\w+:\/\//, '').replace(/\/$/, '');
-}
-
 /** Returns the entries of `--initial-cluster`. */
 export function initialClusterOf(member: Member): readonly (readonly [name: string, url: string])[] {
   return parseInitialCluster(flagOf(member, 'initial-cluster'));

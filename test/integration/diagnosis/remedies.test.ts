@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { setTimeout } from 'node:timers/promises';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { freePorts } from '../../support/etcd';
 import { type ServiceNode, type ServiceNodes, startServiceNodes } from '../../support/etcd/serviceNodes';
@@ -33,8 +32,6 @@ describe('the commands of a diagnosis, run as they are printed @newEtcd', functi
       found.map(cause => [cause.id, cause.members]),
       [[id, members]],
     );
-    // etcd adds a member only after the others have been connected for five seconds.
-    await setTimeout(count > 2 ? 5500 : 0);
     const commands = found[0]?.commands.join('\n') ?? '';
     await node.shell(commands);
     await cluster?.untilHealthy(count);

@@ -2,23 +2,21 @@ import assert from 'node:assert/strict';
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from '../../support/eventually';
+import {
+  allHosts,
+  corruptDatabase,
+  etcdctl,
+  fillQuota,
+  foreignCertificate,
+  killEtcd,
+  kubeletPatience,
+  manifest,
+  pki,
+  whileDown,
+} from '../../support/nodes/stagedFaults';
 import { type NodeName, type Nodes, startNodes } from '../../support/nodes/startNodes';
 import { orSkip } from '../../support/reach/debianPrograms';
 import { repositoryRoot } from '../../support/repositoryRoot';
-
-const allHosts = '--ssh cp1 --ssh cp2 --ssh cp3';
-const manifest = '/etc/kubernetes/manifests/etcd.yaml';
-const pki = '/etc/kubernetes/pki';
-const etcdctl = `/share/etcdctl --cacert ${pki}/etcd/ca.crt --cert ${pki}/etcd/peer.crt --key ${pki}/etcd/peer.key`;
-const killEtcd = 'pkill -9 -x etcd || true; while pgrep -x etcd; do sleep 0.2; done';
-/** Changes files while no etcd can start. A kubelet that starts has forgotten its back-off. */
-const whileDown = (commands: string) => `systemctl stop kubelet; ${killEtcd}; ${commands}; systemctl start kubelet`;
-const corruptDatabase = whileDown('dd if=/dev/zero of=/var/lib/etcd/member/snap/db bs=4096 count=2 conv=notrunc');
-const fillQuota = (client: string) =>
-  `until ${client} put /a 1; do sleep 1; done; while head -c 500000 /dev/zero | tr '\\0' a | ${client} put /filler; do :; done`;
-
-/** Milliseconds. The kubelet can wait for minutes before it starts a container again. */
-const patience = 150_000;
 
 interface Found {
   readonly id: string;
@@ -43,7 +41,7 @@ describe('the diagnosis of real nodes', () => {
     };
     let report = '';
     try {
-      await eventually(`the diagnosis "${expected}"`, check, patience);
+      await eventually(`the diagnosis "${expected}"`, check, kubeletPatience);
     } finally {
       report = await diagnose(args, node);
       await appendFile(
@@ -113,8 +111,7 @@ describe('the diagnosis of real nodes', () => {
     });
 
     it('names a server certificate that is not from the CA', async () => {
-      const files = `-keyout ${pki}/etcd/server.key -out ${pki}/etcd/server.crt`;
-      await nodes.on('cp1', whileDown(`openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=cp1 ${files}`));
+      await nodes.on('cp1', foreignCertificate);
       assert.match(await expectCauses('--ssh cp1', 'cert-wrong-ca cp1'), /The server certificate of cp1.*server\.crt/s);
     });
 

@@ -1,10 +1,12 @@
 /** Real members that run as if systemd had started them, so that a test can run the commands of a diagnosis as they are printed. */
+
 import assert from 'node:assert/strict';
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { eventually } from '../eventually';
 import { run } from '../processes';
+import { relocateBlock } from '../relocateBlock';
 import { etcdVersionUnderTest, findEtcd } from './findEtcd';
 import { freePorts } from './freePorts';
 
@@ -16,7 +18,7 @@ export interface ServiceNode {
   readonly peerUrl: string;
   /** Writes its unit, with some flags added or replaced. */
   configure(flags: Readonly<Record<string, string>>): Promise<void>;
-  /** Runs commands with bash, which stops at the first that fails. They have `systemctl`, and an `etcdctl` for this member. */
+  /** Runs commands with bash, which continues after a failure, as for a user. They have `systemctl`, and an `etcdctl` for this member. */
   shell(commands: string): Promise<string>;
   untilLogged(pattern: RegExp): Promise<void>;
 }
@@ -33,13 +35,14 @@ export interface ServiceNodes {
 const systemctl = String.raw`#!/bin/bash
 stop() { [ ! -s "$NODE.pid" ] || { kill "$(cat "$NODE.pid")"; flock "$NODE.pid" true; } 2>/dev/null; }
 case $1 in
-  show) echo "$NODE/etcd.service" ;;
+  show) [[ $4 != Fragment* ]] || echo "$NODE/etcd.service" ;;
+  cat) false ;;
   stop) stop ;;
   start | restart)
     stop
     command=$(sed -n '/^ExecStart=/,/[^\\]$\|^$/p' "$NODE/etcd.service" | tr -d '\\\n' | cut -d= -f2-)
     exec 9>"$NODE.pid"; flock 9
-    timeout -k 5 300 $command >>"$NODE/etcd.log" 2>&1 </dev/null &
+    env $(sed -n 's/^Environment=//p' "$DROP_INS"/*) timeout -k 5 300 $command >>"$NODE/etcd.log" 2>&1 </dev/null &
     echo $! >&9 ;;
 esac
 `;
@@ -73,7 +76,7 @@ export async function startServiceNodes(
       'unsafe-no-fsync': 'true',
       ...flags,
     };
-    const start = `export NODE='${own}' ETCDCTL_ENDPOINTS=${clientUrl} PATH='${[root, dirname(etcdctl), process.env.PATH].join(delimiter)}'`;
+    const start = `export NODE='${own}' DROP_INS='${join(root, name, 'etc/systemd/system/etcd.service.d')}' ETCDCTL_ENDPOINTS=${clientUrl} PATH='${[root, dirname(etcdctl), process.env.PATH].join(delimiter)}'`;
     return {
       name,
       folder: own,
@@ -84,7 +87,7 @@ export async function startServiceNodes(
         await mkdir(own, { recursive: true });
         await writeFile(join(own, 'etcd.service'), `[Service]\nExecStart=${[etcd, ...words].join(' \\\n  ')}\n\n`);
       },
-      shell: commands => run('bash', ['-ec', `${start}\n${commands}`]),
+      shell: commands => run('bash', ['-c', `${start}\n${relocateBlock(commands, join(root, name))}`]),
       untilLogged: async pattern =>
         void (await eventually(`${pattern} in the log of ${name}`, async () =>
           pattern.test(await readFile(join(own, 'etcd.log'), 'utf8')),

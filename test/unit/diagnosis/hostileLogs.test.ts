@@ -63,7 +63,7 @@ describe('the diagnosis of hostile logs', () => {
       text.replaceAll('https://', 'https://bob:swordfish@').replaceAll('"name":"cp-2"', '"name":"--learner"'),
     ]);
     const report = textOfReport(diagnoseCapability.report(await diagnoseTexts(Object.fromEntries(hostile))));
-    assert.deepEqual([/member add NAME /.test(report), report.includes('swordfish')], [true, false]);
+    assert.deepEqual([/member add MEMBER_NAME /.test(report), report.includes('swordfish')], [true, false]);
   });
 
   it('shows neither credentials nor values in its evidence', async () => {

@@ -58,9 +58,9 @@ describe('the diagnosis of a few pasted lines', () => {
     );
     assert.match(
       report,
-      /DATA_DIRECTORY.*=URL_OF_A_HEALTHY_MEMBER etcdctl member add NAME --peer-urls=PEER_URL.*=LIST_THAT/s,
+      /DATA_DIRECTORY.*=URL_OF_A_HEALTHY_MEMBER etcdctl member add MEMBER_NAME --learner --peer-urls=PEER_URL.*=the list that/s,
     );
-    assert.doesNotMatch(report, /127\.0\.0\.1|\/var\/lib|undefined|On Downloads/);
+    assert.doesNotMatch(report, /127\.0\.0\.1\S+ etcdctl member|\/var\/lib\/etcd\b|undefined|On Downloads/);
   });
 
   it('replaces a member that has heard from a leader, instead of restoring a backup', async () => {

@@ -79,10 +79,14 @@ describe('the diagnosis of recorded cases', () => {
     assert.equal(diagnoseCapability.report({ ...diagnosis, unread: [unread] }).verdict.level, 'information');
   });
 
-  it('ends its commands before a step that a person must do', async () => {
+  it('changes the unit that the journal names, and guesses none', async () => {
+    const renamed = await changed('case-14', log => log.replaceAll('etcd.service', 'etcd-events.service'));
+    const ofEvents = textOfReport(diagnoseCapability.report(await diagnoseTexts(renamed)));
+    assert.match(ofEvents, /systemctl stop etcd-events /);
+    assert.doesNotMatch(ofEvents, /systemctl \S+ etcd /);
     const logs = Object.entries(await filesOfCase('case-52')).filter(([file]) => isLog(file));
     const report = textOfReport(diagnoseCapability.report(await diagnoseTexts(Object.fromEntries(logs))));
-    assert.match(report, /member add m2 \S+\n +# Set --initial-cluster=.*\n +# Set .*\n +# Start etcd\.\n/);
+    assert.match(report, /Replace UNIT_NAME everywhere first.*systemctl stop UNIT_NAME/s);
   });
 
   it('tells apart the units in one text', async () => {
@@ -111,10 +115,14 @@ describe('the diagnosis of recorded cases', () => {
         .flatMap((cause: { commands: string[] }) => cause.commands)
         .join('\n')
         .replaceAll(/^#.*/gm, '');
-      assert.doesNotMatch(commands, /force-new-cluster(?!\(=)|\brm |unsafe-no-fsync|undefined/, name);
-      assert.ok(!/member remove|before-rejoin/.test(commands) || causes.some(id => replaced.test(id)), name);
+      assert.doesNotMatch(
+        commands,
+        /force-new-cluster(?![(:)])|(?<!-)\brm (?!-f \S+stopped\.conf)|unsafe-no-fsync|undefined/,
+        name,
+      );
+      assert.ok(!/member remove|\.before-/.test(commands) || causes.some(id => replaced.test(id)), name);
     }
-    assert.doesNotMatch(await reportOf('case-06'), /member remove|before-rejoin/, 'a single member');
+    assert.doesNotMatch(await reportOf('case-06'), /member remove|\.before-/, 'a single member');
   });
 
   it('shows what each member did, and what was slow', async () => {

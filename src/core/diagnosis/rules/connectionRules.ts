@@ -1,10 +1,12 @@
 /** Causes between members, or between a client and a member: TLS, certificates, names and firewalls. */
+
 import { isIP } from 'node:net';
+import { addressOf, hostOf } from '../../nodes/addresses';
 import { type Cluster, currentRun, type Failure, isRecent } from '../clusterPicture';
 import { type Evidence, isAfter, second } from '../evidence';
 import { type FoundCertificate, isSignedBy } from '../files/certificateFile';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { addressOf, certificatesOf, flagOf, hostOf, type Member, peerUrlOf } from '../knownMember';
+import { certificatesOf, flagOf, type Member, peerUrlOf } from '../knownMember';
 import type { Reason } from '../logs/reasons';
 import { endOf, lastAbout, type Signal, signalsOf } from '../logs/run';
 import { listedUrlOf } from './membershipRules';

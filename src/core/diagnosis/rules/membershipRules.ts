@@ -1,9 +1,10 @@
 /** Causes in who the members are: restores, cluster IDs, the member list. */
 
+import { addressOf, hostOf } from '../../nodes/addresses';
 import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../clusterPicture';
 import { isAfter, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { absenceOf, addressOf, flagOf, hostOf, type Member, ownPeerUrl } from '../knownMember';
+import { absenceOf, flagOf, type Member, ownPeerUrl } from '../knownMember';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, signalsOf } from '../logs/run';
 
 /** What `etcdutl snapshot restore` and etcd take without `--initial-advertise-peer-urls`. */

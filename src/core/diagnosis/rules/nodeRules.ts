@@ -2,6 +2,7 @@
 
 import { isIPv4 } from 'node:net';
 import { textAt } from '../../kubernetes/json';
+import { hostOf } from '../../nodes/addresses';
 import { distributions } from '../../nodes/distributions';
 import type { NodeCertificate } from '../../nodes/nodeProfile';
 import { folderOf } from '../bundleLayouts';
@@ -9,7 +10,7 @@ import { currentRun } from '../clusterPicture';
 import { type Evidence, factIn, second } from '../evidence';
 import { isLiteral } from '../files/settingsFile';
 import { type CauseId, certain, isExplained, likely, type Rule, type SymptomId } from '../finding';
-import { absenceOf, factOnNode, hostOf, type Member } from '../knownMember';
+import { absenceOf, factOnNode, type Member } from '../knownMember';
 import { isEmptyMember } from '../liveAnswer';
 import { endOf, faultsOf, lastOf } from '../logs/run';
 import type { ReadFile } from '../readMaterial';

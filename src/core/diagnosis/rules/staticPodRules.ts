@@ -1,11 +1,12 @@
 /** Settings of the static Pods that do not fit together, and what the runtime knows about the process. */
 
+import { addressOf } from '../../nodes/addresses';
 import { maxPause } from '../currentLines';
 import { type Evidence, factIn } from '../evidence';
 import { findMount, listProbePorts } from '../files/manifestFile';
 import { isLiteral } from '../files/settingsFile';
 import { certain, type Finding, isExplained, likely, type Rule } from '../finding';
-import { addressOf, factOnNode } from '../knownMember';
+import { factOnNode } from '../knownMember';
 import { listManifests } from './nodeRules';
 
 export const podMismatch: Rule = ({ members }, earlier) =>

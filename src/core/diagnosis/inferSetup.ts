@@ -1,0 +1,93 @@
+/** How a member is probably run, for steps that are printed. Logs contribute to it, so it must never be carried out. */
+
+import { hostOf } from '../nodes/addresses';
+import { type ClientFiles, isRancher } from '../nodes/distributions';
+import { assumeSetup, blanks, type NodeSetup } from '../nodes/nodeSetup';
+import type { Cluster } from './clusterPicture';
+import { flagOf, type Member, peerUrlOf } from './knownMember';
+import { signalsOf } from './logs/run';
+
+/** Returns what is known of a member, or else of the first other one. */
+function findAmong<T>(
+  cluster: Cluster,
+  member: Member | undefined,
+  read: (member: Member) => T | undefined,
+): T | undefined {
+  return [...(member ? [member] : []), ...cluster.members].map(read).find(value => value !== undefined);
+}
+
+export function inferFlag(cluster: Cluster, member: Member | undefined, name: string): string | undefined {
+  return findAmong(cluster, member, each => flagOf(each, name));
+}
+
+/** @param member Undefined for any member. */
+export function inferSetup(cluster: Cluster, member: Member | undefined): NodeSetup {
+  const system = findAmong(cluster, member, inferSystem) ?? 'other';
+  const { node } = member ?? {};
+  const directory = node?.flags.has('data-dir') ? node.dataDirectory : inferFlag(cluster, member, 'data-dir');
+  const endpoint = member
+    ? inferEndpoint(cluster, member)
+    : inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0];
+  return assumeSetup(system, {
+    host: member?.name,
+    name: member?.isNamed ? member.name : undefined,
+    peerUrl: member && peerUrlOf(member),
+    dataDirectory: directory?.startsWith('/') ? directory.replace(/(?<=.)\/+$/, '') : undefined,
+    endpoint: node?.flags.size ? node.endpoint : endpoint,
+    client: system === 'systemd' || system === 'other' ? inferClient(cluster, member, endpoint) : undefined,
+    unit: system === 'systemd' ? (findAmong(cluster, member, inferUnit) ?? blanks.unit) : undefined,
+  });
+}
+
+/** Returns the client URL of a member. If it is unknown, it probably has the scheme and the port of the others. */
+export function inferEndpoint(cluster: Cluster, member: Member): string | undefined {
+  const host = hostOf(peerUrlOf(member));
+  const pattern =
+    inferFlag(cluster, member, 'advertise-client-urls')?.split(',')[0] ??
+    assumeSetup(findAmong(cluster, member, inferSystem) ?? 'other').endpoint;
+  const similar = host && pattern.replace(/\/\/.*(?=:\d+$)/, () => `//${host.includes(':') ? `[${host}]` : host}`);
+  return flagOf(member, 'advertise-client-urls')?.split(',')[0] || member.listed?.clientUrl || similar || undefined;
+}
+
+function inferSystem(member: Member): NodeSetup['system'] | undefined {
+  const { distribution, launcher } = member.node ?? {};
+  if (launcher?.kind === 'unit') {
+    return 'systemd';
+  }
+  if (distribution === 'kubeadm' || isRancher(distribution)) {
+    return distribution;
+  }
+  const [directory = '', certificate = ''] = [flagOf(member, 'data-dir'), flagOf(member, 'cert-file')];
+  const programs = member.runs.map(({ program }) => program);
+  const rancher = (['k3s', 'rke2'] as const).find(
+    name => directory.includes(`/rancher/${name}/`) || programs.includes(name),
+  );
+  if (rancher) {
+    return rancher;
+  }
+  if (programs.includes('etcd') || member.files.some(({ settings }) => settings?.kind === 'unit')) {
+    return 'systemd';
+  }
+  return certificate.startsWith('/etc/kubernetes/pki/etcd/') ? 'kubeadm' : undefined;
+}
+
+/** A node can have a second etcd, for Events. The driver checks that the unit has the peer URL and the data directory of the member. */
+function inferUnit({ node, runs, files }: Member): string | undefined {
+  if (node?.launcher?.kind === 'unit') {
+    return node.launcher.service;
+  }
+  const texts = [
+    ...runs.toReversed().flatMap(run => signalsOf(run, 'exited', 'killed').map(({ last }) => last.text)),
+    ...files.flatMap(({ name, settings }) => (settings?.kind === 'unit' ? name : [])),
+  ];
+  return texts.map(text => /(?:^|[ /])(\w[\w@.-]{0,100})\.service(?::|$)/.exec(text)?.[1]).find(Boolean);
+}
+
+function inferClient(cluster: Cluster, member: Member | undefined, endpoint = ''): ClientFiles {
+  const flag = (name: string) => inferFlag(cluster, member, name);
+  // A peer certificate always permits calling, which a server certificate need not.
+  const side = flag('peer-trusted-ca-file') === flag('trusted-ca-file') ? 'peer-' : '';
+  return endpoint.startsWith('https')
+    ? { caFile: flag('trusted-ca-file'), certificateFile: flag(`${side}cert-file`), keyFile: flag(`${side}key-file`) }
+    : {};
+}
