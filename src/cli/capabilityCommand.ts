@@ -36,7 +36,9 @@ import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
 import { areDataDirectories, auditLogOf, materialOf } from './material';
+import { clusterOfOptions } from './openedSources';
 import { exitCodes, type Session } from './session';
+import { namesCluster } from './sourceOptions';
 import { type Terminal, UsageError } from './terminal';
 
 /** For each command, the function that loads its capability and adds its options. It runs only when the command is used. */
@@ -141,8 +143,15 @@ export function defineCommand(name: CapabilityName, command: Command, capability
       (naming ?? (positional[0]?.[1].naming && given.file)) && command.args.length > 1
         ? [command.args.join(' ')]
         : command.args;
-    const values = { ...given, ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])) };
-    const files = args.slice(positional.length);
+    // The source of a restore plan is a file, so the options of a cluster name the one that is to be restored.
+    const hasBoth = 'cluster' in input.fields && namesCluster(session.options);
+    const values = {
+      ...(hasBoth && { cluster: clusterOfOptions }),
+      ...given,
+      ...Object.fromEntries(positional.map(([name], at) => [name, args[at]])),
+    };
+    const { wal = [], snapshot = [] } = hasBoth ? session.options : {};
+    const files = [...args.slice(positional.length), ...wal, ...snapshot];
     const isJoined = args !== command.args && naming !== 'query';
     session.exitCode = await withProtectedOutputs(() =>
       run(capability, values, { command: name, options, files, isJoined, session }),

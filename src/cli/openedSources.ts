@@ -29,6 +29,9 @@ interface ClusterUse {
 /** A source that can be closed before the command ends. */
 export type OpenedSource = Source & { close(): Promise<void> };
 
+/** For `named`: the cluster of `--ssh`, `--endpoints` or `--kube-context`. No argument can have this name. */
+export const clusterOfOptions = '\0';
+
 /** The clusters and files that a command has opened. */
 export class OpenedSources {
   /** The connections that error messages can name. */
@@ -72,6 +75,13 @@ export class OpenedSources {
 
   /** Opens what an input field of the type `source` names. Several files are one write-ahead log, with snapshots and logs that complete it. */
   async named([name = '', ...others]: readonly string[]): Promise<Source> {
+    if (name === clusterOfOptions || /^https?:\/\//.test(name)) {
+      const options = name === clusterOfOptions ? this.options : { ...this.options, endpoints: name };
+      return this.cluster(await flagConnection(options, this.signal), {
+        isReadOnly: true,
+        isMain: name === clusterOfOptions,
+      });
+    }
     return others.length > 0 || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
       ? this.files([name, ...others])
       : this.cluster(await settingsConnection(name, this.options), { isReadOnly: true, isMain: false });

@@ -12,6 +12,7 @@ import { losePage, withRestored } from '../support/etcd/deadMember';
 import { fillLogFile } from '../support/etcd/fillLogFile';
 import type { RunningEtcd } from '../support/etcd/startEtcd';
 import { eventually } from '../support/eventually';
+import { relocateBlock } from '../support/relocateBlock';
 import { createShop, runningShop, shopState, waitForGarbageCollector } from './shop';
 
 /** The time between the backup and the mistake. ETCDSCOPE_WORK_SECONDS sets a longer one. */
@@ -34,10 +35,11 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
   it('runs again after the commands that etcdscope prints', async () => {
     const { api, etcd } = plane;
     const directory = etcd.members[0]?.dataDirectory ?? '';
+    const unit = join(folder, 'etcd.service');
+    await writeFile(unit, `ExecStart=etcd --data-dir=${directory} --initial-advertise-peer-urls=$URL\n`);
     // The test starts and stops the processes, and all machines are this one.
     for (const [name, script] of Object.entries({
-      systemctl: '',
-      scp: '',
+      systemctl: `case $1$4 in showFragment*) echo '${unit}' ;; cat) false ;; esac`,
       etcdscope: `exec '${process.execPath}' '${commandLinePath}' "$@"`,
     })) {
       await writeFile(join(folder, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
@@ -48,7 +50,7 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
       ETCDCTL_ENDPOINTS: etcd.endpoints.join(),
     };
     const shell = async (script: string) =>
-      (await promisify(execFile)('sh', ['-e', '-c', script], { cwd: folder, env })).stdout;
+      (await promisify(execFile)('sh', ['-c', relocateBlock(script, folder)], { cwd: folder, env })).stdout;
     const names = async () => (await api.list(configMaps)).map(({ metadata }) => metadata.name).sort();
 
     await fillLogFile(etcd.endpoints[0] ?? '');
@@ -83,7 +85,7 @@ describe('a cluster that returns to the moment before a namespace was deleted', 
       const plan: ReportView = JSON.parse(await shell(`${next} --data-directory '${directory}' -o json`));
       for (const { title, commands = [] } of plan.sections) {
         await shell(commands.join('\n'));
-        await (title.endsWith('Start all members') && etcd.restart());
+        await (title.endsWith('Start with the restored data') && etcd.restart());
       }
     });
 

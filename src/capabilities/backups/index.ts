@@ -13,7 +13,6 @@ export {
   restoreActions,
   restoreGuideView,
 } from './restoreGuide/restoreGuideView';
-export { type RestoreSystem } from './restoreGuide/restoreSteps';
 export { ageText, type SavedResult, savedText } from './save/savedSnapshotText';
 export { membersToSaveFrom, saveAndAudit, saveSnapshotCapability } from './save/saveSnapshotCapability';
 export { type BackupFile, cronFiles, systemdFiles } from './schedule/backupFiles';

@@ -23,7 +23,8 @@ async function askForFile(): Promise<vscode.Uri | undefined> {
   const files = await vscode.window.showOpenDialog({
     title: l10n.t('Open Snapshot File'),
     openLabel: l10n.t('Open Snapshot'),
-    filters: { [l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip'], [l10n.t('All Files')]: ['*'] },
+    // The snapshots of k3s and RKE2 have no ending.
+    filters: { [l10n.t('All Files')]: ['*'], [l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip', 'snap'] },
   });
   return files?.[0];
 }

@@ -5,12 +5,12 @@ import {
   type DamagedCluster,
   examineCluster,
   isDataDirectory,
-  type RestoreSystem,
   restoreActions,
   restoreGuideOf,
   restoreGuideView,
 } from '../../capabilities/backups';
-import { usualDataDirectory } from '../../core/nodes/distributions';
+import { distributions, usualDataDirectory } from '../../core/nodes/distributions';
+import type { System } from '../../core/nodes/nodeSetup';
 import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
@@ -45,7 +45,7 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   if (!snapshot || !system) {
     return undefined;
   }
-  const dataDirectory = system === 'systemd' ? await askDataDirectory(title) : usualDataDirectory;
+  const dataDirectory = system === 'systemd' ? await askDataDirectory(title) : distributions[system].dataDirectory;
   const chosen = dataDirectory && (await chooseCluster(services, title));
   if (!chosen) {
     return undefined;
@@ -113,8 +113,8 @@ function askDataDirectory(title: string): Thenable<string | undefined> {
   });
 }
 
-async function chooseSystem(title: string): Promise<RestoreSystem | undefined> {
-  const items: readonly (vscode.QuickPickItem & { readonly system: RestoreSystem })[] = [
+async function chooseSystem(title: string): Promise<System | undefined> {
+  const items: readonly (vscode.QuickPickItem & { readonly system: System })[] = [
     { label: 'kubeadm', description: l10n.t('etcd in static pods'), system: 'kubeadm' },
     {
       label: l10n.t('systemd Service'),

@@ -87,7 +87,7 @@ describe('a compressed backup from after a deletion and a compaction', () => {
     await chooseFromContextMenu(row(zipped), 'Restore Plan…');
     await pick(page, 'k3s');
     await pick(page, /^No Member/);
-    await panel().getByText('Provide the token of the cluster').waitFor();
+    await panel().getByText('They were not run on that system').waitFor();
     await screenshot('restore plan of k3s');
   });
 });

@@ -421,7 +421,7 @@ describe('a rebuilt snapshot @newEtcd', function () {
     );
     assert.match((await rebuild([directory])).text, /▲ The sources have different users or roles/);
     const plan = await runCommandLine(['snapshot', 'restore-plan', whole, '--system=systemd']);
-    assert.match(plan.stdout, /Authentication Is On[\s\S]*etcdctl --user root endpoint health/);
+    assert.match(plan.stdout, /Authentication Is On[\s\S]*ETCDCTL_USER/);
   });
 
   it('leaves out a write that no majority had, and combines what two members have left @slow', async () => {
@@ -461,16 +461,16 @@ describe('a rebuilt snapshot @newEtcd', function () {
     }
   });
 
-  it('is what the plan for a data directory begins with, after a copy', async () => {
+  it('is what the plan for a data directory begins with, at a raised revision', async () => {
     for (const given of [member.directory, join(member.directory, 'member/snap/db')]) {
       const { stdout } = await runCommandLine(['snapshot', 'restore-plan', given, '--system=k3s', '-o', 'json']);
-      const [copying, rebuilding] = JSON.parse(stdout).sections.flatMap(({ commands = [] }) => commands);
-      assert.match(copying, /^cp -aT /);
-      await promisify(execFile)('sh', ['-e', '-c', copying]);
-      const [, ...words] = rebuilding.split(' ');
+      const [rebuilding, upload] = JSON.parse(stdout).sections.flatMap(({ commands = [] }) => commands);
+      const words = rebuilding.split('\netcdscope ')[1].split(' ');
       assert.equal((await runCommandLine(words)).code, 0);
       assert.deepEqual(await keysIn(words[2]), member.keysAt(member.revision));
-      assert.ok(stdout.includes(`--cluster-reset-restore-path=./${words[2].split('/').at(-1)}`));
+      assert.ok((await describeSnapshot(words[2])).status.revision > 1_000_000_000n);
+      assert.ok(upload.endsWith(words[2]));
+      await rm(words[2]);
     }
   });
 
@@ -478,6 +478,6 @@ describe('a rebuilt snapshot @newEtcd', function () {
     const backup = member.newBackup;
     const given = ['--wal', member.directory, '--snapshot', backup];
     const { stdout, stderr } = await runCommandLine(['snapshot', 'restore-plan', ...given, '--system=k3s']);
-    assert.ok(/snapshot rebuild .*/.exec(stdout)?.[0].endsWith(` --from ${backup}`), stdout + stderr);
+    assert.ok(/snapshot rebuild .*/.exec(stdout)?.[0].includes(` --from ${backup} `), stdout + stderr);
   });
 });

@@ -438,7 +438,10 @@ describe('a situation from a public report', function () {
         fileName,
         description,
         hasKubernetes: true,
-        token: 'a',
+        madeAt: 0,
+        sources: [],
+        isPlainFile: true,
+        keyNames: [],
       } as const;
       assert.equal(restoreGuideView(plan, 'a').verdict.sentence, 'The snapshot is incomplete');
     }));

@@ -13,9 +13,10 @@ import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 const packed = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
+const voter = { id: 1n, clientUrls: [], isLearner: false };
 const members = [
-  { name: 'a', peerUrls: ['https://10.0.0.1:2380'] },
-  { name: 'b$(reboot)', peerUrls: ['https://10.0.0.2:2380'] },
+  { name: 'a', peerUrls: ['https://10.0.0.1:2380'], ...voter },
+  { name: 'b$(reboot)', peerUrls: ['https://10.0.0.2:2380'], ...voter },
 ];
 
 describe('a restore plan in words', () => {
@@ -37,7 +38,10 @@ describe('a restore plan in words', () => {
       fileName: 'snapshot.db',
       description,
       hasKubernetes: true,
-      token: 'restore-1',
+      madeAt: 0,
+      sources: ['/backups/snapshot.db'],
+      isPlainFile: true,
+      keyNames: [],
       ...changes,
     };
     return markdownOfReport(restoreGuideView(plan, 'snapshot.db')).replaceAll(/\\(?!\n|'')/g, '');
@@ -68,39 +72,65 @@ describe('a restore plan in words', () => {
 
   it('restores into the directory that the members read, and says how to see that they do', () => {
     const text = textOf({ system: 'systemd', dataDirectory: '/var/lib/etcd/default' });
-    assert.match(text, /--data-dir=\/var\/lib\/etcd\/default/);
-    assert.match(text, /Each member must report a revision of at least 1000001460/);
+    assert.match(text, /data=\/var\/lib\/etcd\/default/);
+    assert.match(text, /"\$revision" -ge 1000001460/);
   });
 
   it('takes no further member from the name of another one', () => {
-    const names = [{ name: 'm2=https://evil.example:2380,m3', peerUrls: ['https://10.0.0.1:2380'] }];
+    const names = [{ name: 'm2=https://evil.example:2380,m3', peerUrls: ['https://10.0.0.1:2380'], ...voter }];
     const cluster = { name: 'production', revision: 0n, hasQuorum: false, isOther: false, members: names };
     assert.match(textOf({ cluster }), /--initial-cluster=member-1=https:\/\/10\.0\.0\.1:2380 /);
   });
 
-  it('unpacks a compressed snapshot first', () => {
-    assert.match(
-      textOf({ compression: 'gzip', fileName: 'snapshot.db.gz' }),
-      /1\\?\. Unpack the snapshot[\s\S]*gunzip -c \/backups\/snapshot\.db\.gz > \/backups\/snapshot\.db\n[\s\S]*restore \.\/snapshot\.db /,
-    );
-    const zipped = { compression: 'zip', fileName: 'on-demand-node1.zip' } as const;
-    assert.match(textOf(zipped), /unzip -p \/backups\/on-demand-node1\.zip > \/backups\/on-demand-node1\.db\n/);
-    const member = { compression: 'tar', fileName: 'member.tgz', isOfMember: true } as const;
-    assert.match(textOf(member), /tar -xOf \/backups\/member\.tgz --wildcards '\*snap\/db' > \/backups\/member\.db\n/);
-    assert.doesNotMatch(textOf({ ...zipped, system: 'k3s' }), /unzip/, 'k3s restores the zip files that it writes');
-  });
-
-  it('passes the token of the cluster to k3s and RKE2, which new machines lack, and reads no file from S3', () => {
-    for (const system of ['k3s', 'rke2'] as const) {
-      const text = textOf({ system });
-      assert.match(text, /--token="\$\(cat \.\/snapshot\.db\.token\)"/);
-      assert.match(text, /--etcd-s3=false/);
+  it('first writes a new file if the restore could not use this one, or would not raise its revision', () => {
+    const rebuilds = /snapshot rebuild \S+ --from \/backups\/snapshot\.db --bump-revision=1000000000/;
+    assert.doesNotMatch(textOf(), rebuilds);
+    for (const change of [
+      { isPlainFile: false },
+      { description: { ...description, downgradeTarget: '3.5.0' } },
+      { description: { ...description, digest: 'absent' } },
+      { system: 'k3s' },
+      { system: 'talos' },
+    ] as const) {
+      assert.match(textOf(change), rebuilds);
     }
   });
 
-  it('knows every system', () => {
-    for (const system of ['systemd', 'kubeadm', 'k3s', 'rke2', 'openshift', 'talos'] as const) {
-      assert.match(textOf({ system }), /## 1\\?\. [\s\S]*## 3\\?\. /, system);
+  it('names the release and the keys that the file requires, and checks them before anything stops', () => {
+    const newer = { ...description, storageVersion: '3.7.0' };
+    const cluster = { name: 'production', revision: 0n, hasQuorum: true, isOther: false, members, release: '3.6' };
+    assert.match(
+      textOf({ description: newer, cluster }),
+      /✕ The snapshot requires etcd 3\.7, but the cluster runs 3\.6/,
+    );
+    assert.match(
+      textOf({ missingKeys: ['key1'] }),
+      /✕ The EncryptionConfiguration cannot decrypt the snapshot: it lacks key1/,
+    );
+    assert.match(
+      textOf({ description: newer, keyNames: ['key1'] }),
+      /sa\.key.* -ge 7 .*lacks the key key1.*snapshot restore.*Stop every member/s,
+    );
+  });
+
+  it('restores a learner if all voting members are gone', () => {
+    const withLearner = { ...description, members: members.map(each => ({ ...each, isLearner: each.name === 'a' })) };
+    assert.match(textOf({ description: withLearner }), /Not restored: a\./);
+    assert.match(textOf({ description: withLearner, gone: ['b$(reboot)'] }), /--name=a /);
+  });
+
+  it('follows the procedures of other distributions, and says that it was not run there', () => {
+    for (const [system, expected] of [
+      [
+        'k3s',
+        /Remove server from config.*\/bootstrap\/.*systemctl stop.*restore-path="\$work\/snapshot\.db" --etcd-s3=false &&/s,
+      ],
+      ['rke2', /rke2-killall\.sh &&/],
+      ['openshift', /static_kuberesources.*cluster-restore\.sh "\$work"/s],
+      ['talos', /copy \/var\/lib\/etcd.*deletes all of \/var.*label=ETCD/s],
+    ] as const) {
+      assert.match(textOf({ system }), expected);
+      assert.match(textOf({ system }), /not run on that system/);
     }
   });
 });

@@ -1,37 +1,37 @@
-import { randomUUID } from 'node:crypto';
 import { stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError } from '../../../core/base/errors';
+import { EtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
 import { fullPath } from '../../../core/base/regularFile';
 import type { Shape, ShapeType } from '../../../core/base/shape';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { hasAlarm, highestOf } from '../../../core/health/members/quorum';
-import { usualDataDirectory } from '../../../core/nodes/distributions';
+import { systems } from '../../../core/nodes/nodeSetup';
 import { findMemberFiles } from '../../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../../core/snapshot/archive/unpacking';
 import type { JobOptions } from '../../../core/snapshot/jobs/runJob';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
 import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
 import { type RebuildSource, rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
+import { findRelease } from '../../../core/snapshot/survey/fileFacts';
 import { type Capability, field, inputOf, required } from '../../capability';
+import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import { namespaceKeys, storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
 import { filesOf } from '../rebuild/earlierMoment';
 import { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuideView';
-import { restoreSystems } from './restoreSteps';
+import { labelMember } from './restoreSections';
+import { findMissingKeys, sampleEncryptedValues } from './snapshotNeeds';
 
 /** Accepts only simple absolute paths, because the path becomes a part of shell commands. */
 export const isDataDirectory: Shape<string> = (value): value is string =>
   typeof value === 'string' && /^\/[\w./-]*\w$/.test(value);
 
 const input = inputOf({
-  system: required(field.choice(l10n.t('What runs etcd.'), ...restoreSystems)),
-  dataDirectory: field.text(
-    l10n.t('The data directory of the members, if they are systemd services. Without it, {0}.', usualDataDirectory),
-    isDataDirectory,
-  ),
+  system: required(field.choice(l10n.t('What runs etcd.'), ...systems)),
+  dataDirectory: field.text(l10n.t('The data directory of the members, if it is not the usual one.'), isDataDirectory),
+  gone: field.texts(l10n.t('The members whose machines are lost for good, with commas.')),
   cluster: field.source(
     l10n.t(
       'The cluster that is to be restored, if a member answers. Without it, the members in the snapshot are used.',
@@ -52,14 +52,27 @@ export const restoreGuideCapability: Capability<
   effect: 'reads',
   input,
   run: async (source, given, { signal, progress, openSource }) => {
-    const { system } = given;
-    const dataDirectory = (system === 'systemd' && given.dataDirectory) || usualDataDirectory;
+    const { system, dataDirectory } = given;
+    const gone = given.gone?.flatMap(names => names.split(','));
     const live = given.cluster === undefined ? undefined : await openSource?.(given.cluster);
     if (given.cluster !== undefined && !live?.store) {
       throw new EtcdscopeError('operation.badInput', { reason: 'notCluster' });
     }
     const cluster = live?.kind === 'cluster' ? await examineCluster(live, source, signal) : undefined;
-    const plan = await restoreGuideOf(source, { system, dataDirectory, cluster }, { signal, onProgress: progress });
+    const plan = await restoreGuideOf(
+      source,
+      { system, dataDirectory, gone, cluster },
+      { signal, onProgress: progress },
+    );
+    const names = (cluster ?? plan.description).members.map(labelMember);
+    const unknown = gone?.find(name => !names.includes(name));
+    if (unknown !== undefined) {
+      throw new EtcdscopeError('operation.badInput', {
+        reason: 'noMember',
+        member: unknown,
+        members: names.join(', '),
+      });
+    }
     return { plan, name: source.configuration.name };
   },
   report: ({ plan, name }) => restoreGuideView(plan, name),
@@ -71,11 +84,15 @@ export const restoreGuideCapability: Capability<
  */
 export async function restoreGuideOf(
   source: FileSource,
-  known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'cluster'>,
+  known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'gone' | 'cluster'>,
   options: JobOptions,
 ): Promise<ClusterRestoreGuide> {
   const { configuration, file, reader } = source;
   const path = resolve(fullPath(configuration.file?.path ?? file.path));
+  // A data directory can have unreadable values, which its rebuild reports.
+  const samples =
+    (await sampleEncryptedValues(reader, options.signal).catch(error => throwIfUnexpected(error))) ?? new Map();
+  const { encryptionConfigurationFile: keyFile } = configuration;
   const common = {
     ...known,
     // Beside a service, any object means that there are API servers to stop. The other systems require a whole cluster.
@@ -83,20 +100,22 @@ export async function restoreGuideOf(
       known.system === 'systemd'
         ? (await storesKubernetes(reader)) === true
         : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
-    token: `restore-${randomUUID().slice(0, 8)}`,
+    madeAt: Date.now(),
+    keyNames: [...samples.keys()],
+    missingKeys: keyFile ? await findMissingKeys(samples, await readConfiguration(keyFile)) : [],
   };
   // The database of a member is older than its log, and the plan moves it aside.
   if (source.kind === 'wal' || memberPart.test(path)) {
-    return { ...common, ...(await planForMember(source, path, common.token, options)) };
+    return { ...common, ...(await planForMember(source, path, options)) };
   }
   const { format, content } = await readFormat(path);
-  const compression = content === 'tar' ? content : format === 'gzip' || format === 'zip' ? format : undefined;
   return {
     ...common,
     description: await describeSnapshot(file.path, options),
     folder: dirname(path),
     fileName: basename(path),
-    ...(compression && { compression, isOfMember: /snap[\\/]db$/.test(file.path) }),
+    sources: [path],
+    isPlainFile: format === content && content === 'database',
     ...(source.file.kine && { isOfKine: true }),
   };
 }
@@ -107,9 +126,8 @@ const memberPart = /[\\/]member(?:[\\/](?:wal|snap|snap[\\/]db))?$/;
 async function planForMember(
   source: FileSource,
   path: string,
-  token: string,
   options: JobOptions,
-): Promise<Pick<ClusterRestoreGuide, 'description' | 'folder' | 'fileName' | 'rebuild'>> {
+): Promise<Pick<ClusterRestoreGuide, 'description' | 'folder' | 'fileName' | 'sources' | 'isPlainFile' | 'isCertain'>> {
   const files = await findMemberFiles(source.file.path.replace(memberPart, ''));
   if (source.kind === 'wal' && source.file.report.isFromBackups) {
     throw new EtcdscopeError('input.wrongSource', { needs: 'snapshot', name: source.configuration.name });
@@ -119,16 +137,18 @@ async function planForMember(
     .map(other => resolve(fullPath(other)));
   const more = await Promise.all(others.map(unpackedSources));
   const account = await rebuildSnapshot([{ name: path, ...files }, ...more.flat()], options);
-  const { revision, members, isAuthEnabled } = account;
+  const { revision, members, isAuthEnabled, bytes, release } = account;
   const directory = path.replace(memberPart, '');
   // The log alone would lose the database beside it.
   const from = files.database === undefined ? directory : directory.replace(/[\\/]wal$/, '');
-  const copy = (await stat(from)).isDirectory() ? `${from}.${token}` : undefined;
+  const status = { revision: BigInt(revision), totalSize: bytes };
   return {
-    description: { status: { revision: BigInt(revision) }, members, isAuthEnabled, digest: 'right' },
+    description: { status, members, isAuthEnabled, digest: 'right', alarms: [], storageVersion: release },
     folder: dirname(from),
-    fileName: `${token}.db`,
-    rebuild: { from, copy, others, isCertain: isCertain(account) },
+    fileName: basename(from),
+    sources: [from, ...others],
+    isPlainFile: false,
+    isCertain: isCertain(account),
   };
 }
 
@@ -154,8 +174,15 @@ export async function examineCluster(
     hasQuorum: facts.quorum?.isProven ?? false,
     hasDifferentData: hasAlarm(facts, 'CORRUPT'),
     isOther: await areDifferentClusters(snapshot, cluster),
-    members: facts.members
-      .filter(({ isLearner }) => !isLearner)
-      .map(({ name, id, peerUrls }) => ({ name: name || id.toString(16), peerUrls })),
+    members: facts.members.map(({ id, name, peerUrls, clientUrls, isLearner }) => ({
+      id,
+      name,
+      peerUrls,
+      clientUrls,
+      isLearner,
+    })),
+    release: facts.members
+      .flatMap(({ status }) => findRelease({ clusterVersion: status.value?.version }) ?? [])
+      .sort()[0],
   };
 }

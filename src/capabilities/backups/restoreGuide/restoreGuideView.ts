@@ -1,7 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
+import { isRancher } from '../../../core/nodes/distributions';
+import type { System } from '../../../core/nodes/nodeSetup';
 import type { SnapshotDescription } from '../../../core/snapshot';
-import { keysText, nameText, numberText } from '../../../report/messageText';
+import type { SnapshotStatus } from '../../../core/snapshot/snapshotDescription';
+import { findRelease, type SnapshotMember } from '../../../core/snapshot/survey/fileFacts';
+import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
+import { untriedText } from '../../../report/printSteps';
 import {
   againAction,
   paragraph,
@@ -11,8 +16,7 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { isCutOff } from '../status/statusReport';
-import type { RestoredMember } from './restoreCommands';
-import { type RestoreFacts, restoreSteps } from './restoreSteps';
+import { chooseMembers, labelMember, restoreSections } from './restoreSections';
 
 /** The cluster that the snapshot is to replace. */
 export interface DamagedCluster {
@@ -24,48 +28,52 @@ export interface DamagedCluster {
   readonly hasDifferentData?: boolean;
   /** True if the snapshot is of a different Kubernetes cluster. */
   readonly isOther: boolean;
-  readonly members: readonly RestoredMember[];
+  readonly members: readonly SnapshotMember[];
+  /** The oldest minor release of etcd that a member runs, such as `3.6`. */
+  readonly release?: string | undefined;
 }
 
-export interface ClusterRestoreGuide
-  extends Omit<RestoreFacts, 'members' | 'bump' | 'minRevision' | 'hasNoDigest' | 'isAuthEnabled'> {
-  /** Of a data directory, only what the snapshot will have that is rebuilt from it. */
-  readonly description: SnapshotDescription | RebuiltDescription;
-  readonly rebuild?: RestoreFacts['rebuild'] & { readonly isCertain: boolean };
-  readonly isOfKine?: boolean;
+export interface ClusterRestoreGuide {
+  readonly system: System;
+  /** The same on all machines. Defaults to that of the system. */
+  readonly dataDirectory?: string | undefined;
+  /** The names of the members that are left out. */
+  readonly gone?: readonly string[] | undefined;
   /** Absent if no member answers any more. */
   readonly cluster?: DamagedCluster;
+  /** Milliseconds since 1970. */
+  readonly madeAt: number;
+  /** Where the snapshot or the data directory is, on this machine. */
+  readonly folder: string;
+  readonly fileName: string;
+  /** Its path, and those of the files that complete it. */
+  readonly sources: readonly string[];
+  /** False for an archive, a compressed file and a data directory. */
+  readonly isPlainFile: boolean;
+  /** Of a data directory, only what the snapshot will have that is rebuilt from it. */
+  readonly description: SnapshotDescription | RebuiltDescription;
+  /** Only for a data directory. */
+  readonly isCertain?: boolean;
+  readonly isOfKine?: boolean;
+  readonly hasKubernetes: boolean;
+  /** The keys with which values are encrypted, and those among them that the given EncryptionConfiguration lacks. */
+  readonly keyNames: readonly string[];
+  readonly missingKeys?: readonly string[];
 }
 
-type RebuiltDescription = Pick<SnapshotDescription, 'members' | 'isAuthEnabled' | 'digest'> & {
-  readonly status: { readonly revision: bigint };
-};
+type RebuiltDescription = Pick<
+  SnapshotDescription,
+  'members' | 'isAuthEnabled' | 'digest' | 'alarms' | 'storageVersion' | 'downgradeTarget'
+> & { readonly status: Pick<SnapshotStatus, 'revision' | 'totalSize'> };
+
+const maxNamed = 9;
 
 export const restoreActions = { compare: 'compare', export: 'export', rebuild: 'rebuild' } as const;
-
-/**
- * Added to the highest known revision, for writes that nobody has seen: a week at 1,500 writes per second (etcd.io, "Disaster
- * recovery").
- */
-const margin = 1_000_000_000n;
-
-/** Returns by how much the revisions of the snapshot must be raised to be higher than all that clients can remember. */
-export function revisionBump({ description, cluster }: Pick<ClusterRestoreGuide, 'description' | 'cluster'>): bigint {
-  const lost = (cluster?.revision ?? 0n) - description.status.revision;
-  return (lost > 0n ? lost : 0n) + margin;
-}
 
 /** Returns the checklist for a restore. */
 export function restoreGuideView(plan: ClusterRestoreGuide, name: string): ReportView {
   const { description, cluster } = plan;
-  const facts: RestoreFacts = {
-    ...plan,
-    members: membersOf(plan),
-    bump: revisionBump(plan),
-    minRevision: description.status.revision + revisionBump(plan),
-    hasNoDigest: description.digest === 'absent',
-    isAuthEnabled: description.isAuthEnabled,
-  };
+  const untried = untriedText(plan.system);
   const refused = refusal(plan);
   if (refused) {
     return { title: l10n.t('Restore Plan'), facts: [name], ...refused, actions: [] };
@@ -78,19 +86,13 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
       ...('keys' in description.status ? [keysText(description.status.keys)] : []),
       ...(cluster ? [l10n.t("for '{name}'", { name: cluster.name })] : []),
     ],
-    verdict: verdict(plan),
+    ...(untried && { notice: [untried] }),
+    verdict: obstacleVerdict(plan) ?? verdict(plan),
     sections: [
       lossSection(plan),
       ...(description.isAuthEnabled ? [authSection()] : []),
-      ...restoreSteps(facts).map(
-        ({ title: step, text, commands }, index): ReportSection => ({
-          title: `${index + 1}. ${step}`,
-          // Each plan has its own token, so a new plan begins without ticks.
-          taskId: `${plan.token} ${index}`,
-          text: [text],
-          commands: commands.length === 0 ? [] : [commands.join('\n')],
-        }),
-      ),
+      needsSection(plan),
+      ...restoreSections(plan),
     ],
     actions: [
       { id: restoreActions.export, label: l10n.t('Export…') },
@@ -99,19 +101,83 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
   };
 }
 
-/** The members that are to be restored, each with a name. Learners join later. */
-function membersOf({ cluster, description }: ClusterRestoreGuide): readonly RestoredMember[] {
-  const members =
-    cluster?.members ??
-    description.members
-      .filter(({ isLearner }) => !isLearner)
-      .map(({ name, id, peerUrls }) => ({ name: name || id.toString(16), peerUrls }));
-  // In the flag with all members, these characters would begin another one.
-  const known = members.map(({ name, peerUrls }, index) => ({
-    name: /[,=\s]/.test(name) ? `member-${index + 1}` : name,
-    peerUrls: peerUrls.filter(url => !/[,=\s]/.test(url)),
-  }));
-  return known.length > 0 ? known : [{ name: l10n.t('NAME'), peerUrls: ['https://ADDRESS:2380'] }];
+function needsSection(plan: ClusterRestoreGuide): ReportSection {
+  const { system, description, cluster, keyNames, hasKubernetes } = plan;
+  const release = findRelease(description);
+  const restored = chooseMembers(plan);
+  const omitted = (cluster?.members ?? description.members).filter(member => !restored.includes(member));
+  const listed = (names: readonly string[]) => firstNames(names.map(nameText), maxNamed);
+  const items = [
+    restored.length > 0 &&
+      l10n.t(
+        'The machines of {0}. If one is lost for good, leave it out with --gone.',
+        listed(restored.map(labelMember)),
+      ),
+    omitted.length > 0 &&
+      l10n.t(
+        'Not restored: {0}. Such a member can still serve the old data, so it must stay off. A learner is restored if all voting members are gone.',
+        listed(omitted.map(labelMember)),
+      ),
+    release && l10n.t('etcd {0} or newer.', release),
+    keyNames.length > 0 &&
+      !isRancher(system) &&
+      l10n.t('An EncryptionConfiguration with these keys, and the secrets that they had then: {0}.', listed(keyNames)),
+    description.alarms.length > 0 &&
+      l10n.t(
+        'The snapshot has an alarm, with which the cluster would refuse writes. The first step disarms it: {0}.',
+        listed(description.alarms.map(({ alarm }) => alarm)),
+      ),
+    description.downgradeTarget && l10n.t('A downgrade is enabled in the snapshot. The first step cancels it.'),
+    (hasKubernetes || system === 'systemd') && systemNeeds(system),
+  ];
+  return { title: l10n.t('What It Requires'), items: items.flatMap(item => (item ? [[item]] : [])) };
+}
+
+function systemNeeds(system: System): string {
+  const token = l10n.t(
+    'The token that the cluster had then, from server/token. It decrypts the certificates in the snapshot.',
+  );
+  return {
+    kubeadm: l10n.t(
+      'On new machines, the former /etc/kubernetes/pki. Without the keys of the CAs and sa.key, no certificate or token is valid.',
+    ),
+    systemd: l10n.t(
+      'etcdctl and etcdutl 3.5.10 or newer on each machine. With TLS or users, export ETCDCTL_CACERT, ETCDCTL_CERT, ETCDCTL_KEY or ETCDCTL_USER there.',
+    ),
+    k3s: token,
+    rke2: `${token} ${l10n.t('All Pods on the servers are stopped.')}`,
+    openshift: l10n.t(
+      'ssh to each node, and static_kuberesources*.tar.gz of the same backup and patch release. If one member has its data, quorum-restore.sh of 4.18 and later requires no backup.',
+    ),
+    talos: l10n.t('On new machines, the former secrets of the cluster.'),
+  }[system];
+}
+
+/** Returns why the restored cluster would fail. */
+function obstacleVerdict({
+  description,
+  cluster,
+  missingKeys = [],
+}: ClusterRestoreGuide): ReportView['verdict'] | undefined {
+  const release = findRelease(description);
+  if (release && cluster?.release && release.localeCompare(cluster.release, 'en', { numeric: true }) > 0) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The snapshot requires etcd {0}, but the cluster runs {1}', release, cluster.release),
+      detail: l10n.t('Install that release first, or use an older snapshot.'),
+    };
+  }
+  return missingKeys.length > 0 ? { level: 'bad', ...missingKeysText(missingKeys) } : undefined;
+}
+
+export function missingKeysText(names: readonly string[]): Omit<ReportView['verdict'], 'level'> {
+  return {
+    sentence: l10n.t(
+      'The EncryptionConfiguration cannot decrypt the snapshot: it lacks {0}',
+      firstNames(names.map(nameText), maxNamed),
+    ),
+    detail: l10n.t('The API servers would not become ready. Add each key with the secret that it had then.'),
+  };
 }
 
 /** Returns what to say instead of steps, which would stop the cluster for a restore that then fails. */
@@ -165,7 +231,7 @@ function authSection(): ReportSection {
   };
 }
 
-function verdict({ cluster, rebuild, system, hasKubernetes }: ClusterRestoreGuide): ReportView['verdict'] {
+function verdict({ cluster, isCertain, system, hasKubernetes }: ClusterRestoreGuide): ReportView['verdict'] {
   if (cluster?.isOther) {
     return {
       level: 'bad',
@@ -173,7 +239,7 @@ function verdict({ cluster, rebuild, system, hasKubernetes }: ClusterRestoreGuid
       detail: l10n.t('Their namespaces kube-system have different uids. Choose another snapshot, or another cluster.'),
     };
   }
-  if (!rebuild && !hasKubernetes && system !== 'systemd') {
+  if (isCertain === undefined && !hasKubernetes && system !== 'systemd') {
     return {
       level: 'warning',
       sentence: l10n.t('No Kubernetes cluster was found in this snapshot'),
@@ -182,7 +248,7 @@ function verdict({ cluster, rebuild, system, hasKubernetes }: ClusterRestoreGuid
       ),
     };
   }
-  if (rebuild && !rebuild.isCertain && !cluster?.hasQuorum) {
+  if (isCertain === false && !cluster?.hasQuorum) {
     return {
       level: 'warning',
       sentence: l10n.t('Not everything in this data directory is certain'),

@@ -4,7 +4,6 @@ import { visible } from '../../../core/base/visible';
 import { distributions } from '../../../core/nodes/distributions';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { nameText } from '../../../report/messageText';
-import { restoreMemberCommands, setMemberAside } from '../restoreGuide/restoreCommands';
 
 /** When backups are saved, and how many are kept. */
 export interface BackupSchedule {
@@ -143,31 +142,13 @@ export function backupNotes(): readonly string[] {
         { open: 'etcd: Open Snapshot File…', plan: 'etcd: Restore Plan…' },
       ),
     ),
+    '#   etcdscope snapshot restore-plan SNAPSHOT.db --system SYSTEM',
     ...comment(
       l10n.t(
-        'Without VS Code, stop everything that uses etcd, and run these commands as root, in the folder with the snapshot. They are for a single member that systemd runs. FILL IN its name, its peer URL and the file. If there are several members, do this on each of them, with all of them in --initial-cluster, before you start the first one:',
+        'A snapshot does not have the keys of the CAs, or sa.key. With kubeadm, keep a copy of /etc/kubernetes/pki separately: without it, no certificate or token is valid on new machines.',
       ),
     ),
-    ...restoreCommands().map(line => `#   ${line}`),
   ];
-}
-
-function restoreCommands(): readonly string[] {
-  const dataDirectory = '/var/lib/etcd';
-  const member = { name: 'NAME', peerUrls: ['https://ADDRESS:2380'] };
-  const commands = restoreMemberCommands(member, {
-    dataDirectory,
-    fileName: 'SNAPSHOT.db',
-    members: [member],
-    token: 'restored',
-    // As in the documentation of etcd, "Disaster recovery".
-    bump: 1_000_000_000n,
-    hasNoDigest: false,
-    isService: true,
-  });
-  return ['systemctl stop etcd', setMemberAside(dataDirectory), ...commands, 'systemctl start etcd'].flatMap(command =>
-    command.split('\n'),
-  );
 }
 
 /** Reads the password from a file, because scripts are copied and committed. */
