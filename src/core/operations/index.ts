@@ -12,7 +12,7 @@ export {
 } from './etcdUpgrade/checkEtcdUpgrade';
 export type { RefusedFlag } from './etcdUpgrade/etcdFlags';
 export { type MemberRecords, readMemberRecords } from './etcdUpgrade/memberRecords';
-export type { MemberChange, MemberStart } from './memberStart';
+export type { MemberChange } from './memberStart';
 export { type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
 export {
   defragmentations,

@@ -1,5 +1,8 @@
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { spaceOf } from '../health/members/memberSpace';
+import { usualDataDirectory } from '../nodes/distributions';
+import { assumeSetup } from '../nodes/nodeSetup';
+import type { NodeStep } from '../nodes/nodeStep';
 import type { PlanStep } from './plan';
 
 /** What is to change about the members of a cluster. `member` is the id of an existing one. */
@@ -24,27 +27,15 @@ export type MemberChange =
   | { readonly kind: 'promote'; readonly member: bigint }
   | { readonly kind: 'updatePeerUrls'; readonly member: bigint; readonly peerUrls: readonly string[] };
 
-/** How to start a new member. */
-export interface MemberStart {
-  readonly name: string;
-  readonly peerUrls: readonly string[];
-  /**
-   * A suggestion: the host of the peer URL, with the scheme and port that the other members use for clients. If one of them has that
-   * port on the same host, a different one.
-   */
-  readonly clientUrl: string;
-  /** All members, including the new one, in the format of `--initial-cluster`. */
-  readonly initialCluster: string;
-  /** The largest quota that another member reports, in bytes. */
-  readonly quota?: number;
-}
-
-/** Returns how to start the member that joins with a change; undefined if none does. */
+/**
+ * Returns the step that starts the member that joins with a change; undefined if none does. Its client URL is a suggestion, with the
+ * scheme and the port of the others. Its quota is the largest that they report.
+ */
 export function startOf(
   { members }: ClusterFacts,
   change: MemberChange,
   steps: readonly PlanStep[],
-): MemberStart | undefined {
+): NodeStep<'launch'> | undefined {
   const joining = joiningOf(members, change);
   if (!joining) {
     return undefined;
@@ -76,10 +67,10 @@ export function startOf(
   const quotas = remaining
     .map(spaceOf)
     .flatMap(({ quota, quotaSource }) => (quotaSource === 'reported' && quota !== undefined ? [quota] : []));
+  const endpoint = withFreePort(clientUrlLike(pattern, peerUrls[0]), taken);
   return {
-    name,
-    peerUrls,
-    clientUrl: withFreePort(clientUrlLike(pattern, peerUrls[0]), taken),
+    kind: 'launch',
+    node: { ...assumeSetup('other', { peerUrl: peerUrls.join(), endpoint, dataDirectory: usualDataDirectory }), name },
     initialCluster: urls.join(','),
     ...(quotas.length > 0 && { quota: Math.max(...quotas) }),
   };

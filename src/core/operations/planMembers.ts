@@ -1,7 +1,8 @@
 import type { ClusterFacts, HealthFacts, MemberFacts } from '../health/healthFacts';
 import { hasSharedEndpoint, wasNotAsked } from '../health/members/quorum';
+import type { NodeStep } from '../nodes/nodeStep';
 import { isSilent } from './conditions';
-import { type MemberChange, type MemberStart, startOf } from './memberStart';
+import { type MemberChange, startOf } from './memberStart';
 import { membersAfter, type Plan, type PlanMember, type PlanStep, votesOf } from './plan';
 
 /** Why a change is not possible. `member` is the one concerned. */
@@ -43,7 +44,7 @@ export interface MemberPlan extends Plan {
   /** The members now, and after each step that changes how many of them there are or have a vote. */
   readonly forecasts: readonly { readonly after?: PlanStep; readonly members: readonly PlanMember[] }[];
   /** Absent if there is no member to start. */
-  readonly start?: MemberStart;
+  readonly start?: NodeStep<'launch'>;
   /** If there are any, there are no steps. */
   readonly obstacles: readonly MemberObstacle[];
 }
@@ -76,7 +77,7 @@ export function planMemberChange(
       start === undefined
         ? change.kind === 'remove' &&
           facts.members.some(member => member.id === change.member && isInConnection(member, facts))
-        : !facts.configuredEndpoints.includes(start.clientUrl),
+        : !facts.configuredEndpoints.includes(start.node.endpoint),
     forecasts: obstacles.length > 0 ? forecasts.slice(0, 1) : forecasts,
     steps: obstacles.length > 0 ? [] : steps,
     ...(start && { start }),
@@ -101,7 +102,7 @@ function addedBefore(members: readonly MemberFacts[], change: MemberChange): Mem
 
 function stepsOf({ members, leader }: ClusterFacts, change: MemberChange): readonly PlanStep[] {
   const existing = addedBefore(members, change);
-  const adding = ({ name, peerUrls }: Pick<MemberStart, 'name' | 'peerUrls'>): readonly PlanStep[] => {
+  const adding = ({ name, peerUrls }: Pick<PlanMember, 'name' | 'peerUrls'>): readonly PlanStep[] => {
     if (!existing) {
       return [
         { kind: 'addMember', name, peerUrls, isLearner: true },

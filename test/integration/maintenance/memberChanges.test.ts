@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
-import { startCommand } from '../../../src/capabilities/maintenance/operations/memberChangeView';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
+import { launchCommand } from '../../../src/core/nodes/drivers/launchCommand';
 import {
   type MemberChange,
   type PlanReport,
@@ -63,7 +63,7 @@ class ChangingCluster {
       onEvent: event => {
         options.onEvent?.(event);
         if (plan.start && starting.length === 0 && event.report.waitingFor?.reason === 'memberNotStarted') {
-          const started = startWithCommand(startCommand(plan.start), { etcd: this.etcd.binaries.etcd, dataDirectory });
+          const started = startWithCommand(launchCommand(plan.start), { etcd: this.etcd.binaries.etcd, dataDirectory });
           starting.push(started.then(member => this.started.push(member)));
         }
       },

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { memberChangeView, startCommand } from '../../../src/capabilities/maintenance/operations/memberChangeView';
+import { memberChangeView } from '../../../src/capabilities/maintenance/operations/memberChangeView';
+import { launchCommand } from '../../../src/core/nodes/drivers/launchCommand';
+import { assumeSetup, type NodeSetup } from '../../../src/core/nodes/nodeSetup';
 import { type MemberChange, planMemberChange } from '../../../src/core/operations';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../support/healthFacts';
@@ -37,9 +39,9 @@ describe('a plan to change members in words', () => {
 });
 
 describe('the command that starts a member', () => {
-  const start = { name: 'new', clientUrl: 'http://node:2379', initialCluster: 'new=x' };
-  const listening = (urls: readonly string[]) =>
-    /--listen-peer-urls=(\S+)/.exec(startCommand({ ...start, peerUrls: urls }))?.[1];
+  const launch = (known: Partial<NodeSetup>, initialCluster = 'new=x') =>
+    launchCommand({ kind: 'launch', node: { ...assumeSetup('other'), ...known }, initialCluster });
+  const listening = (urls: readonly string[]) => /--listen-peer-urls=(\S+)/.exec(launch({ peerUrl: urls.join() }))?.[1];
 
   it('listens on addresses only, and once on each port', () => {
     assert.equal(listening(['https://node:2380', 'https://10.0.0.4:2380']), 'https://0.0.0.0:2380');
@@ -50,7 +52,7 @@ describe('the command that starts a member', () => {
   });
 
   it('quotes what a shell would run', () => {
-    const command = startCommand({ ...start, peerUrls, name: '$(reboot)', initialCluster: "a'b;c=http://x:1" });
+    const command = launch({ name: '$(reboot)' }, "a'b;c=http://x:1");
     assert.match(command, /--name='\$\(reboot\)'/);
     assert.match(command, /--initial-cluster='a'"'"'b;c=http:\/\/x:1'/);
   });

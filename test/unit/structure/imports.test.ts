@@ -28,7 +28,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   'src/core/encryption': judges,
   'src/core/health': judges,
   'src/core/inspection': [...judges, 'src/core/encryption', 'src/core/health'],
-  'src/core/operations': [...judges, 'src/core/encryption', 'src/core/health'],
+  'src/core/operations': [...judges, 'src/core/nodes', 'src/core/encryption', 'src/core/health'],
   'src/core/diagnosis': [...judges, 'src/core/health', 'src/core/nodes', 'src/core/operations'],
   // Only index.ts, the public API, is here.
   'src/core': ['src/core'],

@@ -29,11 +29,11 @@ import {
 import { clusterText, countsText, linkText, outdatedText } from './healthVerdict';
 import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
 import { absentMembers, codes, memberSection } from './memberTable';
-import type { CheckItem, Remedy } from './texts/checkText';
+import type { AdviceAction, CheckItem } from './texts/checkText';
 import { inspectProcesses } from './texts/operatorCommands';
 
 /** The command that usually removes the cause of a problem. */
-const usualRemedies: Readonly<Partial<Record<CheckId, Remedy>>> = {
+const usualRemedies: Readonly<Partial<Record<CheckId, AdviceAction>>> = {
   alarmNoSpace: 'freeSpace',
   quotaUse: 'freeSpace',
   databaseSize: 'freeSpace',
@@ -47,7 +47,7 @@ const usualRemedies: Readonly<Partial<Record<CheckId, Remedy>>> = {
 };
 
 /** All others change the cluster, and end with a refusal if there is no quorum. */
-const possibleWithoutQuorum: ReadonlySet<Remedy> = new Set([
+const possibleWithoutQuorum: ReadonlySet<AdviceAction> = new Set([
   'diagnose',
   'editConnection',
   'planRestore',
@@ -134,7 +134,7 @@ function examined(result: HealthResult, { wording }: ReportOptions): Content {
 }
 
 function findingSection({ facts }: HealthResult, views: readonly CheckView[]): readonly ReportSection[] {
-  const isPossible = (remedy: Remedy) => possibleWithoutQuorum.has(remedy) || facts.quorum?.isProven !== false;
+  const isPossible = (remedy: AdviceAction) => possibleWithoutQuorum.has(remedy) || facts.quorum?.isProven !== false;
   const urgent = views.filter(({ status }) => status === 'critical' || status === 'warning');
   const shown = new Set<string>();
   const findings = urgent.map(({ status, found, limit, why, advice, ...view }): ReportFinding => {
@@ -161,15 +161,15 @@ function findingSection({ facts }: HealthResult, views: readonly CheckView[]): r
   return findings.length === 0 ? [] : [{ title: l10n.t('What Needs Attention'), findings }];
 }
 
-function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly Remedy[] {
+function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly AdviceAction[] {
   // An endpoint of the connection that leads to no member is no member to replace.
   const isAboutMember = view.members.length === 0 || membersOf(view).some(({ name }) => name !== '');
   const remedy = isAboutMember ? usualRemedies[view.id] : undefined;
   return [...(view.id === 'endpointHealth' ? (['diagnose'] as const) : []), ...(remedy ? [remedy] : [])];
 }
 
-function actionsOf(remedies: readonly Remedy[]): Pick<ReportFinding, 'action' | 'nextActions'> {
-  const labels: Readonly<Record<Remedy, string>> = {
+function actionsOf(remedies: readonly AdviceAction[]): Pick<ReportFinding, 'action' | 'nextActions'> {
+  const labels: Readonly<Record<AdviceAction, string>> = {
     diagnose: l10n.t('Diagnose'),
     editConnection: l10n.t('Edit Connection…'),
     editPeerUrls: l10n.t('Edit Peer URLs…'),

@@ -1,11 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import type { HealthCheck } from '../../../core/health/healthReport';
+import { assumeSetup } from '../../../core/nodes/nodeSetup';
 import type { EtcdUpgradeReport } from '../../../core/operations';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
 import { levelRanks } from '../../../report/levels';
 import { nameText } from '../../../report/messageText';
+import { describeNodeStep } from '../../../report/nodeStepTexts';
 import {
   againAction,
   exportAction,
@@ -226,7 +228,7 @@ function stepsOf({ report }: EtcdUpgradeCheck): readonly ReportStep[] {
       : []),
     ...order.map(({ name, isLeader, isDone }, index) =>
       step(
-        l10n.t('Replace etcd with {recommended} on {name}', { recommended, name: nameText(name) }),
+        describeNodeStep({ kind: 'replaceRelease', node: assumeSetup('other', { name }), version: recommended }),
         [
           ...(isLeader && order.length > 1
             ? [l10n.t('It is the leader: move the leadership to a different member first.')]

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
-import { shellWord } from '../../../core/base/shellWord';
+import { writeCommands } from '../../../core/nodes/nodeScript';
+import type { NodeStep } from '../../../core/nodes/nodeStep';
 import type {
   MemberObstacle,
   MemberPlan,
-  MemberStart,
   PlanMember,
   PlanReport,
   PlanStep,
@@ -182,7 +182,7 @@ function lookOf({ id, isAbsent, isLearner }: PlanMember): ReportSeats['seats'][n
   return isAbsent ? (id === 0n ? 'starting' : 'absent') : isLearner ? 'learner' : 'voter';
 }
 
-export function startSection(start: MemberStart, runsOnNodes: boolean): ReportSection {
+export function startSection(start: NodeStep<'launch'>, runsOnNodes: boolean): ReportSection {
   return {
     title: l10n.t('Start the New Member'),
     text: [
@@ -204,51 +204,10 @@ export function startSection(start: MemberStart, runsOnNodes: boolean): ReportSe
           ]
         : []),
     ],
-    commands: [startCommand(start)],
+    commands: writeCommands(start),
   };
 }
 
 function votesText({ voters, present, quorum }: ReturnType<typeof votesOf>): string {
   return quorumText({ voters, quorum, reachable: present, notAsked: 0, isProven: present >= quorum });
-}
-
-/** Returns the command that starts a new member of an existing cluster. */
-export function startCommand({ name, peerUrls, clientUrl, initialCluster, quota }: MemberStart): string {
-  const certificates = (prefix: string, file: string) => [
-    `--${prefix}cert-file=/etc/etcd/${file}.crt`,
-    `--${prefix}key-file=/etc/etcd/${file}.key`,
-    `--${prefix}trusted-ca-file=/etc/etcd/ca.crt`,
-    `--${prefix}client-cert-auth`,
-  ];
-  const flags = [
-    `--name=${shellWord(name)}`,
-    '--data-dir=/var/lib/etcd',
-    `--initial-advertise-peer-urls=${shellWord(peerUrls.join(','))}`,
-    `--listen-peer-urls=${shellWord(listenUrls(peerUrls))}`,
-    `--advertise-client-urls=${shellWord(clientUrl)}`,
-    `--listen-client-urls=${shellWord(listenUrls([clientUrl]))}`,
-    `--initial-cluster=${shellWord(initialCluster)}`,
-    '--initial-cluster-state=existing',
-    ...(quota === undefined ? [] : [`--quota-backend-bytes=${quota}`]),
-    ...(peerUrls.some(url => url.startsWith('https:')) ? certificates('peer-', 'peer') : []),
-    ...(clientUrl.startsWith('https:') ? certificates('', 'server') : []),
-  ];
-  return ['etcd', ...flags].join(' \\\n  ');
-}
-
-/**
- * Returns where a member listens, for its advertised URLs. etcd accepts IP addresses only, not host names. Listening on all
- * addresses of a port includes each of them.
- */
-function listenUrls(urls: readonly string[]): string {
-  const places = urls
-    .filter(url => URL.canParse(url))
-    .map(url => {
-      const { protocol, hostname, port } = new URL(url);
-      const isAddress = /^(\[.+\]|[\d.]+)$/.test(hostname);
-      return { protocol, host: isAddress ? hostname : '0.0.0.0', port: port || (protocol === 'https:' ? '443' : '80') };
-    });
-  const everywhere = new Set(places.filter(({ host }) => host === '0.0.0.0').map(({ port }) => port));
-  const needed = places.filter(({ host, port }) => host === '0.0.0.0' || !everywhere.has(port));
-  return [...new Set(needed.map(({ protocol, host, port }) => `${protocol}//${host}:${port}`))].join(',');
 }

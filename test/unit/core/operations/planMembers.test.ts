@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
-import { startCommand } from '../../../../src/capabilities/maintenance/operations/memberChangeView';
 import type { ClusterFacts, MemberFacts } from '../../../../src/core/health/healthFacts';
+import { launchCommand } from '../../../../src/core/nodes/drivers/launchCommand';
+import { assumeSetup } from '../../../../src/core/nodes/nodeSetup';
 import { type MemberChange, planMemberChange, votesOf } from '../../../../src/core/operations';
 import { healthFacts, memberFacts, metricsFacts, unreachable } from '../../../support/healthFacts';
 
@@ -115,9 +116,15 @@ describe('a plan to change the members of a cluster', () => {
       memberFacts(3n),
     ];
     assert.deepEqual(start({ members: twins }, { kind: 'replace', member: 3n, name: 'member3', peerUrls }), {
-      name: 'member3',
-      peerUrls,
-      clientUrl: 'https://10.0.0.9:2379',
+      kind: 'launch',
+      node: {
+        ...assumeSetup('other', {
+          peerUrl: peerUrls.join(),
+          endpoint: 'https://10.0.0.9:2379',
+          dataDirectory: '/var/lib/etcd',
+        }),
+        name: 'member3',
+      },
       // Two members of one name would count as one. The old member is still there when the new one starts.
       initialCluster:
         '1=https://10.0.0.1:2380,2=https://10.0.0.2:2380,3=https://10.0.0.3:2380,member3=https://10.0.0.9:2380',
@@ -135,7 +142,7 @@ describe('a plan to change the members of a cluster', () => {
     );
     const change = { kind: 'add', name: 'new', peerUrls: ['http://10.0.0.9:2380'], isLearner: true } as const;
     const { start } = planMemberChange(healthFacts({ members: onOneMachine }), change);
-    assert.deepEqual([start?.clientUrl, start?.quota], ['http://10.0.0.9:2382', 100_000_000]);
-    assert.match(start ? startCommand(start) : '', /--quota-backend-bytes=100000000/);
+    assert.deepEqual([start?.node.endpoint, start?.quota], ['http://10.0.0.9:2382', 100_000_000]);
+    assert.match(start ? launchCommand(start) : '', /--quota-backend-bytes=100000000/);
   });
 });

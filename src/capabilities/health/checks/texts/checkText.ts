@@ -1,7 +1,7 @@
 import type { CheckId, CheckMeasures, CheckOf, CheckStatus, MemberFinding } from '../../../../core/health/healthReport';
 
 /** A command that a finding offers as a button. */
-export type Remedy =
+export type AdviceAction =
   | 'diagnose'
   | 'editConnection'
   | 'editPeerUrls'
@@ -21,7 +21,7 @@ export interface Advice {
   /** Shell commands, in which all text from the cluster is quoted. */
   readonly commands?: readonly string[];
   /** The buttons that fit the state, in the order of their use. The default is the usual one of the check. */
-  readonly remedies?: readonly Remedy[];
+  readonly remedies?: readonly AdviceAction[];
 }
 
 /** The facts that advice can refer to. */

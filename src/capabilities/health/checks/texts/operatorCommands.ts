@@ -1,5 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckId, CheckOf, MemberFinding } from '../../../../core/health/healthReport';
+import { writeCommands } from '../../../../core/nodes/nodeScript';
+import { assumeSetup, type System } from '../../../../core/nodes/nodeSetup';
+import type { CertificateRole } from '../../../../core/nodes/nodeStep';
 import { patient } from '../../../../report/etcdctlCommand';
 import type { Cluster } from './checkText';
 
@@ -23,9 +26,8 @@ export function inspectMembers({ etcdctl, addresses, hasKubernetes }: Cluster): 
  * @param hasKubernetes Undefined if unknown: then there are commands for both cases.
  */
 export function inspectProcesses(hasKubernetes: boolean | undefined): readonly string[] {
-  // Uses the container runtime, because the API server may be down if its etcd is.
-  const pod = ['crictl ps --all --name etcd', 'journalctl --unit kubelet --since=-15min --no-pager | tail -n 50'];
-  const service = ['systemctl status etcd', 'journalctl --unit etcd --since=-15min --no-pager | tail -n 50'];
+  const show = (system: System) => writeCommands({ kind: 'showState', node: assumeSetup(system) }) ?? [];
+  const [pod, service] = [show('kubeadm'), show('systemd')];
   if (hasKubernetes !== undefined) {
     return hasKubernetes ? pod : service;
   }
@@ -35,6 +37,11 @@ export function inspectProcesses(hasKubernetes: boolean | undefined): readonly s
     `# ${l10n.t('If etcd runs as a systemd service:')}`,
     ...service,
   ];
+}
+
+export function renewWithKubeadm(role: CertificateRole): readonly string[] {
+  const renewal = writeCommands({ kind: 'renewCertificates', node: assumeSetup('kubeadm'), role }) ?? [];
+  return ['kubeadm certs check-expiration', ...renewal];
 }
 
 /** Defragments a database. */

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { millisecondsText, numberText } from '../../../../report/messageText';
 import type { TextsOf } from './checkText';
+import { renewWithKubeadm } from './operatorCommands';
 
 /** Texts about access, certificates and clocks. */
 export const securityTexts: TextsOf<
@@ -28,7 +29,7 @@ export const securityTexts: TextsOf<
             'Renew it with the same names and addresses. etcd loads a replaced certificate at the next handshake. To check its dates:',
           ),
       commands: hasKubernetes
-        ? ['kubeadm certs check-expiration', 'kubeadm certs renew etcd-server']
+        ? renewWithKubeadm('server')
         : ['openssl x509 -in SERVER.crt -noout -enddate -ext subjectAltName'],
     }),
   },
@@ -53,9 +54,7 @@ export const securityTexts: TextsOf<
         : l10n.t(
             'Get a new certificate from the certificate authority that etcd trusts, and select it in this connection. To check its dates:',
           ),
-      commands: hasKubernetes
-        ? ['kubeadm certs check-expiration', 'kubeadm certs renew etcd-healthcheck-client']
-        : ['openssl x509 -in CLIENT.crt -noout -enddate'],
+      commands: hasKubernetes ? renewWithKubeadm('healthcheck') : ['openssl x509 -in CLIENT.crt -noout -enddate'],
     }),
   },
   clockSkew: {
