@@ -183,6 +183,8 @@ describe('a plan that is carried out on three members', function () {
   });
 
   it('defragments no member that is sending a snapshot, to this or a different client', async () => {
+    // A member finishes sending a snapshot that fits into the 16 MiB that a client buffers.
+    await Promise.all([1, 2, 3].map(() => fragment(store)));
     const different = await openEtcd({ endpoints: etcd.endpoints });
     const plan = await planned();
     const [step] = plan.steps.filter(({ kind }) => kind === 'defragment');
