@@ -1,5 +1,7 @@
 /** The parts of which the pages with a verdict consist, so that all of them look alike. Their styles are in report.css. */
+
 import type { Prose } from '../../src/report/reportView';
+import { isBlock } from '../../src/report/reportView';
 import { sentencesOf, withoutPeriod } from '../../src/report/sentences';
 import type { Verdict } from '../../src/report/verdict';
 import { iconButton } from './controls';

@@ -16,7 +16,7 @@ const subjects = {
     quick: 'connectionManager',
     also: ['core/etcd', 'sources', 'kine', 'mainTasks', 'reload', 'tunnelJourney', 'workspaceFolder'],
   },
-  diagnosis: { quick: 'remedies' },
+  diagnosis: { quick: 'remedies', also: ['core/nodes', 'repair'] },
   encryption: {
     quick: 'auditEncryption',
     also: [

@@ -1,6 +1,7 @@
 /** The capabilities of this subject, and what `src/vscode/backups` uses of their parts. */
 export { type Rebuilt, rebuildCapability } from './rebuild/rebuildCapability';
 export { rebuildActions } from './rebuild/rebuildView';
+export type { ClusterRestoreGuide, DamagedCluster } from './restoreGuide/clusterRestoreGuide';
 export {
   examineCluster,
   isDataDirectory,
@@ -8,8 +9,6 @@ export {
   restoreGuideOf,
 } from './restoreGuide/restoreGuideCapability';
 export {
-  type ClusterRestoreGuide,
-  type DamagedCluster,
   restoreActions,
   restoreGuideView,
 } from './restoreGuide/restoreGuideView';

@@ -8,10 +8,10 @@ import { inferFlag } from '../../core/diagnosis/inferSetup';
 import { flagOf, ownPeerUrl } from '../../core/diagnosis/knownMember';
 import { refusedFlagsOf } from '../../core/diagnosis/rules/startRules';
 import { suggestFlag } from '../../core/diagnosis/suggestFlag';
-import { hostOf } from '../../core/nodes/addresses';
 import { isRancher } from '../../core/nodes/distributions';
 import { blanks } from '../../core/nodes/nodeSetup';
 import { stepsOn } from '../../core/nodes/nodeStep';
+import { hostOf } from '../../core/nodes/urlParts';
 import { millisecondsText } from '../../report/messageText';
 import type { CauseText, Words } from './causeText';
 import {

@@ -8,12 +8,12 @@ import type { CauseId, Finding } from '../../core/diagnosis/finding';
 import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
-import { hostOf } from '../../core/nodes/addresses';
 import { distributions } from '../../core/nodes/distributions';
 import { writeCommands } from '../../core/nodes/nodeScript';
 import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
 import { planRejoin, type Rejoin } from '../../core/nodes/planRejoin';
+import { hostOf } from '../../core/nodes/urlParts';
 import { firstNames, nameText, shortened } from '../../report/messageText';
 import { directoriesOf } from './directorySection';
 

@@ -1,6 +1,6 @@
 /** Finds out whose each file is, and who the members are of which only others speak. */
 
-import { addressOf, hostOf } from '../nodes/addresses';
+import { addressOf, hostOf } from '../nodes/urlParts';
 import type { SnapshotMember } from '../snapshot/survey/fileFacts';
 import { findNodeFolder, folderOf } from './bundleLayouts';
 import type { Evidence } from './evidence';

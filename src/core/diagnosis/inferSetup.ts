@@ -1,8 +1,8 @@
 /** How a member is probably run, for steps that are printed. Logs contribute to it, so it must never be carried out. */
 
-import { hostOf } from '../nodes/addresses';
 import { type ClientFiles, isRancher } from '../nodes/distributions';
 import { assumeSetup, blanks, type NodeSetup } from '../nodes/nodeSetup';
+import { hostOf } from '../nodes/urlParts';
 import type { Cluster } from './clusterPicture';
 import { flagOf, type Member, peerUrlOf } from './knownMember';
 import { signalsOf } from './logs/run';

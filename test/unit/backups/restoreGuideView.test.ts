@@ -4,10 +4,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import {
-  type ClusterRestoreGuide,
-  restoreGuideView,
-} from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
+import type { ClusterRestoreGuide } from '../../../src/capabilities/backups/restoreGuide/clusterRestoreGuide';
+import { restoreGuideView } from '../../../src/capabilities/backups/restoreGuide/restoreGuideView';
 import { describeSnapshot, type SnapshotDescription } from '../../../src/core/snapshot';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { repositoryRoot } from '../../support/repositoryRoot';

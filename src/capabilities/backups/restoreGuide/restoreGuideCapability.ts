@@ -20,7 +20,8 @@ import { namespaceKeys, storesKubernetes } from '../../knownRegistries';
 import { areDifferentClusters } from '../../sameCluster';
 import type { ClusterSource, FileSource, Source } from '../../source';
 import { filesOf } from '../rebuild/earlierMoment';
-import { type ClusterRestoreGuide, type DamagedCluster, restoreGuideView } from './restoreGuideView';
+import type { ClusterRestoreGuide, DamagedCluster } from './clusterRestoreGuide';
+import { restoreGuideView } from './restoreGuideView';
 import { labelMember } from './restoreSections';
 import { findMissingKeys, sampleEncryptedValues } from './snapshotNeeds';
 

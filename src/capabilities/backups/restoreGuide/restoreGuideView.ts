@@ -2,9 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import { isRancher } from '../../../core/nodes/distributions';
 import type { System } from '../../../core/nodes/nodeSetup';
-import type { SnapshotDescription } from '../../../core/snapshot';
-import type { SnapshotStatus } from '../../../core/snapshot/snapshotDescription';
-import { findRelease, type SnapshotMember } from '../../../core/snapshot/survey/fileFacts';
+import { findRelease } from '../../../core/snapshot/survey/fileFacts';
 import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
 import { untriedText } from '../../../report/printSteps';
 import {
@@ -16,55 +14,8 @@ import {
   type ReportView,
 } from '../../../report/reportView';
 import { isCutOff } from '../status/statusReport';
+import type { ClusterRestoreGuide } from './clusterRestoreGuide';
 import { chooseMembers, labelMember, restoreSections } from './restoreSections';
-
-/** The cluster that the snapshot is to replace. */
-export interface DamagedCluster {
-  readonly name: string;
-  /** The highest revision that a member reported. */
-  readonly revision: bigint;
-  readonly hasQuorum: boolean;
-  /** True if a member has the CORRUPT alarm. */
-  readonly hasDifferentData?: boolean;
-  /** True if the snapshot is of a different Kubernetes cluster. */
-  readonly isOther: boolean;
-  readonly members: readonly SnapshotMember[];
-  /** The oldest minor release of etcd that a member runs, such as `3.6`. */
-  readonly release?: string | undefined;
-}
-
-export interface ClusterRestoreGuide {
-  readonly system: System;
-  /** The same on all machines. Defaults to that of the system. */
-  readonly dataDirectory?: string | undefined;
-  /** The names of the members that are left out. */
-  readonly gone?: readonly string[] | undefined;
-  /** Absent if no member answers any more. */
-  readonly cluster?: DamagedCluster;
-  /** Milliseconds since 1970. */
-  readonly madeAt: number;
-  /** Where the snapshot or the data directory is, on this machine. */
-  readonly folder: string;
-  readonly fileName: string;
-  /** Its path, and those of the files that complete it. */
-  readonly sources: readonly string[];
-  /** False for an archive, a compressed file and a data directory. */
-  readonly isPlainFile: boolean;
-  /** Of a data directory, only what the snapshot will have that is rebuilt from it. */
-  readonly description: SnapshotDescription | RebuiltDescription;
-  /** Only for a data directory. */
-  readonly isCertain?: boolean;
-  readonly isOfKine?: boolean;
-  readonly hasKubernetes: boolean;
-  /** The keys with which values are encrypted, and those among them that the given EncryptionConfiguration lacks. */
-  readonly keyNames: readonly string[];
-  readonly missingKeys?: readonly string[];
-}
-
-type RebuiltDescription = Pick<
-  SnapshotDescription,
-  'members' | 'isAuthEnabled' | 'digest' | 'alarms' | 'storageVersion' | 'downgradeTarget'
-> & { readonly status: Pick<SnapshotStatus, 'revision' | 'totalSize'> };
 
 const maxNamed = 9;
 

@@ -3,7 +3,6 @@
 import { join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
-import { hostOf } from '../../../core/nodes/addresses';
 import { assumeSetup, type System } from '../../../core/nodes/nodeSetup';
 import { type NodeStep, nameRun } from '../../../core/nodes/nodeStep';
 import {
@@ -13,10 +12,11 @@ import {
   type RestorePhase,
   restorePhases,
 } from '../../../core/nodes/planRestore';
+import { hostOf } from '../../../core/nodes/urlParts';
 import { findRelease, type SnapshotMember } from '../../../core/snapshot/survey/fileFacts';
 import { printPhases } from '../../../report/printSteps';
 import { prose, type ReportSection } from '../../../report/reportView';
-import type { ClusterRestoreGuide } from './restoreGuideView';
+import type { ClusterRestoreGuide } from './clusterRestoreGuide';
 
 interface PhaseText {
   readonly title: string;

@@ -1,7 +1,7 @@
 /** Causes between members, or between a client and a member: TLS, certificates, names and firewalls. */
 
 import { isIP } from 'node:net';
-import { addressOf, hostOf } from '../../nodes/addresses';
+import { addressOf, hostOf } from '../../nodes/urlParts';
 import { type Cluster, currentRun, type Failure, isRecent } from '../clusterPicture';
 import { type Evidence, isAfter, second } from '../evidence';
 import { type FoundCertificate, isSignedBy } from '../files/certificateFile';

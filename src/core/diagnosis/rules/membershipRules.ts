@@ -1,6 +1,6 @@
 /** Causes in who the members are: restores, cluster IDs, the member list. */
 
-import { addressOf, hostOf } from '../../nodes/addresses';
+import { addressOf, hostOf } from '../../nodes/urlParts';
 import { type Cluster, currentRun, isCalledBy, isRecent, memberWithId } from '../clusterPicture';
 import { isAfter, second } from '../evidence';
 import { certain, type Finding, isExplained, likely, type Rule } from '../finding';

@@ -2,9 +2,9 @@
 
 import { isIPv4 } from 'node:net';
 import { textAt } from '../../kubernetes/json';
-import { hostOf } from '../../nodes/addresses';
 import { distributions } from '../../nodes/distributions';
 import type { NodeCertificate } from '../../nodes/nodeProfile';
+import { hostOf } from '../../nodes/urlParts';
 import { folderOf } from '../bundleLayouts';
 import { currentRun } from '../clusterPicture';
 import { type Evidence, factIn, second } from '../evidence';

@@ -1,6 +1,6 @@
 /** Settings of the static Pods that do not fit together, and what the runtime knows about the process. */
 
-import { addressOf } from '../../nodes/addresses';
+import { addressOf } from '../../nodes/urlParts';
 import { maxPause } from '../currentLines';
 import { type Evidence, factIn } from '../evidence';
 import { findMount, listProbePorts } from '../files/manifestFile';

@@ -1,9 +1,9 @@
 /** etcd as the static Pod that kubeadm writes. Tried on real nodes: see test/nodes. */
 
 import { shellWord } from '../../base/shellWord';
-import { hostOf } from '../addresses';
 import { blanks, type NodeSetup } from '../nodeSetup';
 import type { CertificateRole } from '../nodeStep';
+import { hostOf } from '../urlParts';
 import { checkRelease, commonDriver, createWorkFolder, isStopped } from './commonDriver';
 import {
   checkKeyNames,

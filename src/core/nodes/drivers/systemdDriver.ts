@@ -1,8 +1,8 @@
 /** etcd as a unit of systemd. Its settings can be flags, variables or a configuration file, so they are looked up on the node. */
 
 import { shellWord } from '../../base/shellWord';
-import { hostOf } from '../addresses';
 import { blanks, type NodeSetup } from '../nodeSetup';
+import { hostOf } from '../urlParts';
 import { checkRelease, commonDriver, createWorkFolder, requireStopped } from './commonDriver';
 import { checkKeyNames, controlPlaneSteps } from './controlPlaneSteps';
 import { type Commands, check, type Driver, isSimpleFlag } from './driver';
