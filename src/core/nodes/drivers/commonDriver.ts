@@ -116,11 +116,11 @@ export const commonDriver = {
   saveSnapshot: ({ node }) => [`${etcdctlAt([node.endpoint])} snapshot save "$work/before.db"`],
   stageData: ({ node, initialCluster, bump }) => [
     check(`[ ! -e ${former} ]`, 'This plan was already carried out here.'),
-    // etcd 3.4 has no etcdutl, and the etcdctl of 3.6 cannot restore.
-    'restorer=$(command -v etcdutl || command -v etcdctl)',
+    // etcd 3.4 has no etcdutl, and its etcdctl takes the same arguments.
+    'command -v etcdutl || ln -s "$(command -v etcdctl)" "$work/bin/etcdutl"',
     `rm -rf ${staged}`,
     [
-      `"$restorer" snapshot restore ${snapshotFile} --data-dir=${staged}`,
+      `etcdutl snapshot restore ${snapshotFile} --data-dir=${staged}`,
       `--name=${shellWord(node.name)} --initial-advertise-peer-urls=${shellWord(node.peerUrl)}`,
       `--initial-cluster=${shellWord(initialCluster)}`,
       // A new token gives the cluster a new ID, so that members with old data cannot join.
