@@ -36,7 +36,8 @@ describe('the commands of a diagnosis, run as they are printed @newEtcd', functi
     await node.shell(commands);
     await cluster?.untilHealthy(count);
     await node.shell('etcdctl put /other value; rm -f "$NODE/alarms.txt"');
-    assert.deepEqual(await causes(), []);
+    // etcd writes its database up to 100 ms after it has answered.
+    await eventually('the all-clear', async () => assert.deepEqual(await causes(), []));
     return commands;
   }
 
