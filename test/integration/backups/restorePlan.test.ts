@@ -99,9 +99,11 @@ describe('a restore plan that is carried out as printed @newEtcd @slow', functio
     cluster = await startServiceNodes(1);
     const [first] = cluster.nodes;
     await first.shell(`etcdctl snapshot save ${backup()}`);
-    const [copy, prepare, ...later] = await plan(`--cluster=${first.clientUrl}`);
-    await first.shell(`truncate -s -4096 ${backup()}`);
-    await paste(copy);
+    const blocks = await plan(`--cluster=${first.clientUrl}`);
+    const copied = blocks.findIndex(block => block.includes('\nssh ')) + 1;
+    const [prepare, ...later] = blocks.slice(copied);
+    await pasteAll(blocks.slice(0, copied));
+    await first.shell('truncate -s -4096 /var/lib/etcdscope/*/snapshot.db');
     await assert.rejects(paste(prepare), /missing or corrupted/);
     for (const block of later) {
       await assert.rejects(paste(block));

@@ -103,11 +103,12 @@ describe('what reads cost a cluster and a link', function () {
     const narrow = await startEtcd({ arguments: ['--max-concurrent-streams=4'] });
     const own = await openEtcd({ endpoints: narrow.endpoints, timeouts: { watch: 1000 } });
     try {
-      const keys = Array.from({ length: 7000 }, (_, index) => bytesFromText(`/${index % 10}/${index}`));
+      // One watch gets 1,000 revisions every 100 ms, so these take longer than the second below.
+      const keys = Array.from({ length: 13_000 }, (_, index) => bytesFromText(`/${index % 10}/${index}`));
       await mapAtOnce(keys, 4, key => own.put(key, emptyBytes));
       const seen: bigint[] = [];
       const past = { ...prefixRange(emptyBytes), startRevision: 2n };
-      assert.ok(await readEvents(own, past, 7001n, ({ modRevision }) => seen.push(modRevision)));
+      assert.ok(await readEvents(own, past, 13_001n, ({ modRevision }) => seen.push(modRevision)));
       assert.deepEqual(
         seen,
         keys.map((_, index) => BigInt(index + 2)),
