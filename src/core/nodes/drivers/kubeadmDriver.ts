@@ -30,6 +30,12 @@ export const kubeadmCertificates = {
 
 const findManifest = `manifest=$(ls ${manifests}/etcd.yaml 2>/dev/null || ls ${stoppedManifests}/etcd.yaml)`;
 
+/** A kubelet keeps running with an expired certificate, but does not start with one. */
+const requireKubeletCertificate = check(
+  "! openssl x509 -checkend 0 -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>&1 | grep -q 'will expire'",
+  'The client certificate of the kubelet has expired. Replace it first.',
+);
+
 /** Edits a copy, because the kubelet would also read the temporary file of `sed -i`. It ignores names that begin with a dot. */
 function editManifest(...expressions: readonly string[]): Commands {
   const copy = `"\${manifest%/*}/.etcd.new"`;
@@ -102,11 +108,7 @@ export const kubeadmDriver: Driver = {
       `[ "$(grep -rlE --exclude='.*' '^  name: etcd$' ${manifests} | grep -cv '/etcd.yaml$')" = 0 ]`,
       `${manifests} has a copy of etcd.yaml.`,
     ),
-    // It keeps running with an expired certificate, but does not start with one.
-    check(
-      "! openssl x509 -checkend 0 -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>&1 | grep -q 'will expire'",
-      'The client certificate of the kubelet has expired. Replace it first.',
-    ),
+    requireKubeletCertificate,
     check(`${restartKubelet} && sleep 3 && systemctl is-active kubelet`, 'The kubelet does not start.'),
   ],
   checkSnapshot: step => [
@@ -115,9 +117,10 @@ export const kubeadmDriver: Driver = {
     ...checkKeyNames(step.keyNames),
   ],
   // The container runtime can still be starting a container that the former kubelet has asked for.
-  stop: () => [...parkManifest('etcd.yaml'), restartKubelet, 'sleep 2', ...endProcess],
+  stop: () => [requireKubeletCertificate, ...parkManifest('etcd.yaml'), restartKubelet, 'sleep 2', ...endProcess],
   start: () => [...returnManifest('etcd.yaml'), restartKubelet],
   restart: () => [
+    requireKubeletCertificate,
     'systemctl stop kubelet',
     "trap 'systemctl start kubelet' EXIT",
     ...endProcess,
