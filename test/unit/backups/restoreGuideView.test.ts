@@ -95,6 +95,7 @@ describe('a restore plan in words', () => {
   });
 
   it('names the release and the keys that the file requires, and checks them before anything stops', () => {
+    assert.match(textOf({ keyNames: undefined }), /encryption keys are unknown/);
     const newer = { ...description, storageVersion: '3.7.0' };
     const cluster = { name: 'production', revision: 0n, hasQuorum: true, isOther: false, members, release: '3.6' };
     assert.match(

@@ -42,8 +42,9 @@ export interface ClusterRestoreGuide {
   readonly isCertain?: boolean;
   readonly isOfKine?: boolean;
   readonly hasKubernetes: boolean;
-  /** The keys with which values are encrypted, and those among them that the given EncryptionConfiguration lacks. */
-  readonly keyNames: readonly string[];
+  /** The keys with which values are encrypted; undefined if the values could not be read. */
+  readonly keyNames: readonly string[] | undefined;
+  /** Those among them that the given EncryptionConfiguration lacks. */
   readonly missingKeys?: readonly string[];
 }
 

@@ -90,9 +90,8 @@ export async function restoreGuideOf(
 ): Promise<ClusterRestoreGuide> {
   const { configuration, file, reader } = source;
   const path = resolve(fullPath(configuration.file?.path ?? file.path));
-  // A data directory can have unreadable values, which its rebuild reports.
-  const samples =
-    (await sampleEncryptedValues(reader, options.signal).catch(error => throwIfUnexpected(error))) ?? new Map();
+  // A data directory can have unreadable values, and can still be rebuilt.
+  const samples = await sampleEncryptedValues(reader, options.signal).catch(error => void throwIfUnexpected(error));
   const { encryptionConfigurationFile: keyFile } = configuration;
   const common = {
     ...known,
@@ -102,8 +101,8 @@ export async function restoreGuideOf(
         ? (await storesKubernetes(reader)) === true
         : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     madeAt: Date.now(),
-    keyNames: [...samples.keys()],
-    missingKeys: keyFile ? await findMissingKeys(samples, await readConfiguration(keyFile)) : [],
+    keyNames: samples && [...samples.keys()],
+    missingKeys: keyFile && samples ? await findMissingKeys(samples, await readConfiguration(keyFile)) : [],
   };
   // The database of a member is older than its log, and the plan moves it aside.
   if (source.kind === 'wal' || memberPart.test(path)) {

@@ -53,7 +53,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
 }
 
 function needsSection(plan: ClusterRestoreGuide): ReportSection {
-  const { system, description, cluster, keyNames, hasKubernetes } = plan;
+  const { system, description, cluster, keyNames = [], hasKubernetes } = plan;
   const release = findRelease(description);
   const restored = chooseMembers(plan);
   const omitted = (cluster?.members ?? description.members).filter(member => !restored.includes(member));
@@ -70,6 +70,10 @@ function needsSection(plan: ClusterRestoreGuide): ReportSection {
         listed(omitted.map(labelMember)),
       ),
     release && l10n.t('etcd {0} or newer.', release),
+    !plan.keyNames &&
+      l10n.t(
+        'Its encryption keys are unknown, because not all values could be read. Run etcdscope audit on the file of the first step.',
+      ),
     keyNames.length > 0 &&
       !isRancher(system) &&
       l10n.t('An EncryptionConfiguration with these keys, and the secrets that they had then: {0}.', listed(keyNames)),

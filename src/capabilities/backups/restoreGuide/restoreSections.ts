@@ -25,7 +25,7 @@ interface PhaseText {
 
 /** Returns a section for each phase, with a block for each machine. */
 export function restoreSections(guide: ClusterRestoreGuide): readonly ReportSection[] {
-  const { system, folder, fileName, sources, description, cluster, hasKubernetes, keyNames, madeAt } = guide;
+  const { system, folder, fileName, sources, description, cluster, hasKubernetes, keyNames = [], madeAt } = guide;
   const run = nameRun(madeAt);
   const nodes = assumeNodes(guide);
   const { revision, totalSize: bytes } = description.status;
@@ -144,7 +144,7 @@ function systemTexts(system: System): Partial<Record<RestorePhase, PhaseText>> {
   return {
     prepare: {
       title: l10n.t('Copy the data and the log of each node'),
-      text: l10n.t('Talos keeps neither. Skip a new machine here and in the next step.'),
+      text: l10n.t('The next step deletes both. For a new machine, skip this step and the next one.'),
     },
     stop: {
       title: l10n.t('Wipe each node'),
