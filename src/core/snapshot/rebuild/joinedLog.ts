@@ -145,7 +145,11 @@ export class JoinedLog {
  * @param firstSource The number of the first file of a log among the files with values.
  * @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherCluster` or `otherHistory`; `snapshot.unreadable`, `snapshot.tooLarge`.
  */
-export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Generator<number, JoinedLog | undefined> {
+export function* joinLogs(
+  logs: readonly LogOfSource[],
+  firstSource: number,
+  includesUncommitted = false,
+): Generator<number, JoinedLog | undefined> {
   const memory = new SegmentMemory();
   const read: (LogOfSource & { readonly entries: LoggedEntries })[] = [];
   for (const [at, log] of logs.entries()) {
@@ -188,6 +192,9 @@ export function* joinLogs(logs: readonly LogOfSource[], firstSource: number): Ge
     if (entries.voters.areMajority(having, entries.committed)) {
       entries.committed = Math.max(entries.committed, candidate.last);
     }
+  }
+  if (includesUncommitted) {
+    entries.committed = entries.last;
   }
   const log = new JoinedLog(
     own.source,

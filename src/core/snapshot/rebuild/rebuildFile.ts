@@ -21,6 +21,8 @@ export interface RebuildFiles extends KeyChoices {
   readonly revision?: number | undefined;
   /** Added to the revision of the file, which is then marked as compacted. Requires `isWithoutHistory`. */
   readonly bump?: bigint | undefined;
+  /** True to apply the end of the newest log, as Raft would if its member became the leader. */
+  readonly includesUncommitted?: boolean | undefined;
   /** An empty file that is open for reading and writing, and the bytes that it may take. Without it, there is only the account. */
   readonly output?: { readonly file: number; readonly free: number } | undefined;
 }
@@ -98,7 +100,7 @@ export const maxSources = 10;
  */
 export function* rebuildFile(files: RebuildFiles): Generator<number, RebuildAccount> {
   const { output } = files;
-  const log = yield* scaled(joinLogs(files.logs, files.databases.length + 1), 0, 0.1);
+  const log = yield* scaled(joinLogs(files.logs, files.databases.length + 1, files.includesUncommitted), 0, 0.1);
   const ofAll = yield* scaled(planResult(files, log), 0.1, 0.5);
   const { account, content } = (yield* scaled(planWithoutBackups(files, log, ofAll), 0.5, 0.5)) ?? ofAll;
   if (output && content.bytes > output.free) {

@@ -25,7 +25,10 @@ export interface RebuildSource {
   readonly kine?: KineOrigin | undefined;
 }
 
-export interface RebuildOptions extends KeyChoices, Pick<JobOptions, 'signal' | 'onProgress'> {
+export interface RebuildOptions
+  extends KeyChoices,
+    Pick<RebuildFiles, 'includesUncommitted'>,
+    Pick<JobOptions, 'signal' | 'onProgress'> {
   /** The newest one by default. */
   readonly revision?: bigint | undefined;
   /** Raises the revision of the file by this much, and drops its history. */
@@ -63,6 +66,7 @@ export async function rebuildSnapshot(
       include: include?.map(prefix => Uint8Array.from(prefix)),
       isWithoutHistory: bump ? true : isWithoutHistory,
       bump,
+      includesUncommitted: options.includesUncommitted,
     };
     return path === undefined
       ? await runInThread('rebuild', files, options)
