@@ -12,9 +12,7 @@ export function describeNodeStep(step: NodeStep): string {
         ? l10n.t('Change the settings')
         : Object.entries(step.flags)
             .map(([name, value]) =>
-              value === undefined
-                ? l10n.t('Remove the setting {0}', `--${name}`)
-                : l10n.t('Set {0}', `--${name}=${value}`),
+              value === null ? l10n.t('Remove the setting {0}', `--${name}`) : l10n.t('Set {0}', `--${name}=${value}`),
             )
             .join('. ');
     case 'issueCertificate':
@@ -68,6 +66,14 @@ function fixedTexts() {
     resumeProcess: l10n.t('Resume the process'),
     awaitMember: l10n.t('Wait until the member serves the right data'),
     awaitKubectl: l10n.t('Wait until kubectl works'),
+    requireGone: l10n.t('Check that the lost machines do not answer'),
+    requireNoLaterWrites: l10n.t('Check that the member has no later writes'),
+    discardStaged: l10n.t('Delete the restored copy'),
+    requireUnused: l10n.t('Check that no etcd has used the restored data'),
+    swapBack: l10n.t('Put the former data back'),
+    restoreSettings: l10n.t('Put the former settings back'),
+    proveWrites: l10n.t('Check that writes work'),
+    requireAgreement: l10n.t('Check that all members have the same data'),
     showState: show,
     compareHashes: show,
     inspect: show,

@@ -65,7 +65,7 @@ export const hostCauseTexts = {
         replacement && setting && !replacement.includes('=') ? [[replacement, setting.value] as const] : [],
       );
       const removed = [...(subject ? [subject] : []), ...known.map(({ name }) => name)].map(
-        name => [name, undefined] as const,
+        name => [name, null] as const,
       );
       const merged =
         gates.length > 0
@@ -85,7 +85,7 @@ export const hostCauseTexts = {
         )
         .map(({ name }) => name);
       const flags = [...both, ...(subject ? [flagName(subject)] : [])];
-      return changeFlags(node, Object.fromEntries(flags.map(name => [name, undefined])));
+      return changeFlags(node, Object.fromEntries(flags.map(name => [name, null] as const)));
     }),
   }),
   'invalid-flags': ({ names, subject }) => ({

@@ -202,7 +202,7 @@ export const memberCauseTexts = {
     title: l10n.t('{0} was started with --force-new-cluster while other members were running', names),
     meaning: l10n.t('Remove that flag. With it, each start removes all other members.'),
     remedy: l10n.t('Then add the others again, one at a time, and start them without their old data.'),
-    steps: each(node => changeFlags(node, { 'force-new-cluster': undefined })),
+    steps: each(node => changeFlags(node, { 'force-new-cluster': null })),
     danger: l10n.t('Keep the data directories of the others: they can have writes that this member lacks.'),
     plan: 'members',
   }),

@@ -43,6 +43,8 @@ export interface ApiServerSettings {
 }
 
 export interface NodeProfile {
+  /** As the user has named it; undefined for this machine. */
+  readonly sshHost?: string | undefined;
   readonly hostname: string;
   /** By the clock of the node, in milliseconds since 1970. */
   readonly probedAt: number;
@@ -84,4 +86,13 @@ export interface NodeProfile {
 export function hasMember({ launcher, isRunning, databases, servesKubernetes }: NodeProfile): boolean {
   const isConfigured = launcher !== undefined && launcher.kind !== 'service';
   return isConfigured || isRunning === true || databases.length > 0 || servesKubernetes;
+}
+
+/** Without a client certificate, the member's own is used. Only a repair reads that key from a different machine. */
+export function localClient({ client, flags }: NodeProfile): ClientFiles {
+  // A peer certificate always permits calling, which a server certificate need not.
+  const side = flags.has('peer-cert-file') && flags.get('peer-trusted-ca-file') === client.caFile ? 'peer-' : '';
+  return client.certificateFile || !client.caFile
+    ? client
+    : { ...client, certificateFile: flags.get(`${side}cert-file`), keyFile: flags.get(`${side}key-file`) };
 }

@@ -40,13 +40,21 @@ export interface StepFields {
   checkSnapshot: SnapshotNeeds;
   /** Proves that at least `minMembers` others work, belong to one cluster, and are its majority. */
   requireMajority: Through & { readonly minMembers: number; readonly clusterId?: string | undefined };
-  /** A log can be outdated, or forged by a client. */
-  requireDown: object;
+  /**
+   * A log can be outdated, or forged by a client. A member that serves alone under `clusterId` counts as down: an emptied first node of
+   * kubeadm does that at each start, until the leader reaches it.
+   */
+  requireDown: { readonly clusterId?: string | undefined };
+  /** Proves that the machines of some members answer no packet of this node. */
+  requireGone: { readonly peerUrls: readonly string[] };
+  requireNoLaterWrites: { readonly revision: number };
   /** Checks that a server of k3s or RKE2 is configured for joining the others, or else for a reset. */
   checkRole: { readonly joins: boolean };
   saveSnapshot: object;
   /** Restores the uploaded snapshot beside the current data. */
   stageData: { readonly initialCluster: string; readonly bump: bigint | undefined };
+  /** Deletes the uploaded snapshot and the staged data. */
+  discardStaged: object;
 
   stopApiServer: object;
   /** The member stays stopped if its machine restarts. */
@@ -54,8 +62,8 @@ export interface StepFields {
   setAside: object;
   /** Sets the data aside, and puts the staged data in its place. */
   swapData: object;
-  /** An undefined value removes its flag. */
-  setFlags: { readonly flags: Readonly<Record<string, string | undefined>> };
+  /** The value null removes its flag. A journal would not keep undefined. */
+  setFlags: { readonly flags: Readonly<Record<string, string | null>> };
   /** Restores with the procedure of the distribution. */
   resetCluster: { readonly file: string };
   start: object;
@@ -64,6 +72,11 @@ export interface StepFields {
   launch: { readonly initialCluster: string; readonly quota?: number | undefined };
   /** Starts the API server, and restarts all that has cached the former data. */
   restartKubernetes: object;
+
+  /** Proves that no etcd has opened the staged data. */
+  requireUnused: object;
+  swapBack: object;
+  restoreSettings: object;
 
   removeMember: Through & ListedAs;
   /** Adds the member as a learner, which cannot cost the quorum. */
@@ -93,6 +106,10 @@ export interface StepFields {
 
   /** Waits until the member serves, with at least this revision. An empty member is healthy too. */
   awaitMember: { readonly minRevision: bigint };
+  /** Grants a lease and revokes it, which changes no key. */
+  proveWrites: object;
+  /** Waits until all members have the same cluster ID and the same hash. */
+  requireAgreement: object;
   awaitKubectl: object;
   showState: object;
   compareHashes: Through;
@@ -111,7 +128,7 @@ export function stepsOn(
   nodes: NodeSetup | readonly NodeSetup[],
   ...kinds: readonly { [Kind in StepKind]: object extends StepFields[Kind] ? Kind : never }[StepKind][]
 ): readonly NodeStep[] {
-  return kinds.flatMap(kind => [nodes].flat().map(node => ({ kind, node })));
+  return kinds.flatMap(kind => [nodes].flat().map(node => ({ kind, node }) as NodeStep));
 }
 
 /** Returns a name for one run, such as `20270102-031500`. The folders that it creates or sets aside have it. */

@@ -24,7 +24,7 @@ export function planRejoin(rejoin: Rejoin): readonly NodeStep[] {
   const minMembers = membership === 'listed' ? 2 : 1;
   const guards: readonly NodeStep[] = [
     ...(isServing ? stepsOn(node, 'saveSnapshot') : []),
-    ...(isServing === false ? stepsOn(node, 'requireDown') : []),
+    ...(isServing === false ? [{ kind: 'requireDown', node, clusterId } as const] : []),
     { kind: 'requireMajority', node, through, minMembers, clusterId },
   ];
   const removal: NodeStep = { kind: 'removeMember', node, through, id, listedUrl };
@@ -46,7 +46,7 @@ export function planRejoin(rejoin: Rejoin): readonly NodeStep[] {
 }
 
 /** Returns the steps with which a stopped member without data joins. */
-export function planJoin({ node, membership, through, others }: Rejoin): readonly NodeStep[] {
+export function planJoin({ node, membership, through, others }: Omit<Rejoin, 'isServing'>): readonly NodeStep[] {
   const initialCluster =
     others.length > 0 ? formatInitialCluster([...others, node]) : 'the list that member add prints';
   return [
@@ -59,10 +59,6 @@ export function planJoin({ node, membership, through, others }: Rejoin): readonl
 
 /** With these settings, a member that loses its data does not found an empty cluster. */
 export function joinExisting(node: NodeSetup, initialCluster: string): NodeStep {
-  const flags = {
-    'initial-cluster': initialCluster,
-    'initial-cluster-state': 'existing',
-    'force-new-cluster': undefined,
-  };
+  const flags = { 'initial-cluster': initialCluster, 'initial-cluster-state': 'existing', 'force-new-cluster': null };
   return { kind: 'setFlags', node, flags };
 }

@@ -1,7 +1,6 @@
 /** The etcd of the machine that this process runs on. */
 
-import type { ClientFiles } from '../../core/nodes/distributions';
-import type { NodeProfile } from '../../core/nodes/nodeProfile';
+import { localClient, type NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { readProfile } from './readProfile';
 import { runProbe } from './runProbe';
@@ -13,15 +12,6 @@ export async function probeThisMachine(signal: AbortSignal): Promise<NodeProfile
   }
   const { profile } = readProfile(await runProbe(undefined, 'profile', { programs: {}, signal }));
   return profile.launcher || profile.flags.size > 0 ? profile : undefined;
-}
-
-/** Without a client certificate, the member's own is used. Its key never leaves a node, so this is only for this machine. */
-export function localClient({ client, flags }: NodeProfile): ClientFiles {
-  // A peer certificate always permits calling, which a server certificate need not.
-  const side = flags.has('peer-cert-file') && flags.get('peer-trusted-ca-file') === client.caFile ? 'peer-' : '';
-  return client.certificateFile || !client.caFile
-    ? client
-    : { ...client, certificateFile: flags.get(`${side}cert-file`), keyFile: flags.get(`${side}key-file`) };
 }
 
 /** Returns a connection to the member of this machine, if it has one. @throws EtcdscopeError as `runProbe`. */

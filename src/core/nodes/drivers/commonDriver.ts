@@ -3,6 +3,7 @@
 import { shellWord } from '../../base/shellWord';
 import type { NodeSetup } from '../nodeSetup';
 import type { ListedAs, NodeStep } from '../nodeStep';
+import { hostOf } from '../urlParts';
 import { type Commands, check, type Driver, findWorkFolder, patience, snapshotFile, waitUntil } from './driver';
 import { launchCommand } from './launchCommand';
 
@@ -54,6 +55,12 @@ function sshCommand({ host }: NodeSetup): string {
   return `ssh ${/^\w/.test(host) ? '' : '-- '}${shellWord(host)}`;
 }
 
+/** Returns the command that checks that a file leaves etcd enough room. @param folder Quoted. */
+export function checkFreeSpace(folder: string, bytes: number): string {
+  const mebibytes = Math.ceil((bytes + logBytes) / 1024 ** 2);
+  return `[ $(df -m --output=avail ${folder} | tail -n 1) -ge ${mebibytes} ] ||\n  fail ${folder}' requires ${mebibytes} MiB of free space.'`;
+}
+
 /** Returns the command that checks the release of etcd. @param version A command that prints its number first. */
 export function checkRelease(release: string | undefined, version: string): Commands {
   const minor = /^3\.(\d{1,3})$/.exec(release ?? '')?.[1];
@@ -77,22 +84,16 @@ export const commonDriver = {
   prepare: () => [createWorkFolder],
   provideTools: () => [check('command -v etcdctl', 'Install etcdctl on this machine.')],
   checkLauncher: () => [],
-  checkSnapshot: ({ bytes }) => {
-    const kibibytes = Math.ceil((bytes + logBytes) / 1024);
-    return [
-      // The last 32 bytes of a snapshot are the SHA-256 of the rest.
-      `digest=$(tail -c 32 ${snapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
-      check(
-        `[ "$(head -c -32 ${snapshotFile} | sha256sum)" = "$digest  -" ]`,
-        'The copy of the snapshot is missing or corrupted.',
-      ),
-      'mkdir -p -m 700 "$data"',
-      check(
-        `[ $(df -k --output=avail "$data" | tail -n 1) -ge ${kibibytes} ]`,
-        `The data directory requires ${Math.ceil(kibibytes / 1024)} MiB of free space.`,
-      ),
-    ];
-  },
+  checkSnapshot: ({ bytes }) => [
+    // The last 32 bytes of a snapshot are the SHA-256 of the rest.
+    `digest=$(tail -c 32 ${snapshotFile} | od -An -v -tx1 | tr -d ' \\n')`,
+    check(
+      `[ "$(head -c -32 ${snapshotFile} | sha256sum)" = "$digest  -" ]`,
+      'The copy of the snapshot is missing or corrupted.',
+    ),
+    'mkdir -p -m 700 "$data"',
+    checkFreeSpace('"$data"', bytes),
+  ],
   requireMajority: ({ through, minMembers, clusterId }) => {
     const distinct = (name: string) => `echo "$fields" | ${pickField(name)} | sort -u`;
     const isSameCluster =
@@ -110,8 +111,29 @@ export const commonDriver = {
       ),
     ];
   },
-  requireDown: ({ node }) => [
-    check(`! ${etcdctlAt([node.endpoint])} endpoint health 2>/dev/null`, 'This member is healthy. Diagnose it again.'),
+  requireDown: ({ node, clusterId }) => {
+    const etcdctl = etcdctlAt([node.endpoint]);
+    const isDown = `! ${etcdctl} endpoint health >/dev/null 2>&1`;
+    const isAlone =
+      clusterId &&
+      `${etcdctl} member list -w fields | grep -E '^"(Cluster)?ID"' | xargs | grep -qxE 'ClusterID : ${BigInt(`0x${clusterId}`)} ID : \\w+'`;
+    return [check(isAlone ? `${isAlone} ||\n  ${isDown}` : isDown, 'This member is healthy now. Diagnose it again.')];
+  },
+  // A machine that refuses a connection is on. A firewall can drop the peer port alone.
+  requireGone: ({ peerUrls }) => [
+    'command -v bash',
+    ...peerUrls.flatMap(url =>
+      [/:(\d+)\/?$/.exec(url)?.[1] ?? '2380', '22'].map(port =>
+        check(
+          `{ timeout 4 bash -c ': </dev/tcp/"$0"/${port}' ${shellWord(hostOf(url))} 2>&1; echo "status $?"; } |\n  grep -qE '^status 124|No route to host|is unreachable|not known|name resolution'`,
+          `${hostOf(url)} answers on port ${port}.`,
+        ),
+      ),
+    ),
+  ],
+  requireNoLaterWrites: ({ node, revision }) => [
+    `revision=$(${etcdctlAt([node.endpoint])} endpoint status -w fields 2>/dev/null | ${pickField('Revision')})`,
+    check(`[ "\${revision:-0}" -le ${revision} ]`, 'The member has writes that the plan does not know.'),
   ],
   saveSnapshot: ({ node }) => [`${etcdctlAt([node.endpoint])} snapshot save "$work/before.db"`],
   stageData: ({ node, initialCluster, bump }) => [
@@ -127,8 +149,10 @@ export const commonDriver = {
       `--initial-cluster-token="restore-$run"${bump === undefined ? '' : ` --bump-revision=${bump} --mark-compacted`}`,
     ].join(' \\\n  '),
     `chown -hR --reference="$data" ${staged}`,
-    'sync -f "$data"',
+    'touch "$work/staged"',
+    'sync -f "$data" "$work"',
   ],
+  discardStaged: () => [`rm -rf ${staged} ${snapshotFile}`],
   setAside: () => [
     requireStopped,
     `[ ! -e ${member} ] || mv -T ${member} ${former}`,
@@ -141,6 +165,17 @@ export const commonDriver = {
     `[ ! -e ${staged}/member ] || [ ! -e ${member} ] || mv -T ${member} ${former}`,
     `[ ! -e ${staged}/member ] || mv -T ${staged}/member ${member}`,
     check('[ -s "$data/member/snap/db" ]', 'The restored data is missing.'),
+    'sync -f "$data"',
+  ],
+  requireUnused: () => [
+    check(
+      `[ -e ${staged}/member ] || { ${isStopped} &&\n  changed=$(find ${member} -type f -newer "$work/staged") && [ -z "$changed" ]; }`,
+      'etcd was started with the restored data, so clients can have written to it.',
+    ),
+  ],
+  swapBack: () => [
+    `[ -e ${staged}/member ] || { ${isStopped} && mv -T ${member} ${staged}/member; }`,
+    `[ ! -e ${former} ] || mv -T ${former} ${member}`,
     'sync -f "$data"',
   ],
   launch: step => [launchCommand(step)],
@@ -176,6 +211,31 @@ export const commonDriver = {
       'The member has started with different data. Check its data directory.',
     ),
   ],
+  proveWrites: ({ node }) => {
+    const etcdctl = etcdctlAt([node.endpoint]);
+    return [
+      waitUntil(
+        patience.brief,
+        `lease=$(${etcdctl} lease grant 60 | cut -d' ' -f2) && ${etcdctl} lease revoke "$lease"`,
+        'The member refuses writes.',
+      ),
+    ];
+  },
+  requireAgreement: ({ node }) => {
+    const ofAll = (command: string) =>
+      `fields=$(${etcdctlAt([node.endpoint])} endpoint ${command} --cluster --command-timeout=5m -w fields)`;
+    const isSame = (name: string) => `[ "$(echo "$fields" | ${pickField(name)} | sort -u | wc -l)" = 1 ]`;
+    const agree = [
+      `${etcdctlAt([node.endpoint])} endpoint health --cluster`,
+      ofAll('status'),
+      isSame('ClusterID'),
+      `revision=$(echo "$fields" | ${pickField('Revision')} | sort -n | tail -n 1)`,
+      // Right after a restore, the current revision is the compacted one, which some releases refuse.
+      `{ ${ofAll('hashkv --rev="$revision"')} || ${ofAll('hashkv')}; }`,
+      isSame('Hash'),
+    ];
+    return [waitUntil(patience.brief, agree.join(' &&\n  '), 'Not all members answer with the same data.')];
+  },
   awaitKubectl: () => [],
   compareHashes: ({ through }) => [`${etcdctlAt(through)} endpoint hashkv -w table`],
   inspect: ({ commands }) => commands,

@@ -8,6 +8,11 @@ export const { manifests } = distributions.kubeadm;
 /** The kubelet reads every file in its folder, so a manifest waits outside of it. */
 export const stoppedManifests = '/etc/kubernetes/stopped';
 export const adminConfiguration = '/etc/kubernetes/admin.conf';
+export const adminKubectl = `kubectl --kubeconfig=${adminConfiguration} --request-timeout=10s`;
+
+/** A kubelet keeps running with an expired certificate, but does not start with one. */
+export const isKubeletExpired =
+  "openssl x509 -checkend 0 -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>&1 | grep -q 'will expire'";
 
 /** A kubelet that starts has read the manifests again, and has forgotten its back-off of up to five minutes. */
 export const restartKubelet = 'systemctl restart kubelet';
@@ -68,11 +73,11 @@ export const controlPlaneSteps = {
     `! ${hasApiServerUnit} || systemctl restart --no-block kube-apiserver 'kube-controller-manager*' 'kube-scheduler*'`,
     ...returnManifest('kube-apiserver.yaml'),
     `! ${hasApiServerPod} ||\n  { pkill -KILL --ns 1 --nslist net -f '^[^ ]*kube-(apiserver|controller-manager|scheduler) '; [ $? -le 1 ]; }`,
-    "systemctl try-restart 'kubelet.servic[e]'",
+    // A pattern is no error on a machine without a kubelet.
+    `${isKubeletExpired} ||\n  systemctl try-restart 'kubelet.servic[e]'`,
   ],
   awaitKubectl: () => {
-    const kubectl = `kubectl --kubeconfig=${adminConfiguration} --request-timeout=10s`;
-    const works = `${kubectl} get --raw=/readyz </dev/null &&\n  ${kubectl} get namespace kube-system </dev/null`;
+    const works = `${adminKubectl} get --raw=/readyz </dev/null &&\n  ${adminKubectl} get namespace kube-system </dev/null`;
     return [waitUntil(patience.start, `[ ! -e ${adminConfiguration} ] ||\n  { ${works}; }`, 'kubectl does not work.')];
   },
 } satisfies Driver;

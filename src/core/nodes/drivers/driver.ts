@@ -43,6 +43,6 @@ export function waitUntil(seconds: number, condition: string, message: string): 
 }
 
 /** Returns true if a flag and its value can be put into an expression of sed as they are. */
-export function isSimpleFlag([name, value = 'x']: readonly [string, string | undefined]): boolean {
-  return /^[\w-]+$/.test(name) && /^[\w.:/=,[\]-]+$/.test(value);
+export function isSimpleFlag([name, value]: readonly [string, string | null]): boolean {
+  return /^[\w-]+$/.test(name) && (value === null || /^[\w.:/=,[\]-]+$/.test(value));
 }

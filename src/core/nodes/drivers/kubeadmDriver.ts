@@ -8,6 +8,7 @@ import { checkRelease, commonDriver, createWorkFolder, isStopped } from './commo
 import {
   checkKeyNames,
   controlPlaneSteps,
+  isKubeletExpired,
   manifests,
   parkManifest,
   restartKubelet,
@@ -32,7 +33,7 @@ const findManifest = `manifest=$(ls ${manifests}/etcd.yaml 2>/dev/null || ls ${s
 
 /** A kubelet keeps running with an expired certificate, but does not start with one. */
 const requireKubeletCertificate = check(
-  "! openssl x509 -checkend 0 -in /var/lib/kubelet/pki/kubelet-client-current.pem 2>&1 | grep -q 'will expire'",
+  `! ${isKubeletExpired}`,
   'The client certificate of the kubelet has expired. Replace it first.',
 );
 
@@ -129,12 +130,14 @@ export const kubeadmDriver: Driver = {
   setFlags: ({ flags }) => {
     const entries = Object.entries(flags);
     const added = entries.flatMap(([name, value]) =>
-      value === undefined ? [] : String.raw`s#^( *- )--data-dir=.*#&\n\1--${name}=${value}#`,
+      value === null ? [] : String.raw`s#^( *- )--data-dir=.*#&\n\1--${name}=${value}#`,
     );
     return entries.every(isSimpleFlag) && !('data-dir' in flags)
       ? editManifest(`/- --(${Object.keys(flags).join('|')})(=|$)/d`, ...added)
       : undefined;
   },
+  // The manifest was edited only while it was outside of the folder of the kubelet.
+  restoreSettings: () => [`[ -e ${manifests}/etcd.yaml ] || cp "$work/etcd.yaml" ${stoppedManifests}/`],
   alignFlags: () => editManifest(String.raw`s/^\s*- --/    - --/`),
   parkCopy: ({ fileName }) => [`mv ${shellWord(`${manifests}/${fileName}`)} "$work/"`],
   // The keys of the CAs never change, and must not be spread.

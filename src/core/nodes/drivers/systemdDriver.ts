@@ -36,8 +36,8 @@ function readSetting(flag: string): string {
 }
 
 /** Changes a setting wherever it is. etcd refuses one that is both a flag and a variable. */
-function setFlag(node: NodeSetup, [flag, value]: readonly [string, string | undefined]): Commands {
-  if (value === undefined) {
+function setFlag(node: NodeSetup, [flag, value]: readonly [string, string | null]): Commands {
+  if (value === null) {
     // This also ends the conflict of a flag with its variable, which then remains.
     return [
       `if grep -qE -e '--${flag}([= ]|$)' "$@"
@@ -50,7 +50,7 @@ function setFlag(node: NodeSetup, [flag, value]: readonly [string, string | unde
   then sed -i --follow-symlinks -E 's%(${settingPattern(flag)})${valuePattern}%\\1${value}%' "$@"
   elif [ -n "$config" ]; then printf '\\n%s\\n' '${flag}: ${value}' >>"$config"
   else mkdir -p ${dropIns(node)} &&
-  printf '%s\\n' '[Service]' 'Environment=${variableName(flag)}=${value}' >${dropIns(node)}/${flag}.conf; fi`,
+  printf '%s\\n' '[Service]' 'Environment=${variableName(flag)}=${value}' >${dropIns(node)}/etcdscope-${flag}.conf; fi`,
   ];
 }
 
@@ -97,19 +97,23 @@ export const systemdDriver: Driver = {
   ],
   stop: ({ node }) => [
     `mkdir -p ${dropIns(node)}`,
-    `printf '%s\\n' '[Unit]' AssertPathExists=/stopped/by/etcdscope >${dropIns(node)}/stopped.conf`,
+    `printf '%s\\n' '[Unit]' AssertPathExists=/stopped/by/etcdscope >${dropIns(node)}/etcdscope-stopped.conf`,
     'sync -f /etc',
     'systemctl daemon-reload',
     `systemctl stop ${shellWord(node.unit)}`,
     requireStopped,
   ],
-  start: ({ node }) => [`rm -f ${dropIns(node)}/stopped.conf`, 'sync -f /etc', ...launch(node, 'start')],
+  start: ({ node }) => [`rm -f ${dropIns(node)}/etcdscope-stopped.conf`, 'sync -f /etc', ...launch(node, 'start')],
   restart: ({ node }) => launch(node, 'restart'),
   // The instances of a template share its files.
   setFlags: ({ node, flags }) =>
     Object.entries(flags).every(isSimpleFlag) && !node.unit.includes('@')
       ? [...Object.entries(flags).flatMap(entry => setFlag(node, entry)), 'sync "$@"']
       : undefined,
+  restoreSettings: ({ node }) => [
+    `rm -f ${['initial-cluster', 'initial-cluster-state'].map(flag => `${dropIns(node)}/etcdscope-${flag}.conf`).join(' ')}`,
+    'tar -xPf "$work/settings.tar" --overwrite --dereference',
+  ],
   grantData: ({ node }) => [
     // A log can name any folder.
     check('[ -d "$data/member/snap" ] || [ -z "$(ls -A "$data")" ]', 'This is not a data directory.'),
