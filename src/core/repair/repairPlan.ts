@@ -1,0 +1,45 @@
+/** A repair as data. Each of its nodes keeps it in a journal, so that a later run can finish or undo it. */
+
+import type { NodeSetup, Peer } from '../nodes/nodeSetup';
+import type { NodeStep } from '../nodes/nodeStep';
+
+export const repairKinds = ['replace', 'survivors', 'restore', 'certificates', 'space'] as const;
+
+/** The last state that a repair keeps, if it replaces the data of all members. */
+export interface KeptState {
+  readonly revision: number;
+  /** Milliseconds since 1970, approximately. */
+  readonly time: number;
+  readonly keys: number;
+}
+
+export interface RepairPlan {
+  /** See `nameRun`. */
+  readonly run: string;
+  readonly kind: (typeof repairKinds)[number];
+  /** The hosts that it repairs. */
+  readonly targets: readonly string[];
+  /** The names and addresses of the machines that the user has declared gone. */
+  readonly gone: readonly Peer[];
+  readonly kept?: KeptState;
+  /** True if it discards what clients can have written to an empty cluster. */
+  readonly discardsFounder?: boolean;
+  /** Stops nothing. If it is interrupted, the next run makes a new plan. */
+  readonly preparation: readonly NodeStep[];
+  /** The conditions, which are checked right before the first change, also by a run that continues. */
+  readonly guards: readonly NodeStep[];
+  /** The changes that `undo` takes back. A run that continues repeats all of them. */
+  readonly reversible: readonly NodeStep[];
+  /** The changes from the first one on that cannot be taken back. */
+  readonly final: readonly NodeStep[];
+  readonly verification: readonly NodeStep[];
+  readonly undo: readonly NodeStep[];
+}
+
+export const planParts = ['preparation', 'guards', 'reversible', 'final', 'verification', 'undo'] as const;
+export type PlanPart = (typeof planParts)[number];
+
+/** Returns the nodes that a plan uses, by their hosts. */
+export function listNodes(plan: RepairPlan): ReadonlyMap<string, NodeSetup> {
+  return new Map(planParts.flatMap(part => plan[part].map(({ node }) => [node.host, node] as const)));
+}
