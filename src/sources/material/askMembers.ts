@@ -11,9 +11,8 @@ import type { EtcdStore } from '../../core/etcd/etcdStore';
 import { advertisedAddress } from '../../core/etcd/members/advertisedAddress';
 import type { TlsOptions } from '../../core/etcd/tlsMaterial';
 import { type Distribution, distributions } from '../../core/nodes/distributions';
-import type { NodeProfile } from '../../core/nodes/nodeProfile';
+import { localClient, type NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import { localClient } from '../nodes/localNode';
 import type { ProbeOptions } from '../nodes/runProbe';
 import { maxPemBytes, readOnHost } from '../tunnels/nodeFinder';
 import { tunnelsOf } from '../tunnels/openRemote';
@@ -21,6 +20,8 @@ import { tunnelsOf } from '../tunnels/openRemote';
 /** What the user has given to sign in with. The files are on this machine. */
 export interface Login extends Pick<ConnectionConfiguration, 'tls' | 'username'> {
   readonly password?: string | undefined;
+  /** True if a node without a client certificate may send the key of its member instead. */
+  readonly usesMemberKey?: boolean;
 }
 
 /** A member to ask, and the way to it. */
@@ -126,7 +127,8 @@ async function inquire(
 
 async function readTls({ host, profile }: MemberRoute, { login, programs, signal }: AskOptions): Promise<TlsOptions> {
   const given = login?.tls?.source ? undefined : login?.tls;
-  const files = given ?? (profile && (host === undefined ? localClient(profile) : profile.client)) ?? {};
+  const files =
+    given ?? (profile && (host === undefined || login?.usesMemberKey ? localClient(profile) : profile.client)) ?? {};
   const wanted = Object.entries({ ca: files.caFile, certificate: files.certificateFile, key: files.keyFile }).filter(
     ([, path]) => path,
   );

@@ -6,7 +6,7 @@ import type { Scope } from '../tunnels/kubectl';
 import type { ProgramTools } from '../tunnels/programs';
 import { askMembers, type Login, type MemberRoute } from './askMembers';
 import { type LocalOptions, pathMaterial, textFile } from './localMaterial';
-import { nodeMaterial } from './nodeMaterial';
+import { nodeMaterial, type ProfileListener } from './nodeMaterial';
 import { endpointMaterial, podMaterial } from './remoteMaterial';
 
 /** Where the material is. Any combination is possible. */
@@ -46,7 +46,7 @@ export function sourcesOfConnection({ ssh, kubectl, endpoints, file, tls }: Conn
  */
 export async function* gatherMaterial(
   { paths = [], texts = [], hosts = [], isOnNode, login, pods, endpoints = [] }: MaterialSources,
-  { programs = {}, ...options }: LocalOptions & { readonly programs?: ProgramTools },
+  { programs = {}, onProfile, ...options }: LocalOptions & ProfileListener & { readonly programs?: ProgramTools },
 ): AsyncGenerator<MaterialFile, void> {
   const { signal } = options;
   for (const path of paths) {
@@ -59,7 +59,7 @@ export async function* gatherMaterial(
   const remote = [
     ...[...new Set(hosts), ...(isOnNode ? [undefined] : [])].map(host => ({
       name: host ?? hostname(),
-      fetch: () => nodeMaterial(host, routes, { programs, signal }),
+      fetch: () => nodeMaterial(host, routes, { programs, signal, onProfile }),
     })),
     ...(pods ? [{ name: pods.context, fetch: () => podMaterial(pods, programs, signal) }] : []),
   ];

@@ -1,6 +1,7 @@
 /** Gathers what a diagnosis reads, and audit logs. Loaded on first use. */
 
 export { findLocalConnection, probeThisMachine } from '../nodes/localNode';
+export { openNodes } from '../nodes/openNodes';
 export { openAuditLog } from './auditLogFiles';
 export { gatherMaterial, type MaterialSources, sourcesOfConnection } from './gatherMaterial';
 export { isDataDirectory } from './localMaterial';

@@ -1,12 +1,17 @@
 /** What the probe of a node gives to a diagnosis. */
 
-import { hasMember } from '../../core/nodes/nodeProfile';
+import { hasMember, type NodeProfile } from '../../core/nodes/nodeProfile';
 import { readProfile } from '../nodes/readProfile';
 import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { programError } from '../tunnels/programs';
 import type { MemberRoute } from './askMembers';
 import { isDataDirectory } from './localMaterial';
 import type { Fetched } from './remoteMaterial';
+
+export interface ProfileListener {
+  /** Called for each machine that was probed, also if it has no member. */
+  readonly onProfile?: ((profile: NodeProfile) => void) | undefined;
+}
 
 /** What OpenSSH prints if no packet returns. A machine that refuses the connection is on. */
 const silence =
@@ -20,7 +25,7 @@ const silence =
 export async function* nodeMaterial(
   host: string | undefined,
   routes: MemberRoute[],
-  { programs, signal }: ProbeOptions,
+  { programs, signal, onProfile }: ProbeOptions & ProfileListener,
 ): AsyncGenerator<Fetched, void> {
   const given = host?.replace(/^.*@/, '');
   let message: string | undefined;
@@ -38,7 +43,9 @@ export async function* nodeMaterial(
     yield { name: given, kind: 'silentHost', message: `ssh: ${message}` };
     return;
   }
-  const { profile, texts } = readProfile(output);
+  const { profile: probed, texts } = readProfile(output);
+  const profile = { ...probed, sshHost: host };
+  onProfile?.(profile);
   const name = given ?? profile.hostname;
   if (hasMember(profile)) {
     yield { name: `${name}/`, kind: 'node', profile };

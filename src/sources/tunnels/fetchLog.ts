@@ -1,6 +1,7 @@
 /** Copies the write-ahead log of a member through ssh, with commands that only read. */
 
 import { replacePrivateFile } from '../../core/base/partialFiles';
+import { shellWord } from '../../core/base/shellWord';
 import { collectFromDistributions } from '../../core/nodes/distributions';
 import { type ProgramTools, programError } from './programs';
 import { streamFromHost } from './ssh';
@@ -9,8 +10,7 @@ import { streamFromHost } from './ssh';
  * Packs the first data directory that has a log: that of a running etcd, or one of the usual ones. For `ETCDSCOPE_ROOT`, see
  * `probeScript.ts`. `tar` ends with 1 if etcd writes in the meantime, which does no harm.
  */
-const script = String.raw`
-as=; [ "$(id -u)" = 0 ] || { sudo -n true && as='sudo -n'; } 2>/dev/null
+const search = String.raw`
 running=$([ -n "$ETCDSCOPE_ROOT" ] || ps -eo user:32,args 2>/dev/null | sed -nE 's,^(root|etcd) +([^ ]*/)?etcd (.* )?--data-dir[= ](/[A-Za-z0-9_./-]+).*,\4,p')
 configured=$($as sed -nE "s,^ETCD_DATA_DIR=[\"']?(/[A-Za-z0-9_./-]+).*,\1,p" "$ETCDSCOPE_ROOT/etc/default/etcd" "$ETCDSCOPE_ROOT/etc/etcd.env" "$ETCDSCOPE_ROOT/etc/etcd/etcd.conf" 2>/dev/null </dev/null)
 for data in $running $configured ${collectFromDistributions('dataDirectory').join(' ')} /var/lib/etcd/default; do
@@ -22,6 +22,13 @@ for data in $running $configured ${collectFromDistributions('dataDirectory').joi
 done
 `;
 
+const chooseUser = `as=; [ "$(id -u)" = 0 ] || { sudo -n true && as='sudo -n'; } 2>/dev/null\n`;
+
+/** Packs what is left in a known data directory. */
+const pack = (directory: string) => `data=${shellWord(directory)}
+$as test -d "$data/member" </dev/null || exit 0
+$as tar -C "$data" -czf - --exclude='*.tmp' member </dev/null; [ $? -le 1 ] || exit 1`;
+
 /** The maximum size of the archive, in bytes: twice the largest database that etcd recommends. */
 const maxBytes = 16 * 1024 ** 3;
 
@@ -29,7 +36,14 @@ const maxBytes = 16 * 1024 ** 3;
  * Writes an archive of the database and the log to a private file, completely or not at all.
  * @throws EtcdscopeError as `superviseProgram`, and with the reason `noDataDirectory`; the errors of writing a file.
  */
-export function fetchLog(host: string, path: string, tools: ProgramTools, signal: AbortSignal): Promise<void> {
+export function fetchLog(
+  host: string,
+  path: string,
+  tools: ProgramTools,
+  signal: AbortSignal,
+  dataDirectory?: string,
+): Promise<void> {
+  const script = chooseUser + (dataDirectory === undefined ? search : pack(dataDirectory));
   async function* chunks() {
     let size = 0;
     for await (const chunk of streamFromHost(host, script, tools, signal)) {

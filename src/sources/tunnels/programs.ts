@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Writable } from 'node:stream';
+import type { Readable, Writable } from 'node:stream';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { type JsonValue, textAt } from '../../core/kubernetes/json';
 import type { TunnelReason } from '../../report/errors/texts/tunnelTexts';
@@ -23,14 +23,14 @@ export interface ProgramTools {
 
 /** A program, and the host or context that it connects to. */
 export interface Destination {
-  readonly program: 'ssh' | 'kubectl' | 'talosctl';
+  readonly program: 'ssh' | 'kubectl' | 'talosctl' | 'sh';
   readonly target: string;
 }
 
 export interface Invocation extends Destination {
   /** @param folder A private folder, which is deleted when the program has ended. */
   args(folder: string): readonly string[];
-  readonly input?: string;
+  readonly input?: string | Readable;
   /** Keeps stdin open without writing to it. */
   readonly isInputOpen?: boolean;
   /** Patterns for the messages of the program, each with its reason. The first match counts. */
@@ -153,7 +153,9 @@ function listen(child: ChildProcess, call: Invocation, { log }: ProgramTools): (
   let rest = '';
   let logged = 0;
   child.stdin?.on('error', () => undefined);
-  if (!call.isInputOpen) {
+  if (typeof call.input === 'object' && child.stdin) {
+    call.input.pipe(child.stdin);
+  } else if (!call.isInputOpen) {
     child.stdin?.end(call.input);
   }
   if (call.output) {

@@ -166,7 +166,7 @@ export async function* streamFromHost(
   }
 }
 
-function scriptCall(host: string, script: string, tools: ProgramTools): Invocation {
+export function scriptCall(host: string, script: string, tools: ProgramTools): Invocation {
   const args = () => ['-o', 'ClearAllForwardings=yes', ...sshArguments(host, tools), 'sh'];
   return { program: 'ssh', target: host, reasons, args, input: `${script}\nexit 0\n` };
 }

@@ -22,6 +22,8 @@ export type TunnelReason =
   | 'severalFound'
   | 'onlyOnNode'
   | 'noSudo'
+  | 'notRoot'
+  | 'locked'
   | 'silent'
   | 'portTaken'
   | 'ended';
@@ -82,6 +84,10 @@ export function tunnelReason(fact: ErrorSubject['fact']): string {
       return l10n.t('Nothing answers through the tunnel of {program}. See the log for its messages.', names);
     case 'noSudo':
       return l10n.t('Most logs on {target} can be read only as root, or with sudo without a password.', names);
+    case 'notRoot':
+      return l10n.t('A repair on {target} requires root, or ssh with sudo without a password.', names);
+    case 'locked':
+      return l10n.t('A different repair is running on {target}, or its disk cannot be written.', names);
     case 'onlyOnNode':
       return l10n.t('Only the nodes of {target} have the certificates of this etcd. Connect through ssh.', names);
     default:

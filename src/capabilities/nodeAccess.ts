@@ -1,0 +1,35 @@
+import type { Diagnosis } from '../core/diagnosis/diagnose';
+import type { NodeProfile } from '../core/nodes/nodeProfile';
+import type { NodeSetup } from '../core/nodes/nodeSetup';
+import type { NodeShell } from '../core/repair/nodeShell';
+import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import type { Remains } from './capability';
+import type { ClusterSource, FileSource } from './source';
+
+/** The machines that the user has named for a repair. All methods throw `EtcdscopeError`, also `cancelled`. */
+export interface NodeAccess {
+  /** As the user has named them; for this machine, its name. */
+  readonly hosts: readonly string[];
+  /** A private folder on this machine, which the front end deletes. */
+  readonly folder: string;
+  /** `profiles` has the hosts that were reached. */
+  diagnose(
+    signal: AbortSignal,
+  ): Promise<{ readonly diagnosis: Diagnosis; readonly profiles: ReadonlyMap<string, NodeProfile> }>;
+  /** @param locks True to keep other repairs off the node until the caller closes the shell. */
+  openShell(host: string, locks: boolean, signal: AbortSignal): Promise<NodeShell>;
+  answersSsh(host: string, signal: AbortSignal): Promise<boolean>;
+  /** Returns a path on this machine with the database and the write-ahead log of a node. It fetches them only once. */
+  copyData(node: NodeSetup, signal: AbortSignal): Promise<string>;
+  diagnoseCopy(path: string, signal: AbortSignal): Promise<Diagnosis>;
+  withRemains<T>(paths: readonly string[], signal: AbortSignal, use: (remains: Remains) => Promise<T>): Promise<T>;
+  /** The caller closes it. */
+  openSnapshot(path: string, signal: AbortSignal): Promise<FileSource & { close(): Promise<void> }>;
+  /** The front end closes it. */
+  openCluster(node: NodeSetup, signal: AbortSignal): Promise<ClusterSource>;
+  /** Returns the marks of the user's connections that lead to this host, or to one of these client URLs. */
+  findProtection(
+    host: string,
+    endpoints: readonly string[],
+  ): Promise<Pick<ConnectionConfiguration, 'production' | 'readOnly' | 'protectedBy'> | undefined>;
+}

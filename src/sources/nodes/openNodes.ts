@@ -1,0 +1,108 @@
+/** The machines of a cluster, for a repair: through ssh, or the one that this process runs on. */
+
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import type { NodeAccess } from '../../capabilities/nodeAccess';
+import { getOrCreate } from '../../core/base/collections';
+import { throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
+import { diagnose } from '../../core/diagnosis/diagnose';
+import type { NodeProfile } from '../../core/nodes/nodeProfile';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
+import { withRemains } from '../files/openRemains';
+import { temporaryFolder } from '../files/temporaryFolder';
+import type { Login } from '../material/askMembers';
+import { gatherMaterial } from '../material/gatherMaterial';
+import { openClusterSource } from '../openCluster';
+import { openFileSource } from '../openFileSource';
+import { findProtection } from '../settings/protection';
+import { fetchLog } from '../tunnels/fetchLog';
+import type { ProgramTools } from '../tunnels/programs';
+import { runOnHost } from '../tunnels/ssh';
+import { openShell } from './openShell';
+
+export interface NodeSources {
+  /** For ssh. Without any, this machine. */
+  readonly hosts: readonly string[];
+  readonly login?: Login | undefined;
+  readonly programs?: ProgramTools;
+  /** Returns the user's connections, whose marks protect their clusters. */
+  connections(): readonly ConnectionConfiguration[];
+}
+
+/** Milliseconds. A machine that is off never answers. */
+const maxSilence = 8000;
+
+/** The copies of data that it makes are deleted by `close`. */
+export async function openNodes({
+  hosts,
+  login,
+  programs = {},
+  connections,
+}: NodeSources): Promise<NodeAccess & { close(): Promise<void> }> {
+  const isOnNode = hosts.length === 0;
+  const folder = await temporaryFolder();
+  const clusters: { close(): unknown }[] = [];
+  const copies = new Map<string, Promise<string>>();
+  const profiles = new Map<string, NodeProfile>();
+  const sshHost = (host: string) => (isOnNode ? undefined : host);
+  /** As in a diagnosis, a password goes only to members that a CA verifies. */
+  const mayUsePassword = (host: string) =>
+    Boolean(login?.password && profiles.get(host)?.endpoint.startsWith('https:'));
+  const ownName = hostname().split('.')[0] ?? '';
+  return {
+    hosts: isOnNode ? [ownName] : [...new Set(hosts)],
+    folder: folder.path,
+    withRemains,
+    openSnapshot: (path, signal) => openFileSource(path, { signal }),
+    diagnose: async signal => {
+      const onProfile = (profile: NodeProfile) => profiles.set(profile.sshHost ?? ownName, profile);
+      const files = gatherMaterial(
+        { hosts, isOnNode, login: { ...login, usesMemberKey: true } },
+        { programs, signal, onProfile },
+      );
+      return { diagnosis: await diagnose(files, { signal }), profiles };
+    },
+    diagnoseCopy: (path, signal) => diagnose(gatherMaterial({ paths: [path] }, { signal }), { signal }),
+    openShell: (host, locks, signal) =>
+      openShell(sshHost(host), {
+        programs,
+        signal,
+        locks,
+        variables: mayUsePassword(host) ? { ETCDCTL_USER: `${login?.username}:${login?.password}` } : {},
+      }),
+    copyData: ({ host, dataDirectory }, signal) =>
+      getOrCreate(copies, host, async () => {
+        const path = join(folder.path, `member-${copies.size}.tar.gz`);
+        return isOnNode ? dataDirectory : fetchLog(host, path, programs, signal, dataDirectory).then(() => path);
+      }),
+    answersSsh: async (host, signal) => {
+      try {
+        await runOnHost(host, '', programs, AbortSignal.any([signal, AbortSignal.timeout(maxSilence)]));
+        return true;
+      } catch (error) {
+        throwIfUnexpected(error);
+        throwIfAborted(signal);
+        return false;
+      }
+    },
+    openCluster: async ({ host, endpoint, client }, signal) => {
+      const configuration: ConnectionConfiguration = {
+        id: 'repair',
+        name: host,
+        endpoints: [endpoint],
+        ssh: sshHost(host),
+        ...(client?.caFile && { tls: { ...client, ...(!isOnNode && { source: 'ssh' }) } }),
+        ...(mayUsePassword(host) && { username: login?.username }),
+      };
+      const cluster = await openClusterSource(configuration, { password: login?.password }, { signal, programs });
+      clusters.push(cluster);
+      return cluster;
+    },
+    findProtection: (host, endpoints) =>
+      findProtection({ id: 'repair', name: host, endpoints, ssh: sshHost(host) }, connections()),
+    close: async () => {
+      await Promise.all(clusters.map(cluster => cluster.close()));
+      await folder.remove();
+    },
+  };
+}
