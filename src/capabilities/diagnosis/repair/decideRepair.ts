@@ -1,0 +1,276 @@
+/** Chooses what a repair does: continue an earlier one, make a plan, or refuse. Nothing here changes a node. */
+
+import { groupBy } from '../../../core/base/collections';
+import { isEtcdscopeError } from '../../../core/base/errors';
+import type { ListedMember } from '../../../core/diagnosis/files/pastedOutput';
+import type { Member } from '../../../core/diagnosis/knownMember';
+import { defaultQuota } from '../../../core/diagnosis/rules/loadRules';
+import { nameRun } from '../../../core/nodes/nodeStep';
+import {
+  checkNewCluster,
+  planCertificates,
+  planNewCluster,
+  planReplacement,
+  planVerification,
+} from '../../../core/repair/planRepair';
+import {
+  canCarryOut,
+  type EarlierRepair,
+  findEarlierRepair,
+  parseJournal,
+  type RepairJournal,
+} from '../../../core/repair/repairJournal';
+import { listNodes, planParts, type RepairPlan } from '../../../core/repair/repairPlan';
+import { type PlannedStep, type RepairRun, selectRemainingSteps, selectSteps } from '../../../core/repair/runRepair';
+import {
+  findRealAnswer,
+  groupByData,
+  hasObstacle,
+  isNameOf,
+  listHosts,
+  type RepairRefusal,
+  refuse,
+  type Situation,
+  withMembers,
+} from '../../../core/repair/situation';
+import type { Machine } from '../../../core/repair/surveyMachine';
+import type { PlanChange } from '../../maintenance/operations/changeOfPlan';
+import { freeSpaceCapability } from '../../maintenance/operations/freeSpaceCapability';
+import { prepareBackup, prepareSurvivors, type RebuiltData } from './prepareData';
+import { checkGone, findBroken, type Survey } from './surveyNodes';
+
+export interface RepairRequest {
+  readonly gone: readonly string[];
+  /** The path of a backup. */
+  readonly from?: string | undefined;
+  readonly undo?: boolean | undefined;
+}
+
+export interface ChosenRun {
+  readonly run: RepairRun;
+  readonly broken?: readonly Machine[];
+  readonly data?: RebuiltData;
+  /** The run that has already restored the same backup. */
+  readonly repeats?: string | undefined;
+  /** Comes first, in a plan without other changes. */
+  readonly freeing?: PlanChange;
+}
+
+export type Decision = ChosenRun | RepairRefusal | 'healthy';
+
+export async function decideRepair(survey: Survey, request: RepairRequest): Promise<Decision> {
+  const journals = new Map(
+    survey.machines.flatMap(({ node, journal }) => {
+      const parsed = parseJournal(journal);
+      return parsed ? [[node.host, parsed] as const] : [];
+    }),
+  );
+  const earlier = findEarlierRepair(journals);
+  // The same command must work again after it has removed these members.
+  const isListed = (word: string) => survey.diagnosis.cluster.main?.members.some(row => isNameOf(word, row)) ?? true;
+  const gone = request.gone.filter(word => isListed(word) || !earlier?.plan.gone.some(peer => isNameOf(word, peer)));
+  const isAsked = request.from !== undefined || gone.length > 0 || request.undo;
+  const isOpen = earlier !== undefined && earlier.state !== 'finished' && earlier.state !== 'undone';
+  const refusal = checkMachines(survey, journals);
+  if (!isAsked && !isOpen && isHealthy(survey) && refusal?.reason !== 'unreached') {
+    return 'healthy';
+  }
+  if (refusal) {
+    return refusal;
+  }
+  if (request.undo) {
+    return decideUndo(survey, earlier, gone);
+  }
+  const situation: Situation = { ...survey, gone, broken: [], run: nameRun() };
+  const decision = await (request.from !== undefined
+    ? decideRestore(survey, situation, request.from, earlier)
+    : isOpen
+      ? decideRest(survey, earlier, isHealthy(survey))
+      : decideByCause(survey, situation));
+  if ('reason' in decision || !decision.run.isNew) {
+    return decision;
+  }
+  return canCarryOut(decision.run.plan)
+    ? ((await checkGone(survey, decision.run.plan, gone)) ?? decision)
+    : refuse('byHand');
+}
+
+function isHealthy({ diagnosis: { causes, cluster }, machines }: Survey): boolean {
+  const { main, members } = cluster;
+  const isServing = ({ answer }: Member) => answer?.hasLeader && answer.clusterId === main?.clusterId;
+  const isRowServing = ({ id }: ListedMember) => members.some(member => member.answer?.id === id && isServing(member));
+  return (
+    causes.length === 0 &&
+    main?.members.every(row => isRowServing(row) && !row.isLearner) === true &&
+    machines.every(({ member, kubectl }) => (!member || isServing(member)) && kubectl?.isSuccess !== false)
+  );
+}
+
+function checkMachines(
+  { access, diagnosis, machines }: Survey,
+  journals: ReadonlyMap<string, RepairJournal>,
+): RepairRefusal | undefined {
+  // A machine that is silent can be gone. One that refuses ssh is not.
+  const refusing = access.hosts.filter(
+    host =>
+      !listHosts(machines).includes(host) &&
+      diagnosis.unread.some(
+        ({ name, error }) => name === host && isEtcdscopeError(error) && error.facts.reason !== 'hostNotFound',
+      ),
+  );
+  if (refusing.length > 0 || withMembers(machines).length === 0) {
+    return refuse('unreached', ...(refusing.length > 0 ? refusing : access.hosts));
+  }
+  const { node, doubt } = machines.find(each => each.doubt) ?? {};
+  if (node && doubt) {
+    return { ...doubt, names: [node.host] };
+  }
+  const [twins] = [...groupBy(withMembers(machines), each => each.node.peerUrl).values()].filter(
+    same => same.length > 1,
+  );
+  if (twins) {
+    return refuse('twins', ...listHosts(twins));
+  }
+  const unreadable = machines.filter(each => each.journal !== '' && !journals.has(each.node.host));
+  return unreadable.length > 0 ? refuse('journal', ...listHosts(unreadable)) : undefined;
+}
+
+function decideUndo(survey: Survey, earlier: EarlierRepair | undefined, gone: readonly string[]): Decision {
+  if (!earlier || earlier.state === 'undone') {
+    return refuse('nothingToUndo');
+  }
+  if (earlier.state !== 'reversible' && earlier.state !== 'undo') {
+    return refuse('tooLate');
+  }
+  const missing = earlier.missing.filter(host => !gone.includes(host));
+  const steps = selectSteps(earlier.plan, ['undo']).filter(({ step }) => earlier.hosts.has(step.node.host));
+  return missing.length > 0 ? refuse('otherNodes', ...missing) : continueWith(survey, earlier, steps);
+}
+
+/** @param isObsolete True if somebody has repaired the cluster in the meantime. */
+function decideRest(survey: Survey, earlier: EarlierRepair, isObsolete: boolean): ChosenRun | RepairRefusal {
+  const { state, missing } = earlier;
+  if (state === 'undo' || missing.length > 0) {
+    return refuse(state === 'undo' ? 'undoing' : 'otherNodes', ...missing);
+  }
+  // An API server can work with what it has cached of the former data, so its restart is never omitted.
+  const isHarmless = ({ part, step }: PlannedStep) =>
+    part === 'verification' || (step.kind === 'restartKubernetes' && state === 'final');
+  const steps = selectRemainingSteps(earlier);
+  return continueWith(survey, earlier, isObsolete ? steps.filter(isHarmless) : steps);
+}
+
+function continueWith({ machines }: Survey, { plan, hosts }: EarlierRepair, steps: readonly PlannedStep[]): ChosenRun {
+  const reached = [...hosts].map(
+    ([host, given]) => [host, machines.find(({ node }) => node.host === given) as Machine] as const,
+  );
+  return { run: { plan, steps, isNew: false, machines: new Map(reached) } };
+}
+
+function begin(
+  { machines, broken }: Situation,
+  plan: RepairPlan | RepairRefusal,
+  more: Omit<ChosenRun, 'run'> = {},
+): ChosenRun | RepairRefusal {
+  if ('reason' in plan) {
+    return plan;
+  }
+  const used = machines.filter(({ node }) => listNodes(plan).has(node.host));
+  const steps = selectSteps(
+    plan,
+    planParts.filter(part => part !== 'undo'),
+  );
+  return {
+    run: { plan, steps, isNew: true, machines: new Map(used.map(each => [each.node.host, each])) },
+    broken,
+    ...more,
+  };
+}
+
+/** A different backup, or fewer machines, take the place of a repair that cannot be finished. */
+async function decideRestore(
+  survey: Survey,
+  situation: Situation,
+  path: string,
+  earlier: EarlierRepair | undefined,
+): Promise<ChosenRun | RepairRefusal> {
+  const data = await prepareBackup(survey, path);
+  if ('reason' in data) {
+    return data;
+  }
+  const { kind, kept } = earlier?.plan ?? {};
+  const same =
+    kind === 'restore' &&
+    kept?.revision === data.kept.revision &&
+    kept.keys === data.kept.keys &&
+    earlier?.state !== 'undone'
+      ? earlier
+      : undefined;
+  if (same && same.state !== 'finished' && !same.missing.some(host => situation.gone.includes(host))) {
+    return decideRest(survey, same, false);
+  }
+  if (situation.machines.some(machine => hasObstacle(survey.diagnosis, machine))) {
+    return refuse('obstacle');
+  }
+  const repeats = same?.state === 'reversible' ? undefined : same?.plan.run;
+  return begin(situation, planNewCluster(situation, 'restore', data), { data, repeats });
+}
+
+async function decideByCause(survey: Survey, known: Situation): Promise<ChosenRun | RepairRefusal> {
+  const { diagnosis } = survey;
+  if (groupByData(diagnosis).length > 1) {
+    return refuse('competing');
+  }
+  const certificates = planCertificates(known);
+  if (certificates) {
+    return begin(known, certificates);
+  }
+  const main = findRealAnswer(diagnosis);
+  if (main?.hasLeader && main.alarms.length > 0) {
+    return main.alarms.includes('CORRUPT') ? refuse('byHand') : decideFreeing(survey, known);
+  }
+  const situation = { ...known, broken: await findBroken(survey) };
+  if (situation.broken.length + situation.gone.length === 0) {
+    const unseen = (diagnosis.cluster.voters ?? diagnosis.cluster.members).filter(
+      ({ node, answer }) => !node && !answer,
+    );
+    return unseen.length > 0 && !known.machines.some(each => hasObstacle(diagnosis, each))
+      ? refuse('unaccounted', ...unseen.map(({ name }) => name))
+      : refuse('byHand');
+  }
+  if (situation.machines.some(machine => hasObstacle(diagnosis, machine))) {
+    return refuse('obstacle');
+  }
+  if (main?.hasLeader) {
+    return begin(situation, planReplacement(situation, main));
+  }
+  // With a member list, a refusal needs no copy of the data.
+  const checked = main && checkNewCluster(situation, 'survivors', []);
+  const data = checked && 'reason' in checked ? checked : await prepareSurvivors(survey, situation);
+  return 'reason' in data ? data : begin(situation, planNewCluster(situation, 'survivors', data), { data });
+}
+
+async function decideFreeing({ access, signal }: Survey, situation: Situation): Promise<ChosenRun | RepairRefusal> {
+  const serving = situation.machines.filter(({ member }) => member?.answer?.hasLeader);
+  if (!serving[0]) {
+    return refuse('byHand');
+  }
+  const quotaBytes = Math.min(
+    ...serving.map(({ profile }) => Number(profile.flags.get('quota-backend-bytes')) || defaultQuota),
+  );
+  const freeing = await freeSpaceCapability.run(
+    await access.openCluster(serving[0].node, signal),
+    { quotaBytes },
+    { signal },
+  );
+  const changes = { guards: [], reversible: [], final: [], undo: [] };
+  const plan: RepairPlan = {
+    run: situation.run,
+    kind: 'space',
+    targets: listHosts(serving),
+    gone: [],
+    ...changes,
+    ...planVerification({ ...situation, machines: serving }),
+  };
+  return begin(situation, plan, { freeing });
+}
