@@ -11,6 +11,7 @@ import type { ReportView } from '../report/reportView';
 import { Completeness, rangesOfInput } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
+import type { NodeAccess } from './nodeAccess';
 import type { Named, NameOptions } from './search/resolveName';
 import type { ClusterSource, FileSource, SnapshotSource, Source } from './source';
 import type { SourceGap } from './sourceGaps';
@@ -41,6 +42,7 @@ export interface Sources {
   /** Logs, settings and other files of members, which can be read once. */
   readonly material: AsyncIterable<MaterialFile>;
   readonly remains: Remains;
+  readonly nodes: NodeAccess;
 }
 
 export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
@@ -132,6 +134,7 @@ export function neededSource(needs: keyof Sources, source: Source): Sources[keyo
   const sources: { readonly [Needs in keyof Sources]: Sources[Needs] | false } = {
     material: false,
     remains: false,
+    nodes: false,
     keyspace: source,
     cluster: source.kind === 'cluster' && source,
     file: source.kind !== 'cluster' && source,

@@ -23,6 +23,8 @@ function entry<Name extends string>(
 
 const list = {
   diagnose: entry(diagnosis, 'diagnoseCapability', 'etcd_check'),
+  // Not for agents, not even its plan: a person decides, and planning copies the data.
+  repair: entry(diagnosis, 'repairCapability'),
   health: entry(health, 'healthCapability', 'etcd_check'),
   members: entry(health, 'membersCapability', 'etcd_check'),
   load: entry(health, 'loadCapability', 'etcd_check'),

@@ -35,7 +35,7 @@ import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
-import { areDataDirectories, auditLogOf, materialOf } from './material';
+import { areDataDirectories, auditLogOf, materialOf, openNamedNodes } from './material';
 import { clusterOfOptions } from './openedSources';
 import { exitCodes, type Session } from './session';
 import { namesCluster } from './sourceOptions';
@@ -169,7 +169,7 @@ function optionOf(name: string, { type, description, choices, isRequired = false
   );
   if (type === 'texts' || type === 'source') {
     option.argParser(collect);
-  } else if (type === 'text') {
+  } else if (type === 'text' || type === 'file') {
     // Otherwise, the first one would be dropped without a word.
     option.argParser((given: string, earlier: string | undefined) => {
       if (earlier !== undefined) {
@@ -257,6 +257,10 @@ async function run(
   await checkFiles(invocation);
   await checkOutputs(capability, { options: session.options, values, files, out: options.out });
   await session.cleanUp();
+  if (capability.needs === 'nodes') {
+    const nodes = await openNamedNodes(session);
+    return answer(capability, nodes, input, { signal, warn: terminal.warn }, invocation).finally(nodes.close);
+  }
   const folders = command === 'snapshot status' ? [...files, ...(session.options.snapshot ?? [])] : [];
   if (capability.needs === 'material' || (folders.length > 0 && (await areDataDirectories(folders)))) {
     const material = await materialOf(files, session);

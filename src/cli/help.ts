@@ -9,6 +9,7 @@ export const programName = isKubectlPlugin ? 'kubectl etcdscope' : 'etcdscope';
 const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, string]>>>> = {
   Troubleshoot: {
     diagnose: ['etcd-logs.tar.gz', 'etcd-logs.tar.gz -o json'],
+    repair: ['--ssh cp1 --ssh cp2 --ssh cp3', '--ssh cp1 --gone cp2,cp3 --yes --confirm cp1'],
     health: ['', '--only security --all'],
     members: ['', '-o json'],
     load: ['', '--seconds 1'],

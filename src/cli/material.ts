@@ -5,7 +5,7 @@ import { addAbortSignal } from 'node:stream';
 import type { RunContext, Sources } from '../capabilities/capability';
 import { throwIfAborted } from '../core/base/errors';
 import type { Session } from './session';
-import { contextOf, flagConnection, passwordFor, readLogin, settingsConnection } from './sourceOptions';
+import { contextOf, flagConnection, passwordFor, readLogin, settingsConnection, settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
 const load = () => import('../sources/material');
@@ -53,6 +53,27 @@ export async function materialOf(paths: readonly string[], { options, signal }: 
     endpoints: reached.flatMap(each => each.endpoints ?? []),
   };
   return gatherMaterial(sources, { signal });
+}
+
+/**
+ * Returns the machines of `--ssh`, or else this one. The caller closes them.
+ * @throws UsageError if the options name a cluster in any other way, or if this machine has no member.
+ */
+export async function openNamedNodes({
+  options,
+  signal,
+}: Session): Promise<Sources['nodes'] & { close(): Promise<void> }> {
+  const { ssh: hosts = [], connection, snapshot, wal, endpoints, kubeContext } = options;
+  const { openNodes, probeThisMachine } = await load();
+  if ((connection ?? snapshot ?? wal ?? endpoints ?? kubeContext) !== undefined) {
+    throw new UsageError('A repair takes its nodes from --ssh, and a backup from --from. Give no other source.');
+  }
+  if (hosts.length === 0 && !(await probeThisMachine(signal))) {
+    throw new UsageError('Name each control plane node with --ssh, or run this as root on one of them.');
+  }
+  const login = readLogin(name => options[name]);
+  const entries = (await settingsOf(options)).files.flatMap(file => file.entries);
+  return openNodes({ hosts, login: { ...login, password: passwordFor(login, options) }, connections: () => entries });
 }
 
 /** Milliseconds. Under `ssh HOST etcdscope diagnose`, the input is a pipe that neither delivers nor ends. */

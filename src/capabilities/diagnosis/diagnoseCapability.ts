@@ -10,6 +10,7 @@ const isTime: Shape<string> = (value): value is string =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\d/.test(value) && Date.parse(value) > 0;
 
 const input = inputOf({
+  all: field.flag(l10n.t('Also prints the steps that etcdscope repair can carry out.')),
   now: field.text(
     l10n.t('The time at which certificates are judged, such as 2026-12-26T02:14:00Z. Default: now.'),
     isTime,
@@ -33,7 +34,7 @@ export const diagnoseCapability: Capability<'material', ShapeType<typeof input>,
     }
     return diagnosis;
   },
-  report: diagnosisView,
+  report: diagnosis => diagnosisView(diagnosis),
   formats: [
     {
       ending: 'json',

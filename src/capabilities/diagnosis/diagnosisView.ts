@@ -1,15 +1,18 @@
 import * as l10n from '@vscode/l10n';
 import { hasCode } from '../../core/base/errors';
+import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, currentRun } from '../../core/diagnosis/clusterPicture';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { type Evidence, factIn, second } from '../../core/diagnosis/evidence';
 import type { CauseId, Finding, RemarkId, SymptomId } from '../../core/diagnosis/finding';
+import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { idOf } from '../../core/diagnosis/knownMember';
 import type { Run } from '../../core/diagnosis/logs/run';
 import type { UnreadReason } from '../../core/diagnosis/readMaterial';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
 import { nameRun } from '../../core/nodes/nodeStep';
+import { lossesOfData } from '../../core/repair/situation';
 import { plainSentence } from '../../report/errors/plainSentence';
 import { andMore, bytesText, millisecondsText, numberText, shortened, withoutControls } from '../../report/messageText';
 import { comment, printSteps, untriedText } from '../../report/printSteps';
@@ -54,7 +57,7 @@ export function evidenceOf({ causes, symptoms, remarks }: Diagnosis): readonly E
 }
 
 /** `commands` and `alternative` are blocks, each for one machine. */
-function textOf(diagnosis: Diagnosis, cause: Finding) {
+export function describeCause(diagnosis: Diagnosis, cause: Finding) {
   const text: CauseText = (cause.message ? programText : causeTexts[cause.id])(wordsOf(diagnosis, cause));
   const { steps = [], commands = [], alternative } = text;
   const run = nameRun(diagnosis.cluster.now);
@@ -74,7 +77,21 @@ function textOf(diagnosis: Diagnosis, cause: Finding) {
   };
 }
 
-export function diagnosisView(diagnosis: Diagnosis): ReportView {
+const repairedCauses: readonly CauseId[] = [...lossesOfData, 'quorum-lost', 'quota-exceeded', 'alarm-not-disarmed'];
+
+/** Returns the command that plans the repair of a cause; undefined unless the nodes were probed, and `repair` handles it. */
+function findRepairCommand({ cluster }: Diagnosis, { id, subject }: Finding): string | undefined {
+  const nodes = cluster.members.flatMap(({ node }) => node ?? []);
+  const { system } = inferSetup(cluster, undefined);
+  const isOfKubeadm = system === 'kubeadm' && (id === 'cert-expired' || id === 'cert-wrong-ca');
+  const isHandled = repairedCauses.includes(id) || isOfKubeadm || (id === 'started-empty' && subject === 'others');
+  return isHandled && nodes.length > 0 && (system === 'kubeadm' || system === 'systemd')
+    ? ['etcdscope repair', ...nodes.flatMap(({ sshHost }) => (sshHost ? `--ssh ${shellWord(sshHost)}` : []))].join(' ')
+    : undefined;
+}
+
+/** @param offersRepair False to show the steps even if `repair` can carry them out. */
+export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): ReportView {
   const { cluster, causes, symptoms, remarks } = diagnosis;
   const all = evidenceOf(diagnosis);
   const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding, 'items' | 'itemActions'> => ({
@@ -99,8 +116,11 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
         commands: [],
       };
     });
+  const byHand: string[] = [];
   const findings = causes.map((cause): ReportFinding => {
-    const { title, meaning, remedy, danger, commands, alternative = [], plan } = textOf(diagnosis, cause);
+    const { title, meaning, remedy, danger, commands, alternative = [], plan } = describeCause(diagnosis, cause);
+    const repair = offersRepair && findRepairCommand(diagnosis, cause);
+    byHand.push(...(repair ? [...commands, ...alternative] : []));
     const paragraphs = [
       ...(meaning ? [{ text: [meaning] }] : []),
       { label: l10n.t('What to do'), text: [remedy] },
@@ -113,14 +133,15 @@ export function diagnosisView(diagnosis: Diagnosis): ReportView {
       title: heading,
       ...linesOf(cause),
       paragraphs,
-      commands: [...commands, ...alternative],
-      action: plan && planAction(plan),
+      commands: repair ? [repair] : [...commands, ...alternative],
+      action: repair ? planAction('repair') : plan && planAction(plan),
     };
   });
   const lanes = lanesOf(cluster, findOnlyStall(diagnosis)?.periods?.find(({ from }) => from > 0)?.from);
   const isSlow = [...causes, ...symptoms].some(({ id }) => /slow|expensive|paused/.test(id));
   const sections: readonly (ReportSection | false | undefined)[] = [
     findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
+    byHand.length > 0 && { title: l10n.t('The Steps by Hand'), isFolded: true, isOptional: true, commands: byHand },
     symptoms.length > 0 && {
       title: l10n.t('Problems'),
       findings: others(symptoms, symptomTexts, id => symptomLevel(cluster, id)),
@@ -174,6 +195,7 @@ function planAction(plan: NonNullable<Remedy['plan']>) {
     members: l10n.t('Show Members'),
     restore: l10n.t('Plan a Restore…'),
     rebuild: l10n.t('Rebuild Snapshot…'),
+    repair: l10n.t('Plan a Repair…'),
     freeSpace: l10n.t('Free Space…'),
   };
   return { id: plan, label: labels[plan] };
@@ -220,7 +242,7 @@ function verdictOf(diagnosis: Diagnosis): Verdict {
       );
     return {
       level: 'bad',
-      sentence: textOf(diagnosis, cause).title,
+      sentence: describeCause(diagnosis, cause).title,
       detail: [state, more, echoes].filter(Boolean).join(' '),
     };
   }
@@ -368,8 +390,16 @@ export function diagnosisData(diagnosis: Diagnosis): object {
   return {
     verdict: verdictOf(diagnosis),
     causes: causes.map(cause => {
-      const { title, remedy, commands, alternative, danger } = textOf(diagnosis, cause);
-      return { ...dataOf(cause), title, remedy, commands, alternative, danger };
+      const { title, remedy, commands, alternative, danger } = describeCause(diagnosis, cause);
+      return {
+        ...dataOf(cause),
+        title,
+        remedy,
+        repair: findRepairCommand(diagnosis, cause),
+        commands,
+        alternative,
+        danger,
+      };
     }),
     symptoms: symptoms.map(each => ({ ...dataOf(each), ...symptomTexts[each.id](wordsOf(diagnosis, each)) })),
     remarks: remarks.map(each => ({ ...dataOf(each), ...remarkTexts[each.id](wordsOf(diagnosis, each)) })),

@@ -4,7 +4,7 @@ import { isIPv4 } from 'node:net';
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../core/base/shellWord';
 import { type Cluster, isAlone } from '../../core/diagnosis/clusterPicture';
-import type { CauseId, Finding } from '../../core/diagnosis/finding';
+import type { Finding } from '../../core/diagnosis/finding';
 import { inferEndpoint, inferFlag, inferSetup } from '../../core/diagnosis/inferSetup';
 import { flagOf, idOf, initialClusterOf, type Member, peerUrlOf } from '../../core/diagnosis/knownMember';
 import { findUnusedDatabases } from '../../core/diagnosis/rules/startRules';
@@ -14,6 +14,7 @@ import { blanks, type NodeSetup } from '../../core/nodes/nodeSetup';
 import { type CertificateRole, type NodeStep, stepsOn } from '../../core/nodes/nodeStep';
 import { planRejoin, type Rejoin } from '../../core/nodes/planRejoin';
 import { hostOf } from '../../core/nodes/urlParts';
+import { lossesOfData } from '../../core/repair/situation';
 import { firstNames, nameText, shortened } from '../../report/messageText';
 import { directoriesOf } from './directorySection';
 
@@ -28,7 +29,7 @@ export interface Remedy {
   /** What would lose data here. By default: any repair of the data, because it is intact. */
   readonly danger?: string;
   /** The plan of etcdscope that it leads to. */
-  readonly plan?: 'members' | 'restore' | 'rebuild' | 'freeSpace';
+  readonly plan?: 'members' | 'restore' | 'rebuild' | 'freeSpace' | 'repair';
 }
 
 export function namesOfMembers(members: readonly Member[]): string {
@@ -86,7 +87,7 @@ export function withTools(node: NodeSetup): readonly NodeStep[] {
   return stepsOn(node, 'prepare', 'provideTools');
 }
 
-/** Returns the steps that change the settings of a member, after keeping a copy. An undefined value removes its flag. */
+/** Returns the steps that change the settings of a member, after keeping a copy. The value null removes its flag. */
 export function changeFlags(node: NodeSetup, flags: NodeStep<'setFlags'>['flags']): readonly NodeStep[] {
   const change: NodeStep = { kind: 'setFlags', node, flags };
   const copy = writeCommands(change) ? stepsOn(node, 'prepare') : [];
@@ -101,14 +102,6 @@ export function restorePlanCommand({ system, dataDirectory }: NodeSetup, file = 
 
 export const othersAreNewer = () =>
   l10n.t('Do not restore a backup, and do not use --force-new-cluster: the other members have newer data.');
-
-const lossesOfData: readonly CauseId[] = [
-  'already-bootstrapped',
-  'raft-log-lost',
-  'db-damaged',
-  'wal-damaged',
-  'db-not-recoverable',
-];
 
 /** Returns the remedy for members whose own data cannot be used. */
 export function replace(cluster: Cluster, members: readonly Member[], causes: readonly Finding[]): Remedy {

@@ -128,6 +128,7 @@ describe('the capabilities, without VS Code', () => {
     cluster: ['cluster'],
     snapshot: ['snapshot'],
     material: ['material'],
+    nodes: [],
     remains: ['snapshot', 'log'],
   };
 

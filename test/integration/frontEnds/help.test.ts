@@ -46,7 +46,8 @@ describe('the help of the command line', () => {
       await run('export', '/app/', '--out', 'keys.jsonl');
       await run('get', 'deploy/web', '--out', 'web.yaml');
       const failures: string[] = [];
-      for (const [name, lines] of examples) {
+      // test/nodes runs those that require real nodes.
+      for (const [name, lines] of [...examples].filter(([each]) => each !== 'repair')) {
         await (name === 'member promote' && etcd.addLearner());
         const capability = capabilityNames.find(each => each === name);
         const hasJson = capability && (await capabilities[capability]()).effect === 'reads';

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import { isRancher } from '../../../core/nodes/distributions';
 import type { System } from '../../../core/nodes/nodeSetup';
+import { hostOf } from '../../../core/nodes/urlParts';
 import { findRelease } from '../../../core/snapshot/survey/fileFacts';
 import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
 import { untriedText } from '../../../report/printSteps';
@@ -19,7 +20,7 @@ import { chooseMembers, labelMember, restoreSections } from './restoreSections';
 
 const maxNamed = 9;
 
-export const restoreActions = { compare: 'compare', export: 'export', rebuild: 'rebuild' } as const;
+export const restoreActions = { compare: 'compare', export: 'export', rebuild: 'rebuild', repair: 'repair' } as const;
 
 /** Returns the checklist for a restore. */
 export function restoreGuideView(plan: ClusterRestoreGuide, name: string): ReportView {
@@ -43,6 +44,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
       lossSection(plan),
       ...(description.isAuthEnabled ? [authSection()] : []),
       needsSection(plan),
+      ...(untried || plan.sources.length > 1 ? [] : [repairSection(plan)]),
       ...restoreSections(plan),
     ],
     actions: [
@@ -50,6 +52,23 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
       { id: againAction, label: l10n.t('New Plan…') },
     ],
   };
+}
+
+function repairSection(plan: ClusterRestoreGuide): ReportSection {
+  const words = [
+    ...chooseMembers(plan).map(({ peerUrls }) => `--ssh ${shellWord(hostOf(peerUrls[0]))}`),
+    ...(plan.gone ?? []).map(name => `--gone ${shellWord(name)}`),
+    `--from ${shellWord(plan.sources[0] ?? '')}`,
+  ];
+  const finding: ReportFinding = {
+    level: 'information',
+    title: l10n.t('etcdscope can carry out the steps below, through ssh. It shows its plan first'),
+    items: [],
+    paragraphs: [],
+    commands: [`etcdscope repair ${words.join(' ')}`],
+    action: { id: restoreActions.repair, label: l10n.t('Plan a Repair…') },
+  };
+  return { title: l10n.t('With One Command'), findings: [finding] };
 }
 
 function needsSection(plan: ClusterRestoreGuide): ReportSection {
