@@ -16,6 +16,7 @@ export const inPalette: readonly CommandName[] = [
   'showDashboard',
   'runHealthCheck',
   'diagnose',
+  'repair',
   'addToAgents',
   'importKeys',
   'exportKeys',

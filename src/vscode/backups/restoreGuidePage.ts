@@ -30,11 +30,13 @@ export function restoreGuidePage(services: SnapshotServices): ReportKind<Cluster
     exported: { title: l10n.t('Export the Restore Plan'), suffix: 'restore' },
     view: ({ content, name }) => restoreGuideView(content, name),
     run: target => askAndPlan(services, target),
-    act: (action, { connectionId }) =>
-      vscode.commands.executeCommand(
-        action === restoreActions.rebuild ? commands.rebuildSnapshot : commands.compareWith,
-        { connectionId },
-      ),
+    act: (action, { connectionId, content }) =>
+      action === restoreActions.repair
+        ? vscode.commands.executeCommand(commands.repair, { from: content.sources[0] })
+        : vscode.commands.executeCommand(
+            action === restoreActions.rebuild ? commands.rebuildSnapshot : commands.compareWith,
+            { connectionId },
+          ),
   };
 }
 

@@ -42,7 +42,7 @@ export async function askMaterial(services: Services): Promise<ChosenMaterial | 
     'Reads logs and settings, and asks each member with the client key of its node. Changes nothing.',
   );
   const choices = [
-    choice('remote', l10n.t('Through ssh…'), throughSsh, askHosts),
+    choice('remote', l10n.t('Through ssh…'), throughSsh, askNodes),
     choice(
       'folder-opened',
       l10n.t('Folder…'),
@@ -100,10 +100,20 @@ async function askFiles(isFolder: boolean): Promise<ChosenMaterial | undefined> 
   return uris && materialOfFiles(uris);
 }
 
-async function askHosts(): Promise<ChosenMaterial | undefined> {
+async function askNodes(): Promise<ChosenMaterial | undefined> {
+  const hosts = await askForHosts(l10n.t('Diagnose'));
+  return hosts && { name: hosts.join(', '), hosts };
+}
+
+/** Returns undefined if the user names none. */
+export async function askForHosts(
+  title: string,
+  known: readonly string[] = [],
+): Promise<readonly string[] | undefined> {
   const hostsIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
   const answer = await showInputBox({
-    title: l10n.t('Diagnose'),
+    title,
+    value: known.join(' '),
     prompt: l10n.t('The nodes that run etcd, as you name them for ssh, with spaces between them'),
     placeHolder: (await configuredHosts()).slice(0, 3).join(' ') || 'root@cp-1 root@cp-2 root@cp-3',
     validateInput: text =>
@@ -112,7 +122,7 @@ async function askHosts(): Promise<ChosenMaterial | undefined> {
         : l10n.t('Write each as host, user@host or user@host:port.'),
   });
   const hosts = hostsIn(answer ?? '');
-  return hosts.length > 0 ? { name: hosts.join(', '), hosts } : undefined;
+  return hosts.length > 0 ? hosts : undefined;
 }
 
 async function askContext({ log }: Services): Promise<ChosenMaterial | undefined> {

@@ -87,6 +87,8 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
       } else if (action === addAction) {
         const more = await askMaterial(services);
         await (more && diagnose(joined(content.material, more)).then(result => change(result.content)));
+      } else if (action === 'repair') {
+        await vscode.commands.executeCommand(commands.repair, { hosts: content.material.hosts });
       } else if (action === 'rebuild') {
         const paths = content.material.paths ?? [];
         const areDirectories = await Promise.all(paths.map(isDataDirectory));
