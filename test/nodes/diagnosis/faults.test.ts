@@ -5,13 +5,14 @@ import { eventually } from '../../support/eventually';
 import {
   allHosts,
   corruptDatabase,
+  etcdCertificates,
   etcdctl,
+  expireCertificates,
   fillQuota,
   foreignCertificate,
   killEtcd,
   kubeletPatience,
   manifest,
-  pki,
   whileDown,
 } from '../../support/nodes/stagedFaults';
 import { type NodeName, type Nodes, startNodes } from '../../support/nodes/startNodes';
@@ -30,7 +31,7 @@ describe('the diagnosis of real nodes', () => {
   });
   after(() => nodes?.stop());
 
-  const diagnose = (args: string, node: NodeName) => nodes.on(node, `etcdscope diagnose ${args} || [ $? = 1 ]`);
+  const diagnose = (args: string, node: NodeName) => nodes.on(node, `etcdscope diagnose --all ${args} || [ $? = 1 ]`);
 
   /** Waits until the causes are exactly these, each as `id members`, and returns the report. */
   async function expectCauses(args: string, expected: string, node: NodeName = 'desk'): Promise<string> {
@@ -192,14 +193,10 @@ describe('the diagnosis of real nodes', () => {
     });
 
     it('names expired certificates, also that of the API server, until they are renewed', async () => {
-      const expire = (ca: string, names: string) =>
-        `for name in ${names}; do openssl x509 -in $name.crt -x509toreq -key $name.key -copy_extensions copy |
-          openssl x509 -req -copy_extensions copy -CA ${ca}.crt -CAkey ${ca}.key -days -1 -out new; mv new $name.crt; done`;
-      const ofEtcd = 'etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client';
-      await onAll(whileDown(`cd ${pki}; ${expire('etcd/ca', ofEtcd)}; ${expire('ca', 'apiserver')}`));
+      await onAll(expireCertificates);
       assert.match(await expectCauses(allHosts, 'cert-expired cp1,cp2,cp3'), /kubeadm certs renew all/);
       await onAll(
-        `for name in ${ofEtcd.replaceAll('/', '-')}; do kubeadm certs renew $name --config /etc/kubeadm.yaml; done`,
+        `for name in ${etcdCertificates.replaceAll('/', '-')}; do kubeadm certs renew $name --config /etc/kubeadm.yaml; done`,
       );
       assert.match(await expectCauses(allHosts, 'cert-expired cp1'), /pki\/apiserver\.crt/);
       await nodes.on('cp1', 'kubeadm certs renew all --config /etc/kubeadm.yaml');

@@ -27,3 +27,28 @@ export const foundEmptyCluster = whileDown(
 );
 
 export const untilKubectlWrites = `timeout 120 sh -c 'until kubectl annotate --overwrite --request-timeout=5s namespace default at=$(date +%s); do sleep 2; done'`;
+
+const expire = (ca: string, names: string) =>
+  `for name in ${names}; do openssl x509 -in $name.crt -x509toreq -key $name.key -copy_extensions copy |
+          openssl x509 -req -copy_extensions copy -CA ${ca}.crt -CAkey ${ca}.key -days -1 -out new; mv new $name.crt; done`;
+export const etcdCertificates = 'etcd/server etcd/peer etcd/healthcheck-client apiserver-etcd-client';
+export const expireCertificates = whileDown(
+  `cd ${pki}; ${expire('etcd/ca', etcdCertificates)}; ${expire('ca', 'apiserver')}`,
+);
+
+/** Replaces Kubernetes with a unit of etcd 3.5 that has its own user. cp1 has flags, cp2 variables, and cp3 a configuration file. */
+export const moveToSystemd = String.raw`
+systemctl disable --now kubelet; pkill -9 'etcd|kube-' || true; rm -r /etc/kubernetes /var/lib/etcd /var/log/pods
+useradd -r etcd; install -d -o etcd /srv/etcd; install -Dt /opt/etcd /share/etcd /share/etcd?tl
+own=http://10.77.0.1$(uname -n | cut -c3)
+settings="name=$(uname -n) data-dir=/srv/etcd listen-client-urls=http://0.0.0.0:2379 advertise-client-urls=$own:2379
+  listen-peer-urls=$own:2380 initial-advertise-peer-urls=$own:2380
+  initial-cluster=cp1=http://10.77.0.11:2380,cp2=http://10.77.0.12:2380,cp3=http://10.77.0.13:2380"
+case $(uname -n) in
+  cp1) flags=$(printf ' --%s' $settings) ;;
+  cp2) printf '%s\n' $settings | sed -E 's/-/_/g; s/([^=]*)=(.*)/ETCD_\U\1\E="\2"/' >/etc/default/etcd ;;
+  cp3) printf '%s\n' $settings | sed 's/=/: /' >/etc/etcd.yaml; flags='--config-file /etc/etcd.yaml' ;;
+esac
+printf '%s\n' [Service] Type=notify User=etcd Restart=on-failure EnvironmentFile=-/etc/default/etcd "ExecStart=/opt/etcd/etcd $flags" \
+  [Install] WantedBy=multi-user.target >/etc/systemd/system/etcd.service
+systemctl enable --now --no-block etcd`;

@@ -1,0 +1,145 @@
+import assert from 'node:assert/strict';
+import { appendFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  allHosts,
+  corruptDatabase,
+  etcdctl,
+  expireCertificates,
+  fillQuota,
+  foreignCertificate,
+  foundEmptyCluster,
+  manifest,
+  moveToSystemd,
+  untilKubectlWrites,
+  whileDown,
+} from '../../support/nodes/stagedFaults';
+import { type NodeName, type Nodes, startNodes } from '../../support/nodes/startNodes';
+import { orSkip } from '../../support/reach/debianPrograms';
+import { repositoryRoot } from '../../support/repositoryRoot';
+
+const members = ['cp1', 'cp2', 'cp3'] as const;
+const repaired = /✓ Repaired: the members agree, a write succeeds, and kubectl works.*exit 0$/s;
+const refused = (reason: string) => new RegExp(`${reason}.*exit 2$`, 's');
+const restoreAlone = 'rm -r /var/lib/etcd; /share/etcdutl snapshot restore /root/own.db --data-dir /var/lib/etcd';
+
+describe('etcdscope repair on real nodes', function () {
+  this.timeout(1_200_000);
+  let nodes: Nodes;
+  before(async function () {
+    nodes = await orSkip(this, startNodes());
+  });
+  after(() => nodes?.stop());
+
+  const onAll = (commands: string) => Promise.all(members.map(node => nodes.on(node, commands)));
+  const listNamespaces = () => nodes.on('desk', 'kubectl get namespaces');
+
+  /** Checks its output, which ends with the exit code. */
+  async function repair(args: string, expected: RegExp, node: NodeName = 'desk'): Promise<void> {
+    const startedAt = Date.now();
+    const output = (await nodes.on(node, `set +e; etcdscope repair ${args} 2>&1; echo exit $?`)).trim();
+    await appendFile(
+      join(repositoryRoot, 'test-results/nodeRepairs.txt'),
+      `### ${args}: ${Date.now() - startedAt} ms\n${output}\n`,
+    );
+    assert.match(output, expected);
+  }
+
+  /** Kills a repair when a step begins. */
+  async function interrupt(args: string, step: string): Promise<void> {
+    await nodes.on(
+      'desk',
+      `: >/tmp/output; etcdscope repair ${args} &>>/tmp/output &
+      until grep -q 'Step .*${step}' /tmp/output; do kill -0 $! || { cat /tmp/output; exit 1; }; sleep 0.1; done; kill -9 $!`,
+    );
+  }
+
+  it('leaves a healthy cluster alone, replaces members, and continues with a survivor', async () => {
+    await nodes.reset(3);
+    await nodes.on('cp1', `until ${etcdctl} endpoint health --cluster; do sleep 1; done`);
+    await repair(`${allHosts} --yes`, /Nothing to repair.*exit 0$/s);
+    await repair('--ssh cp1 --gone cp3 --yes --confirm cp1', refused('cp3 still answers'));
+    await nodes.on('cp2', corruptDatabase);
+    await repair(allHosts, refused('Replace the data of cp2.*Nothing was changed'));
+    await onAll('[ ! -e /var/lib/etcdscope ]');
+    await repair(`${allHosts} --yes`, repaired);
+    await nodes.on('cp1', whileDown('rm -r /var/lib/etcd/member'));
+    await repair('--ssh cp1 --yes --confirm cp1', refused('Nothing was changed'));
+    await repair(`${allHosts} --yes`, repaired);
+
+    await nodes.on('desk', 'kubectl create namespace last');
+    await nodes.turnOff('cp2', 'cp3');
+    await repair(`${allHosts} --yes --confirm cp1`, refused('name it with --gone'));
+    await repair('--ssh cp1 --gone cp2,cp3 --yes', refused('after revision.*must stay off.*--confirm=cp1'));
+    await repair('--ssh cp1 --gone cp2,cp3 --yes --confirm cp1', repaired);
+    assert.match(await listNamespaces(), /last/);
+    await repair('--ssh cp1 --gone cp2,cp3 --yes --confirm cp1', /Nothing to repair/);
+  });
+
+  it('restores a backup once, undoes or finishes an interrupted restore, and replaces a founder', async () => {
+    await nodes.reset(3);
+    await nodes.on('desk', 'etcdscope snapshot save /root/backup.db --ssh cp1; kubectl create namespace later');
+    const restore = `${allHosts} --from /root/backup.db --yes --confirm cp1`;
+    await interrupt(restore, 'Stop etcd (cp3)');
+    await repair(`${allHosts} --undo --yes`, /is undone.*exit 0$/s);
+    await nodes.on('cp1', untilKubectlWrites);
+    assert.match(await listNamespaces(), /later/);
+    await interrupt(restore, 'Start etcd (cp2)');
+    await repair(`${allHosts} --undo --yes`, refused('past the point'));
+    await repair(restore, repaired);
+    assert.doesNotMatch(await listNamespaces(), /later/);
+    await repair(restore, refused('already restored.*--confirm=cp1-again'));
+
+    await nodes.on('cp1', `${foundEmptyCluster}; until ${etcdctl} endpoint health; do sleep 1; done`);
+    await repair(`${allHosts} --yes`, refused('empty cluster of cp1.*--confirm=cp1'));
+    await repair(`${allHosts} --yes --confirm cp1`, repaired);
+    await nodes.on(
+      'cp3',
+      `${etcdctl} snapshot save /root/own.db; ${whileDown(restoreAlone)}; until ${etcdctl} put /a b; do sleep 1; done`,
+    );
+    await repair(`${allHosts} --yes --confirm cp1`, refused('Two sets of data compete.*cp1, cp2.*cp3'));
+  });
+
+  it('rebuilds an only member on the node itself, renews certificates, and frees space', async () => {
+    await nodes.reset(1);
+    await nodes.on('cp1', `kubectl create namespace last; ${corruptDatabase}; chown admin ${manifest}`);
+    await repair('--ssh cp1 --yes --confirm cp1', refused('other than root can change'));
+    await nodes.on('cp1', `chown root ${manifest}`);
+    await repair('--yes --confirm cp1', repaired, 'cp1');
+    assert.match(await listNamespaces(), /last/);
+    const fill = `${whileDown(`sed -i '/- --data-dir/a\\    - --quota-backend-bytes=16777216' ${manifest}`)}; ${fillQuota(etcdctl)}`;
+    for (const fault of [expireCertificates, foreignCertificate, fill]) {
+      await nodes.on('cp1', fault);
+      await repair('--ssh cp1 --yes', repaired);
+    }
+    await nodes.on('cp1', whileDown(`sed -i 's/^    - --data-dir/   - --data-dir/' ${manifest}`));
+    await repair('--ssh cp1 --yes', refused('does not carry out.*On cp1, as root'));
+  });
+
+  it('replaces a member and restores a backup under systemd', async () => {
+    await nodes.reset(3);
+    await onAll(moveToSystemd);
+    await nodes.on(
+      'cp1',
+      'until /share/etcdctl put /key saved; do sleep 1; done; /share/etcdctl snapshot save /share/unit.db; /share/etcdctl put /key later',
+    );
+    const expectValue = async (value: string) =>
+      assert.deepEqual(
+        await onAll('/share/etcdctl get /key --print-value-only'),
+        members.map(() => `${value}\n`),
+      );
+    await nodes.on(
+      'cp2',
+      'systemctl stop etcd; dd if=/dev/zero of=/srv/etcd/member/snap/db bs=4096 count=2 conv=notrunc',
+    );
+    await repair(`${allHosts} --yes`, /Repaired.*exit 0$/s);
+    await expectValue('later');
+    const restore = `${allHosts} --from /share/unit.db --yes --confirm cp1`;
+    await interrupt(restore, 'Stop etcd (cp2)');
+    await repair(`${allHosts} --undo --yes`, /is undone.*exit 0$/s);
+    await repair(restore, /Repaired.*exit 0$/s);
+    await expectValue('saved');
+    await nodes.on('cp3', 'systemctl stop etcd; rm -r /srv/etcd');
+    await repair('--yes', /Repaired.*exit 0$/s, 'cp3');
+  });
+});
