@@ -588,7 +588,6 @@ export const commandList = {
     menus: [keyspace.row('2_open@4', is('past')), keyspace.row('inline@1', is('past'))],
   },
   runHealthCheck: { title: 'Run Health Check', icon: 'pulse', menus: [inCheck('0_health@1', is('connection live'))] },
-  repair: { title: 'Repair…' },
   diagnose: {
     title: 'Diagnose…',
     icon: 'pulse',

@@ -2,8 +2,11 @@
 
 import type { commandList } from './commandList';
 
+/** Only the buttons of other pages run these, so package.json does not declare them. */
+type InternalCommand = 'repair';
+
 /** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
-export type CommandName = keyof typeof commandList;
+export type CommandName = keyof typeof commandList | InternalCommand;
 
 /** The ids of the commands by name, such as `etcdscope.openKey` for `openKey`. Only its type knows the names, so it cannot be enumerated. */
 export const commands = new Proxy({}, { get: (_, name) => `etcdscope.${String(name)}` }) as {

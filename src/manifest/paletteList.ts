@@ -16,7 +16,6 @@ export const inPalette: readonly CommandName[] = [
   'showDashboard',
   'runHealthCheck',
   'diagnose',
-  'repair',
   'addToAgents',
   'importKeys',
   'exportKeys',

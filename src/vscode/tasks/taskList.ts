@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { CapabilityName } from '../../capabilities';
 import { commandList } from '../../manifest/commandList';
-import { type CommandName, commands } from '../../manifest/commands';
+import { commands } from '../../manifest/commands';
 import type { CommandEntry } from '../../manifest/menuPlaces';
 
 /** A command of package.json as VS Code returns it. A translated title comes with its original. */
@@ -16,7 +16,7 @@ export interface TaskGroup {
   readonly tasks: readonly { readonly command: string; readonly title: string; readonly words: string }[];
 }
 
-type Words = Readonly<Partial<Record<CommandName, string>>>;
+type Words = Readonly<Partial<Record<keyof typeof commandList, string>>>;
 
 /** The groups, each with its commands and the other words by which people search for them. */
 const groups = (): readonly (readonly [label: string, words: Words])[] => [
@@ -159,7 +159,7 @@ export function offeredTasks(
   const titles = new Map(
     declared.map(({ command, title }) => [command, typeof title === 'string' ? title : title.value]),
   );
-  const isOffered = (name: CommandName) => {
+  const isOffered = (name: keyof typeof commandList) => {
     const { palette = [] }: CommandEntry = commandList[name];
     return palette && name !== 'allTasks' && palette.every(condition => isTrue(condition, value));
   };
@@ -168,7 +168,7 @@ export function offeredTasks(
   return [...grouped, [l10n.t('More'), Object.fromEntries(others.map(name => [name, '']))] as const]
     .map(([label, words]) => ({
       label,
-      tasks: (Object.entries(words) as [CommandName, string][])
+      tasks: (Object.entries(words) as [keyof typeof commandList, string][])
         .filter(([name]) => isOffered(name))
         .map(([name, words]) => ({ command: commands[name], title: titles.get(commands[name]) ?? name, words })),
     }))
