@@ -5,7 +5,6 @@ import { count, flag, list, oneOf, optional, record, type Shape, text } from '..
 import type { MaterialFile } from '../core/diagnosis/readMaterial';
 import type { ReadOptions } from '../core/inspection/inspect';
 import type { AuditLog } from '../core/kubernetes/audit/auditLog';
-import type { RebuildSource } from '../core/snapshot/rebuild/rebuildSnapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
 import { Completeness, rangesOfInput } from './completeness';
@@ -13,7 +12,7 @@ import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
 import type { NodeAccess } from './nodeAccess';
 import type { Named, NameOptions } from './search/resolveName';
-import type { ClusterSource, FileSource, SnapshotSource, Source } from './source';
+import type { ClusterSource, FileSource, Remains, SnapshotSource, Source } from './source';
 import type { SourceGap } from './sourceGaps';
 
 /** A snapshot as a file, which can be too corrupted to have keys. */
@@ -24,13 +23,6 @@ export interface SnapshotFile {
   /** True if the file has changed since it was opened. */
   readonly isChanged?: boolean;
   readonly kine?: SnapshotSource['file']['kine'];
-}
-
-/** What is left of a cluster: files that can be too corrupted to open as a source. */
-export interface Remains {
-  readonly sources: readonly RebuildSource[];
-  /** Opens their history, for the times in it. The caller closes it. */
-  openHistory(): Promise<FileSource & { close(): Promise<void> }>;
 }
 
 /** What a capability can need, by its name. */

@@ -3,8 +3,7 @@ import type { NodeProfile } from '../core/nodes/nodeProfile';
 import type { NodeSetup } from '../core/nodes/nodeSetup';
 import type { NodeShell } from '../core/repair/nodeShell';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import type { Remains } from './capability';
-import type { ClusterSource, FileSource } from './source';
+import type { ClusterSource, FileSource, Remains } from './source';
 
 /** The machines that the user has named for a repair. All methods throw `EtcdscopeError`, also `cancelled`. */
 export interface NodeAccess {

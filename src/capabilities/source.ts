@@ -1,10 +1,12 @@
 /** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
+
 import type { EtcdStore } from '../core/etcd';
 import type { KeyCache } from '../core/keyspace/cache/keyCache';
 import type { HeldStates } from '../core/keyspace/history/heldStates';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
 import { ReadableKeyspace, WritableKeys } from '../core/keyspace/readableKeyspace';
 import type { SnapshotStore, WriteAheadLog } from '../core/snapshot';
+import type { RebuildSource } from '../core/snapshot/rebuild/rebuildSnapshot';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 
 export type Source = ClusterSource | FileSource;
@@ -117,4 +119,11 @@ export function currentStore({ store, revision }: Source): EtcdStore | undefined
 /** Returns the source with the earlier states that are held of it, or the source itself for undefined. */
 export function withHeldStates(source: Source, held: HeldStates | undefined): Source {
   return held ? { ...source, wholeReader: held.over(source.wholeReader) } : source;
+}
+
+/** What is left of a cluster: files that can be too corrupted to open as a source. */
+export interface Remains {
+  readonly sources: readonly RebuildSource[];
+  /** Opens their history, for the times in it. The caller closes it. */
+  openHistory(): Promise<FileSource & { close(): Promise<void> }>;
 }

@@ -1,8 +1,7 @@
 /** Carries out a repair, or the rest of one. It stops at the first step that fails. */
 
-import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
+import { openRegularFile } from '../base/regularFile';
 import { checkFreeSpace, createWorkFolder } from '../nodes/drivers/commonDriver';
 import { findWorkFolder, nodeFolder, snapshotFile } from '../nodes/drivers/driver';
 import { writeCommands, writeScript } from '../nodes/nodeScript';
@@ -176,11 +175,15 @@ function receive({ length }: Uint8Array): string {
 
 async function upload({ node, file }: NodeStep<'upload'>, run: string, shell: NodeShell): Promise<void> {
   const folder = findWorkFolder(node, run);
-  const { size } = await stat(file);
-  await expectSuccess(
-    shell.run(writeScript(node, run, [createWorkFolder, `rm -f ${snapshotFile}`, checkFreeSpace('"$work"', size)])),
-  );
-  for await (const part of createReadStream(file, { highWaterMark: uploadPart })) {
-    await expectSuccess(shell.run(`${receive(part)} >>${folder}/snapshot.db`, part));
+  const { handle, size } = await openRegularFile(file);
+  try {
+    await expectSuccess(
+      shell.run(writeScript(node, run, [createWorkFolder, `rm -f ${snapshotFile}`, checkFreeSpace('"$work"', size)])),
+    );
+    for await (const part of handle.createReadStream({ highWaterMark: uploadPart })) {
+      await expectSuccess(shell.run(`${receive(part)} >>${folder}/snapshot.db`, part));
+    }
+  } finally {
+    await handle.close();
   }
 }

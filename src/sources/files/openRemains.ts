@@ -1,5 +1,5 @@
 /** Finds the databases and logs in what a user names for a rebuild. Unlike a source, they need not be readable. */
-import type { Remains } from '../../capabilities/capability';
+import type { Remains } from '../../capabilities/source';
 import { EtcdscopeError } from '../../core/base/errors';
 import { findMemberFiles } from '../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../core/snapshot/archive/unpacking';

@@ -4,8 +4,9 @@ import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, type Remains } from '../../capability';
+import { argument, type Capability, field, inputOf } from '../../capability';
 import { parseRevision, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';
+import type { Remains } from '../../source';
 import { type Rebuilt, rebuildView } from './rebuildView';
 
 export type { Rebuilt };

@@ -25,9 +25,9 @@ import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot'
 import type { ReportFinding } from '../../../report/reportView';
 import { rebuildView } from '../../backups/rebuild/rebuildView';
 import { findMissingKeys, sampleEncryptedValues } from '../../backups/restoreGuide/snapshotNeeds';
-import type { Remains } from '../../capability';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { namespaceKeys } from '../../knownRegistries';
+import type { Remains } from '../../source';
 import type { Survey } from './surveyNodes';
 
 export interface RebuiltData extends PreparedData {

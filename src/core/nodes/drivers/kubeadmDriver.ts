@@ -31,7 +31,6 @@ export const kubeadmCertificates = {
 
 const findManifest = `manifest=$(ls ${manifests}/etcd.yaml 2>/dev/null || ls ${stoppedManifests}/etcd.yaml)`;
 
-/** A kubelet keeps running with an expired certificate, but does not start with one. */
 const requireKubeletCertificate = check(
   `! ${isKubeletExpired}`,
   'The client certificate of the kubelet has expired. Replace it first.',
