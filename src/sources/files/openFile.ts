@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { removeLeftFolders } from '../../core/base/ownNames';
 import type { SnapshotStore } from '../../core/snapshot';
-import { readFormat } from '../../core/snapshot/archive/unpacking';
+import { isCompressed, readFormat } from '../../core/snapshot/archive/unpacking';
 import { openSnapshot } from '../../core/snapshot/openSnapshot';
 import { unpackKine } from './unpackKine';
 import { unpackArchivedSnapshot } from './unpackLog';
@@ -50,7 +50,7 @@ export async function openSnapshotFile(path: string, opening: FileOpening): Prom
 export async function unpackDatabase(path: string, opening: FileOpening): Promise<UnpackedSnapshot | undefined> {
   const { unpackingDirectory } = opening;
   const { format, content } = await readFormat(path);
-  const isPacked = format === 'gzip' || format === 'zlib';
+  const isPacked = isCompressed(format);
   const unpack =
     content === 'zip' || content === 'tar'
       ? unpackArchivedSnapshot

@@ -1,12 +1,17 @@
 import { rmSync } from 'node:fs';
 import { type FileHandle, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { pipeline } from 'node:stream';
-import { createUnzip } from 'node:zlib';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
 import { makeOwnFolder } from '../../core/base/ownNames';
 import { createPrivateFile } from '../../core/base/regularFile';
-import { maxUnpackedBytes, requireSpace, tooLarge, unpackError } from '../../core/snapshot/archive/unpacking';
+import {
+  decompress,
+  maxUnpackedBytes,
+  readFormat,
+  requireSpace,
+  tooLarge,
+  unpackError,
+} from '../../core/snapshot/archive/unpacking';
 import { digestBytes } from '../../core/snapshot/jobs/digest';
 import type { KineOrigin } from '../../core/snapshot/kine/convertKine';
 import { openForReading } from '../../core/snapshot/openSnapshot';
@@ -47,8 +52,8 @@ export interface UnpackedSnapshot {
 /** The largest quota that etcd recommends, in bytes (server/storage/quota.go). Databases are rarely larger. */
 const maxUnconfirmedBytes = 8 * 1024 ** 3;
 
-/** The maximum compression ratio of Deflate (https://zlib.net/zlib_tech.html). It limits the size to which a file can unpack. */
-const maxCompressionRatio = 1032;
+/** Sources: https://zlib.net/zlib_tech.html; RFC 8878, with 4 bytes for a block. They limit the size to which a file can unpack. */
+const maxCompressionRatios = { gzip: 1032, zstd: 32_768 };
 
 /**
  * Maximum number of bytes after a database that are unpacked as well, so that they can be reported. A copy from a data
@@ -63,7 +68,7 @@ const spaceCheckInterval = 64 * 1024 ** 2;
 const chunkBytes = 256 * 1024;
 
 /**
- * Unpacks a gzip or zlib file into a separate directory below `parent`. Removes everything if that fails.
+ * Unpacks a gzip, zlib or zstd file into a separate directory below `parent`. Removes everything if that fails.
  * @throws EtcdscopeError `snapshot.unreadable`; `snapshot.notDatabase` as soon as the first pages are unpacked and are
  *   not those of a database; `snapshot.notUnpacked` with facts `path` and `reason`: `damaged`, `tooLarge` (with
  *   `limit`), `noSpace`, or an errno code; `cancelled`, also if the user does not want a database of this size.
@@ -99,14 +104,15 @@ export async function unpackSnapshot(
  */
 async function unpackInto(target: FileHandle, path: string, directory: string, options: UnpackOptions): Promise<void> {
   const { signal, onProgress, maxBytes = maxUnpackedBytes } = options;
+  const format = (await readFormat(path)).format === 'zstd' ? 'zstd' : 'gzip';
   const { handle, size } = await openForReading(path);
   const packed = handle.createReadStream();
   // Leaving the loop early ends both streams. Their errors are thrown in the loop.
-  const unpacked = pipeline(packed, createUnzip({ chunkSize: chunkBytes }), () => undefined);
+  const unpacked = decompress(packed, format, chunkBytes);
   let written = 0;
   let databaseBytes: number | undefined;
   let checkSpaceAt = 0;
-  for await (const chunk of unpacked as AsyncIterable<Uint8Array>) {
+  for await (const chunk of unpacked) {
     throwIfAborted(signal);
     if (written >= checkSpaceAt) {
       checkSpaceAt += spaceCheckInterval;
@@ -119,7 +125,7 @@ async function unpackInto(target: FileHandle, path: string, directory: string, o
     if (databaseBytes === undefined && written >= metaPagesEnd) {
       const { highWater, pageSize } = readDatabaseLayout(target.fd, written);
       databaseBytes = highWater * pageSize;
-      await confirmSize(Math.min(databaseBytes, size * maxCompressionRatio), directory, options);
+      await confirmSize(Math.min(databaseBytes, size * maxCompressionRatios[format]), directory, options);
     }
     if (databaseBytes !== undefined && written > databaseBytes + digestBytes + maxExtraBytes) {
       await target.truncate(databaseBytes);

@@ -24,7 +24,7 @@ async function askForFile(): Promise<vscode.Uri | undefined> {
     title: l10n.t('Open Snapshot File'),
     openLabel: l10n.t('Open Snapshot'),
     // The snapshots of k3s and RKE2 have no ending.
-    filters: { [l10n.t('All Files')]: ['*'], [l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip', 'snap'] },
+    filters: { [l10n.t('All Files')]: ['*'], [l10n.t('Snapshots of etcd')]: ['db', 'gz', 'zip', 'snap', 'zst'] },
   });
   return files?.[0];
 }

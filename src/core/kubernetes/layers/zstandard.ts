@@ -2,9 +2,11 @@
  * Zstandard (RFC 8878). Node.js has it since 22.15. The oldest supported VS Code, 1.100, runs on Node.js 20, and needs two packages: one
  * that unpacks immediately, and a large one that also packs, which loads when the first such value is saved.
  */
+
 import * as nodeZlib from 'node:zlib';
 import { Decompress } from 'fzstd';
 import { joinBytes, startsWithBytes } from '../../base/bytes';
+import { blockHeaderBytes, readBlockHeader, readFrameHeader } from '../../base/zstdHeaders';
 import { withTimeLimit } from '../search/textPattern';
 import { unpackWhole } from './deflated';
 import { type LayerFormat, LayerTooLargeError } from './layer';
@@ -75,21 +77,14 @@ export function unpackFrame(bytes: Uint8Array, maxSize: number): Uint8Array | un
 
 /** Returns how many bytes of memory a frame requires (RFC 8878, section 3.1.1.1), and where it ends. */
 function readFrame(bytes: Uint8Array): { readonly window: number; readonly end: number } {
-  const byteAt = (index: number) => bytes[index] ?? 0;
-  const descriptor = byteAt(4);
-  const isSingleSegment = (descriptor & 0x20) !== 0;
-  const sizeAt = (isSingleSegment ? 5 : 6) + ([0, 1, 2, 4][descriptor & 3] ?? 0);
-  const sizeLength = descriptor >> 6 === 0 && !isSingleSegment ? 0 : 2 ** (descriptor >> 6);
-  const size = bytes.subarray(sizeAt, sizeAt + sizeLength).reduce((sum, byte, index) => sum + byte * 256 ** index, 0);
-  const window = isSingleSegment ? size : 2 ** (10 + (byteAt(5) >> 3)) * (1 + (byteAt(5) & 7) / 8);
-  let at = sizeAt + sizeLength;
+  const { window, length, hasChecksum } = readFrameHeader(bytes);
+  let at = length;
   for (let isLast = false; !isLast && at < bytes.length; ) {
-    const header = byteAt(at) + byteAt(at + 1) * 256 + byteAt(at + 2) * 65_536;
-    isLast = (header & 1) !== 0;
-    // A block that repeats a single byte contains only this one.
-    at += 3 + ((header & 6) === 2 ? 1 : header >> 3);
+    const block = readBlockHeader(bytes, at);
+    isLast = block.isLast;
+    at += blockHeaderBytes + block.length;
   }
-  return { window, end: at + (descriptor & 4 ? 4 : 0) };
+  return { window, end: at + (hasChecksum ? 4 : 0) };
 }
 
 async function packWithPackage(content: Uint8Array): Promise<Uint8Array> {

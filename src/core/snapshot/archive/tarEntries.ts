@@ -7,10 +7,11 @@
  * reports no error for a corrupted pax header, whose file then has a different name, or for an archive that is truncated between two files.
  * A write-ahead log would silently lack a segment. test/unit/sources/unpackLog.test.ts shows both, and fails when the package changes.
  */
-import { joinBytes } from '../../base/bytes';
+
 import { drain } from '../../base/collections';
 import type { ArchiveEntry } from './archiveEntry';
-import { notUnpacked } from './unpacking';
+import { ByteStream } from './byteStream';
+import { notUnpacked } from './notUnpacked';
 
 /** A file has one to three headers, and the data directories of a cluster have some hundred files. */
 export const maxHeaders = 20_000;
@@ -157,45 +158,4 @@ function paxRecords(bytes: Buffer): ReadonlyMap<string, string> {
     at = end;
   }
   return records;
-}
-
-/** Reads a stream in parts of any length. */
-class ByteStream {
-  private readonly chunks: AsyncIterator<Uint8Array>;
-  private rest: Uint8Array = new Uint8Array(0);
-
-  constructor(source: AsyncIterable<Uint8Array>) {
-    this.chunks = source[Symbol.asyncIterator]();
-  }
-
-  /**
-   * Yields the next bytes in pieces.
-   * @throws EtcdscopeError `snapshot.notUnpacked` with the reason `damaged` if the stream ends before.
-   */
-  async *pieces(bytes: number): AsyncGenerator<Uint8Array, void> {
-    let left = bytes;
-    while (left > 0) {
-      const piece = this.rest.subarray(0, left);
-      this.rest = this.rest.subarray(piece.length);
-      left -= piece.length;
-      if (piece.length > 0) {
-        yield piece;
-      } else {
-        const next = await this.chunks.next();
-        if (next.done) {
-          throw notUnpacked('damaged');
-        }
-        this.rest = next.value;
-      }
-    }
-  }
-
-  /** Returns the next bytes as one array. */
-  async take(bytes: number): Promise<Buffer> {
-    const pieces: Uint8Array[] = [];
-    for await (const piece of this.pieces(bytes)) {
-      pieces.push(piece);
-    }
-    return Buffer.from(joinBytes(pieces).buffer);
-  }
 }

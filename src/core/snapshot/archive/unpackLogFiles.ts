@@ -1,14 +1,13 @@
 import { type FileHandle, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { pipeline } from 'node:stream';
-import { createUnzip } from 'node:zlib';
 import { type Entry, fromFdPromise, type ZipFile } from 'yauzl';
 import { createPrivateFile, openRegularFile, statRegularFile } from '../../base/regularFile';
 import { maxSegmentBytes } from '../wal/logFiles';
 import type { ArchiveEntry, ArchiveProgress } from './archiveEntry';
 import { type FileFormat, formatOf, withStart } from './fileFormat';
+import { notUnpacked } from './notUnpacked';
 import { tarEntries } from './tarEntries';
-import { limited, notUnpacked, readFormat, requireSpace, unpackError } from './unpacking';
+import { decompress, limited, readFormat, requireSpace, unpackError } from './unpacking';
 
 /** The files of a member that matter to its log, by the end of their path (etcd-io/etcd, server/storage). */
 const memberFiles = {
@@ -73,9 +72,7 @@ async function* packedTar(
 ): AsyncGenerator<ArchiveEntry, void> {
   const packed = handle.createReadStream({ autoClose: false });
   try {
-    // The errors of both streams are thrown in the loop.
-    const archive = format === 'gzip' || format === 'zlib' ? pipeline(packed, createUnzip(), () => undefined) : packed;
-    for await (const entry of tarEntries(limited(archive))) {
+    for await (const entry of tarEntries(limited(decompress(packed, format)))) {
       progress.read = packed.bytesRead;
       yield entry;
     }

@@ -1,10 +1,13 @@
 /** What unpacking a snapshot and an archive of a write-ahead log have in common. */
+
 import { type FileHandle, statfs } from 'node:fs/promises';
-import { pipeline } from 'node:stream';
+import { pipeline, type Readable } from 'node:stream';
 import { createUnzip } from 'node:zlib';
-import { type ErrorFacts, EtcdscopeError, isEtcdscopeError } from '../../base/errors';
+import { EtcdscopeError, isEtcdscopeError } from '../../base/errors';
 import { openRegularFile } from '../../base/regularFile';
 import { type FileFormat, formatBytes, formatOf } from './fileFormat';
+import { notUnpacked } from './notUnpacked';
+import { unpackZstd } from './zstdStream';
 
 /**
  * Maximum size in bytes: four times the largest database that etcd's documentation suggests (8 GB). A small file can
@@ -30,10 +33,10 @@ export async function readFormat(path: string): Promise<PackedFormat> {
   try {
     const { buffer, bytesRead } = await file.handle.read(new Uint8Array(formatBytes), 0, formatBytes, 0);
     const format = formatOf(buffer.subarray(0, bytesRead));
-    if (format !== 'gzip' && format !== 'zlib') {
+    if (!isCompressed(format)) {
       return format === undefined ? {} : { format, content: format };
     }
-    const content = await firstUnpacked(file.handle);
+    const content = await firstUnpacked(file.handle, format);
     return { format, ...(content && { content }) };
   } catch {
     return {};
@@ -42,11 +45,29 @@ export async function readFormat(path: string): Promise<PackedFormat> {
   }
 }
 
-async function firstUnpacked(handle: FileHandle): Promise<FileFormat | undefined> {
+export function isCompressed(format: FileFormat | undefined): boolean {
+  return format === 'gzip' || format === 'zlib' || format === 'zstd';
+}
+
+/**
+ * Returns the content of a stream, unpacked if its format is compressed. The errors of both are thrown in the loop over it.
+ * @param chunkSize Bytes that zlib unpacks at once.
+ */
+export function decompress(
+  packed: Readable,
+  format: FileFormat | undefined,
+  chunkSize?: number,
+): AsyncIterable<Uint8Array> {
+  if (format === 'zstd') {
+    return unpackZstd(packed);
+  }
+  return isCompressed(format) ? pipeline(packed, createUnzip({ chunkSize }), () => undefined) : packed;
+}
+
+async function firstUnpacked(handle: FileHandle, format: FileFormat | undefined): Promise<FileFormat | undefined> {
   const packed = handle.createReadStream({ start: 0, autoClose: false });
   try {
-    const unpacked = pipeline(packed, createUnzip(), () => undefined);
-    for await (const chunk of unpacked as AsyncIterable<Uint8Array>) {
+    for await (const chunk of decompress(packed, format)) {
       return formatOf(chunk);
     }
     return undefined;
@@ -57,10 +78,6 @@ async function firstUnpacked(handle: FileHandle): Promise<FileFormat | undefined
   }
 }
 
-export function notUnpacked(reason: string, facts: ErrorFacts = {}): EtcdscopeError {
-  return new EtcdscopeError('snapshot.notUnpacked', { reason, ...facts });
-}
-
 export function tooLarge(limit: number): EtcdscopeError {
   return notUnpacked('tooLarge', { limit });
 }
@@ -69,11 +86,12 @@ export function tooLarge(limit: number): EtcdscopeError {
 export async function* limited(
   chunks: AsyncIterable<Uint8Array>,
   count = { bytes: 0 },
+  maxBytes = maxUnpackedBytes,
 ): AsyncGenerator<Uint8Array, void> {
   for await (const chunk of chunks) {
     count.bytes += chunk.length;
-    if (count.bytes > maxUnpackedBytes) {
-      throw tooLarge(maxUnpackedBytes);
+    if (count.bytes > maxBytes) {
+      throw tooLarge(maxBytes);
     }
     yield chunk;
   }
