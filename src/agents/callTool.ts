@@ -15,6 +15,8 @@ import { withGaps } from '../capabilities/completeness';
 import { Concealer } from '../capabilities/concealer';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
 import { decrypting } from '../capabilities/encryption/atRest/decrypting';
+import { openAtRest } from '../capabilities/encryption/atRest/openAtRest';
+import { readKeyFile } from '../capabilities/encryption/atRest/readConfiguration';
 import { withResolvedName } from '../capabilities/namedInput';
 import type { Source } from '../capabilities/source';
 import { corruptionSentence } from '../capabilities/sourceFacts';
@@ -152,13 +154,18 @@ async function run(
   }
   const configuration = allowed(connection);
   const checked = checkedInput(capability, choice, given);
-  const source = await host.open(configuration);
+  const whole = await host.open(configuration);
+  const isKeyless = await usesTokenOrArchive(whole);
+  const source = isKeyless ? withoutKeys(whole) : whole;
   const { id } = source.configuration;
-  const atRest = await host.atRestOf(source);
+  const atRest = isKeyless ? openAtRest(source) : await host.atRestOf(source);
   const conceal = new Concealer(source.etcdPrefixes);
   const completeness = completenessOf(capability, source, checked);
   const openSource = async (other: string) => {
     const opened = await host.open(allowed(other));
+    if (!isKeyless && (await usesTokenOrArchive(opened))) {
+      throw new ToolError('Agents cannot use the token or the archive that opens the Secrets of the other connection.');
+    }
     return completeness?.uses(opened) ?? opened;
   };
   const auditLog = capability.usesAuditLog ? await host.auditLogOf(source, signal) : undefined;
@@ -270,4 +277,18 @@ function pagesOf(text: string, limit: number): readonly string[] {
     start = end;
   }
   return pages.length > 0 ? pages : [''];
+}
+
+/** These open the keys of all CAs, so agents see the values of such a connection encrypted. */
+async function usesTokenOrArchive({ configuration: { encryptionConfigurationFile: file } }: Source): Promise<boolean> {
+  // Decrypting reports why a file cannot be read.
+  const keyFile = file === undefined ? undefined : await readKeyFile(file).catch(() => undefined);
+  return keyFile !== undefined && keyFile.kind !== 'configuration';
+}
+
+function withoutKeys(source: Source): Source {
+  return {
+    ...source,
+    configuration: { ...source.configuration, encryptionConfigurationFile: undefined, kmsPlugins: undefined },
+  };
 }

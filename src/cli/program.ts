@@ -50,7 +50,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .configureHelp({ formatHelp, subcommandTerm: command => command.name() })
     .configureOutput({ outputError: () => undefined, getOutHelpWidth: () => terminal.text.columns ?? 80 })
     .option('--endpoints <urls>', 'The members to connect to, with commas. Default: 127.0.0.1:2379')
-    .option('--metrics-endpoints <urls>', 'Their --listen-metrics-urls, if the client port and 2381 serve no metrics.')
+    .option('--metrics-endpoints <urls>', 'Their --listen-metrics-urls, if the usual ports serve no metrics.')
     .option('--cacert <file>', 'The certificate of the CA.')
     .option('--cert <file>', 'The client certificate.')
     .option('--key <file>', 'The key of the client certificate.')
@@ -69,13 +69,20 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--kubeconfig <file>', 'The kubeconfig that kubectl uses.')
     .option('--kube-namespace <name>', 'The namespace of those pods, if several have some.')
     .option('-c, --connection <name>', 'A connection in the settings of VS Code.', collect)
-    .option('--snapshot <file>', 'A snapshot or a data directory, instead of a cluster.', collect)
+    .option(
+      '--snapshot <file>',
+      'A snapshot or a data directory, instead of a cluster. Also HOST:/FILE, or - for a pipe.',
+      collect,
+    )
     .option(
       '--wal <folder>',
       'A write-ahead log, instead of a cluster. --snapshot adds the keys from before it.',
       collect,
     )
-    .option('--encryption-configuration <file>', 'The EncryptionConfiguration of the API servers, to decrypt values.')
+    .option(
+      '--encryption-configuration <file>',
+      'The EncryptionConfiguration of the API servers, to decrypt values. Or the token file of k3s or RKE2, or static_kuberesources of OpenShift.',
+    )
     .option('--command-timeout <duration>', 'The time limit of each call. Default: 10s')
     .option('--settings <file>', 'The settings.json of VS Code, if it is not in its usual place.')
     .option('--dry-run', 'Changes nothing, and writes no file.')
@@ -86,6 +93,10 @@ function createProgram(session: Session): { readonly program: Command; readonly 
       }
       if (kubeconfig === '' || kubeContext === '') {
         throw new UsageError('The context or the kubeconfig is empty. Check the variables in the command.');
+      }
+      // The error for a missing file would repeat it.
+      if (/^K10[\da-f]*::/.test(options.encryptionConfiguration ?? '')) {
+        throw new UsageError('Give the file with the token, not the token itself: other users can see options.');
       }
       if (kubeconfig !== undefined) {
         process.env.KUBECONFIG = resolve(kubeconfig);

@@ -80,7 +80,7 @@ export class Session {
     const { openAtRest, readConfiguration } = await import('../capabilities/encryption/atRest');
     if (file !== undefined) {
       // An invalid file fails the command. Otherwise, values would stay encrypted without an explanation.
-      await readConfiguration(file);
+      await readConfiguration(file, source.wholeReader);
     }
     const atRest = openAtRest(source);
     this.disposables.push(atRest);

@@ -81,6 +81,7 @@ export type ErrorCode =
   | 'operation.badInput'
   // Encryption at rest
   | 'encryption.badConfiguration'
+  | 'encryption.noConfiguration'
   | 'encryption.badKeyName'
   | 'encryption.malformed'
   | 'encryption.unknownProvider'

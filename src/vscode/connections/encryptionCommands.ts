@@ -1,9 +1,9 @@
 /** The commands that give a connection the keys to its encrypted values. */
 
 import * as l10n from '@vscode/l10n';
-import { readConfiguration } from '../../capabilities/encryption/atRest/readConfiguration';
+import { type KeyFile, readKeyFile } from '../../capabilities/encryption/atRest/readConfiguration';
 import { isRecord } from '../../core/base/isRecord';
-import type { EncryptionConfiguration, KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
+import type { KmsProvider } from '../../core/encryption/configuration/encryptionConfiguration';
 import { askConfigurationFile } from '../shared/atRest/askConfigurationFile';
 import type { Connection } from '../shared/connections/connection';
 import type { SnapshotKeys } from '../shared/connections/snapshot/snapshotList';
@@ -30,7 +30,7 @@ export async function setEncryptionConfiguration(services: ConnectionFeatureServ
   }
   const { file } = answer;
   let kmsPlugins = before;
-  for (const provider of file === undefined ? [] : pluginsOf(await readConfiguration(file))) {
+  for (const provider of file === undefined ? [] : pluginsOf(await readKeyFile(file))) {
     if (kmsPlugins?.[provider.name] === undefined) {
       const socket = await askWhetherToCall(title, provider);
       kmsPlugins = socket === undefined ? kmsPlugins : withPlugin(kmsPlugins, provider.name, socket);
@@ -47,7 +47,7 @@ export async function setKmsPlugin(services: ConnectionFeatureServices, target: 
     return;
   }
   const { encryptionConfigurationFile: file, kmsPlugins } = connection.configuration;
-  const named = file === undefined ? [] : pluginsOf(await readConfiguration(file));
+  const named = file === undefined ? [] : pluginsOf(await readKeyFile(file));
   const names = [...new Set([...named.map(({ name }) => name), ...Object.keys(kmsPlugins ?? {})])];
   const name = pluginIn(target) ?? (await askPluginName(title, names));
   const endpoint = named.find(provider => provider.name === name)?.endpoint ?? '';
@@ -67,7 +67,8 @@ async function setKeys(
 }
 
 /** Returns the KMS v2 plugins of a configuration, without duplicates. */
-function pluginsOf({ entries }: EncryptionConfiguration): readonly KmsProvider[] {
+function pluginsOf(file: KeyFile): readonly KmsProvider[] {
+  const entries = file.kind === 'token' ? [] : file.configuration.entries;
   const providers = entries.flatMap(({ providers }) => providers);
   const plugins = providers.filter(provider => provider.kind === 'kms').filter(({ version }) => version === 'v2');
   return [...new Map(plugins.map(provider => [provider.name, provider])).values()];

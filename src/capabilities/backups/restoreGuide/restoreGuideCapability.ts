@@ -102,7 +102,7 @@ export async function restoreGuideOf(
         : (await namespaceKeys(reader, 'kube-system', '')).length > 0,
     madeAt: Date.now(),
     keyNames: samples && [...samples.keys()],
-    missingKeys: keyFile && samples ? await findMissingKeys(samples, await readConfiguration(keyFile)) : [],
+    missingKeys: keyFile && samples ? await findMissingKeys(samples, await readConfiguration(keyFile, reader)) : [],
   };
   // The database of a member is older than its log, and the plan moves it aside.
   if (source.kind === 'wal' || memberPart.test(path)) {

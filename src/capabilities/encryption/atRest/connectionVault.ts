@@ -9,9 +9,10 @@ import type {
 import type { KmsDecrypt, KmsKeyId } from '../../../core/encryption/kmsDecrypt';
 import type { KmsEncrypt } from '../../../core/encryption/sealAtRest';
 import type { KmsPlugin } from '../../../core/etcd';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { OpenOptions } from './atRestValues';
-import { configurationVersion, readConfiguration } from './readConfiguration';
+import { configurationVersion, openKeyFile, readKeyFile } from './readConfiguration';
 
 interface KeptConfiguration {
   readonly configuration: EncryptionConfiguration;
@@ -38,11 +39,13 @@ export class ConnectionVault implements Disposable {
   /**
    * @param watch reports changes of a file, given by its full path, until the returned object is disposed.
    * @param now returns milliseconds of a monotonic clock.
+   * @param findReader returns the keyspace in which a token finds its configuration.
    */
   constructor(
     private readonly connection: ConnectionConfiguration,
     private readonly watch: (path: string) => Disposable,
     private readonly now: () => number = () => performance.now(),
+    private readonly findReader?: () => KeyspaceReader | undefined,
   ) {}
 
   /** False if there are only plugins: they can decrypt values, but nothing defines how to encrypt them. */
@@ -83,10 +86,12 @@ export class ConnectionVault implements Disposable {
       return kept.configuration;
     }
     this.forgetKeys();
-    const configuration = await readConfiguration(file);
+    const keyFile = await readKeyFile(file);
+    const configuration = await openKeyFile(keyFile, this.findReader?.());
     if (!this.isDisposed) {
       const timer = setTimeout(() => this.forgetKeys(), timeKept).unref();
-      this.kept = { configuration, version, checkedAt: this.now(), timer };
+      // k3s rotates its keys without changing the token.
+      this.kept = { configuration, version: keyFile.kind === 'token' ? '' : version, checkedAt: this.now(), timer };
     }
     return configuration;
   }

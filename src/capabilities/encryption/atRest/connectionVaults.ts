@@ -19,12 +19,13 @@ import { describeStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration, ConnectionKey } from '../../../report/connectionConfiguration';
 import type { KnownConnection } from '../../../report/errors/knownConnections';
+import type { Source } from '../../source';
 import type { AtRestValues, Encryption, OpenedValue, OpenOptions, SealedValue, SealOptions } from './atRestValues';
 import { ConnectionVault } from './connectionVault';
 
 export interface VaultServices {
   readonly connections: {
-    find(id: string): KnownConnection | undefined;
+    find(id: string): (Omit<KnownConnection, 'source'> & { readonly source?: Partial<Source> }) | undefined;
     readonly onDidChangeState: Event<KnownConnection>;
     readonly onDidChangeList: Event<void>;
   };
@@ -172,7 +173,12 @@ export class ConnectionVaults implements Omit<AtRestValues, 'onDidChange'>, Disp
       return this.vaults.get(connectionId);
     }
     const watch = (path: string) => this.services.watchFile(path, () => this.fileChanged(configuration));
-    return getOrCreate(this.vaults, connectionId, () => new ConnectionVault(configuration, watch));
+    const findReader = () => this.services.connections.find(connectionId)?.source?.wholeReader;
+    return getOrCreate(
+      this.vaults,
+      connectionId,
+      () => new ConnectionVault(configuration, watch, undefined, findReader),
+    );
   }
 
   private fileChanged({ id }: ConnectionConfiguration): void {

@@ -1,4 +1,4 @@
 /** What the front ends load to decrypt and encrypt values. */
 export { ConnectionVaults } from './connectionVaults';
 export { openAtRest } from './openAtRest';
-export { readConfiguration } from './readConfiguration';
+export { readConfiguration, readKeyFile } from './readConfiguration';

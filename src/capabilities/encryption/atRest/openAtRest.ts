@@ -10,11 +10,12 @@ import { ConnectionVaults } from './connectionVaults';
 export function openAtRest({
   configuration,
   etcdPrefixes,
-}: Pick<Source, 'configuration' | 'etcdPrefixes'>): AtRest & Disposable {
+  wholeReader,
+}: Pick<Source, 'configuration' | 'etcdPrefixes'> & Partial<Pick<Source, 'wholeReader'>>): AtRest & Disposable {
   const ignore = () => undefined;
   const never = () => ({ dispose: ignore });
   const connections = {
-    find: () => ({ configuration, etcdPrefixes }),
+    find: () => ({ configuration, etcdPrefixes, source: { wholeReader } }),
     onDidChangeState: never,
     onDidChangeList: never,
   };

@@ -1,23 +1,78 @@
 import { createHash } from 'node:crypto';
+import { EtcdscopeError } from '../../../core/base/errors';
 import { readRegularFile, statRegularFile, withPurpose } from '../../../core/base/regularFile';
+import { parseToken, readBootstrapConfiguration } from '../../../core/encryption/configuration/bootstrapData';
 import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { readSmallFiles } from '../../../core/snapshot/archive/smallFiles';
+import { readFormat, unpackError } from '../../../core/snapshot/archive/unpacking';
 
 /** Maximum size in bytes. A real file has a few thousand. */
 const maxBytes = 1024 * 1024;
 
+const maxArchiveBytes = 32 * maxBytes;
+
+/** Source: openshift/cluster-etcd-operator, bindata/etcd/cluster-backup.sh. */
+const openShiftEntry = /kube-apiserver-pod-\d+\/secrets\/encryption-config\/encryption-config$/;
+
+/** An EncryptionConfiguration, the archive `static_kuberesources` of OpenShift, or the token of k3s or RKE2. */
+export type KeyFile =
+  | { readonly kind: 'configuration' | 'archive'; readonly configuration: EncryptionConfiguration }
+  | { readonly kind: 'token'; readonly password: string };
+
 /**
- * Reads an EncryptionConfiguration. The result contains keys: use it and drop it, never write or log it.
+ * The result contains keys: use it and drop it, never write or log it.
  *
  * @param path absolute, or beginning with `~/`.
- * @throws EtcdscopeError `file.unreadable`; ConfigurationError with each problem and its position.
+ * @throws EtcdscopeError `file.unreadable`, `encryption.noConfiguration`; ConfigurationError with each problem and its position.
  */
-export async function readConfiguration(path: string): Promise<EncryptionConfiguration> {
-  return (await readHashedConfiguration(path)).configuration;
+export async function readKeyFile(path: string): Promise<KeyFile> {
+  const isArchive = (await readFormat(path)).content === 'tar';
+  const bytes = await withPurpose(
+    'encryptionConfiguration',
+    readRegularFile(path, isArchive ? maxArchiveBytes : maxBytes),
+  );
+  if (isArchive) {
+    return { kind: 'archive', configuration: parseEncryptionConfiguration(await findInArchive(bytes, path)) };
+  }
+  const password = parseToken(bytes.toString());
+  return password === undefined
+    ? { kind: 'configuration', configuration: parseEncryptionConfiguration(bytes.toString()) }
+    : { kind: 'token', password };
+}
+
+async function findInArchive(archive: Buffer, path: string): Promise<string> {
+  const files = await readSmallFiles(archive, openShiftEntry).catch(error => Promise.reject(unpackError(error, path)));
+  const [newest] = [...files].sort(([a], [b]) => b.localeCompare(a, 'en', { numeric: true }));
+  if (!newest) {
+    throw new EtcdscopeError('encryption.noConfiguration', { reason: 'notInArchive' });
+  }
+  return newest[1].toString();
 }
 
 /**
- * Reads an EncryptionConfiguration as {@link readConfiguration}.
+ * Returns the EncryptionConfiguration that a {@link KeyFile} has or opens.
+ * @param reader The keyspace in which a token finds it.
+ * @throws as {@link readKeyFile} and the reader.
+ */
+export async function readConfiguration(path: string, reader?: KeyspaceReader): Promise<EncryptionConfiguration> {
+  return openKeyFile(await readKeyFile(path), reader);
+}
+
+export async function openKeyFile(file: KeyFile, reader: KeyspaceReader | undefined): Promise<EncryptionConfiguration> {
+  if (file.kind !== 'token') {
+    return file.configuration;
+  }
+  const text = reader && (await readBootstrapConfiguration(reader, file.password));
+  if (text === undefined) {
+    throw new EtcdscopeError('encryption.noConfiguration', { reason: reader ? 'notEnabled' : 'token' });
+  }
+  return parseEncryptionConfiguration(text);
+}
+
+/**
+ * Reads a file that is an EncryptionConfiguration itself.
  * @returns also the SHA-256 hash of the file in hexadecimal, by which API servers identify it.
  */
 export async function readHashedConfiguration(

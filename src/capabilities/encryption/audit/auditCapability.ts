@@ -60,7 +60,8 @@ export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, Ch
     const reader = currentStore(source) ?? source.reader;
     const { name, endpoints, file, encryptionConfigurationFile: configurationFile } = connection;
     const { policy = connection.encryptionPolicy ?? { secrets: [] }, etcdPrefixes } = given;
-    const configuration = configurationFile === undefined ? undefined : await readConfiguration(configurationFile);
+    const configuration =
+      configurationFile === undefined ? undefined : await readConfiguration(configurationFile, reader);
     const candidates = etcdPrefixes ? registriesFrom(etcdPrefixes) : await findRegistries(reader);
     const { prefixes, registries } = await policyPrefixes(reader, policy, candidates);
     const audit = new AuditRun(async () => ({

@@ -65,6 +65,25 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
           ),
         ),
     },
+    'encryption.noConfiguration': {
+      summary: l10n.t('no EncryptionConfiguration'),
+      sentence: ({ fact }) => {
+        switch (fact('reason')) {
+          case 'wrongToken':
+            return l10n.t(
+              'The file is neither an EncryptionConfiguration nor the token with which k3s or RKE2 has saved this data. After a rotation, older backups require the older token.',
+            );
+          case 'notEnabled':
+            return l10n.t('The token is right, but k3s or RKE2 has stored no EncryptionConfiguration.');
+          case 'notInArchive':
+            return l10n.t(
+              'The archive has no EncryptionConfiguration of OpenShift. Choose the file static_kuberesources of the same backup.',
+            );
+          default:
+            return l10n.t('This requires the EncryptionConfiguration itself, not a token.');
+        }
+      },
+    },
     'encryption.unknownProvider': {
       summary: l10n.t('unknown encryption provider'),
       sentence: ({ fact }) =>

@@ -45,7 +45,10 @@ export async function auditInputs(
   { connectionId, configurationFile, registries, includesFiles, logFolder }: AuditRequest,
   signal: AbortSignal,
 ): Promise<AuditInputs> {
-  const configuration = configurationFile === undefined ? undefined : await readConfiguration(configurationFile);
+  const configuration =
+    configurationFile === undefined
+      ? undefined
+      : await readConfiguration(configurationFile, await connections.reader(connectionId));
   const policy = connections.find(connectionId)?.configuration.encryptionPolicy;
   return {
     ...(includesFiles

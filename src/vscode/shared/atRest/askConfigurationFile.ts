@@ -1,7 +1,7 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { readConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
+import { readKeyFile } from '../../../capabilities/encryption/atRest/readConfiguration';
 import { isConfigurationError } from '../../../core/encryption/configuration/configurationError';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { showErrorMessage, showQuickPick } from '../dialogs/dialogs';
@@ -55,7 +55,7 @@ export async function askConfigurationFile(question: ConfigurationQuestion): Pro
     return answer;
   }
   try {
-    await readConfiguration(answer.file);
+    await readKeyFile(answer.file);
     return answer;
   } catch (error) {
     await showConfigurationProblems(answer.file, error);
@@ -68,7 +68,8 @@ async function pickFile(title: string): Promise<ConfigurationAnswer | undefined>
     (await vscode.window.showOpenDialog({
       title,
       openLabel: l10n.t('Choose'),
-      filters: { [l10n.t('YAML or JSON')]: ['yaml', 'yml', 'json'], [l10n.t('All Files')]: ['*'] },
+      // A token has no ending.
+      filters: { [l10n.t('All Files')]: ['*'], [l10n.t('YAML or JSON')]: ['yaml', 'yml', 'json'] },
     })) ?? [];
   return uri && { file: uri.fsPath };
 }
