@@ -44,6 +44,8 @@ export interface SavedSnapshot {
   readonly size: number;
   /** The SHA-256 digest of the database, in hexadecimal digits. */
   readonly digest: string;
+  /** That of the whole file, as `sha256sum` prints it. */
+  readonly checksum: string;
   readonly status: SnapshotStatus;
   /**
    * What the member itself reports, if it disagrees with the file: its revision before the snapshot, which the file does
@@ -113,17 +115,17 @@ class Saving {
       await this.checkName();
       const before = await this.access.status(this.endpoint, this.answering());
       const intermediary = await this.access.intermediaryAt(this.endpoint, this.answering(), before.header.memberId);
-      const { digest, size, status } = await this.receive();
+      const { digest, status, ...received } = await this.receive();
       // A different member can be ahead of the file, and a namespace has fewer keys.
       const disagreement = intermediary ? undefined : await this.disagreement(before, status);
       await this.options.inspect?.(this.temporary);
       const isPacked = this.path.endsWith('.gz');
-      const fileSize = isPacked ? await this.compress(size, digest) : size;
+      const file = isPacked ? await this.compress(received.size, digest) : received;
       throwIfAborted(this.options.signal);
       await this.checkName();
       await rename(isPacked ? this.packed : this.temporary, this.path);
       await syncFolder(dirname(this.path));
-      return { path: this.path, size: fileSize, digest, status, disagreement, ...(intermediary && { intermediary }) };
+      return { path: this.path, ...file, digest, status, disagreement, ...(intermediary && { intermediary }) };
     } catch (error) {
       throw this.describeError(error);
     } finally {
@@ -141,18 +143,18 @@ class Saving {
     await checkReplaceable(this.path);
   }
 
-  private async receive(): Promise<{ digest: string; size: number; status: SnapshotStatus }> {
+  private async receive(): Promise<Pick<SavedSnapshot, 'digest' | 'checksum' | 'size' | 'status'>> {
     const file = await createPrivateFile(this.temporary);
     const end = beginSnapshot(this.endpoint);
     try {
-      const digest = await this.write(file).finally(end);
+      const hashes = await this.write(file).finally(end);
       // The disk limits one, the processor the other.
       const syncing = file.sync();
       syncing.catch(() => undefined);
       const { size } = await file.stat();
       const status = await this.check(size);
       await syncing;
-      return { digest, size, status };
+      return { ...hashes, size, status };
     } finally {
       await file.close();
     }
@@ -162,7 +164,7 @@ class Saving {
    * Writes what the member sends, and returns its digest. The first chunk announces the size, which must fit on the disk.
    * More is not accepted, so that a server cannot fill the disk with an endless stream.
    */
-  private async write(file: FileHandle): Promise<string> {
+  private async write(file: FileHandle): Promise<Pick<SavedSnapshot, 'digest' | 'checksum'>> {
     const { signal, onProgress, silentMilliseconds = defaultSilentMilliseconds } = this.options;
     const digest = new SnapshotDigest();
     const writer = new BlockWriter(file);
@@ -190,7 +192,7 @@ class Saving {
     if (verified === undefined) {
       throw this.notSaved('wrongDigest');
     }
-    return verified;
+    return { digest: verified, checksum: digest.checksum() };
   }
 
   private async requireSpace(needed: number): Promise<void> {
@@ -243,8 +245,8 @@ class Saving {
     return scheduledCompactRevision >= revision;
   }
 
-  /** Returns the size of the compressed file, after it was read back and compared with the digest. */
-  private async compress(total: number, digest: string): Promise<number> {
+  /** Describes the compressed file, after it was read back and compared with the digest. */
+  private async compress(total: number, digest: string): Promise<Pick<SavedSnapshot, 'size' | 'checksum'>> {
     const { signal, onProgress } = this.options;
     const file = await createPrivateFile(this.packed);
     const input = await this.readStream(this.temporary);
@@ -258,12 +260,15 @@ class Saving {
         readBack.update(bytes);
       }
     };
-    await pipeline(await this.readStream(this.packed), createGunzip({ chunkSize: bufferBytes }), update, { signal });
+    const [packed, checksum] = [await this.readStream(this.packed), createHash('sha256')];
+    const unpacking = pipeline(packed, createGunzip({ chunkSize: bufferBytes }), update, { signal });
+    packed.on('data', bytes => checksum.update(bytes));
+    await unpacking;
     if (readBack.finish() !== digest) {
       // The disk did not keep what was written.
       throw this.notSaved('EIO');
     }
-    return (await stat(this.packed)).size;
+    return { size: (await stat(this.packed)).size, checksum: checksum.digest('hex') };
   }
 
   private async readStream(path: string): Promise<ReadStream> {
@@ -321,7 +326,12 @@ export class SnapshotDigest {
 
   /** Returns the digest in hexadecimal digits; undefined if it is missing or wrong. */
   finish(): string | undefined {
-    return equalBytes(this.hash.digest(), this.end) ? hexFromBytes(this.end) : undefined;
+    return equalBytes(this.hash.copy().digest(), this.end) ? hexFromBytes(this.end) : undefined;
+  }
+
+  /** Returns the SHA-256 of the whole stream, with its digest. */
+  checksum(): string {
+    return this.hash.copy().update(this.end).digest('hex');
   }
 }
 

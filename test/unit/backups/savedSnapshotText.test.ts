@@ -6,6 +6,7 @@ import { memberFacts, statusFacts } from '../../support/healthFacts';
 const saved: SavedResult['saved'] = {
   path: '/backups/a.db',
   size: 38 * 1024 ** 2,
+  checksum: '',
   digest: '00',
   status: { hash: 1, revision: 88_120n, totalKey: 41_203, keys: 41_203, totalSize: 38 * 1024 ** 2 - 32, version: '' },
 };

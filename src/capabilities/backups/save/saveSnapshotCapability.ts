@@ -19,7 +19,6 @@ import { argument, type Capability, field, inputOf, required } from '../../capab
 import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import { memberNamed } from '../../health/members/memberFacts';
 import type { ClusterSource } from '../../source';
-import { digestText } from '../digestText';
 import { type SavedResult, savedText } from './savedSnapshotText';
 
 const input = inputOf({
@@ -61,7 +60,7 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
     const { sentence, detail, isWarning } = savedText(result);
     return {
       title: l10n.t('Save Snapshot'),
-      facts: [result.saved.path, digestText(result.saved.digest)],
+      facts: [result.saved.path, `SHA-256: ${result.saved.checksum}`],
       verdict: goodIfSeen(
         !isWarning,
         { sentence, detail },
@@ -146,10 +145,10 @@ async function auditSecrets(
   const logProblem = (error: unknown) => void onProblem?.(error);
   try {
     const { encryptionConfigurationFile: file } = configuration;
-    // The audit continues without the configuration, because it needs no keys to recognize plaintext.
-    const keys = file === undefined ? undefined : await readConfiguration(file).catch(logProblem);
     const database = await openSnapshot(databasePath, { signal });
     try {
+      // The audit continues without the configuration, because it needs no keys to recognize plaintext.
+      const keys = file === undefined ? undefined : await readConfiguration(file, database).catch(logProblem);
       const registries = await findRegistries(database, { signal });
       return await auditEncryption(database, {
         signal,
