@@ -47,18 +47,24 @@ export function advertisedAddress(url: string, own: readonly Endpoint[]): Endpoi
 
 /** kubeadm, k3s, RKE2 and Talos serve metrics without TLS on 2381 if clients use 2379, by default only on loopback. */
 const [usualClientPort, usualMetricsPort] = [2379, 2381];
+/** Since Talos 1.14, with the client certificate (siderolabs/talos, CHANGELOG.md). */
+const talosHttpPort = 2383;
 
 /**
  * Returns the addresses at which a member probably serves its metrics. None is returned that would make a connection with TLS read
  * unencrypted answers from the network.
  */
 export function usualMetricsAddresses(
-  { host, port, socketPath }: Endpoint,
+  { host, port, socketPath, isSecure }: Endpoint,
   own: readonly Endpoint[],
   transport: Transport | undefined,
 ): readonly Endpoint[] {
-  const isPermitted = isLoopback(host) || transport?.isPerMember || own.every(({ isSecure }) => !isSecure);
+  const isPermitted = isLoopback(host) || transport?.isPerMember || own.every(each => !each.isSecure);
   const hosts = [...(isPermitted ? [host] : []), ...(transport && !transport.isPerMember ? ['127.0.0.1'] : [])];
-  const urls = hosts.map(each => `http://${each.includes(':') ? `[${each}]` : each}:${usualMetricsPort}`);
-  return port === usualClientPort && !socketPath && urls.length > 0 ? parseEndpoints(urls, false) : [];
+  const inUrl = (name: string) => (name.includes(':') ? `[${name}]` : name);
+  const urls = [
+    ...hosts.map(each => `http://${inUrl(each)}:${usualMetricsPort}`),
+    ...(isSecure ? [`https://${inUrl(host)}:${talosHttpPort}`] : []),
+  ];
+  return port === usualClientPort && !socketPath ? urls.flatMap(url => parseEndpoints([url], false)) : [];
 }
