@@ -7,6 +7,7 @@ import {
   cronFiles,
   cronJobFiles,
   imageOfEtcd,
+  pkiWarning,
   schedules,
   systemdFiles,
 } from '../../capabilities/backups';
@@ -45,10 +46,18 @@ export async function scheduleBackups(services: Services, target: unknown): Prom
   const times = [
     { label: l10n.t('Daily at 02:30'), schedule: schedules.daily },
     { label: l10n.t('Every 6 Hours'), schedule: schedules.everySixHours },
+    { label: l10n.t('Hourly'), schedule: schedules.hourly },
   ].map(time => ({ ...time, description: l10n.t('keeps {0} backups', numberText(time.schedule.keep)) }));
   const time = system && (await showQuickPick(times, { title, placeHolder: l10n.t('Choose when to save a backup') }));
-  if (time) {
-    await openFiles(await system.files({ connection: configuration, schedule: time.schedule }));
+  const contents = [
+    { label: l10n.t('Only Snapshots'), savesPki: false },
+    { label: l10n.t('Also the Keys of kubeadm'), detail: pkiWarning(), savesPki: true },
+  ];
+  const content = time && (await showQuickPick(contents, { title, placeHolder: l10n.t('Choose what to save') }));
+  if (content) {
+    await openFiles(
+      await system.files({ connection: configuration, schedule: time.schedule, savesPki: content.savesPki }),
+    );
   }
 }
 

@@ -13,12 +13,13 @@ import { numberText } from '../../../report/messageText';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, required } from '../../capability';
 import { type BackupFile, cronFiles, systemdFiles } from './backupFiles';
-import { schedules } from './backupScript';
+import { pkiWarning, schedules } from './backupScript';
 import { cronJobFiles } from './cronJob';
 
 const input = inputOf({
   system: argument(required(field.choice(l10n.t('What runs the backups.'), 'systemd', 'cron', 'kubernetes'))),
-  schedule: field.choice(l10n.t('When to save a backup. Without it, daily.'), 'daily', 'every-6-hours'),
+  schedule: field.choice(l10n.t('When to save a backup. Without it, daily.'), 'daily', 'every-6-hours', 'hourly'),
+  savePki: field.flag(`${l10n.t('Saves the CAs and sa.key of kubeadm.')} ${pkiWarning()}`),
 });
 
 export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof input>, readonly BackupFile[]> = {
@@ -27,12 +28,13 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
   needs: 'cluster',
   effect: 'reads',
   input,
-  run: async ({ configuration, store }, { system, schedule }, { signal }) => {
+  run: async ({ configuration, store }, { system, schedule = 'daily', savePki }, { signal }) => {
     store.requireEtcd();
     throwIfAborted(signal);
     const plan = {
       connection: configuration,
-      schedule: schedule === 'every-6-hours' ? schedules.everySixHours : schedules.daily,
+      schedule: schedule === 'every-6-hours' ? schedules.everySixHours : schedules[schedule],
+      savesPki: savePki,
     };
     if (system !== 'kubernetes') {
       return system === 'cron' ? cronFiles(plan) : systemdFiles(plan);

@@ -18,14 +18,18 @@ export const schedules = {
   daily: { cron: '30 2 * * *', calendar: '*-*-* 02:30:00', keep: 14 },
   /** Keeps the backups of a week. */
   everySixHours: { cron: '30 */6 * * *', calendar: '*-*-* 00/6:30:00', keep: 28 },
+  hourly: { cron: '30 * * * *', calendar: '*-*-* *:30:00', keep: 48 },
 } as const satisfies Record<string, BackupSchedule>;
 
 export interface BackupPlan {
   readonly connection: Pick<ConnectionConfiguration, 'name' | 'endpoints' | 'tls' | 'username'>;
   readonly schedule: BackupSchedule;
+  /** True to also save the keys of kubeadm. */
+  readonly savesPki?: boolean | undefined;
 }
 
 export const backupFolder = '/var/backups/etcd';
+export const keysFolder = '/var/backups/kubernetes-pki';
 export const scriptPath = '/usr/local/sbin/etcd-backup';
 const passwordFile = '/etc/etcd-backup.env';
 
@@ -39,7 +43,7 @@ export const incompleteFile = 'incomplete.db';
  * Returns the script that saves a backup on a machine of the cluster, for a POSIX shell.
  * @param instructions how to run it on a schedule: lines of comments.
  */
-export function backupScript({ connection, schedule }: BackupPlan, instructions: readonly string[]): string {
+export function backupScript({ connection, schedule, savesPki }: BackupPlan, instructions: readonly string[]): string {
   const { name, endpoints, tls, username } = connection;
   const variables = [
     ['CACERT', tls?.caFile],
@@ -113,6 +117,7 @@ export function backupScript({ connection, schedule }: BackupPlan, instructions:
     `run "$checker" snapshot status ${incompleteFile}`,
     '',
     ...keepSnapshot(copyToken()),
+    ...(savesPki ? savePki() : []),
   );
 }
 
@@ -143,6 +148,8 @@ export function backupNotes(): readonly string[] {
       ),
     ),
     '#   etcdscope snapshot restore-plan SNAPSHOT.db --system SYSTEM',
+    ...comment(l10n.t('To check that the backups are recent and usable:')),
+    `#   etcdscope snapshot check NODE:${backupFolder} --ssh NODE`,
     ...comment(
       l10n.t(
         'A snapshot does not have the keys of the CAs, or sa.key. With kubeadm, keep a copy of /etc/kubernetes/pki separately: without it, no certificate or token is valid on new machines.',
@@ -220,6 +227,27 @@ export function keepSnapshot(before: readonly string[] = []): readonly string[] 
     '',
     'copy_off_machine "$PWD/$snapshot" || fail "$snapshot was saved, but could not be copied off this machine"',
     'echo "Saved $PWD/$snapshot ($size bytes)"',
+  ];
+}
+
+export function pkiWarning(): string {
+  return l10n.t(
+    'Whoever has these keys controls the cluster. Copy them off this machine once, encrypted, and keep them apart from the snapshots.',
+  );
+}
+
+/** Names the archive after its keys, so that those of a cluster that was set up anew do not replace the ones that older snapshots require. */
+export function savePki(): readonly string[] {
+  return [
+    '',
+    ...comment(`${l10n.t('Saves the CAs and sa.key of kubeadm.')} ${pkiWarning()}`),
+    `keys=${keysFolder}`,
+    'mkdir -p "$keys" && chmod 700 "$keys"',
+    'cd /etc/kubernetes && [ -s pki/ca.key ] && [ -s pki/sa.key ] || fail "$snapshot was saved, but ca.key or sa.key is missing"',
+    'archive=$keys/pki-$(cat pki/ca.crt pki/ca.key pki/sa.key | sha256sum | cut -c 1-12).tar.gz',
+    'tar -czhf "$keys/.new" pki',
+    '[ -e "$archive" ] || echo "etcd backup: $archive is new. Copy it off this machine, apart from the snapshots." >&2',
+    'mv "$keys/.new" "$archive"',
   ];
 }
 

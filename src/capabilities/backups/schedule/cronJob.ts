@@ -11,7 +11,9 @@ import {
   healthNote,
   incompleteFile,
   keepSnapshot,
+  keysFolder,
   lines,
+  savePki,
 } from './backupScript';
 
 /** The etcd of a cluster, as far as it is known. */
@@ -42,7 +44,7 @@ const etcdctl = [
  * Kubernetes' images of etcd have no shell since 3.6.5 (kubernetes/kubernetes#134251), so the steps that require one run in a second
  * image.
  */
-export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: ClusterEtcd): readonly BackupFile[] {
+export function cronJobFiles({ connection, schedule, savesPki }: BackupPlan, etcd: ClusterEtcd): readonly BackupFile[] {
   const { image, version } = usableEtcd(etcd);
   const statusTool = version && /^3\.[0-5]\./.test(version) ? 'etcdctl' : 'etcdutl';
   const etcdContainer = (name: string, command: readonly string[], mounts: readonly string[]) => [
@@ -56,6 +58,7 @@ export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: Cluster
   ];
   const certificatesMount = `{ name: certificates, mountPath: ${certificates}, readOnly: true }`;
   const backups = '{ name: backups, mountPath: /backups }';
+  const ifPki = (...all: readonly string[]) => (savesPki ? all : []);
   const script = [
     'set -eu',
     'umask 077',
@@ -68,6 +71,7 @@ export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: Cluster
     'cd /backups',
     'chmod 700 .',
     ...keepSnapshot(),
+    ...ifPki(...savePki()),
   ];
   const text = lines(
     ...comment(
@@ -121,6 +125,10 @@ export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: Cluster
     '          volumes:',
     `            - { name: certificates, hostPath: { path: ${certificates}, type: Directory } }`,
     `            - { name: backups, hostPath: { path: ${backupFolder}, type: DirectoryOrCreate } }`,
+    ...ifPki(
+      '            - { name: pki, hostPath: { path: /etc/kubernetes/pki, type: Directory } }',
+      `            - { name: saved-pki, hostPath: { path: ${keysFolder}, type: DirectoryOrCreate } }`,
+    ),
     '          initContainers:',
     ...indented(12, imageNote({ image, version })),
     "            #   kubectl -n kube-system get pods -l component=etcd -o jsonpath='{..image}'",
@@ -144,6 +152,10 @@ export function cronJobFiles({ connection, schedule }: BackupPlan, etcd: Cluster
     '              image: busybox:1.37',
     '              volumeMounts:',
     `                - ${backups}`,
+    ...ifPki(
+      '                - { name: pki, mountPath: /etc/kubernetes/pki, readOnly: true }',
+      `                - { name: saved-pki, mountPath: ${keysFolder} }`,
+    ),
     '              command:',
     '                - /bin/sh',
     '                - -c',
