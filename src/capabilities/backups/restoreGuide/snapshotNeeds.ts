@@ -1,5 +1,6 @@
 /** What a cluster must have before it can serve a snapshot. */
 
+import { bytesFromText, startsWithBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
@@ -11,18 +12,33 @@ import { pagesBelow } from '../../../core/writes/changePages';
 /** A rotation leaves two or three. */
 const maxKeyNames = 20;
 
-/** Returns one value for each key of an EncryptionConfiguration that a keyspace uses, by its name. Reads all values. */
+/** The further API servers of OpenShift keep their keys in Secrets, which are in the snapshot. */
+const openShiftPrefix = bytesFromText('/openshift.io/');
+
+/** By the name of a key of an EncryptionConfiguration. If its secret was ever replaced, one of the two values shows it. */
+export type EncryptedSamples = ReadonlyMap<string, readonly [oldest: KeyValue, newest: KeyValue]>;
+
+/** Reads all values. */
 export async function sampleEncryptedValues(
   reader: KeyspaceReader,
   signal: AbortSignal | undefined,
-): Promise<ReadonlyMap<string, KeyValue>> {
-  const samples = new Map<string, KeyValue>();
+): Promise<EncryptedSamples> {
+  const samples = new Map<string, readonly [KeyValue, KeyValue]>();
   for await (const page of pagesBelow(reader, new Uint8Array(0), { signal })) {
     for (const keyValue of page) {
       const name = readAtRestNames(keyValue.value)?.keyName;
-      if (name && !samples.has(name) && samples.size < maxKeyNames) {
-        samples.set(name, keyValue);
+      if (
+        !name ||
+        startsWithBytes(keyValue.key, openShiftPrefix) ||
+        (!samples.has(name) && samples.size >= maxKeyNames)
+      ) {
+        continue;
       }
+      const [oldest, newest] = samples.get(name) ?? [keyValue, keyValue];
+      samples.set(name, [
+        keyValue.modRevision < oldest.modRevision ? keyValue : oldest,
+        keyValue.modRevision > newest.modRevision ? keyValue : newest,
+      ]);
     }
   }
   return samples;
@@ -30,16 +46,17 @@ export async function sampleEncryptedValues(
 
 /** Returns the names of the keys that a configuration lacks, or has with a different secret. It asks no KMS plugin. */
 export async function findMissingKeys(
-  samples: ReadonlyMap<string, KeyValue>,
+  samples: EncryptedSamples,
   configuration: EncryptionConfiguration,
 ): Promise<readonly string[]> {
-  const missing: string[] = [];
-  for (const [name, { key, value }] of samples) {
-    const isReadable = await decryptAtRest(key, value, configuration).then(
+  const isReadable = ({ key, value }: KeyValue) =>
+    decryptAtRest(key, value, configuration).then(
       ({ authenticated, looksStored }) => authenticated || looksStored,
       (error: unknown) => !hasCode(error, 'encryption.keyMissing', 'encryption.decryptionFailed'),
     );
-    missing.push(...(isReadable ? [] : [name]));
+  const missing: string[] = [];
+  for (const [name, values] of samples) {
+    missing.push(...((await Promise.all(values.map(isReadable))).every(Boolean) ? [] : [name]));
   }
   return missing;
 }

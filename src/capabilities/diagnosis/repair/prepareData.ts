@@ -2,11 +2,8 @@
 
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { bytesFromText } from '../../../core/base/bytes';
 import { throwIfUnexpected } from '../../../core/base/errors';
-import type { KeyValue } from '../../../core/base/keyValue';
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { findEncryptionConfiguration } from '../../../core/nodes/drivers/controlPlaneSteps';
 import { writeScript } from '../../../core/nodes/nodeScript';
 import { chooseRevision } from '../../../core/nodes/planRestore';
@@ -23,10 +20,10 @@ import type { Machine } from '../../../core/repair/surveyMachine';
 import { isCertain, type RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import type { ReportFinding } from '../../../report/reportView';
+import { inspectBackup, isOtherAuthority } from '../../backups/check/inspectBackup';
 import { rebuildView } from '../../backups/rebuild/rebuildView';
-import { findMissingKeys, sampleEncryptedValues } from '../../backups/restoreGuide/snapshotNeeds';
+import { type EncryptedSamples, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
 import { timeOfRevision } from '../../history/revisionTimes';
-import { namespaceKeys } from '../../knownRegistries';
 import type { Remains } from '../../source';
 import type { Survey } from './surveyNodes';
 
@@ -114,11 +111,11 @@ async function writeData(
   const snapshot = await access.openSnapshot(file, signal);
   try {
     const apiServers = findApiServers(survey);
-    const hasKubernetes = (await namespaceKeys(snapshot.reader, 'kube-system', '')).length > 0;
+    const content = await inspectBackup(snapshot, signal);
+    const { hasKubernetes, samples } = content;
     if (account.keys.total === 0 || (apiServers.length > 0 && !hasKubernetes)) {
       return refuse('noData', ...names);
     }
-    const samples = await sampleEncryptedValues(snapshot.reader, signal);
     const { sections } = rebuildView({
       ...account,
       path: undefined,
@@ -142,7 +139,7 @@ async function writeData(
           isLearner,
         })),
         findings: sections.flatMap(({ findings = [] }) => findings.map(({ action: _, ...finding }) => finding)),
-        isOfOtherCluster: await hasOtherAuthority(snapshot.reader, apiServers),
+        isOfOtherCluster: apiServers.some(({ authority }) => isOtherAuthority(content, authority)),
       }
     );
   } finally {
@@ -164,7 +161,7 @@ async function findTime(remains: Remains, revision: number, signal: AbortSignal)
 async function checkEncryptionKeys(
   { shells }: Survey,
   apiServers: readonly Machine[],
-  samples: ReadonlyMap<string, KeyValue>,
+  samples: EncryptedSamples,
 ): Promise<RepairRefusal | undefined> {
   for (const { node } of samples.size > 0 ? apiServers : []) {
     const read = await shells
@@ -178,13 +175,4 @@ async function checkEncryptionKeys(
     }
   }
   return undefined;
-}
-
-/** Kubernetes publishes its CA in each namespace. */
-async function hasOtherAuthority(reader: KeyspaceReader, apiServers: readonly Machine[]): Promise<boolean> {
-  const {
-    keyValues: [found],
-  } = await reader.range({ key: bytesFromText('/registry/configmaps/kube-system/kube-root-ca.crt') });
-  const published = Buffer.from(found?.value ?? []).toString('latin1');
-  return published.includes('BEGIN CERTIFICATE') && apiServers.some(({ authority }) => !published.includes(authority));
 }
