@@ -2,9 +2,12 @@ import { existsSync } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Source } from '../capabilities/source';
+import { getOrCreate } from '../core/base/collections';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
+import { isElsewhere, pipeName } from '../core/base/remotePath';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { KnownConnection } from '../report/errors/knownConnections';
+import type { TemporaryFolder } from '../sources/files/temporaryFolder';
 import { openClusterSource } from '../sources/openCluster';
 import { findProtection } from '../sources/settings/protection';
 import {
@@ -37,6 +40,7 @@ export class OpenedSources {
   /** The connections that error messages can name. */
   all: readonly KnownConnection[] = [];
   private readonly closers = new Set<() => Promise<void>>();
+  private readonly copies = new Map<string, Promise<TemporaryFolder>>();
   private count = 0;
 
   constructor(
@@ -82,13 +86,13 @@ export class OpenedSources {
         isMain: name === clusterOfOptions,
       });
     }
-    return others.length > 0 || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
+    return others.length > 0 || name === pipeName || existsSync(name) || /[\\/]|\.(db|gz|tar|tgz|zip)$/.test(name)
       ? this.files([name, ...others])
       : this.cluster(await settingsConnection(name, this.options), { isReadOnly: true, isMain: false });
   }
 
   async files(paths: readonly string[], skipsDigest = false): Promise<OpenedSource> {
-    const { openFileSource, looksLikeLog } = await import('../sources/openFileSource');
+    const { openFileSource, looksLikeLog, withPath } = await import('../sources/openFileSource');
     const { wal = [] } = this.options;
     const areLogs = await Promise.all(paths.map(async path => wal.includes(path) || looksLikeLog(resolve(path))));
     const logs = paths.filter((_, at) => areLogs[at]);
@@ -98,21 +102,33 @@ export class OpenedSources {
     }
     for (const path of [...logs.slice(1), ...(logs.length > 0 ? databases : [])]) {
       // VS Code continues without a file that is gone. Here, its name has a typo.
-      await access(path).catch((error: NodeJS.ErrnoException) => {
+      await access(await this.localPath(path)).catch((error: NodeJS.ErrnoException) => {
         throw new EtcdscopeError('file.unreadable', { path, reason: error.code });
       });
     }
     const name = logs.shift() ?? databases.shift() ?? '';
-    const opened = await openFileSource(resolve(name), {
+    const opened = await openFileSource(await this.localPath(name), {
       signal: this.signal,
       skipsDigest,
-      logs: logs.map(path => resolve(path)),
-      databases: databases.map(path => resolve(path)),
-    });
+      logs: await Promise.all(logs.map(path => this.localPath(path))),
+      databases: await Promise.all(databases.map(path => this.localPath(path))),
+    }).catch(error => Promise.reject(isElsewhere(name) ? withPath(error, name === pipeName ? 'stdin' : name) : error));
     return this.own({
       ...opened,
       configuration: this.known({ ...opened.configuration, id: `file-${++this.count}`, name }),
     });
+  }
+
+  /** Returns the absolute path of a file. A pipe, or a file of a host, is copied once. */
+  async localPath(location: string): Promise<string> {
+    if (!isElsewhere(location)) {
+      return resolve(location);
+    }
+    if (location === pipeName && process.stdin.isTTY) {
+      throw new UsageError('- reads a backup from a pipe, but the input is a terminal.');
+    }
+    const { fetchFile } = await import('../sources/backups');
+    return (await getOrCreate(this.copies, location, () => fetchFile(location, {}, this.signal))).path;
   }
 
   async cluster(given: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<OpenedSource> {
@@ -159,6 +175,7 @@ export class OpenedSources {
   /** Closes all sources, and deletes the files that were unpacked for them. */
   async close(): Promise<void> {
     await Promise.all([...this.closers].map(close => close()));
+    await Promise.allSettled([...this.copies.values()].map(async copy => (await copy).remove()));
   }
 
   private own(source: Source & { close(): unknown }): OpenedSource {

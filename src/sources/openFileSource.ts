@@ -4,12 +4,12 @@ import type { Capability } from '../capabilities/capability';
 import { type FileSource, snapshotSource, walSource } from '../capabilities/source';
 import type { LogSources } from '../report/connectionConfiguration';
 import { type FileKind, looksLikeLog, otherKind } from './files/fileKind';
-import { closeFile, type FileOpening, openSnapshotFile } from './files/openFile';
+import { closeFile, type FileOpening, openSnapshotFile, withPath } from './files/openFile';
 import { openLogFolder } from './files/openLogFolder';
 import { findCorruption } from './files/snapshotFile';
 import { temporaryParent } from './files/temporaryFolder';
 
-export { looksLikeLog };
+export { looksLikeLog, withPath };
 
 /** Bytes. Nobody notices the time for the digest of such a file. */
 const maxAlwaysChecked = 32 * 1024 * 1024;

@@ -4,7 +4,7 @@ import { replacePrivateFile } from '../../core/base/partialFiles';
 import { shellWord } from '../../core/base/shellWord';
 import { collectFromDistributions } from '../../core/nodes/distributions';
 import { type ProgramTools, programError } from './programs';
-import { streamFromHost } from './ssh';
+import { chooseUser, streamFromHost } from './ssh';
 
 /**
  * Packs the first data directory that has a log: that of a running etcd, or one of the usual ones. For `ETCDSCOPE_ROOT`, see
@@ -21,8 +21,6 @@ for data in $running $configured ${collectFromDistributions('dataDirectory').joi
   fi
 done
 `;
-
-const chooseUser = `as=; [ "$(id -u)" = 0 ] || { sudo -n true && as='sudo -n'; } 2>/dev/null\n`;
 
 /** Packs what is left in a known data directory. */
 const pack = (directory: string) => `data=${shellWord(directory)}

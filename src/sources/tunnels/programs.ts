@@ -18,6 +18,8 @@ export interface ProgramTools {
   readonly asking?: Asking | undefined;
   /** Receives the messages of the programs, each a short line without control characters. */
   readonly log?: ((line: string) => void) | undefined;
+  /** True if ssh must fail instead of asking. */
+  readonly isUnattended?: boolean;
   readonly environment?: NodeJS.ProcessEnv | undefined;
 }
 
@@ -96,7 +98,7 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
       // Windows searches the current folder for programs first, so the empty private folder is used.
       ...(process.platform === 'win32' && { cwd: folder }),
     });
-    guard(child, folder);
+    guardProgram(child, folder);
     const reasonOf = listen(child, call, tools);
     const code = await untilEnd(child, [signal, declined.signal]);
     throwIfAborted(signal);
@@ -106,7 +108,7 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
   } finally {
     questions?.close();
     await rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() => undefined);
-    guard(child, undefined);
+    guardProgram(child, undefined);
   }
 }
 
@@ -219,7 +221,7 @@ let guardInput: Socket | undefined;
  * Updates the guard's list of running programs.
  * @param folder Undefined if the program has ended.
  */
-function guard(child: ChildProcess | undefined, folder: string | undefined): void {
+export function guardProgram(child: ChildProcess | undefined, folder: string | undefined): void {
   if (child?.pid === undefined) {
     return;
   }

@@ -34,7 +34,7 @@ const reasons: Invocation['reasons'] = [
 ];
 
 /** Returns the arguments that every ssh process ends with. */
-function sshArguments(host: string, { asking }: ProgramTools): readonly string[] {
+function sshArguments(host: string, { asking, isUnattended }: ProgramTools): readonly string[] {
   const [, user = '', name = '', port] = sshHostGrammar.exec(checkedName('ssh', host, sshHostGrammar)) ?? [];
   const options = [
     // A shared connection would keep the forward after this process has ended.
@@ -45,7 +45,7 @@ function sshArguments(host: string, { asking }: ProgramTools): readonly string[]
     // The user's own forwards for this host fail for every tunnel but the first, which must not end ssh.
     'ExitOnForwardFailure=no',
     // An askpass program on Windows is a batch file, and cmd would interpret the question of a server.
-    ...(asking && process.platform === 'win32' ? ['BatchMode=yes'] : []),
+    ...(isUnattended || (asking && process.platform === 'win32') ? ['BatchMode=yes'] : []),
   ];
   // ssh gets no terminal, and forwards neither the agent nor the display.
   const flags = ['-T', '-a', '-x', ...options.flatMap(option => ['-o', option]), ...(port ? ['-p', port] : [])];
@@ -136,6 +136,9 @@ async function freePort(): Promise<number> {
   await once(server.close(), 'close');
   return port;
 }
+
+/** The line of a script that sets `$as` to sudo, if the user needs it and has it without a password. */
+export const chooseUser = `as=; [ "$(id -u)" = 0 ] || { sudo -n true && as='sudo -n'; } 2>/dev/null\n`;
 
 /**
  * Runs a POSIX script on a host, and returns its output. The script is sent as input to `sh`, so that the user's login shell does not parse

@@ -6,7 +6,8 @@ import { isRecord } from '../../base/isRecord';
 import { openRegularFile } from '../../base/regularFile';
 import { count } from '../../base/shape';
 import { objectAt, tryParseJson } from '../../kubernetes/json';
-import { notUnpacked, readFormat, tooLarge, unpackError } from '../archive/unpacking';
+import { notUnpacked } from '../archive/notUnpacked';
+import { readFormat, tooLarge, unpackError } from '../archive/unpacking';
 
 /** A change of a key, with the time at which the backup tool received it. */
 export interface IncrementEvent {

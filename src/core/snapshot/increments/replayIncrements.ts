@@ -1,7 +1,8 @@
 import { withView } from '../../base/bytes';
 import { noValue } from '../../base/keyValue';
 import { createPrivateFile } from '../../base/regularFile';
-import { notUnpacked, requireSpace, tooLarge } from '../archive/unpacking';
+import { notUnpacked } from '../archive/notUnpacked';
+import { requireSpace, tooLarge } from '../archive/unpacking';
 import type { JobFile } from '../pages/fileReads';
 import { startFromDatabase } from '../wal/databaseStart';
 import { type LoggedDatabase, readLoggedDatabase } from '../wal/loggedDatabase';

@@ -119,6 +119,11 @@ export function findRelease({
   return /^\d{1,3}\.\d{1,3}/.exec(storageVersion ?? clusterVersion ?? '')?.[0];
 }
 
+/** Compares two results of {@link findRelease}. */
+export function isOlderRelease(release: string, other: string): boolean {
+  return release.localeCompare(other, 'en', { numeric: true }) < 0;
+}
+
 function unsigned64(value: Uint8Array | undefined): bigint | undefined {
   return value?.length === 8 ? BigInt(`0x${hexFromBytes(value)}`) : undefined;
 }

@@ -1,0 +1,62 @@
+/** What a check of backups reads, and what it finds. */
+
+import type { StoredFile } from '../../../core/snapshot/backups/backupRows';
+import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
+import type { ClusterSource } from '../../source';
+
+export interface BackupCheck {
+  readonly id: 'age' | 'integrity' | 'cluster' | 'size' | 'release' | 'alarms' | 'encryption' | 'pki' | 'drill';
+  /** `bad` makes the backup too old or unusable. */
+  readonly level: 'good' | 'warning' | 'bad' | 'unknown';
+  readonly sentence: string;
+}
+
+export type Judgment = Omit<BackupCheck, 'id'>;
+
+/** What a backup is compared with. */
+export interface Expectations {
+  /** Or why it cannot be reached, as a sentence. */
+  readonly cluster?: ClusterSource | string | undefined;
+  /** The path of an EncryptionConfiguration, or of what `readConfiguration` takes instead. */
+  readonly keyFile?: string | undefined;
+  /** The location of the saved keys of kubeadm. */
+  readonly pki?: string | undefined;
+  /** Present to restore it on trial, with the login for a backup that requires one. */
+  readonly drill?: DrillLogin | undefined;
+}
+
+export interface DrillLogin {
+  readonly username?: string | undefined;
+  readonly password?: string | undefined;
+}
+
+export interface Examination {
+  readonly checks: readonly BackupCheck[];
+  /** By its content, in milliseconds since 1970. */
+  readonly time?: number | undefined;
+}
+
+/** A location is a path, `HOST:PATH` for ssh, or `-` for the pipe. All methods throw `EtcdscopeError`, also `cancelled`. */
+export interface BackupStorage {
+  /** Returns a file, or the newest files in a folder and its subfolders, and how many more there are. */
+  list(
+    location: string,
+    signal: AbortSignal,
+  ): Promise<{ readonly files: readonly StoredFile[]; readonly omitted: number }>;
+  /** Reads a small file into memory. */
+  read(location: string, maxBytes: number, signal: AbortSignal): Promise<Buffer>;
+}
+
+export interface BackupAccess extends BackupStorage {
+  /** Reads a whole backup: see `examineBackup`. */
+  examine(location: string, expected: Expectations, signal: AbortSignal): Promise<Examination>;
+}
+
+/** The backups that a user has named. Without locations, the records of the cluster are used. */
+export interface BackupSource extends Pick<Expectations, 'cluster' | 'keyFile'> {
+  readonly locations: readonly string[];
+  readonly access: BackupAccess;
+  /** Its settings are the defaults of the options. */
+  readonly connection?: ConnectionConfiguration | undefined;
+  readonly login?: DrillLogin;
+}

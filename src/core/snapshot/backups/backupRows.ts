@@ -1,0 +1,161 @@
+/** What the names, the sizes and the first bytes of files show about backups. */
+
+import { constants, unzipSync } from 'node:zlib';
+import { type FileFormat, formatOf } from '../archive/fileFormat';
+
+/** Enough for the format of a file, also if it is packed with gzip. */
+export const headBytes = 1024;
+
+export interface StoredFile {
+  /** A path, `HOST:PATH`, or `-` for the pipe. */
+  readonly location: string;
+  /** Its path below the folder that was listed. It is hostile text. */
+  readonly name: string;
+  readonly bytes: number;
+  /** Milliseconds since 1970; undefined for a pipe. */
+  readonly modifiedAt: number | undefined;
+  /** Its first {@link headBytes}; empty if it cannot be read. */
+  readonly head: Uint8Array;
+  /** True if the user has named the file itself, and not its folder. */
+  readonly isNamed: boolean;
+}
+
+export type FileState =
+  | 'unread'
+  | 'encrypted'
+  | 'empty'
+  | 'truncated'
+  | 'unreadable'
+  | 'foreign'
+  | 'unfinished'
+  | 'incremental';
+
+export interface BackupRow extends Pick<StoredFile, 'location' | 'name' | 'bytes'> {
+  /** When it was saved, in milliseconds since 1970. */
+  readonly time: number | undefined;
+  readonly state: FileState;
+  /** Whether it is meant to be a backup. A log beside the backups is not, and only the content of an archive shows it. */
+  readonly isBackup: boolean | 'perhaps';
+}
+
+const backupEnding =
+  /(?:\.(?:db|snap|snapshot|backup)|(?:^|\/)(?:etcd-snapshot|on-demand)-.*-\d{10})(?:\.(?:gz|zst|zip|age|gpg))*$/;
+/** Of etcdctl, of our schedule, and of programs that copy. */
+const unfinishedName = /\.(?:part|partial|tmp)(?:\.gz)?$|(?:^|\/)incomplete\.db$/;
+/** The second file of each backup of OpenShift. */
+const companionName = /(?:^|\/)static_kuberesources_[^/]*$/;
+
+/** Returns a row for each file, the newest first. */
+export function listBackupRows(files: readonly StoredFile[]): readonly BackupRow[] {
+  const series = new Set(files.filter(({ head }) => peekFormat(head) === 'database').map(nameSeries));
+  const rows = files.map((file): BackupRow => {
+    const { location, name, bytes, isNamed } = file;
+    const state = judgeFile(file);
+    const isExpected = isNamed || backupEnding.test(name) || series.has(nameSeries(file));
+    const isOther = state === 'unfinished' || state === 'incremental' || companionName.test(name);
+    const canBe = state === 'unread' || state === 'encrypted';
+    return {
+      location,
+      name,
+      bytes,
+      time: findTime(file),
+      state,
+      isBackup: !isOther && (isExpected || (canBe && 'perhaps')),
+    };
+  });
+  return rows.sort(newestFirst);
+}
+
+/** A pipe has no time, and comes first. */
+export function newestFirst(a: BackupRow, b: BackupRow): number {
+  const [one, other] = [a.time ?? Number.MAX_VALUE, b.time ?? Number.MAX_VALUE];
+  return other - one || b.name.localeCompare(a.name, 'en', { numeric: true });
+}
+
+/** Returns what the names of the files of one job have in common. */
+export function nameSeries({ name }: Pick<StoredFile, 'name'>): string {
+  return name.replaceAll(/\d+/g, '0');
+}
+
+/** Returns the format of a file, or of its content if that is packed with gzip or zlib. */
+export function peekFormat(head: Uint8Array): FileFormat | undefined {
+  const format = formatOf(head);
+  if (format !== 'gzip' && format !== 'zlib') {
+    return format;
+  }
+  try {
+    return formatOf(unzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }));
+  } catch {
+    // Opening it reports the reason.
+    return format;
+  }
+}
+
+const containers: ReadonlySet<FileFormat | undefined> = new Set([
+  'database',
+  'sqlite',
+  'tar',
+  'zip',
+  'gzip',
+  'zstd',
+  'xz',
+  'bzip2',
+  'lz4',
+  '7z',
+] as const);
+
+function judgeFile({ name, bytes, head, isNamed }: StoredFile): FileState {
+  if (!isNamed && unfinishedName.test(name)) {
+    return 'unfinished';
+  }
+  if (head.length === 0) {
+    return bytes === 0 ? 'empty' : 'unreadable';
+  }
+  if (formatOf(head) === 'database' && bytes < readDatabaseSize(head)) {
+    return 'truncated';
+  }
+  const format = peekFormat(head);
+  if (format === 'encrypted' || (format === undefined && name.endsWith('.gpg'))) {
+    return 'encrypted';
+  }
+  if (format === 'increments') {
+    return 'incremental';
+  }
+  return containers.has(format) && !companionName.test(name) ? 'unread' : 'foreign';
+}
+
+/** Positions in the first page (etcd-io/bbolt, internal/common/meta.go). */
+const [pageSizeAt, pageCountAt] = [24, 56];
+
+function readDatabaseSize(head: Uint8Array): number {
+  const page = Buffer.from(head);
+  return page.length < headBytes
+    ? headBytes
+    : page.readUInt32LE(pageSizeAt) * Number(page.readBigUInt64LE(pageCountAt));
+}
+
+const hour = 3_600_000;
+/** A time without a zone can be half a day behind UTC, and a date alone a day more. */
+const [zoneTolerance, dayTolerance] = [13 * hour, 37 * hour];
+
+/** A copy has the date of the copying, so a time in the name counts if it is earlier. */
+function findTime({ name, modifiedAt }: StoredFile): number | undefined {
+  const { time, tolerance } = readTimeInName(name);
+  return modifiedAt !== undefined && time + tolerance < modifiedAt ? time : modifiedAt;
+}
+
+/** `time` is NaN if there is none. */
+function readTimeInName(name: string): { readonly time: number; readonly tolerance: number } {
+  // k3s, RKE2 and Gardener end a name with seconds since 1970.
+  const seconds = /[-_](1[5-9]\d{8})(?:\.|$)/.exec(name)?.[1];
+  if (seconds) {
+    return { time: Number(seconds) * 1000, tolerance: 0 };
+  }
+  const [, year, month, day, hours, minutes = '00', rest = '00', zone] =
+    /(?<!\d)(20\d\d)-?(\d\d)-?(\d\d)(?:[T_-]?(\d\d)[:_-]?(\d\d)[:_-]?(\d\d)?(Z)?)?(?!\d)/.exec(name) ?? [];
+  const time = Date.parse(`${year}-${month}-${day}T${hours ?? '00'}:${minutes}:${rest}Z`);
+  if (hours === undefined) {
+    return { time, tolerance: dayTolerance };
+  }
+  return { time, tolerance: zone ? 0 : zoneTolerance };
+}

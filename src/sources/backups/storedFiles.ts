@@ -1,0 +1,235 @@
+/** Lists and reads files on this machine, and on hosts of ssh. Links inside of a folder are not followed. */
+
+import { opendir, stat, utimes } from 'node:fs/promises';
+import { basename, dirname, join, posix, relative, sep } from 'node:path';
+import { addAbortSignal } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
+import type { BackupStorage } from '../../capabilities/backups/check/backupAccess';
+import { emptyBytes } from '../../core/base/bytes';
+import { EtcdscopeError, isEtcdscopeError, throwIfAborted } from '../../core/base/errors';
+import {
+  createPrivateFile,
+  fullPath,
+  openRegularFile,
+  readRegularFile,
+  statRegularFile,
+} from '../../core/base/regularFile';
+import { parseRemotePath, pipeName, type RemotePath } from '../../core/base/remotePath';
+import { limited, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
+import { headBytes, type StoredFile } from '../../core/snapshot/backups/backupRows';
+import { type TemporaryFolder, temporaryFolder } from '../files/temporaryFolder';
+import { singleQuoted } from '../nodes/runProbe';
+import type { ProgramTools } from '../tunnels/programs';
+import { chooseUser, runOnHost, streamFromHost } from '../tunnels/ssh';
+
+/** Enough for `DATE/etc/kubernetes/pki/ca.key`. */
+const maxDepth = 5;
+const maxListed = 200;
+const maxEntries = 50_000;
+
+type Listing = Awaited<ReturnType<BackupStorage['list']>>;
+
+export function listFiles(location: string, tools: ProgramTools, signal: AbortSignal): Promise<Listing> {
+  const remote = parseRemotePath(location);
+  return remote ? listRemote(remote, tools, signal) : listLocal(fullPath(location), signal);
+}
+
+async function listLocal(root: string, signal: AbortSignal): Promise<Listing> {
+  const unreadable = (error: NodeJS.ErrnoException) => {
+    throw isEtcdscopeError(error)
+      ? error
+      : new EtcdscopeError('file.unreadable', { path: error.path ?? root, reason: error.code });
+  };
+  const isNamed = !(await stat(root).catch(unreadable)).isDirectory();
+  if (isNamed) {
+    await statRegularFile(root);
+  }
+  const found = [];
+  for (const location of isNamed ? [root] : await findFiles(root, signal).catch(unreadable)) {
+    // The job deletes old backups.
+    const stats = await stat(location).catch(() => undefined);
+    const name = isNamed ? basename(root) : relative(root, location).replaceAll(sep, '/');
+    found.push(
+      ...(stats ? [{ location, name, bytes: stats.size, modifiedAt: Math.round(stats.mtimeMs), isNamed }] : []),
+    );
+  }
+  const newest = found.sort((a, b) => b.modifiedAt - a.modifiedAt).slice(0, maxListed);
+  const files = await Promise.all(
+    newest.map(async file => ({ ...file, head: await readHead(file.location).catch(() => emptyBytes) })),
+  );
+  return { files, omitted: found.length - files.length };
+}
+
+async function findFiles(root: string, signal: AbortSignal): Promise<readonly string[]> {
+  const files: string[] = [];
+  const folders = [{ path: root, depth: 1 }];
+  let entries = 0;
+  // The loop also visits the folders that it adds.
+  for (const { path, depth } of folders) {
+    for await (const entry of await opendir(path)) {
+      throwIfAborted(signal);
+      if (++entries > maxEntries) {
+        throw new EtcdscopeError('file.unreadable', { path: root, reason: 'tooLarge' });
+      }
+      if (entry.name.startsWith('.') || entry.name === 'lost+found') {
+        continue;
+      }
+      if (entry.isFile()) {
+        files.push(join(path, entry.name));
+      } else if (entry.isDirectory() && depth < maxDepth) {
+        folders.push({ path: join(path, entry.name), depth: depth + 1 });
+      }
+    }
+  }
+  return files;
+}
+
+async function readHead(path: string): Promise<Uint8Array> {
+  const { handle } = await openRegularFile(path);
+  const { buffer, bytesRead } = await handle
+    .read(new Uint8Array(headBytes), 0, headBytes, 0)
+    .finally(() => handle.close());
+  return buffer.subarray(0, bytesRead);
+}
+
+/**
+ * Prints the number of files, then the time, size, first bytes and name of the newest; or else an errno code. A name with a line break
+ * could forge a row.
+ */
+const listScript = String.raw`
+[ -e "$1" ] || { echo "@error ENOENT"; exit; }
+[ -r "$1" ] || { echo "@error EACCES"; exit; }
+if [ -d "$1" ]; then
+  cd "$1" && all=$(find . -maxdepth ${maxDepth} '(' -name '.?*' -o -name lost+found -o -name '*
+*' ')' -prune -o -type f -exec stat -c '%Y %s %n' {} +) || { echo "@error EACCES"; exit; }
+elif [ -f "$1" ]; then all=$(stat -Lc '%Y %s %n' "$1")
+else echo "@error notAFile"; exit; fi
+echo "@count $(printf %s "$all" | grep -c '')"
+printf %s "$all" | sort -rn | head -n ${maxListed} | while read -r time size name; do
+  printf '@file %s %s %s %s\n' "$time" "$size" "$(head -c ${headBytes} "$name" | base64 | tr -d '\n')" "$name"
+done`;
+
+function quotePath(path: string): string {
+  return path.startsWith('~/') ? `"$HOME"/${singleQuoted(path.slice(2))}` : singleQuoted(path);
+}
+
+async function listRemote({ host, path }: RemotePath, tools: ProgramTools, signal: AbortSignal): Promise<Listing> {
+  const script = `${chooseUser}$as env LC_ALL=C sh -c ${singleQuoted(listScript)} sh ${quotePath(path)} </dev/null`;
+  const output = await runOnHost(host, script, tools, signal);
+  const count = /^@count (\d{1,9})$/m.exec(output)?.[1];
+  if (count === undefined) {
+    throw new EtcdscopeError('file.unreadable', {
+      path: `${host}:${path}`,
+      reason: /^@error (\w{1,9})$/m.exec(output)?.[1] ?? 'EIO',
+    });
+  }
+  const files = output.split('\n').flatMap((line): StoredFile[] => {
+    const [, seconds, size, head = '', name] =
+      /^@file (\d{1,11}) (\d{1,15}) (\S{0,1400}) (.{1,4096})$/s.exec(line) ?? [];
+    if (name === undefined) {
+      return [];
+    }
+    const isNamed = !name.startsWith('./');
+    const names = isNamed
+      ? { location: `${host}:${path}`, name: posix.basename(path) }
+      : { location: `${host}:${path.replace(/\/$/, '')}${name.slice(1)}`, name: name.slice(2) };
+    return [
+      { ...names, bytes: Number(size), modifiedAt: Number(seconds) * 1000, head: Buffer.from(head, 'base64'), isNamed },
+    ];
+  });
+  return { files: files.slice(0, maxListed), omitted: Math.max(0, Number(count) - maxListed) };
+}
+
+function streamRemote(
+  { host, path }: RemotePath,
+  bytes: number,
+  tools: ProgramTools,
+  signal: AbortSignal,
+): AsyncIterable<Uint8Array> {
+  return streamFromHost(
+    host,
+    `${chooseUser}$as head -c ${bytes} ${quotePath(path)} </dev/null || exit 1`,
+    tools,
+    signal,
+  );
+}
+
+export async function readStoredFile(
+  location: string,
+  maxBytes: number,
+  tools: ProgramTools,
+  signal: AbortSignal,
+): Promise<Buffer> {
+  const remote = parseRemotePath(location);
+  if (!remote) {
+    return readRegularFile(location, maxBytes);
+  }
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of limited(streamRemote(remote, maxBytes, tools, signal), { bytes: 0 }, maxBytes)) {
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+/** A file on this machine. `remove` deletes it only if it is a copy. */
+export type LocalFile = TemporaryFolder;
+
+/**
+ * Returns a file of a host, or the standard input for `-`, as a copy that only this user can read. Any other path stays as it is.
+ * @throws EtcdscopeError `file.unreadable`; `snapshot.notUnpacked` if it is too large for the limit or the disk; the errors of ssh.
+ */
+export async function fetchFile(location: string, tools: ProgramTools, signal: AbortSignal): Promise<LocalFile> {
+  const remote = parseRemotePath(location);
+  if (!remote) {
+    return location === pipeName
+      ? copyPrivately(addAbortSignal(signal, process.stdin), location, signal)
+      : { path: location, remove: async () => undefined };
+  }
+  const [file] = (await listRemote(remote, tools, signal)).files;
+  if (!file?.isNamed) {
+    throw new EtcdscopeError('file.unreadable', { path: location, reason: 'notAFile' });
+  }
+  const copy = await copyPrivately(
+    limited(streamRemote(remote, file.bytes, tools, signal), { bytes: 0 }, file.bytes),
+    location,
+    signal,
+  );
+  // It dates a backup without Kubernetes.
+  await utimes(copy.path, new Date(), new Date(file.modifiedAt ?? 0));
+  return copy;
+}
+
+async function copyPrivately(
+  chunks: AsyncIterable<Uint8Array>,
+  location: string,
+  signal: AbortSignal,
+): Promise<LocalFile> {
+  const folder = await temporaryFolder();
+  const path = join(folder.path, /\w[\w.-]{0,100}$/.exec(location)?.[0] ?? 'backup');
+  try {
+    await pipeline(
+      withinFreeSpace(limited(chunks), dirname(path)),
+      (await createPrivateFile(path)).createWriteStream(),
+    );
+    return { ...folder, path };
+  } catch (error) {
+    await folder.remove();
+    throwIfAborted(signal);
+    throw unpackError(error, location);
+  }
+}
+
+/** Bytes that are written between two checks of the free space. */
+const spaceCheckInterval = 64 * 1024 ** 2;
+
+async function* withinFreeSpace(chunks: AsyncIterable<Uint8Array>, folder: string): AsyncGenerator<Uint8Array, void> {
+  let allowed = 0;
+  for await (const chunk of chunks) {
+    if (allowed <= 0) {
+      await requireSpace(folder, spaceCheckInterval);
+      allowed = spaceCheckInterval;
+    }
+    allowed -= chunk.length;
+    yield chunk;
+  }
+}
