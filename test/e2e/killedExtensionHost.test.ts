@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -45,18 +45,12 @@ describe('an extension host that is killed', function () {
     await chooseFromContextMenu(treeRow(page, 'snapshot.db'), 'Open Snapshot File…');
     await chooseFromContextMenu(treeRow(page, 'snapshot.db').filter({ hasText: 'revision' }), 'Start Local Member…');
     await pressDialogButton(page, 'Start Member');
-    const url = () => /--listen-client-urls=(\S+?)\0/.exec(startedProcess('--listen-client-urls=')?.command ?? '')?.[1];
-    const isServing = (address = url()) =>
-      fetch(`${address}/version`).then(
-        () => true,
-        () => false,
-      );
-    await eventually('the local member to answer', () => isServing());
-    const address = url();
-    const host = startedProcess('--type=extensionHost');
-    assert.ok(address && host);
+    const findMember = () => startedProcess('--listen-client-urls=unix:');
+    await eventually('the local member to listen', async () => existsSync(`/proc/${findMember()?.pid}/cwd/etcd.sock`));
+    const [member, host] = [findMember(), startedProcess('--type=extensionHost')];
+    assert.ok(member && host);
     process.kill(host.pid, 'SIGKILL');
-    await eventually('the local member to end', async () => !(await isServing(address)));
+    await eventually('the local member to end', async () => !existsSync(`/proc/${member.pid}/exe`));
   });
 });
 

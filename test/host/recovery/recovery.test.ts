@@ -261,7 +261,7 @@ describe('bringing back what was deleted', function () {
       await answering(this, ['Start Member'], async () =>
         vscode.commands.executeCommand(commands.startLocalMember, { connectionId }),
       );
-      const [url = ''] = /http:\/\/127\.0\.0\.1:\d+/.exec(said) ?? [];
+      const [url = ''] = /unix:\S+\.sock/.exec(said) ?? [];
       const store = await openEtcd({ endpoints: [url] });
       await eventually('the local member to answer', async () =>
         assert.notEqual(await store.get(bytes('/registry/namespaces/shop')).catch(() => undefined), undefined),

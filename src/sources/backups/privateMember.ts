@@ -1,0 +1,156 @@
+/** A member on this machine with the data of a snapshot. It listens only on sockets in a private folder, so no other user can reach it. */
+
+import { type ChildProcess, execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { constants } from 'node:fs';
+import { rm, symlink } from 'node:fs/promises';
+import { delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import * as l10n from '@vscode/l10n';
+import { throwIfAborted } from '../../core/base/errors';
+import { noteProcess } from '../../core/base/folderProcess';
+import { canAccess, fullPath } from '../../core/base/regularFile';
+import { maxUnpackedBytes, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
+import { databaseSize } from '../../core/snapshot/jobs/digest';
+import type { SnapshotStore } from '../../core/snapshot/snapshotStore';
+import { isOlderRelease } from '../../core/snapshot/survey/fileFacts';
+
+const run = promisify(execFile);
+
+/** etcd 3.4 requires the form `host:port`, and creates a socket with that name in its current folder. */
+const [clientSocket, peerSocket] = ['localhost:1', 'localhost:2'];
+/** Bytes of a path by which a socket can be dialed (unix(4) of macOS; Linux has 107). */
+const maxSocketPath = 103;
+/** Milliseconds for restoring, and again for starting. etcd reads the whole database for each. */
+export const maxMemberWait = 10 * 60_000;
+const retryMilliseconds = 100;
+const versionMilliseconds = 20_000;
+
+/** Their paths. */
+export interface EtcdPrograms {
+  readonly etcd: string;
+  /** etcdutl, or etcdctl before etcd 3.6. */
+  readonly restorer: string;
+  /** Such as `3.6`. */
+  readonly release: string;
+}
+
+/** Returns the user's own programs, or a sentence that says why no member can be started. */
+export async function findEtcdPrograms(): Promise<EtcdPrograms | string> {
+  if (process.platform === 'win32') {
+    return l10n.t('A local member requires Unix sockets, so that no other user can reach it. On Windows, use WSL.');
+  }
+  const missing = l10n.t('etcd and etcdutl were not found. Install them in a folder on the PATH.');
+  const folders = (process.env.PATH ?? '').split(delimiter).filter(isAbsolute);
+  const etcd = await findProgram(['etcd'], folders);
+  const answer =
+    etcd &&
+    (await run(etcd, ['--version'], { env: cleanEnvironment(), timeout: versionMilliseconds }).catch(() => undefined));
+  const release = answer && /\d+\.\d+/.exec(answer.stdout)?.[0];
+  if (!etcd || !release) {
+    return missing;
+  }
+  // The one beside etcd has the same release.
+  const restorer = await findProgram(isOlderRelease(release, '3.6') ? ['etcdutl', 'etcdctl'] : ['etcdutl'], [
+    dirname(etcd),
+    ...folders,
+  ]);
+  return restorer ? { etcd, restorer, release } : missing;
+}
+
+async function findProgram(names: readonly string[], folders: readonly string[]): Promise<string | undefined> {
+  for (const path of folders.flatMap(folder => names.map(name => join(folder, name)))) {
+    if (await canAccess(path, constants.X_OK)) {
+      return path;
+    }
+  }
+  return undefined;
+}
+
+/** A variable could make the member listen on a port, or use the log of a real member. */
+function cleanEnvironment(): NodeJS.ProcessEnv {
+  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('ETCD')));
+}
+
+/** etcd must run in the folder, with exactly these arguments and variables. */
+export interface PrivateMember {
+  readonly args: readonly string[];
+  readonly env: NodeJS.ProcessEnv;
+  readonly endpoint: string;
+  /** Waits until it has created its socket. Returns false if the signal fires before, or if that takes too long. */
+  waitUntilListening(signal: AbortSignal): Promise<boolean>;
+  /** Deletes the link of the endpoint. */
+  unlink(): Promise<void>;
+}
+
+interface RestoreOptions {
+  /** Only its owner can enter it. */
+  readonly folder: string;
+  readonly signal: AbortSignal;
+  readonly onStart?: (restorer: ChildProcess) => void;
+}
+
+/**
+ * Restores a snapshot for a member. Returns undefined if the program fails. Its output is dropped, because it can quote the data.
+ * @throws EtcdscopeError `snapshot.notUnpacked` if the disk is too small; `cancelled`.
+ */
+export async function restorePrivateMember(
+  { path, fileSize }: SnapshotStore,
+  { restorer }: EtcdPrograms,
+  { folder, signal, onStart }: RestoreOptions,
+): Promise<PrivateMember | undefined> {
+  await requireSpace(folder, fileSize).catch(error => Promise.reject(unpackError(error, path)));
+  const [clientUrl, peerUrl, env] = [`unix://${clientSocket}`, `unix://${peerSocket}`, cleanEnvironment()];
+  const identity = [
+    `--data-dir=${join(folder, 'data')}`,
+    '--name=local',
+    `--initial-cluster=local=${peerUrl}`,
+    `--initial-advertise-peer-urls=${peerUrl}`,
+  ];
+  // The copy of a database has no digest.
+  const file = [resolve(fullPath(path)), ...(databaseSize(fileSize) < fileSize ? [] : ['--skip-hash-check'])];
+  const restoring = run(restorer, ['snapshot', 'restore', ...file, ...identity], {
+    cwd: folder,
+    env,
+    signal,
+    timeout: maxMemberWait,
+  });
+  onStart?.(restoring.child);
+  const [restored] = await Promise.allSettled([restoring, noteProcess(folder, restoring.child.pid)]);
+  throwIfAborted(signal);
+  if (restored.status === 'rejected') {
+    return undefined;
+  }
+  const inside = join(folder, 'etcd.sock');
+  const link =
+    Buffer.byteLength(inside) <= maxSocketPath
+      ? inside
+      : join(dirname(folder), `${randomBytes(4).toString('hex')}.sock`);
+  await symlink(join(folder, clientSocket), link);
+  return {
+    env,
+    endpoint: `unix://${link}`,
+    args: [
+      ...identity,
+      `--listen-client-urls=${clientUrl}`,
+      `--advertise-client-urls=${clientUrl}`,
+      `--listen-peer-urls=${peerUrl}`,
+      // The gateway would dial the name of the socket as a port.
+      '--enable-grpc-gateway=false',
+      `--quota-backend-bytes=${maxUnpackedBytes}`,
+    ],
+    waitUntilListening: ended => waitForSocket(link, ended),
+    unlink: () => rm(link, { force: true }),
+  };
+}
+
+async function waitForSocket(path: string, signal: AbortSignal): Promise<boolean> {
+  for (let waited = 0; waited < maxMemberWait && !signal.aborted; waited += retryMilliseconds) {
+    if (await canAccess(path)) {
+      return true;
+    }
+    await sleep(retryMilliseconds);
+  }
+  return false;
+}
