@@ -1,0 +1,226 @@
+import * as l10n from '@vscode/l10n';
+import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
+import { prefixRange } from '../../../core/base/keyValue';
+import { bootstrapPrefix, readBootstrapConfiguration } from '../../../core/encryption/configuration/bootstrapData';
+import { collectMembers } from '../../../core/health/members/collectMembers';
+import { readAtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
+import type { SnapshotDescription } from '../../../core/snapshot/snapshotDescription';
+import { findRelease, isOlderRelease } from '../../../core/snapshot/survey/fileFacts';
+import { keysText, numberText, shortened } from '../../../report/messageText';
+import { readConfiguration, readKeyFile } from '../../encryption/atRest/readConfiguration';
+import { timeOfRevision } from '../../history/revisionTimes';
+import { namespaceKeys } from '../../knownRegistries';
+import { relationOf } from '../../sameCluster';
+import type { SnapshotSource } from '../../source';
+import { findMissingKeys } from '../restoreGuide/snapshotNeeds';
+import { statusReport } from '../status/statusReport';
+import type { BackupCheck, BackupStorage, Examination, Expectations, Judgment } from './backupAccess';
+import { type BackupContent, inspectBackup } from './inspectBackup';
+import { judgeFailure } from './judgeFailure';
+import { judgeSavedPki } from './savedPki';
+
+/** A cluster rarely doubles between two backups. */
+const minShareOfKeys = 0.5;
+
+/** Runs all checks that require the content of a backup, except the drill. @throws EtcdscopeError if the file cannot be read. */
+export async function examineBackup(
+  backup: SnapshotSource,
+  expected: Expectations,
+  storage: BackupStorage,
+  signal: AbortSignal,
+): Promise<Examination & Pick<BackupContent, 'description'>> {
+  const content = await inspectBackup(backup, signal);
+  const { description } = content;
+  const integrity: BackupCheck = { id: 'integrity', ...judgeIntegrity(backup, description) };
+  if (integrity.level === 'bad') {
+    return { description, checks: [integrity] };
+  }
+  const judges: { readonly [Id in BackupCheck['id']]?: () => Promise<Judgment | undefined> } = {
+    cluster: () => judgeCluster(backup, content, expected, signal),
+    size: () => judgeKeyCount(description, expected, signal),
+    release: async () => (backup.file.kine ? undefined : judgeRelease(description, expected)),
+    alarms: async () => judgeAlarms(description),
+    encryption: () => judgeEncryption(backup, content, expected),
+    pki: async () =>
+      content.hasKubernetes
+        ? ((await judgeToken(backup, expected)) ?? judgeSavedPki(content, expected.pki, storage, signal))
+        : undefined,
+  };
+  const checks = [integrity];
+  for (const [id, judge] of Object.entries(judges)) {
+    const judgment = await judge().catch(error => judgeFailure('unknown', error));
+    checks.push(...(judgment ? [{ id: id as BackupCheck['id'], ...judgment }] : []));
+  }
+  return { description, checks, time: (await timeOfRevision(backup.reader, backup.file.revision, { signal }))?.from };
+}
+
+function judgeIntegrity({ file: { kine } }: SnapshotSource, description: SnapshotDescription): Judgment {
+  const { level, sentence, detail } = statusReport({ name: '', path: '', isChanged: false, kine }, description).verdict;
+  return {
+    level: level === 'information' ? 'warning' : level,
+    sentence: `${sentence}. ${level === 'bad' ? '' : detail}`.trim(),
+  };
+}
+
+async function judgeCluster(
+  backup: SnapshotSource,
+  content: BackupContent,
+  { cluster }: Expectations,
+  signal: AbortSignal,
+): Promise<Judgment> {
+  if (typeof cluster !== 'object') {
+    return {
+      level: 'unknown',
+      sentence: cluster ?? l10n.t('Name the cluster with --ssh, --endpoints or --connection.'),
+    };
+  }
+  const relation = await relationOf(backup, cluster);
+  if (relation === 'same') {
+    return { level: 'good', sentence: l10n.t('It is of this cluster: kube-system has the same uid.') };
+  }
+  if (relation === 'different') {
+    return { level: 'bad', sentence: l10n.t('It is of a different cluster: kube-system has a different uid.') };
+  }
+  // Without a quorum, the members can still be compared.
+  const namespaces = content.hasKubernetes
+    ? []
+    : await namespaceKeys(cluster.reader, 'kube-system', '').catch(() => []);
+  if (namespaces.length > 0) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The cluster stores Kubernetes, but the backup has no namespace kube-system.'),
+    };
+  }
+  const { members } = await collectMembers(cluster.store, { isBrief: true, signal });
+  const saved = content.description.members;
+  if (members.length === 0 || saved.length === 0) {
+    return { level: 'unknown', sentence: l10n.t('The members cannot be compared.') };
+  }
+  // A restore changes the IDs, and a move the addresses.
+  const isShared = saved.some(({ id, peerUrls }) =>
+    members.some(live => live.id === id || live.peerUrls.some(url => peerUrls.includes(url))),
+  );
+  return isShared
+    ? { level: 'good', sentence: l10n.t('It is probably of this cluster: they have a member in common.') }
+    : { level: 'bad', sentence: l10n.t('It is probably of a different cluster: they have no member in common.') };
+}
+
+async function judgeKeyCount(
+  { status: { keys } }: SnapshotDescription,
+  { cluster }: Expectations,
+  signal: AbortSignal,
+): Promise<Judgment | undefined> {
+  if (keys === 0) {
+    return { level: 'bad', sentence: l10n.t('It has no keys.') };
+  }
+  if (typeof cluster !== 'object') {
+    return undefined;
+  }
+  const { count } = await cluster.wholeReader.range({ ...prefixRange(emptyBytes), countOnly: true }, { signal });
+  const counts = { keys: keysText(keys), current: numberText(count) };
+  return keys < count * minShareOfKeys
+    ? {
+        level: 'warning',
+        sentence: l10n.t('It is suspiciously small: it has {keys}, and the cluster has {current}.', counts),
+      }
+    : { level: 'good', sentence: l10n.t('It has {keys}, and the cluster has {current}.', counts) };
+}
+
+function judgeRelease(description: SnapshotDescription, { cluster }: Expectations): Judgment {
+  const release = findRelease(description);
+  if (release === undefined) {
+    return { level: 'unknown', sentence: l10n.t('The file does not record its release of etcd.') };
+  }
+  const running = typeof cluster === 'object' && findRelease({ clusterVersion: cluster.version });
+  return running && isOlderRelease(running, release)
+    ? {
+        level: 'warning',
+        sentence: l10n.t('It requires etcd {0} or newer, but the cluster runs {1}.', release, running),
+      }
+    : { level: 'good', sentence: l10n.t('etcd {0} restores it. An older release does not.', release) };
+}
+
+function judgeAlarms({ alarms }: SnapshotDescription): Judgment {
+  const names = [...new Set(alarms.map(({ alarm }) => alarm))].filter(name => name !== 'NONE');
+  if (names.includes('CORRUPT')) {
+    return {
+      level: 'bad',
+      sentence: l10n.t(
+        'It carries the alarm CORRUPT, so it can have the data of a member that differed from the others.',
+      ),
+    };
+  }
+  return names.length > 0
+    ? {
+        level: 'warning',
+        sentence: l10n.t(
+          'It carries the alarm {0}, which blocks writes after a restore with etcdutl. etcdscope repair disarms it.',
+          shortened(names.join(', ')),
+        ),
+      }
+    : { level: 'good', sentence: l10n.t('It carries no alarm.') };
+}
+
+async function judgeEncryption(
+  { reader }: SnapshotSource,
+  { samples, hasKubernetes }: BackupContent,
+  { keyFile }: Expectations,
+): Promise<Judgment | undefined> {
+  if (samples.size === 0) {
+    return hasKubernetes
+      ? { level: 'good', sentence: l10n.t('It requires no keys: nothing in it is encrypted.') }
+      : undefined;
+  }
+  const names = [...samples.keys()].map(shortened).join(', ');
+  if (keyFile === undefined) {
+    return {
+      level: 'unknown',
+      sentence: l10n.t('It requires these keys: {0}. Give your saved copy with --encryption-configuration.', names),
+    };
+  }
+  try {
+    const missing = await findMissingKeys(samples, await readConfiguration(keyFile, reader));
+    if (missing.length > 0) {
+      return {
+        level: 'bad',
+        sentence: l10n.t(
+          'The given keys do not decrypt it. Missing, or with a different secret: {0}.',
+          missing.map(shortened).join(', '),
+        ),
+      };
+    }
+  } catch (error) {
+    return judgeFailure('bad', error);
+  }
+  return [...samples.values()].flat().some(({ value }) => readAtRestNames(value)?.provider === 'kms')
+    ? {
+        level: 'unknown',
+        sentence: l10n.t(
+          'The configuration has {0}, but the KMS plugin was not asked whether it still has its keys.',
+          names,
+        ),
+      }
+    : {
+        level: 'good',
+        sentence: l10n.t('The given keys decrypt the oldest and the newest value of each key: {0}.', names),
+      };
+}
+
+/** Returns undefined unless the backup is of k3s or RKE2. */
+async function judgeToken({ reader }: SnapshotSource, { keyFile }: Expectations): Promise<Judgment | undefined> {
+  const { count } = await reader.range({ ...prefixRange(bytesFromText(bootstrapPrefix)), countOnly: true });
+  if (count === 0) {
+    return undefined;
+  }
+  const given = keyFile === undefined ? undefined : await readKeyFile(keyFile);
+  if (given?.kind !== 'token') {
+    return {
+      level: 'unknown',
+      sentence: l10n.t('k3s and RKE2 require the token of the servers. Give its file with --encryption-configuration.'),
+    };
+  }
+  return readBootstrapConfiguration(reader, given.password).then(
+    (): Judgment => ({ level: 'good', sentence: l10n.t('They are in the backup, and the given token opens them.') }),
+    error => judgeFailure('bad', error),
+  );
+}
