@@ -7,6 +7,7 @@ import type { ReadOptions } from '../core/inspection/inspect';
 import type { AuditLog } from '../core/kubernetes/audit/auditLog';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
+import type { BackupAccess, BackupSource } from './backups/check/backupAccess';
 import { Completeness, rangesOfInput } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
@@ -35,6 +36,7 @@ export interface Sources {
   readonly material: AsyncIterable<MaterialFile>;
   readonly remains: Remains;
   readonly nodes: NodeAccess;
+  readonly backups: BackupSource;
 }
 
 export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
@@ -56,6 +58,8 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly askNewPassword?: (user: string) => Promise<string | undefined>;
   /** Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end closes it. */
   readonly openSource?: (name: string) => Promise<Source>;
+  /** For the location of the backups in a connection. Agents do not get it. */
+  readonly openBackups?: () => Promise<BackupAccess>;
 }
 
 /** A result as data, for other programs. */
@@ -106,7 +110,13 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
 }
 
 /** Returns the options with which `core` reads a whole keyspace for a run. */
-export function readOptions({ progress, openSource: _, atRest: _atRest, ...options }: RunContext): ReadOptions {
+export function readOptions({
+  progress,
+  openSource: _,
+  atRest: _atRest,
+  openBackups: _backups,
+  ...options
+}: RunContext): ReadOptions {
   return { ...options, onProgress: ({ inspected, total }) => progress?.(inspected / Math.max(1, total)) };
 }
 
@@ -127,6 +137,7 @@ export function neededSource(needs: keyof Sources, source: Source): Sources[keyo
     material: false,
     remains: false,
     nodes: false,
+    backups: false,
     keyspace: source,
     cluster: source.kind === 'cluster' && source,
     file: source.kind !== 'cluster' && source,

@@ -50,6 +50,8 @@ const list = {
   manifests: entry(later, 'manifestsCapability'),
   'snapshot save': entry(later, 'saveSnapshotCapability'),
   'snapshot status': entry(later, 'snapshotStatusCapability', 'etcd_check'),
+  // Not for agents: it reads the keys of the CA, and starts programs.
+  'snapshot check': entry(later, 'checkBackupsCapability'),
   'snapshot rebuild': entry(later, 'rebuildCapability'),
   'snapshot restore-plan': entry(later, 'restoreGuideCapability', 'etcd_check'),
   'snapshot schedule': entry(later, 'backupScheduleCapability'),

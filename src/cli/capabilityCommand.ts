@@ -22,6 +22,7 @@ import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
 import { replacePrivateFile } from '../core/base/partialFiles';
 import { withProtectedOutputs } from '../core/base/protectedOutputs';
+import { isElsewhere } from '../core/base/remotePath';
 import { tryParseJson } from '../core/kubernetes/json';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
 import { longReplaySentence } from '../report/longReplaySentence';
@@ -36,6 +37,7 @@ import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
 import { areDataDirectories, auditLogOf, materialOf, openNamedNodes } from './material';
+import { openNamedBackups } from './namedBackups';
 import { clusterOfOptions } from './openedSources';
 import { exitCodes, type Session } from './session';
 import { namesCluster } from './sourceOptions';
@@ -79,6 +81,12 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     command.argument(
       '[paths...]',
       'Files, folders and archives; - for a pipe. Or use --ssh, also several times, --kube-context or --endpoints.',
+    );
+  }
+  if (needs === 'backups') {
+    command.argument(
+      '[paths...]',
+      'Files and folders, also as HOST:/PATH; - for a pipe. Default: what the connection names, or the cluster records.',
     );
   }
   if (needs === 'remains') {
@@ -258,8 +266,19 @@ async function run(
   await checkOutputs(capability, { options: session.options, values, files, out: options.out });
   await session.cleanUp();
   if (capability.needs === 'nodes') {
+    const from = typeof values.from === 'string' ? await sources.localPath(values.from) : undefined;
     const nodes = await openNamedNodes(session);
-    return answer(capability, nodes, input, { signal, warn: terminal.warn }, invocation).finally(nodes.close);
+    return answer(capability, nodes, { ...input, from }, { signal, warn: terminal.warn }, invocation).finally(
+      nodes.close,
+    );
+  }
+  if (capability.needs === 'backups') {
+    return answer(capability, await openNamedBackups(files, session), input, { signal }, invocation);
+  }
+  if (command === 'snapshot restore-plan' && [...files, ...(session.options.snapshot ?? [])].some(isElsewhere)) {
+    throw new UsageError(
+      'The steps of a plan read the backup later. Save it as a file on this machine first, or use etcdscope repair --from.',
+    );
   }
   const folders = command === 'snapshot status' ? [...files, ...(session.options.snapshot ?? [])] : [];
   if (capability.needs === 'material' || (folders.length > 0 && (await areDataDirectories(folders)))) {
@@ -292,6 +311,7 @@ async function run(
     warn: terminal.warn,
     completeness,
     auditLog: options.auditLog && (await auditLogOf(options.auditLog, signal)),
+    openBackups: async () => (await import('../sources/backups')).openBackupAccess(),
     askNewPassword: user => newPassword(terminal, user),
     openSource: async name => {
       const names = Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name;
@@ -330,7 +350,7 @@ async function runOnRemains(
   const { snapshot = [], wal = [] } = session.options;
   const context: RunContext = { signal, progress: share => terminal.progress(capability.title, share) };
   const { withRemains } = await import('../sources/files/openRemains');
-  const paths = [...files, ...wal, ...snapshot].map(path => resolve(path));
+  const paths = await Promise.all([...files, ...wal, ...snapshot].map(path => session.sources.localPath(path)));
   return withRemains(paths, signal, remains => answer(capability, remains, input, context, invocation));
 }
 
@@ -401,8 +421,8 @@ async function checkFiles({ options: { out }, session }: Invocation): Promise<vo
     });
   }
   if (encryptionConfiguration !== undefined) {
-    const { readConfiguration } = await import('../capabilities/encryption/atRest');
-    await readConfiguration(resolve(encryptionConfiguration));
+    const { readKeyFile } = await import('../capabilities/encryption/atRest');
+    await readKeyFile(resolve(encryptionConfiguration));
   }
 }
 

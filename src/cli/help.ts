@@ -39,6 +39,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
   'Back up': {
     'snapshot save': ['today.db', 'today.db --member member1 --overwrite'],
     'snapshot status': ['backup.db', 'backup.db -o junit'],
+    'snapshot check': ['backup.db --drill', 'cp1:/var/backups/etcd --ssh cp1 --max-age 2h'],
     'snapshot rebuild': ['new.db --from member.tgz', 'earlier.db --from member.tgz --at 500'],
     'snapshot restore-plan': ['backup.db --system kubeadm', 'backup.db --system k3s -o markdown'],
     'snapshot schedule': ['systemd', 'kubernetes --schedule every-6-hours'],

@@ -33,7 +33,7 @@ export interface SourceOptions {
 
 type EtcdctlFlag = 'endpoints' | 'cacert' | 'cert' | 'key' | 'user' | 'password';
 
-function flagOf(options: SourceOptions, name: EtcdctlFlag): string | undefined {
+export function flagOf(options: SourceOptions, name: EtcdctlFlag): string | undefined {
   const isIgnored = options.ignoresVariables && name !== 'password';
   return options[name] ?? ((!isIgnored && process.env[`ETCDCTL_${name.toUpperCase()}`]) || undefined);
 }

@@ -63,6 +63,11 @@ export interface ConnectionConfiguration {
   readonly kmsPlugins?: Readonly<Record<string, string>>;
   /** Which resources must be encrypted at rest, for the audit. */
   readonly encryptionPolicy?: EncryptionPolicy;
+  /** Where its backups are kept, and a copy of /etc/kubernetes/pki: an absolute path, or `HOST:/PATH` for ssh. */
+  readonly backups?: string;
+  readonly backupPki?: string;
+  /** How old the newest backup may be, such as `24h`. */
+  readonly backupMaxAge?: string;
   /** Connects as soon as the view is visible. */
   readonly connectOnStart?: boolean;
 }

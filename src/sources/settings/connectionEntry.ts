@@ -1,5 +1,7 @@
 import { isAbsolute } from 'node:path';
+import { parseMaxAge } from '../../capabilities/backups/check/maxAge';
 import { isRecord } from '../../core/base/isRecord';
+import { parseRemotePath } from '../../core/base/remotePath';
 import {
   type ConnectionColor,
   type ConnectionConfiguration,
@@ -29,6 +31,7 @@ export interface ConfigurationProblem {
     | 'certificateWithoutKey'
     | 'keyWithoutCertificate'
     | 'unclearWay'
+    | 'notAnAge'
     | 'unknownColor'
     | 'unknownField';
   /** True if the whole connection is ignored because of the problem, false if only this field is. */
@@ -60,6 +63,9 @@ const entryFields: readonly string[] = [
   'encryptionConfigurationFile',
   'kmsPlugins',
   'encryptionPolicy',
+  'backups',
+  'backupPki',
+  'backupMaxAge',
   'connectOnStart',
 ] satisfies readonly (keyof ConnectionConfiguration)[];
 
@@ -142,6 +148,7 @@ export function parseEntry(entry: unknown, path: string): ParsedEntry {
     ...(encryptionConfigurationFile !== undefined && { encryptionConfigurationFile }),
     ...(Object.keys(kmsPlugins).length > 0 && { kmsPlugins }),
     ...(Object.keys(encryptionPolicy).length > 0 && { encryptionPolicy }),
+    ...parseBackups(reader),
     ...(connectOnStart && { connectOnStart }),
   };
   return problems.some(problem => problem.isIgnored)
@@ -301,13 +308,31 @@ function parseTls(value: unknown, path: string, report: Report): Tls {
 }
 
 /** Reads the path of a file that the connection does not require. An invalid path is reported and ignored. */
-function parseFile(reader: FieldReader, field: string): string | undefined {
+function parseFile(reader: FieldReader, field: string, isValid = isFullPath): string | undefined {
   const file = reader.adornment(field);
-  if (file && !isFullPath(file)) {
+  if (file && !isValid(file)) {
     reader.report(`${reader.path}.${field}`, 'relativePath', false);
     return undefined;
   }
   return file || undefined;
+}
+
+export function isBackupLocation(text: string): boolean {
+  return isFullPath(text) || parseRemotePath(text) !== undefined;
+}
+
+function parseBackups(reader: FieldReader): Pick<ConnectionFields, 'backups' | 'backupPki' | 'backupMaxAge'> {
+  const [backups, backupPki] = ['backups', 'backupPki'].map(field => parseFile(reader, field, isBackupLocation));
+  const backupMaxAge = reader.adornment('backupMaxAge');
+  const isAge = parseMaxAge(backupMaxAge) > 0;
+  if (!isAge) {
+    reader.report(`${reader.path}.backupMaxAge`, 'notAnAge', false);
+  }
+  return {
+    ...(backups && { backups }),
+    ...(backupPki && { backupPki }),
+    ...(isAge && backupMaxAge && { backupMaxAge }),
+  };
 }
 
 /** Reads the paths of sockets by the names of their plugins. Relative paths are reported and ignored. */

@@ -21,9 +21,15 @@ export const maxImported = 200;
 
 /**
  * Removes `id`, which can have permissions and stored secrets on the other machine, and `connectOnStart`, because an imported connection
- * must not connect without a click.
+ * must not connect without a click. The locations of backups would start ssh without one.
  */
-function shared({ id: _id, connectOnStart: _start, ...fields }: Omit<ConnectionConfiguration, 'id'> & { id?: string }) {
+function shared({
+  id: _id,
+  connectOnStart: _start,
+  backups: _backups,
+  backupPki: _pki,
+  ...fields
+}: Omit<ConnectionConfiguration, 'id'> & { id?: string }) {
   return fields;
 }
 

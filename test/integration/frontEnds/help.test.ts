@@ -46,8 +46,9 @@ describe('the help of the command line', () => {
       await run('export', '/app/', '--out', 'keys.jsonl');
       await run('get', 'deploy/web', '--out', 'web.yaml');
       const failures: string[] = [];
-      // test/nodes runs those that require real nodes.
-      for (const [name, lines] of [...examples].filter(([each]) => each !== 'repair')) {
+      for (const [name, all] of examples) {
+        // test/nodes runs those that require real nodes.
+        const lines = all.filter(line => !line.includes('--ssh'));
         await (name === 'member promote' && etcd.addLearner());
         const capability = capabilityNames.find(each => each === name);
         const hasJson = capability && (await capabilities[capability]()).effect === 'reads';

@@ -127,6 +127,7 @@ const loadedOnFirstUse = {
     'src/core/kubernetes/validation/cel',
   ],
   'kinds of source': [
+    'src/sources/backups',
     'src/sources/files/openRemains',
     'src/sources/material',
     'src/sources/openFileSource',

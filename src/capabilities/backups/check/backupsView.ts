@@ -1,0 +1,168 @@
+import * as l10n from '@vscode/l10n';
+import { ageText, bytesText, numberText, shortened } from '../../../report/messageText';
+import type { Prose, ReportSection, ReportView } from '../../../report/reportView';
+import { sentencesOf } from '../../../report/sentences';
+import { goodIfSeen, type Verdict } from '../../../report/verdict';
+import { utcTimeText } from '../../history/timeSpanTexts';
+import type { BackupCheck } from './backupAccess';
+import { type BackupSurvey, type CheckedBackup, describeFileState, isExamined, isUsable } from './surveyBackups';
+
+/** Precedes the index of a row in the action that opens its backup. */
+export const openBackupAction = 'open:';
+
+const checkNames = (): Readonly<Record<BackupCheck['id'], string>> => ({
+  age: l10n.t('Age'),
+  integrity: l10n.t('Integrity'),
+  cluster: l10n.t('Cluster'),
+  size: l10n.t('Size'),
+  release: l10n.t('Release'),
+  alarms: l10n.t('Alarms'),
+  encryption: l10n.t('Encryption keys'),
+  pki: l10n.t('CA and sa.key'),
+  drill: l10n.t('Drill'),
+});
+
+export function findNewest({ rows }: BackupSurvey): CheckedBackup | undefined {
+  return rows.find(({ checks }) => checks.length > 0);
+}
+
+export function findNewestGood({ rows, locations }: BackupSurvey): CheckedBackup | undefined {
+  return rows.find(row => isUsable(row) && (isExamined(row) || locations.length === 0));
+}
+
+/** What makes a backup unusable comes before its age. */
+function findWorst({ checks }: CheckedBackup): BackupCheck | undefined {
+  const bad = checks.filter(({ level }) => level === 'bad');
+  return bad.find(({ id }) => id !== 'age') ?? bad[0] ?? checks.find(({ level }) => level === 'warning');
+}
+
+/** Returns the worst thing that is known about the newest backup. */
+export function judgeBackups(survey: BackupSurvey): Verdict {
+  const newest = findNewest(survey);
+  if (!newest) {
+    return survey.locations.length > 0
+      ? {
+          level: 'bad',
+          sentence: l10n.t('There is no backup in {0}', shortened(survey.locations.join(', '))),
+          detail: '',
+        }
+      : {
+          level: 'information',
+          sentence: l10n.t('It is unknown whether there is a backup'),
+          detail: nameLocationText(),
+        };
+  }
+  const worst = findWorst(newest);
+  const detail = `${shortened(newest.name)}: ${worst?.sentence}`;
+  if (!isUsable(newest)) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The newest backup is not usable'),
+      detail: `${detail} ${describeFallback(survey)}`,
+    };
+  }
+  if (worst) {
+    return worst.level === 'bad'
+      ? { level: 'bad', sentence: l10n.t('The newest backup is too old'), detail }
+      : { level: 'warning', sentence: l10n.t('The newest backup needs attention'), detail };
+  }
+  const unknown = newest.checks.filter(({ level }) => level === 'unknown');
+  if (!isExamined(newest)) {
+    const reason = unknown.find(({ id }) => id === 'integrity')?.sentence;
+    return {
+      level: 'information',
+      sentence: l10n.t('The newest backup is not verified'),
+      detail: `${labelBackup(newest, survey)}: ${reason}`,
+    };
+  }
+  const notChecked = l10n.t('Not checked: {names}.', { names: unknown.map(({ id }) => checkNames()[id]).join(', ') });
+  return goodIfSeen(
+    unknown.length === 0,
+    { sentence: l10n.t('The newest backup has passed all checks'), detail: `${labelBackup(newest, survey)}.` },
+    {
+      level: 'information',
+      sentence: l10n.t('The newest backup is intact, but not everything was checked'),
+      detail: `${labelBackup(newest, survey)}. ${notChecked}`,
+    },
+  );
+}
+
+function nameLocationText(): string {
+  return l10n.t(
+    'Name the folder of the backups as "backups" in the connection, or run: etcdscope snapshot check HOST:/FOLDER',
+  );
+}
+
+function labelBackup({ name, time }: CheckedBackup, { takenAt }: BackupSurvey): string {
+  return time === undefined ? shortened(name) : `${shortened(name)} (${ageText(time, takenAt)})`;
+}
+
+function describeFallback(survey: BackupSurvey): string {
+  const good = findNewestGood(survey);
+  if (good) {
+    return l10n.t('The newest good one is {0}.', labelBackup(good, survey));
+  }
+  return survey.rows.some(row => row.isBackup && !isExamined(row))
+    ? l10n.t('No good one was found, but not all older ones were read.')
+    : l10n.t('There is no good one.');
+}
+
+export function backupsView(survey: BackupSurvey): ReportView {
+  const { locations, rows, takenAt } = survey;
+  const [newest, good, verdict] = [findNewest(survey), findNewestGood(survey), judgeBackups(survey)];
+  // A pipeline must not take the absence of an answer for a backup.
+  const isAnswered = newest && (isExamined(newest) || locations.length === 0);
+  return {
+    title: l10n.t('Backups'),
+    facts: [locations.join(', ') || l10n.t('as the cluster records')],
+    takenAt,
+    verdict: isAnswered ? verdict : { ...verdict, level: 'bad' },
+    sections: [
+      ...(newest ? [checkSection(l10n.t('The Newest Backup'), newest)] : []),
+      ...(good && good !== newest ? [checkSection(l10n.t('The Newest Good Backup'), good)] : []),
+      ...(rows.length > 0 ? [listSection(survey)] : []),
+    ],
+    actions: [],
+  };
+}
+
+const markLevel = (level: BackupCheck['level']) =>
+  ({ good: '✓', warning: '▲', bad: '✕', unknown: `? ${l10n.t('Not checked')}:` })[level];
+
+function checkSection(title: string, { location, checks }: CheckedBackup): ReportSection {
+  const rows = Object.entries(checkNames()).flatMap(([id, name]) =>
+    checks.filter(check => check.id === id).map(({ level, sentence }) => [[name], [`${markLevel(level)} ${sentence}`]]),
+  );
+  return { title, text: [{ code: location }], table: { rows } };
+}
+
+function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection {
+  const areFiles = locations.length > 0;
+  const cells = rows.map((row): readonly Prose[] => [
+    [{ code: shortened(locations.length > 1 ? row.location : row.name) }],
+    [row.time === undefined ? '' : utcTimeText(row.time)],
+    [areFiles ? bytesText(row.bytes) : ''],
+    [describeRow(row)],
+  ]);
+  const rowActions = rows.map(({ name, state }, index) =>
+    areFiles && (state === 'unread' || state === 'truncated')
+      ? { id: openBackupAction + index, label: l10n.t('Open {0}', shortened(name)) }
+      : null,
+  );
+  const head = [l10n.t('Name'), l10n.t('Time'), l10n.t('Size'), l10n.t('State')].map(name => [name]);
+  return {
+    title: l10n.t('All Files'),
+    ...(omitted > 0 && { text: [l10n.t('Older files that are not listed: {0}.', numberText(omitted))] }),
+    table: { head, rows: cells, numbers: [2], rowActions, actionText: l10n.t('Open') },
+  };
+}
+
+function describeRow(row: CheckedBackup): string {
+  const worst = findWorst({ ...row, checks: row.checks.filter(({ id }) => id !== 'age') });
+  if (worst) {
+    return `${markLevel(worst.level)} ${sentencesOf(worst.sentence)[0]}`;
+  }
+  return isExamined(row)
+    ? `${markLevel('good')} ${l10n.t('Intact.')}`
+    : (sentencesOf(describeFileState(row.state))[0] ?? '');
+}
