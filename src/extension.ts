@@ -69,7 +69,7 @@ export function activate(context: vscode.ExtensionContext): void {
   own(registerEncryption(services, memory));
   own(registerHistory(services));
   own(registerWatch(services));
-  own(registerBackups({ ...services, openSnapshots, memory, storageUri }));
+  own(registerBackups({ ...connectionServices, ...services, openSnapshots, memory, storageUri }));
   own(registerRecovery(services));
   own(registerExport(services));
   own(registerDiagnosis(services));

@@ -128,7 +128,6 @@ export const commandList = {
     palette: [isByNamespace],
     menus: [keyspace.title('navigation@3', hasConnections, hasKubernetes, isByNamespace)],
   },
-  loadMore: { title: 'Load Next or Previous Keys', palette: false },
   openKey: {
     title: 'Open Key',
     icon: 'go-to-file',
@@ -457,6 +456,11 @@ export const commandList = {
     ],
   },
   saveSnapshot: { title: 'Save Snapshot…', menus: [keyspace.row('4_audit@3', is('connected'), is('live'), notKine)] },
+  checkBackups: {
+    title: 'Check Backups',
+    palette: [hasConnections],
+    menus: [inCheck('0_health@3', is('connection live'))],
+  },
   openLog: {
     title: 'Open Write-Ahead Log…',
     menus: [
@@ -554,8 +558,6 @@ export const commandList = {
     ],
   },
   showBlame: { title: 'Show Blame', palette: [isKeyDocument], menus: [editorTitle('1_open@5', isKeyDocument)] },
-  compareField: { title: 'Compare', palette: false },
-  restoreField: { title: 'Restore This Field', palette: false },
   refreshHistory: { title: 'Refresh', icon: 'refresh', palette: false, menus: [history.title('navigation@1')] },
   closeHistory: { title: 'Close', icon: 'close', palette: false, menus: [history.title('navigation@2')] },
   openRevision: {

@@ -2,8 +2,8 @@
 
 import type { commandList } from './commandList';
 
-/** Only the buttons of other pages run these, so package.json does not declare them. */
-type InternalCommand = 'repair';
+/** Only our own buttons, rows and links run these, so package.json does not declare them. */
+type InternalCommand = 'compareField' | 'loadMore' | 'repair' | 'restoreField';
 
 /** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
 export type CommandName = keyof typeof commandList | InternalCommand;

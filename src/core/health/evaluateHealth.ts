@@ -50,6 +50,9 @@ import type { CheckId, CheckStatus, HealthArea, HealthCheck, HealthReport } from
 import { keepFindings } from './keepFindings';
 import { type ThresholdChanges, thresholdsWith } from './thresholds';
 
+const backups: Check<'backups'> = ({ backups: measured }) =>
+  measured && { id: 'backups', theme: 'consistency', status: measured.status, measured };
+
 const keyspaceChecks: readonly Check[] = [
   secretsEncryption,
   restoredRevision,
@@ -63,6 +66,7 @@ const keyspaceChecks: readonly Check[] = [
   eventsShare,
   largeObjects,
   largestResource,
+  backups,
 ];
 
 const kineChecks: readonly Check[] = [kineReads, kineSize, compaction, plainHttp, ...keyspaceChecks];

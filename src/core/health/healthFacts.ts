@@ -310,6 +310,7 @@ export interface HealthFacts extends ClusterFacts {
   readonly webhooks?: WebhookFacts;
   /** The caller adds this, from a search for leftovers. Absent in a light check, and without Kubernetes. */
   readonly objectProblems?: Fact<ObjectProblems>;
+  readonly backups?: BackupFacts;
   /** Absent in a light check, and if they cannot be listed. */
   readonly leaseCount?: number;
   /** Set for kine, which has no members. Its size is in bytes. */
@@ -390,4 +391,13 @@ export async function factOf<Value>(work: Promise<Value>): Promise<Fact<Value>> 
     throwIfUnexpected(error, 'cancelled');
     return { problem: problemOf(error) };
   }
+}
+
+/** The answer of a check of backups. Its texts can contain the names of files. */
+export interface BackupFacts {
+  readonly status: 'ok' | 'warning' | 'unknown';
+  readonly sentence: string;
+  readonly detail: string;
+  /** `time` is in milliseconds since 1970. `isExamined` is false if the file was only listed. */
+  readonly newest?: { readonly name: string; readonly time: number | undefined; readonly isExamined: boolean };
 }

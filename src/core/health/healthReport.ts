@@ -4,7 +4,15 @@
  */
 
 import type { UnavailableApi } from '../kubernetes/apiServices';
-import type { BlockedObjects, GatewayState, KubernetesFacts, LargeObject, Problem, QuorumFacts } from './healthFacts';
+import type {
+  BackupFacts,
+  BlockedObjects,
+  GatewayState,
+  KubernetesFacts,
+  LargeObject,
+  Problem,
+  QuorumFacts,
+} from './healthFacts';
 import type { WebhookFacts } from './kubernetes/deadWebhooks';
 
 export type CheckStatus = 'ok' | 'warning' | 'critical' | 'unknown';
@@ -206,6 +214,7 @@ export interface CheckMeasures {
   readonly undecryptableObjects: CheckMeasures['undecodableObjects'];
   readonly sharedAddresses: CheckMeasures['undecodableObjects'];
   readonly missingNamespaces: CheckMeasures['undecodableObjects'];
+  readonly backups: BackupFacts;
   readonly forceNewCluster: { readonly names: readonly string[] };
   readonly noVoter: { readonly learners: number };
   readonly stuckDeletions: CheckMeasures['undecodableObjects'];

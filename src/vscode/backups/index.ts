@@ -1,5 +1,6 @@
 /** What `register.ts` loads on first use. */
 
+export { backupsPage } from './backupsPage';
 export { startLocalMember } from './localMember';
 export { rebuildPage } from './rebuildPage';
 export { restoreGuidePage } from './restoreGuidePage';

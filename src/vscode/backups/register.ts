@@ -27,6 +27,7 @@ export function register(services: SnapshotServices): Disposable {
       (await load()).statusReportKind(services),
     ),
     registerReport(services, 'rebuildSnapshot', 'snapshot rebuild', async () => (await load()).rebuildPage(services)),
+    registerReport(services, 'checkBackups', 'backups', async () => (await load()).backupsPage(services)),
     registerReport(services, 'planRestore', 'restorePlan', async () => (await load()).restoreGuidePage(services)),
   );
 }

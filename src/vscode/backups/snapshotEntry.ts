@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { basename, dirname } from 'node:path';
 import type * as vscode from 'vscode';
 import type { LogSources } from '../../report/connectionConfiguration';
+import type { ConnectionSettings } from '../shared/connections/connectionSettings';
 import type { OpenSnapshots, SnapshotEntry } from '../shared/connections/snapshot/snapshotList';
 import type { Services } from '../shared/services';
 
@@ -32,6 +33,7 @@ function nameOf(path: string, takenNames: readonly string[]): string {
 /** The services for snapshots. `memory` stores the recently opened files of all windows. */
 export type SnapshotServices = Services & {
   readonly openSnapshots: OpenSnapshots;
+  readonly connectionSettings: ConnectionSettings;
   readonly memory: vscode.Memento;
   readonly storageUri: vscode.Uri;
 };

@@ -24,7 +24,10 @@ import { type Answer, acceptedValue, type FormAnswer, mapAnswer, type StepPlace 
 import { testConnection } from './testConnection';
 
 type Field =
-  | Exclude<keyof ConnectionDraft, 'group' | 'ssh' | 'kubectl' | 'askBeforeFirstChange' | 'metricsEndpoints'>
+  | Exclude<
+      keyof ConnectionDraft,
+      'group' | 'ssh' | 'kubectl' | 'askBeforeFirstChange' | 'metricsEndpoints' | `backup${string}`
+    >
   | 'where';
 type Action = 'done' | 'test' | 'more' | Field;
 
@@ -266,6 +269,9 @@ const emptyDraft = {
   encryptionConfigurationFile: undefined,
   kmsPlugins: undefined,
   encryptionPolicy: undefined,
+  backups: undefined,
+  backupPki: undefined,
+  backupMaxAge: undefined,
   connectOnStart: undefined,
 } satisfies Record<keyof Omit<ConnectionDraft, 'name' | 'endpoints'>, undefined>;
 

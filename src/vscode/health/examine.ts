@@ -52,8 +52,13 @@ export async function examine(
         earlier,
         keysFrom: keepsKeys && earlier && previous?.kind === 'examined' ? previous.facts : undefined,
       },
-      { signal, atRest, decrypt: atRest && decrypting({ atRest }, connectionId, signal) },
+      { signal, atRest, openBackups, decrypt: atRest && decrypting({ atRest }, connectionId, signal) },
     )),
     ...known,
   };
+}
+
+/** Most checks run in the background, where a question of ssh would come as a surprise. */
+async function openBackups() {
+  return (await import('../../sources/backups')).openBackupAccess({ isUnattended: true });
 }

@@ -52,6 +52,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
     l10n.t('Backup'),
     {
       saveSnapshot: l10n.t('backup, back up the cluster'),
+      checkBackups: l10n.t('verify, restore drill'),
       scheduleBackups: l10n.t('CronJob, timer'),
       planRestore: l10n.t('restore the cluster from a backup, disaster recovery'),
       rebuildSnapshot: l10n.t('corrupted member, no backup, point in time'),

@@ -83,6 +83,7 @@ export const sampleMeasures: CheckMeasures = {
     isWhole: true,
   },
   missingNamespaces: { count: 1, objects: [{ key: '/registry/pods/shop/a', count: 1, cause: 'shop' }], isWhole: true },
+  backups: { status: 'warning', sentence: 'The newest backup is too old', detail: 'It is 3 days old.' },
   forceNewCluster: { names: ['a'] },
   noVoter: { learners: 1 },
   stuckDeletions: {

@@ -7,6 +7,7 @@ import type { HealthReport } from '../../../core/health/healthReport';
 import { reusableKeyFacts } from '../../../core/health/kubernetes/keyspaceFacts';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
 import { type Capability, field, inputOf } from '../../capability';
+import { findBackupFacts } from './backupFacts';
 import { type HealthOutcome, healthExport } from './healthOutcome';
 import { healthReport } from './healthReportView';
 import { findObjectProblems } from './objectProblems';
@@ -58,11 +59,14 @@ export const healthCapability: Capability<'cluster', ShapeType<typeof input> & R
         reader = { ...copy, etcdPrefixes: source.etcdPrefixes };
       },
     });
-    const objectProblems =
-      isLight || only === 'security' ? undefined : await findObjectProblems({ ...source, reader }, collected, context);
-    const facts = objectProblems
-      ? { ...collected, objectProblems, durationMilliseconds: Date.now() - collected.takenAt }
-      : { ...collected, ...reused };
+    const [objectProblems, backups] = await Promise.all([
+      isLight || only === 'security' ? undefined : findObjectProblems({ ...source, reader }, collected, context),
+      only === 'security'
+        ? undefined
+        : (keysFrom?.backups ?? findBackupFacts({ ...source, reader }, collected, context)),
+    ]);
+    const ofKeys = objectProblems ? { objectProblems, durationMilliseconds: Date.now() - collected.takenAt } : reused;
+    const facts = { ...collected, ...ofKeys, ...(backups && { backups }) };
     return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, thresholds, only, earlier) };
   },
   report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),

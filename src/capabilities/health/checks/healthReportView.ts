@@ -48,6 +48,7 @@ const usualRemedies: Readonly<Partial<Record<CheckId, AdviceAction>>> = {
 
 /** All others change the cluster, and end with a refusal if there is no quorum. */
 const possibleWithoutQuorum: ReadonlySet<AdviceAction> = new Set([
+  'checkBackups',
   'diagnose',
   'editConnection',
   'planRestore',
@@ -170,6 +171,7 @@ function usualRemedy(view: Pick<CheckView, 'id' | 'members'>): readonly AdviceAc
 
 function actionsOf(remedies: readonly AdviceAction[]): Pick<ReportFinding, 'action' | 'nextActions'> {
   const labels: Readonly<Record<AdviceAction, string>> = {
+    checkBackups: l10n.t('Check Backups'),
     diagnose: l10n.t('Diagnose'),
     editConnection: l10n.t('Edit Connection…'),
     editPeerUrls: l10n.t('Edit Peer URLs…'),

@@ -229,6 +229,7 @@ const byWeight = [
   'missingNamespaces',
   'sharedAddresses',
   'stuckDeletions',
+  'backups',
   'gateway',
   'openFiles',
   'unusedLeases',

@@ -216,7 +216,7 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
   return [
     ...(has.etcd ? [aged(membersTile(facts, age, thresholds, first))] : []),
     dimmed(aged(spaceTile(facts, age, thresholds, first))),
-    ...(has.etcd ? [backupTile(kept, now)] : []),
+    ...(has.etcd ? [backupTile(kept, health, now)] : []),
     ...(has.kubernetes ? [unconfirmed(encryptionTile(kept, health, now))] : []),
     dimmed(upgradesTile(kept, has, now)),
     ...(has.kubernetes ? [unconfirmed(leftoversTile(kept, health, now))] : []),

@@ -1,7 +1,7 @@
 import { count, list, oneOf, optional, record, type ShapeType, text } from '../../../core/base/shape';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 
-const subjects = ['backup', 'encryption', 'etcdUpgrade', 'kubernetesUpgrade', 'leftovers'] as const;
+const subjects = ['backup', 'backupCheck', 'encryption', 'etcdUpgrade', 'kubernetesUpgrade', 'leftovers'] as const;
 export type SavedSubject = (typeof subjects)[number];
 
 /** The maximum number of results of all connections. The oldest is dropped first. */

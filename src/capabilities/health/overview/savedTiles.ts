@@ -20,16 +20,40 @@ const maxAge = 7 * day;
 /** The maximum length of the figure of a tile, in characters. A longer sentence is shown below a short summary. */
 const maxFigure = 24;
 
-export function backupTile({ backup }: ResultsOfCluster, now: number): JudgedTile {
+/** Shows what the health check has found, unless Check Backups knows more. Without both, shows the last snapshot of this machine. */
+export function backupTile(
+  { backup, backupCheck }: ResultsOfCluster,
+  health: HealthOutcome | undefined,
+  now: number,
+): JudgedTile {
   const actions = [
+    { id: 'checkBackups', label: l10n.t('Check Backups') },
     { id: 'saveSnapshot', label: l10n.t('Back Up Now…') },
-    { id: 'scheduleBackups', label: l10n.t('Schedule…') },
   ];
-  const tile = { title: l10n.t('Backup'), actions };
+  const tile = { title: l10n.t('Backup'), actions, checks: ['backups'] } as const;
+  const found = health?.kind === 'examined' ? health.facts.backups : undefined;
+  const foundAt = health && found && found.status !== 'unknown' ? keysReadAt(health) : 0;
+  const isSameFile =
+    found?.status === 'ok' && found.newest?.isExamined === false && found.newest.name === backupCheck?.summary;
+  if (backupCheck && (isSameFile || backupCheck.at > Math.max(foundAt, now - day))) {
+    const level = backupCheck.level === 'bad' ? 'warning' : backupCheck.level;
+    return savedTile(tile, { ...backupCheck, level, summary: undefined }, now, { good: l10n.t('Verified') }, '');
+  }
+  if (found && foundAt > 0) {
+    const time = found.newest?.time;
+    const shown = { ...tile, age: ageText(foundAt, now), detail: found.sentence };
+    return found.status === 'ok' && time !== undefined
+      ? { ...shown, level: 'information', figure: l10n.t('Saved {0}', ageText(time, now)) }
+      : { ...shown, level: 'warning', figure: l10n.t('Needs attention') };
+  }
   if (!backup) {
-    const detail = l10n.t('None was saved with etcdscope, which cannot see other backups');
+    const detail = l10n.t('Name the folder of your backups, or schedule some');
     return { ...tile, level: 'unknown', age: '', figure: l10n.t('Unknown'), detail };
   }
+  return ownBackupTile(tile, backup, now);
+}
+
+function ownBackupTile(tile: Pick<JudgedTile, 'title' | 'actions'>, backup: SavedCheck, now: number): JudgedTile {
   const age = now - backup.at;
   const problem =
     backup.level !== 'good'

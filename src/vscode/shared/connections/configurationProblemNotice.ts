@@ -86,6 +86,7 @@ const problemTexts: Readonly<Record<ConfigurationProblem['kind'], (place: string
       '{0} does not say how to reach the cluster. Set either "ssh", or "kubectl" with "context", "namespace" and "selector". "tls.source" is the one that is set, or "talosctl".',
       place,
     ),
+  notAnAge: place => l10n.t('{0} must be an age such as 24h or 7d.', place),
   unknownColor: place =>
     l10n.t('{0} must be one of {1}.', place, connectionColors.map(color => `"${color}"`).join(', ')),
   unknownField: place => l10n.t('{0} is not a known setting.', place),

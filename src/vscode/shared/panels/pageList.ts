@@ -48,6 +48,7 @@ const pages = {
   etcdUpgrade: { kind: 'upgrades', label: () => l10n.t('etcd Upgrade'), command: 'checkEtcdUpgrade', applies: isEtcd },
   leftovers: { kind: 'upgrades', label: () => l10n.t('Leftovers'), command: 'findLeftovers' },
   deleted: { kind: 'recover', label: () => l10n.t('Deleted'), command: 'showDeletedKeys' },
+  backups: { kind: 'recover', label: () => l10n.t('Backups'), command: 'checkBackups', applies: isCluster },
   restorePlan: { kind: 'recover', label: () => l10n.t('Restore Plan'), command: 'planRestore', applies: isSnapshot },
   story: { kind: 'watch', label: () => l10n.t('What Changed'), command: 'whatChanged' },
   comparison: { kind: 'watch', label: () => l10n.t('Between Two States'), command: 'compareWith' },

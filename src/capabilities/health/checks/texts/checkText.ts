@@ -2,6 +2,7 @@ import type { CheckId, CheckMeasures, CheckOf, CheckStatus, MemberFinding } from
 
 /** A command that a finding offers as a button. */
 export type AdviceAction =
+  | 'checkBackups'
   | 'diagnose'
   | 'editConnection'
   | 'editPeerUrls'

@@ -1,4 +1,5 @@
 import { availabilityTexts } from './availabilityTexts';
+import { backupTexts } from './backupTexts';
 import type { CheckTexts } from './checkText';
 import { consensusTexts } from './consensusTexts';
 import { consistencyTexts } from './consistencyTexts';
@@ -23,5 +24,6 @@ export function checkTexts(): CheckTexts {
     ...portTexts(),
     ...leakTexts(),
     ...kineTexts(),
+    ...backupTexts(),
   };
 }

@@ -1,0 +1,150 @@
+import * as l10n from '@vscode/l10n';
+import * as vscode from 'vscode';
+import {
+  type BackupSurvey,
+  backupFolder,
+  checkBackupsCapability,
+  findNewest,
+  judgeBackups,
+  keysFolder,
+  openBackupAction,
+} from '../../capabilities/backups';
+import { throwIfUnexpected } from '../../core/base/errors';
+import { commands } from '../../manifest/commands';
+import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
+import { errorSentence } from '../../report/errors/errorSentences';
+import { shortened } from '../../report/messageText';
+import { againAction, exportAction, offeredActions, type ReportView } from '../../report/reportView';
+import { fetchFile, openBackupAccess } from '../../sources/backups';
+import { isBackupLocation } from '../../sources/settings/connectionEntry';
+import { connectedServer } from '../shared/connections/connectedSource';
+import { programTools } from '../shared/connections/remotePrompts';
+import { chooseConnection } from '../shared/dialogs/chooseConnection';
+import { showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
+import type { ReportKind } from '../shared/panels/reportTabs';
+import { runTask } from '../shared/panels/runTask';
+import type { SnapshotServices } from './snapshotEntry';
+
+const { title } = checkBackupsCapability;
+
+/** Lists the backups of a cluster, from the location in its connection or from its own records, and checks the newest. */
+export function backupsPage(services: SnapshotServices): ReportKind<BackupSurvey> {
+  return {
+    title,
+    icon: 'archive',
+    tabTitle: name => l10n.t('Backups: {0}', name),
+    exported: { title, suffix: 'backups', formats: checkBackupsCapability.formats },
+    closesWithConnection: true,
+    view: ({ content }) => withActions(content),
+    run: async target => {
+      const configuration = (await chooseConnection(services, target, { title, applies: isCluster }))?.configuration;
+      return configuration && { configuration, content: await check(services, configuration) };
+    },
+    act: async (action, { connectionId, content }, change) => {
+      const configuration = services.connections.find(connectionId)?.configuration;
+      const row = content.rows.find((_, index) => action === openBackupAction + index);
+      if (row) {
+        await openBackup(services, row.location);
+      } else if (configuration && action === 'drill') {
+        change(await check(services, configuration, true));
+      } else if (configuration && (action === 'backups' || action === 'backupPki')) {
+        const changed = await askForLocation(services, configuration, action);
+        await (changed && check(services, changed).then(change));
+      } else {
+        await runTask(action, connectionId, 'etcd');
+      }
+    },
+  };
+}
+
+function withActions(survey: BackupSurvey): ReportView {
+  const newest = findNewest(survey);
+  const hasLocation = survey.locations.length > 0;
+  const lacks = (wanted: string) => newest?.checks.some(({ id, level }) => id === wanted && level !== 'good');
+  return {
+    ...checkBackupsCapability.report(survey),
+    verdict: judgeBackups(survey),
+    verdictActions: [
+      { id: 'backups', label: l10n.t('Set Location…'), isPrimary: !hasLocation },
+      // The texts of the checks name the options of the command line.
+      ...offeredActions(
+        [lacks('pki'), 'backupPki', l10n.t('Saved CA (--pki)…')],
+        [lacks('encryption'), 'setEncryptionConfiguration', l10n.t('Set EncryptionConfiguration…')],
+        [hasLocation && newest, 'drill', l10n.t('Run a Restore Drill')],
+      ),
+    ],
+    actions: [
+      { id: 'scheduleBackups', label: l10n.t('Schedule…') },
+      { id: exportAction, label: l10n.t('Export…') },
+      { id: againAction, label: l10n.t('Check Again'), isRefresh: true },
+    ],
+  };
+}
+
+async function check(
+  services: SnapshotServices,
+  connection: ConnectionConfiguration,
+  drill = false,
+): Promise<BackupSurvey> {
+  const { connections, log } = services;
+  const locations = connection.backups ? [connection.backups] : [];
+  // Backups are needed most when the cluster is down.
+  const cluster = await connectedServer(connections, connection.id).catch((error: unknown) => {
+    throwIfUnexpected(error, 'cancelled');
+    return errorSentence(error, connections);
+  });
+  const source = { locations, connection, cluster, access: openBackupAccess(programTools(log)) };
+  const survey = await withCancellableProgress(
+    l10n.t("Checking the backups of '{0}'", shortened(connection.name)),
+    (_report, signal) => checkBackupsCapability.run(source, { drill }, { signal }),
+  );
+  if (connection.backups) {
+    (await services.clusterStatus()).keep(connection, 'backupCheck', {
+      ...judgeBackups(survey),
+      summary: findNewest(survey)?.name,
+    });
+  }
+  return survey;
+}
+
+/** Saves the answer in the connection, and returns that; undefined if the user cancels. */
+async function askForLocation(
+  { connectionSettings }: SnapshotServices,
+  connection: ConnectionConfiguration,
+  name: 'backups' | 'backupPki',
+): Promise<ConnectionConfiguration | undefined> {
+  const { prompt, usual } = {
+    backups: {
+      prompt: l10n.t('The folder of the backups, on this machine or as HOST:/PATH for ssh.'),
+      usual: backupFolder,
+    },
+    backupPki: { prompt: checkBackupsCapability.input.fields.pki?.description, usual: keysFolder },
+  }[name];
+  const answer = await showInputBox({
+    title,
+    prompt,
+    value: connection[name] ?? (connection.ssh ? `${connection.ssh}:${usual}` : usual),
+    validateInput: text =>
+      text === '' || isBackupLocation(text) ? undefined : l10n.t('Enter an absolute path, or HOST:/PATH.'),
+  });
+  if (answer === undefined) {
+    return undefined;
+  }
+  await connectionSettings.update(connection.id, { [name]: answer || undefined });
+  return { ...connection, [name]: answer || undefined };
+}
+
+/** The copy of a file of a host is deleted when its row or the window is closed. */
+async function openBackup(services: SnapshotServices, location: string): Promise<void> {
+  const { openSnapshots, log } = services;
+  const file = await withCancellableProgress(l10n.t("Copying '{0}'", shortened(location)), (_report, signal) =>
+    fetchFile(location, programTools(log), signal),
+  );
+  await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(file.path));
+  const closing = openSnapshots.onDidChange(() => {
+    if (!openSnapshots.configurations.some(each => each.file?.path === file.path)) {
+      closing.dispose();
+      file.remove().catch(error => log.error('Deleting the copy of a backup', error));
+    }
+  });
+}
