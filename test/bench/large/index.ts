@@ -6,10 +6,11 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { link, mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { commandLinePath } from '../../support/commandLine';
 import { startEtcd } from '../../support/etcd/startEtcd';
 import { compare, type Work } from '../../support/sideBySide';
 import { fillLargeCluster } from './largeCluster';
@@ -59,6 +60,12 @@ export async function run(args: string[]): Promise<void> {
         ...[inValues, 'space', 'leftovers', 'export'].map(name => ofFile(name, { toBeside: 0.35 })),
       ],
     );
+    const backups = join(folder, 'backups');
+    await mkdir(backups);
+    await Promise.all(Array.from({ length: 50 }, (_, index) => link(file, join(backups, `${index}.db`))));
+    await beside('our snapshot status', () => measureNode(commandLinePath, 'snapshot', 'status', file), [
+      own('snapshot check', { ratio: 1.5 }, [backups, '--max-age=9999d']),
+    ]);
     await beside('etcdctl get --prefix', () => etcdctl('get', '--prefix', '/'), [
       own('leftovers', { ratio: 1.2 }),
       ...[inFields, 'export'].map(name => own(name, { ratio: 1 })),
