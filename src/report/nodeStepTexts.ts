@@ -17,6 +17,8 @@ export function describeNodeStep(step: NodeStep): string {
             .join('. ');
     case 'issueCertificate':
       return l10n.t('Issue the certificate {0} from the CA', kubeadmCertificates[step.role].name);
+    case 'removeMember':
+      return step.goneName ? l10n.t('Remove the member {0}', nameText(step.goneName)) : l10n.t('Remove the old member');
     case 'changeAddress':
       return l10n.t('Replace the address {0} in the settings', step.from);
     case 'replaceRelease':
@@ -52,7 +54,6 @@ function fixedTexts() {
     launch: l10n.t('Start etcd'),
     restart: l10n.t('Restart etcd'),
     restartKubernetes: l10n.t('Restart the API server, the controllers and the kubelet'),
-    removeMember: l10n.t('Remove the old member'),
     addMember: l10n.t('Add the member as a learner'),
     promoteMember: l10n.t('Wait until it has the data, and promote it'),
     updateMember: l10n.t('Correct the peer URL in the member list'),

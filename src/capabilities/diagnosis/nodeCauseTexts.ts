@@ -59,9 +59,11 @@ export const nodeCauseTexts = {
   }),
   'manifest-missing': ({ names, subject, quoted }) => ({
     title: l10n.t('etcd is not running on {0}: its manifest is not in {1}', names, manifests),
-    meaning: subject && l10n.t('There is one at {0}, as an interrupted repair leaves it.', quoted),
+    meaning: subject && l10n.t('There is one at {0}.', quoted),
     remedy: subject
-      ? l10n.t('Finish that repair. If the data directory is in place, move the manifest back.')
+      ? l10n.t(
+          'If a repair was interrupted, finish it. Otherwise, check the data directory, and move the manifest back.',
+        )
       : l10n.t(
           'Put the manifest back from a copy, or write it with kubeadm init phase etcd local and the configuration of the cluster.',
         ),

@@ -26,7 +26,9 @@ export const symptomTexts: Readonly<Record<SymptomId, (words: Words) => OtherTex
   }),
   'not-running': ({ names }) => ({
     title: l10n.t('etcd is not running on {0}', names),
-    advice: l10n.t('Check whether the kubelet or the systemd unit of etcd is running, and read its log.'),
+    advice: l10n.t(
+      'Check whether the kubelet or the systemd unit of etcd is running, and read its log. After a crash, the kubelet waits for up to 5 minutes: diagnose again after the next start.',
+    ),
   }),
   'no-leader': ({ names, subject, quoted }) => ({
     title: subject

@@ -78,7 +78,8 @@ export interface StepFields {
   swapBack: object;
   restoreSettings: object;
 
-  removeMember: Through & ListedAs;
+  /** With `goneName`, the member is not that of the node. The name is only shown. */
+  removeMember: Through & ListedAs & { readonly goneName?: string };
   /** Adds the member as a learner, which cannot cost the quorum. */
   addMember: Through;
   promoteMember: Through & ListedAs;

@@ -3,7 +3,6 @@
 import type { ListedMember } from '../diagnosis/files/pastedOutput';
 import { parseInitialCluster } from '../diagnosis/knownMember';
 import type { LiveAnswer } from '../diagnosis/liveAnswer';
-import { defaultQuota } from '../diagnosis/rules/loadRules';
 import { kubeadmCertificates, pki } from '../nodes/drivers/kubeadmDriver';
 import type { NodeCertificate } from '../nodes/nodeProfile';
 import type { NodeSetup, Peer } from '../nodes/nodeSetup';
@@ -19,6 +18,7 @@ import {
   labelPeer,
   listHosts,
   type RepairRefusal,
+  readQuota,
   refuse,
   type Situation,
   separateGone,
@@ -115,6 +115,7 @@ export function planCertificates(situation: Situation): RepairPlan | RepairRefus
       ...stepsOn(listSetups(targets), 'restartKubernetes'),
     ],
     verification,
+    ...(situation.broken.length > 0 && { postponed: listHosts(situation.broken), verification: [] }),
     undo: [],
   };
 }
@@ -162,7 +163,9 @@ export function planReplacement(situation: Situation, main: LiveAnswer): RepairP
     ],
     reversible: stepsOn(nodes, 'stop'),
     final: [
-      ...gone.map(({ id }): NodeStep => ({ kind: 'removeMember', node: first, through, id })),
+      ...gone.map(
+        (row): NodeStep => ({ kind: 'removeMember', node: first, through, id: row.id, goneName: labelPeer(row) }),
+      ),
       ...broken.map(
         (machine): NodeStep => ({ kind: 'removeMember', node: machine.node, through, id: findRow(machine)?.id }),
       ),
@@ -248,9 +251,7 @@ export function planNewCluster(
     return checked;
   }
   const machines = withMembers(situation.machines);
-  const small = machines.filter(
-    ({ profile }) => data.needs.bytes >= (Number(profile.flags.get('quota-backend-bytes')) || defaultQuota),
-  );
+  const small = machines.filter(machine => data.needs.bytes >= readQuota(machine));
   if (small.length > 0) {
     return refuse('aboveQuota', ...listHosts(small));
   }

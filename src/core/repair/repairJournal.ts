@@ -29,6 +29,7 @@ const planShape = record({
   run: (value): value is string => typeof value === 'string' && /^[\d-]{15}$/.test(value),
   kind: oneOf(...repairKinds),
   targets: list(text(), maxSteps),
+  postponed: optional(list(text(), maxSteps)),
   gone: list(record({ name: text(), peerUrl: text() }), maxSteps),
   kept: optional(record({ revision: count, time: count, keys: count })),
   ...Object.fromEntries(planParts.map(part => [part, steps])),

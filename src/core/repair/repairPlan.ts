@@ -24,6 +24,8 @@ export interface RepairPlan {
   readonly kept?: KeptState;
   /** True if it discards what clients can have written to an empty cluster. */
   readonly discardsFounder?: boolean;
+  /** The hosts whose members require a second run. Such a plan has no verification, which could only time out. */
+  readonly postponed?: readonly string[];
   /** Stops nothing. If it is interrupted, the next run makes a new plan. */
   readonly preparation: readonly NodeStep[];
   /** The conditions, which are checked right before the first change, also by a run that continues. */

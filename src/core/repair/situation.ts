@@ -5,6 +5,7 @@ import type { Diagnosis } from '../diagnosis/diagnose';
 import type { CauseId } from '../diagnosis/finding';
 import type { Member } from '../diagnosis/knownMember';
 import { isEmptyMember, type LiveAnswer } from '../diagnosis/liveAnswer';
+import { defaultQuota } from '../diagnosis/rules/loadRules';
 import type { Peer } from '../nodes/nodeSetup';
 import { hostOf } from '../nodes/urlParts';
 import type { Machine } from './surveyMachine';
@@ -78,6 +79,11 @@ export function hasObstacle({ causes }: Diagnosis, { member }: Machine): boolean
 
 export function listHosts(machines: readonly Machine[]): readonly string[] {
   return machines.map(({ node }) => node.host);
+}
+
+/** Returns the quota of a machine's member, in bytes. */
+export function readQuota({ profile }: Machine): number {
+  return Number(profile.flags.get('quota-backend-bytes')) || defaultQuota;
 }
 
 export function withMembers(machines: readonly Machine[]): readonly Machine[] {

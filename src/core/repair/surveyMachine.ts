@@ -26,7 +26,7 @@ export interface Machine {
   readonly member: Member | undefined;
   /** Why etcdscope does not change it, with the file or the flag. */
   readonly doubt:
-    | { readonly reason: 'system' | 'owner' | 'setting' | 'process' | 'locked'; readonly subject: string }
+    | { readonly reason: 'system' | 'moved' | 'owner' | 'setting' | 'process' | 'locked'; readonly subject: string }
     | undefined;
   /** Its content, which is empty if there is none. */
   readonly journal: string;
@@ -37,6 +37,8 @@ export interface Machine {
   /** When the certificate in its `admin.conf` expires, and when its database was last written, in milliseconds since 1970. */
   readonly adminExpiry: number | undefined;
   readonly writtenAt: number | undefined;
+  /** False if its data directory has no write-ahead log. An etcd that waits to join has only an empty database. */
+  readonly hasLog: boolean;
   /** The certificate of the CA of Kubernetes, in PEM; empty if it has none. */
   readonly authority: string;
 }
@@ -83,6 +85,7 @@ export async function surveyMachine(
       : undefined,
     adminExpiry: readExpiry(await read(`sed -n 's/^ *client-certificate-data: //p' ${adminConfiguration}`)),
     writtenAt: Number(await read('stat -c %Y "$data/member/snap/db"')) * 1000 || undefined,
+    hasLog: (await run('ls "$data"/member/wal/*.wal')).isSuccess,
     authority: await read(`cat ${pki}/ca.crt`),
   };
 }
@@ -114,6 +117,9 @@ function findDoubt(
   node: NodeSetup,
   { flags, processFlags, launcher, distribution = 'systemd' }: NodeProfile,
 ): Machine['doubt'] {
+  if (node.system === 'other' && distribution === 'kubeadm' && launcher?.kind === 'parkedManifest' && launcher.path) {
+    return { reason: 'moved', subject: launcher.path };
+  }
   if (node.system === 'other') {
     return { reason: 'system', subject: launcher?.path ?? distributions[distribution].label };
   }

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { pki, untilKubectlWrites, whileDown } from '../../support/nodes/stagedFaults';
+import { foundEmptyCluster, pki, untilKubectlWrites, whileDown } from '../../support/nodes/stagedFaults';
 import { type Nodes, startNodes } from '../../support/nodes/startNodes';
 import { orSkip } from '../../support/reach/debianPrograms';
 
@@ -71,7 +71,7 @@ describe('scheduled backups of a real node', function () {
 
     await nodes.on(
       'cp1',
-      `${whileDown('rm -r /var/lib/etcd/member; pkill -9 kube-apiserver')}
+      `${foundEmptyCluster}; pkill -9 kube-apiserver
       timeout 120 sh -c 'until kubectl --kubeconfig /etc/kubernetes/super-admin.conf get namespace kube-system; do sleep 2; done'`,
     );
     await expectOutput('snapshot check cp1:/root/good.db --ssh cp1', /of a different cluster.*exit 1$/s);

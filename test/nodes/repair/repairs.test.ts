@@ -9,6 +9,7 @@ import {
   fillQuota,
   foreignCertificate,
   foundEmptyCluster,
+  killEtcd,
   manifest,
   moveToSystemd,
   untilKubectlWrites,
@@ -98,6 +99,19 @@ describe('etcdscope repair on real nodes', function () {
       `${etcdctl} snapshot save /root/own.db; ${whileDown(restoreAlone)}; until ${etcdctl} put /a b; do sleep 1; done`,
     );
     await repair(`${allHosts} --yes --confirm cp1`, refused('Two sets of data compete.*cp1, cp2.*cp3'));
+
+    await nodes.on('cp2', `mv ${manifest} /etc/kubernetes`);
+    await onAll(`systemctl stop kubelet; ${killEtcd}; rm -r /var/lib/etcd/*`);
+    await onAll('systemctl start kubelet; sleep 8');
+    const move = 'mv -n /etc/kubernetes/etcd.yaml /etc/kubernetes/stopped/etcd.yaml';
+    await repair(allHosts, refused(move));
+    await nodes.on('cp2', move);
+    await repair(allHosts, refused('No data of this cluster.*--from'));
+    await repair(restore, repaired);
+    await nodes.on('cp2', foreignCertificate);
+    await nodes.on('cp3', corruptDatabase);
+    await repair(`${allHosts} --yes`, refused('certificates are renewed.*cp3 requires a second repair'));
+    await repair(`${allHosts} --yes`, repaired);
   });
 
   it('rebuilds an only member on the node itself, renews certificates, and frees space', async () => {

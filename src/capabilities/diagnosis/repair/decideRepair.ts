@@ -4,7 +4,6 @@ import { groupBy } from '../../../core/base/collections';
 import { isEtcdscopeError } from '../../../core/base/errors';
 import type { ListedMember } from '../../../core/diagnosis/files/pastedOutput';
 import type { Member } from '../../../core/diagnosis/knownMember';
-import { defaultQuota } from '../../../core/diagnosis/rules/loadRules';
 import { nameRun } from '../../../core/nodes/nodeStep';
 import {
   checkNewCluster,
@@ -29,6 +28,7 @@ import {
   isNameOf,
   listHosts,
   type RepairRefusal,
+  readQuota,
   refuse,
   type Situation,
   withMembers,
@@ -221,15 +221,15 @@ async function decideByCause(survey: Survey, known: Situation): Promise<ChosenRu
   if (groupByData(diagnosis).length > 1) {
     return refuse('competing');
   }
-  const certificates = planCertificates(known);
+  const situation = { ...known, broken: await findBroken(survey) };
+  const certificates = planCertificates(situation);
   if (certificates) {
-    return begin(known, certificates);
+    return begin(situation, certificates);
   }
   const main = findRealAnswer(diagnosis);
   if (main?.hasLeader && main.alarms.length > 0) {
     return main.alarms.includes('CORRUPT') ? refuse('byHand') : decideFreeing(survey, known);
   }
-  const situation = { ...known, broken: await findBroken(survey) };
   if (situation.broken.length + situation.gone.length === 0) {
     const unseen = (diagnosis.cluster.voters ?? diagnosis.cluster.members).filter(
       ({ node, answer }) => !node && !answer,
@@ -255,9 +255,7 @@ async function decideFreeing({ access, signal }: Survey, situation: Situation): 
   if (!serving[0]) {
     return refuse('byHand');
   }
-  const quotaBytes = Math.min(
-    ...serving.map(({ profile }) => Number(profile.flags.get('quota-backend-bytes')) || defaultQuota),
-  );
+  const quotaBytes = Math.min(...serving.map(readQuota));
   const freeing = await freeSpaceCapability.run(
     await access.openCluster(serving[0].node, signal),
     { quotaBytes },

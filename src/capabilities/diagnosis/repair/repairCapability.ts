@@ -171,5 +171,5 @@ async function carryOut(
   });
   onProgress?.({ index: failure?.index ?? run.steps.length, hasEnded: true });
   const outcome = failure ? failureOutcome(run, failure) : successOutcome(run);
-  return freed ? { ...outcome, note: `${freed.sentence} ${failure ? (outcome.note ?? '') : ''}`.trim() } : outcome;
+  return freed ? { ...outcome, note: `${freed.sentence} ${outcome.note ?? ''}`.trim() } : outcome;
 }

@@ -1,4 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { shellWord } from '../../../core/base/shellWord';
+import { stoppedManifests } from '../../../core/nodes/drivers/controlPlaneSteps';
 import { journalFile } from '../../../core/repair/repairJournal';
 import type { RepairRefusal } from '../../../core/repair/situation';
 import { shortened } from '../../../report/messageText';
@@ -26,6 +28,15 @@ export function describeRefusal({
       return [
         l10n.t('etcd on {0} is neither the static Pod of kubeadm nor the unit etcd: {1}', names, subject),
         byHand,
+      ];
+    case 'moved':
+      return [
+        l10n.t('The manifest of etcd on {0} was moved away', names),
+        l10n.t(
+          'If {0} is the right one, put it where a repair finds it, which starts nothing, and try again: {1}',
+          subject,
+          `mkdir -p ${stoppedManifests} && mv -n ${shellWord(subject)} ${stoppedManifests}/etcd.yaml`,
+        ),
       ];
     case 'owner':
       return [
@@ -70,7 +81,8 @@ export function describeRefusal({
       return [
         l10n.t('The state of {0} is unknown', names),
         l10n.t(
-          'Start each such machine, and name it with --ssh: it can have the newest data. Only if it is lost for good, name it with --gone.',
+          'Start each such machine, and name it with --ssh: it can have the newest data. Only if it is lost for good, name it with --gone {0}.',
+          shellWord(all.map(shortened).sort().join()),
         ),
       ];
     case 'unknownGone':
@@ -97,7 +109,7 @@ export function describeRefusal({
       return [
         l10n.t('No data of this cluster was found in {0}', names),
         l10n.t(
-          'If the cluster has other members, name all of them with --ssh. Otherwise, give a backup of it with --from.',
+          'Check that the disks are mounted, and name all members with --ssh. If the data is lost, give a backup with --from.',
         ),
       ];
     case 'corruptedBackup':

@@ -11,8 +11,10 @@ import {
   findRealAnswer,
   groupByData,
   labelPeer,
+  listHosts,
   lossesOfData,
   type RepairRefusal,
+  readQuota,
   withMembers,
 } from '../../../core/repair/situation';
 import type { Machine } from '../../../core/repair/surveyMachine';
@@ -153,7 +155,7 @@ export function isUndo({ steps }: RepairRun): boolean {
   return steps.every(({ part }) => part === 'undo');
 }
 
-export function repairQuestion({ run, freeing }: ChosenRun): string {
+export function repairQuestion({ run }: ChosenRun): string {
   const { kind, targets, gone } = run.plan;
   const names = listed(targets);
   if (!run.isNew) {
@@ -169,7 +171,7 @@ export function repairQuestion({ run, freeing }: ChosenRun): string {
     survivors: l10n.t('Start {0} as a new cluster, from the newest data that is left?', names),
     restore: l10n.t('Restore the backup on {0}?', names),
     certificates: l10n.t('Renew the certificates of {0}?', names),
-    space: freeing?.question ?? '',
+    space: l10n.t('Free space on {0}?', names),
   }[kind];
 }
 
@@ -219,7 +221,7 @@ export function listLosses(
       ),
     kept &&
       l10n.t(
-        'The history. The revision is raised and compacted, which is irreversible, and the cluster gets a new ID.',
+        'The history. The revision is raised by billions, so that clients drop their caches, and compacted, which is irreversible, and the cluster gets a new ID.',
       ),
     discardsFounder && l10n.t('What clients have written to the empty cluster of {0}.', listed(targets)),
     !kept && !discardsFounder && l10n.t('No write is lost.'),
@@ -240,6 +242,7 @@ export function planSections(survey: Survey, chosen: ChosenRun): readonly Report
   const { run, data, freeing } = chosen;
   const { plan, isNew, steps } = run;
   const [point] = plan.final;
+  const remaining = listRemainingWork(run);
   const isReversible = steps.some(({ part }) => part === 'reversible');
   const notes: Lines = [
     isReversible &&
@@ -262,8 +265,25 @@ export function planSections(survey: Survey, chosen: ChosenRun): readonly Report
     ...(isNew ? causeSection(survey.diagnosis, chosen.broken, plan.gone) : []),
     { title: l10n.t('What You Lose'), items: asItems(listLosses(survey, chosen)), findings: data?.findings },
     ...(freeing?.consequences ?? []),
+    ...(remaining.length > 0 ? [{ title: l10n.t('What Remains to Do'), items: asItems(remaining) }] : []),
     { title: l10n.t('The Way Back'), items: asItems(notes) },
   ];
+}
+
+function listRemainingWork({ plan: { kind, postponed }, machines }: RepairRun): readonly string[] {
+  if (postponed) {
+    return [l10n.t('The data of {0} requires a second repair: run the same command again.', listed(postponed))];
+  }
+  const members = withMembers([...machines.values()]);
+  const smaller = members.filter(machine => members.some(other => readQuota(other) > readQuota(machine)));
+  return kind === 'space' && smaller.length > 0
+    ? [
+        l10n.t(
+          'The alarm can return: --quota-backend-bytes is lower on {0} than on the other members.',
+          listed(listHosts(smaller)),
+        ),
+      ]
+    : [];
 }
 
 function keptFilesText({ run, reversible }: RepairPlan): string {
@@ -304,7 +324,7 @@ export function stepsSection({ steps, plan }: RepairRun, progress?: RepairProgre
     title: plan.kind === 'space' ? l10n.t('Steps on the Nodes') : l10n.t('Steps'),
     steps: joinSteps(steps).map(({ title, hosts, first }) => ({
       state: index < first ? 'planned' : index >= first + hosts.length ? 'done' : current,
-      title: [`${title}: ${listed([...new Set(hosts)])}`],
+      title: [l10n.t('{0} (on {1})', title, listed([...new Set(hosts)]))],
       detail: [],
     })),
   };
@@ -328,8 +348,16 @@ export function successOutcome(run: RepairRun): ChangeOutcome {
       note: l10n.t('Any fault from before is still there.'),
     };
   }
+  if (plan.postponed) {
+    return {
+      level: 'bad',
+      sentence: l10n.t('The certificates are renewed, but the cluster is not repaired yet.'),
+      note: listRemainingWork(run).join(' '),
+    };
+  }
   const hasKubectl = plan.verification.some(({ kind }) => kind === 'awaitKubectl');
   const notes: Lines = [
+    ...listRemainingWork(run),
     keptFilesText(plan),
     plan.gone.length > 0 && goneWarning(plan),
     plan.gone.length > 0 &&

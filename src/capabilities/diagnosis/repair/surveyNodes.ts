@@ -57,17 +57,18 @@ export async function withSurvey<T>(
 export async function findBroken({ access, diagnosis, machines, signal }: Survey): Promise<readonly Machine[]> {
   const isLost = ({ id }: Finding) => lossesOfData.includes(id);
   const isBroken = async (machine: Machine) => {
-    const { member, profile, node, writtenAt } = machine;
+    const { member, profile, node, writtenAt, hasLog } = machine;
     if (member?.answer) {
       return isFounder(machine) && withMembers(machines).length + Number(findRealAnswer(diagnosis) !== undefined) > 1;
     }
     if (diagnosis.causes.some(cause => isLost(cause) && member && cause.members.includes(member))) {
       return true;
     }
-    if (profile.isRunning !== false || hasObstacle(diagnosis, machine)) {
+    if ((profile.isRunning !== false && hasLog) || hasObstacle(diagnosis, machine)) {
       return false;
     }
     return (
+      !hasLog ||
       writtenAt === undefined ||
       (await access.diagnoseCopy(await access.copyData(node, signal), signal)).causes.some(isLost)
     );

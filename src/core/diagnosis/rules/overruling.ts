@@ -1,5 +1,6 @@
 /** The order of evidence: what members answer now, then files, then logs. A weaker source never overrules a stronger one. */
 
+import type { NodeProfile } from '../../nodes/nodeProfile';
 import type { Cluster } from '../clusterPicture';
 import type { CauseId, Finding } from '../finding';
 import type { Member } from '../knownMember';
@@ -31,11 +32,23 @@ export function isProvenHealthy({ main }: Pick<Cluster, 'main'>, { answer }: Mem
   return answer?.hasLeader === true && answer.clusterId === main?.clusterId;
 }
 
+/** Bytes. No quota in use is this low. */
+const smallDatabase = 1024 ** 2;
+
+/** Returns true if the probed nodes have lost the data that their logs are about. */
+function hasOnlySmallDatabases({ members }: Cluster): boolean {
+  const nodes = members.flatMap(({ node }) => node ?? []);
+  const isSmall = ({ isComplete, databases, dataDirectory }: NodeProfile) =>
+    isComplete &&
+    !databases.some(({ path, bytes }) => path === `${dataDirectory}/member/snap/db` && bytes > smallDatabase);
+  return nodes.length > 0 && nodes.every(isSmall);
+}
+
 /** Returns a cause from logs without the members for which it is disproved; undefined if nothing remains of it. */
 export function checkAgainstAnswers(cluster: Cluster, finding: Finding): Finding | undefined {
   const { main, members: all, voters = [] } = cluster;
   if (!main) {
-    return finding;
+    return finding.id === 'quota-exceeded' && hasOnlySmallDatabases(cluster) ? undefined : finding;
   }
   const suspects = finding.members.filter(member => !isProvenHealthy(cluster, member));
   const ofSuspects = suspects.length > 0 ? { ...finding, members: suspects } : undefined;
