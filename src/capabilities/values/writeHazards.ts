@@ -11,10 +11,9 @@ import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { keyText } from '../../core/keyspace/keyText';
 import { decodeValue } from '../../core/kubernetes/decodeValue';
 import { hasLostLastFinalizer } from '../../core/kubernetes/finalizers';
-import { type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../core/kubernetes/json';
+import { isBeingDeleted, type JsonObject, listAt, objectAt, objectsAt, textAt } from '../../core/kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../core/kubernetes/registryObjects';
 import { type Address, addressesOfService } from '../../core/kubernetes/serviceAddresses';
-import { isBeingDeleted } from '../../core/writes/beforeDeletion';
 import { withCurrentStates } from '../../core/writes/changePlan';
 import { type AddressConflict, findConflicts } from '../../core/writes/restoration/addresses';
 import { isReadByApiServer } from '../../core/writes/restoration/apiServers';
@@ -132,7 +131,7 @@ export class WriteHazards {
     const object = objectAt(decoded.object);
     const isService = decoded.kind === 'Service' && decoded.apiVersion === 'v1';
     const isDefinition = decoded.kind === 'CustomResourceDefinition';
-    const needsFormer = before && (isService || isDefinition || isBeingDeleted(decoded));
+    const needsFormer = before && (isService || isDefinition || isBeingDeleted(decoded.object));
     const former = needsFormer ? objectAt(decodeValue(key, (await this.open(key, before.value)).plaintext).object) : {};
     if (isService) {
       this.addService(

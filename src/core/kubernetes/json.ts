@@ -134,3 +134,8 @@ export function withValueAt(
 export function isJsonList(value: JsonValue): value is readonly JsonValue[] {
   return Array.isArray(value);
 }
+
+/** Returns true if the deletion of an object was requested. It then waits for its finalizers. */
+export function isBeingDeleted(object: JsonValue | undefined): boolean {
+  return textAt(object, 'metadata', 'deletionTimestamp') !== undefined;
+}

@@ -1,8 +1,8 @@
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { readPast } from '../keyspace/readKey';
-import { type DecodedValue, decodeValue } from '../kubernetes';
-import { textAt } from '../kubernetes/json';
+import { decodeValue } from '../kubernetes';
+import { isBeingDeleted } from '../kubernetes/json';
 
 /** The maximum number of writes to go back. After a request for deletion, each finalizer costs a write or two. */
 const maxWrites = 50;
@@ -24,7 +24,7 @@ export async function beforeDeletion(
 ): Promise<{ readonly keyValue: KeyValue; readonly revision: bigint } | undefined> {
   let state = keyValue;
   let readAt = revision;
-  for (let writes = 0; isBeingDeleted(decodeValue(state.key, state.value)); writes++) {
+  for (let writes = 0; isBeingDeleted(decodeValue(state.key, state.value).object); writes++) {
     readAt = state.modRevision - 1n;
     const earlier =
       writes === maxWrites || readAt === 0n
@@ -36,9 +36,4 @@ export async function beforeDeletion(
     state = earlier;
   }
   return { keyValue: state, revision: readAt };
-}
-
-/** Returns true if the deletion of an object was requested. It then waits for its finalizers. */
-export function isBeingDeleted({ object }: Pick<DecodedValue, 'object'>): boolean {
-  return textAt(object, 'metadata', 'deletionTimestamp') !== undefined;
 }

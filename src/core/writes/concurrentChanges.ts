@@ -9,10 +9,9 @@ import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import { readKey, readPast } from '../keyspace/readKey';
 import type { DecodedValue } from '../kubernetes/decodedValue';
 import { decodeValue } from '../kubernetes/decodeValue';
-import { equalJson, type JsonObject, textAt, withValueAt } from '../kubernetes/json';
+import { equalJson, isBeingDeleted, type JsonObject, textAt, withValueAt } from '../kubernetes/json';
 import { without } from '../kubernetes/manifests/storedObject';
 import { wholeObject } from '../kubernetes/secrets/shownValue';
-import { isBeingDeleted } from './beforeDeletion';
 import type { Rebase } from './changePlan';
 import type { ValueCodec } from './restoration/valueCodec';
 import { maxWriteAttempts, pauseAfterConflict } from './writeAttempts';
@@ -25,7 +24,7 @@ export function findLifecycleChange(before: JsonObject, after: JsonObject): Life
   if (textAt(before, 'metadata', 'uid') !== textAt(after, 'metadata', 'uid')) {
     return 'replaced';
   }
-  return isBeingDeleted({ object: after }) && !isBeingDeleted({ object: before }) ? 'deleting' : undefined;
+  return isBeingDeleted(after) && !isBeingDeleted(before) ? 'deleting' : undefined;
 }
 
 /** Returns true if two states have the same uid, and differ at most in `status` and in the record of who wrote it. */

@@ -2,10 +2,9 @@
 import * as l10n from '@vscode/l10n';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { DecodedValue } from '../../../core/kubernetes';
-import { isJsonObject, textAt } from '../../../core/kubernetes/json';
+import { isBeingDeleted, isJsonObject, textAt } from '../../../core/kubernetes/json';
 import { corruptions } from '../../../core/kubernetes/problem';
 import { isKnownKind } from '../../../core/kubernetes/references/objectKinds';
-import { isBeingDeleted } from '../../../core/writes/beforeDeletion';
 import { namesOf } from '../../../report/keyInput';
 import type { Lines } from '../../clusterChange';
 import type { ListedDifference } from '../compare/differenceList';
@@ -115,7 +114,7 @@ function kubernetesNotes(restoration: Restoration): readonly string[] {
       l10n.t(
         'Objects that it owned are not restored. Restore the whole namespace if you need them, or let its controller create them.',
       ),
-    isBeingDeleted(decoded) &&
+    isBeingDeleted(decoded.object) &&
       l10n.t('⚠ Its deletion was already requested at this revision: Kubernetes will delete it again.'),
     isUnreadable(decoded) &&
       l10n.t(

@@ -4,6 +4,7 @@ import { withoutMetadataField } from '../manifests/storedObject';
 import type { UnknownField } from '../protobuf/decodeMessage';
 import { readStructure } from '../protobuf/structure';
 import { sortedKeys, topLevelKeys } from './fieldOrder';
+import { explainPackedFields } from './packedNotes';
 import { renderHex, structureLines } from './renderStructure';
 import { beginDocument, takeIndentation, writeYaml } from './writeYaml';
 
@@ -22,7 +23,7 @@ export function renderYaml(decoded: DecodedValue, options: RenderOptions = {}): 
   if (object === undefined && text !== undefined) {
     return text;
   }
-  const notes = [...problemNotes(decoded), ...nameless(decoded)];
+  const notes = [...problemNotes(decoded), ...nameless(decoded), ...explainPackedFields(object)];
   if (object === undefined && decoded.structure === undefined) {
     notes.push(...renderHex(decoded.value).trimEnd().split('\n'));
   }

@@ -13,10 +13,10 @@ import { type KeyspaceReader, keysTogether } from '../../keyspace/keyspaceReader
 import { keyText } from '../../keyspace/keyText';
 import { readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject } from '../../kubernetes';
+import { isBeingDeleted } from '../../kubernetes/json';
 import { describeStoredKey, internalRecords } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
 import type { AppliedChange } from '../applyChanges';
-import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
 import { type CheckOptions, type ExplainedLoss, lossCauses } from './lossCauses';
 import type { ValueCodec } from './valueCodec';
@@ -210,7 +210,7 @@ async function objectState(
   const { kind, spec, status } = decoded.object;
   const volume = kind === 'PersistentVolumeClaim' && isJsonObject(spec) ? spec.volumeName : undefined;
   return {
-    isBeingDeleted: isBeingDeleted(decoded),
+    isBeingDeleted: isBeingDeleted(decoded.object),
     ...(typeof volume === 'string' && volume !== '' && { volume }),
     isLostClaim: kind === 'PersistentVolumeClaim' && isJsonObject(status) && status.phase === 'Lost',
   };

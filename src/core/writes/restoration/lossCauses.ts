@@ -5,10 +5,9 @@ import type { EtcdStore } from '../../etcd';
 import { keyText } from '../../keyspace/keyText';
 import { type PastKey, readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject, type JsonValue } from '../../kubernetes';
-import { objectAt, objectsAt } from '../../kubernetes/json';
+import { isBeingDeleted, objectAt, objectsAt } from '../../kubernetes/json';
 import { placeOfStoredKey, type StoredPlace } from '../../kubernetes/registryObjects';
 import type { EtcdPrefixes } from '../../kubernetes/registryPath';
-import { isBeingDeleted } from '../beforeDeletion';
 import { readTogether } from '../changePlan';
 import { linksOf, type ObjectLinks, type OwnerLink, whatItDependsOn } from './objectLinks';
 import { keysOfOwner } from './planReturn';
@@ -214,7 +213,7 @@ async function readObjects(
 async function objectOf(state: KeyValue, plaintextOf: CheckOptions['plaintextOf']): Promise<PastObject> {
   const value = (await plaintextOf?.(state.key, state.value)) ?? state.value;
   const decoded = decodeValue(state.key, value);
-  return { ...linksOf(value), object: decoded.object, isBeingDeleted: isBeingDeleted(decoded) };
+  return { ...linksOf(value), object: decoded.object, isBeingDeleted: isBeingDeleted(decoded.object) };
 }
 
 function nameOf({ key, revision }: PastKey): string {

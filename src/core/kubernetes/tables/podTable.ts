@@ -1,0 +1,130 @@
+/** The columns of a Pod. Their rules are those of printPod in pkg/printers/internalversion of Kubernetes 1.34. */
+
+import {
+  isBeingDeleted,
+  isJsonObject,
+  type JsonObject,
+  type JsonValue,
+  listAt,
+  numberAt,
+  objectAt,
+  objectsAt,
+  textAt,
+  timeAt,
+} from '../json';
+import {
+  findStatusCondition,
+  formatAge,
+  formatObjectAge,
+  isConditionTrue,
+  type ObjectHealth,
+  type TableLayout,
+} from './tableLayout';
+
+/** Most of a Pod is the specification of its containers. */
+const usedFields = new Set(
+  `metadata labels creationTimestamp deletionTimestamp spec containers initContainers name restartPolicy status phase reason conditions type
+  containerStatuses initContainerStatuses state lastState waiting running terminated exitCode signal finishedAt ready started restartCount`.split(
+    /\s+/,
+  ),
+);
+
+/** The states that a healthy Pod passes through. */
+const transient =
+  /^(?:Pending|ContainerCreating|PodInitializing|SchedulingGated|Terminating|NotReady|Running|Init:\d+\/\d+|)$/;
+
+export const podTable: TableLayout = {
+  columns: ['READY', 'STATUS', 'RESTARTS', 'AGE'],
+  omits: name => !usedFields.has(name),
+  summarize: (pod, now) => {
+    const init = readInitialization(pod);
+    const hasStarted = init.reason === undefined || isConditionTrue(pod, 'Initialized');
+    const containers = hasStarted ? objectsAt(pod, 'status', 'containerStatuses') : [];
+    const running = containers.filter(
+      each => each.ready === true && isJsonObject(objectAt(each, 'state').running),
+    ).length;
+    const reason = containers.map(explainContainer).find(Boolean) ?? init.reason ?? explainPhase(pod);
+    const status =
+      explainDeletion(pod) ?? (reason === 'Completed' && running > 0 ? explainPartlyCompleted(pod) : reason);
+    const [ready, total] = [running + init.readySidecars, listAt(pod, 'spec', 'containers').length + init.allSidecars];
+    const restarts = formatRestarts(hasStarted ? [...init.sidecars, ...containers] : init.reached, now);
+    // A node that is lost leaves its containers ready, but not its Pods.
+    const isServing = ready === total && findStatusCondition(pod, 'Ready')?.status !== 'False';
+    return {
+      cells: [`${ready}/${total}`, status, restarts, formatObjectAge(pod, now)],
+      status: status === 'Running' && ready < total ? `Running ${ready}/${total}` : status,
+      health: judgeStatus(status, isServing),
+    };
+  },
+};
+
+function judgeStatus(status: string, isServing: boolean): ObjectHealth {
+  if (status === 'Completed' || status === 'Succeeded') {
+    return 'neutral';
+  }
+  if (status === 'Running' && isServing) {
+    return 'good';
+  }
+  return transient.test(status) ? 'warning' : 'bad';
+}
+
+/** Init containers run in order, so only those up to the first one that blocks count. A sidecar is one that keeps running. */
+function readInitialization(pod: JsonValue) {
+  const specified = objectsAt(pod, 'spec', 'initContainers');
+  const sidecarNames = new Set(specified.filter(each => each.restartPolicy === 'Always').map(({ name }) => name));
+  const statuses = objectsAt(pod, 'status', 'initContainerStatuses');
+  const hasSucceeded = (each: JsonObject) => numberAt(each, 'state', 'terminated', 'exitCode') === 0;
+  const position = statuses.findIndex(each => !hasSucceeded(each) && !(sidecarNames.has(each.name) && each.started));
+  const blocking = statuses[position];
+  const reached = blocking ? statuses.slice(0, position + 1) : statuses;
+  const sidecars = reached.filter(({ name }) => sidecarNames.has(name));
+  const problem = blocking && explainContainer(blocking);
+  return {
+    reached,
+    sidecars,
+    allSidecars: sidecarNames.size,
+    readySidecars: sidecars.filter(each => each.started && each.ready && !hasSucceeded(each)).length,
+    reason:
+      blocking && `Init:${problem && problem !== 'PodInitializing' ? problem : `${position}/${specified.length}`}`,
+  };
+}
+
+/** Returns why a container does not run; undefined if it does, or if its status does not say. */
+function explainContainer(container: JsonObject): string | undefined {
+  const { waiting, terminated } = objectAt(container, 'state');
+  const reason = textAt(waiting, 'reason') || textAt(terminated, 'reason');
+  if (reason || !isJsonObject(terminated)) {
+    return reason || undefined;
+  }
+  const signal = numberAt(terminated, 'signal');
+  return signal ? `Signal:${signal}` : `ExitCode:${numberAt(terminated, 'exitCode') ?? 0}`;
+}
+
+function explainPhase(pod: JsonValue): string {
+  const isGated = findStatusCondition(pod, 'PodScheduled')?.reason === 'SchedulingGated';
+  return isGated ? 'SchedulingGated' : textAt(pod, 'status', 'reason') || textAt(pod, 'status', 'phase') || '';
+}
+
+function explainPartlyCompleted(pod: JsonValue): string {
+  return isConditionTrue(pod, 'Ready') ? 'Running' : 'NotReady';
+}
+
+function explainDeletion(pod: JsonValue): string | undefined {
+  if (!isBeingDeleted(pod)) {
+    return undefined;
+  }
+  const { reason, phase } = objectAt(pod, 'status');
+  if (reason === 'NodeLost') {
+    return 'Unknown';
+  }
+  return phase === 'Succeeded' || phase === 'Failed' ? undefined : 'Terminating';
+}
+
+function formatRestarts(containers: readonly JsonObject[], now: number): string {
+  const count = containers.reduce((sum, each) => sum + (numberAt(each, 'restartCount') ?? 0), 0);
+  const last = containers.reduce(
+    (time, each) => Math.max(time, timeAt(each, 'lastState', 'terminated', 'finishedAt') ?? 0),
+    0,
+  );
+  return count > 0 && last > 0 ? `${count} (${formatAge(last, now)} ago)` : String(count);
+}
