@@ -160,6 +160,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
       { id: 'key', label: l10n.t('Check a Key…') },
       ...button('addUser', l10n.t('Add User…')),
       ...button('grant', l10n.t('Grant Permission…')),
+      ...(roles.size > 0 ? button('deleteRole', l10n.t('Delete Role…')) : []),
       { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Refresh'), isRefresh: true },
     ],

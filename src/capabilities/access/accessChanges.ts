@@ -315,6 +315,70 @@ export const addUserCapability = accessChange(
         },
 );
 
+export const deleteUserCapability = accessChange(
+  {
+    title: l10n.t('Delete User'),
+    description: l10n.t('Deletes a user, unless that would lock you out.'),
+    input: inputOf({ name: nameField }),
+  },
+  (access, { name: user }) => {
+    const roles = access.users.get(user);
+    if (!roles) {
+      return noUser(user);
+    }
+    if (access.isEnabled && user === root) {
+      return refusedChange(l10n.t('Authentication requires the user root and the role root.'));
+    }
+    if (access.isEnabled && user === access.self) {
+      return refusedChange(
+        l10n.t('This would lock you out: this connection signs in as {user}. Connect as root to do it.', {
+          user: name(user),
+        }),
+      );
+    }
+    return {
+      question: l10n.t('Delete the user {0}?', name(user)),
+      lines: [
+        l10n.t('Its roles: {0}.', namesText(roles)),
+        withoutEffect(access) ||
+          l10n.t('Clients that sign in as this user, also by a certificate, are refused at once.'),
+        l10n.t('Its password cannot be restored.'),
+      ],
+      isDrastic: access.isEnabled && roles.length > 0,
+      done: l10n.t('Deleted the user {0}.', name(user)),
+      steps: () => [{ kind: 'UserDelete', user }],
+    };
+  },
+);
+
+export const deleteRoleCapability = accessChange(
+  {
+    title: l10n.t('Delete Role'),
+    description: l10n.t('Deletes a role, and removes it from all users, unless that would lock you out.'),
+    input: inputOf({ role: roleField }),
+  },
+  (access, { role }) => {
+    const permissions = access.roles.get(role);
+    if (access.isEnabled && role === root) {
+      return refusedChange(l10n.t('Authentication requires the user root and the role root.'));
+    }
+    if (!permissions) {
+      return refusedChange(l10n.t('There is no role {0}.', name(role)));
+    }
+    return {
+      question: l10n.t('Delete the role {0}?', name(role)),
+      lines: [
+        l10n.t('Its permissions: {0}.', namesText(permissions.map(each => `${rightsText(each)} ${rangeText(each)}`))),
+        usersLine(access, role),
+        withoutEffect(access) || l10n.t('They lose access at once, unless a different permission covers these keys.'),
+      ],
+      isDrastic: access.isEnabled && usersOf(access, role).length > 0,
+      done: l10n.t('Deleted the role {0}.', name(role)),
+      steps: () => [{ kind: 'RoleDelete', role }],
+    };
+  },
+);
+
 export const passwordCapability = accessChange(
   {
     title: l10n.t('Change Password'),

@@ -2,6 +2,8 @@
 export { type AccessReport, accessCapability, grantsOf } from './accessCapability';
 export {
   addUserCapability,
+  deleteRoleCapability,
+  deleteUserCapability,
   enableCapability,
   grantCapability,
   grantRoleCapability,

@@ -27,7 +27,7 @@ export type AccessStep =
   /** A new user with an empty password can sign in only with a client certificate. */
   | { readonly kind: 'UserAdd' | 'UserChangePassword'; readonly user: string; readonly password: string }
   | { readonly kind: 'UserGrantRole' | 'UserRevokeRole'; readonly user: string; readonly role: string }
-  | { readonly kind: 'RoleAdd'; readonly role: string }
+  | { readonly kind: 'RoleAdd' | 'RoleDelete'; readonly role: string }
   | { readonly kind: 'RoleGrantPermission'; readonly role: string; readonly permission: KeyPermission }
   | { readonly kind: 'RoleRevokePermission'; readonly role: string; readonly range: KeyRange };
 

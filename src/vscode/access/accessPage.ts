@@ -3,6 +3,8 @@ import {
   type AccessReport,
   accessCapability,
   addUserCapability,
+  deleteRoleCapability,
+  deleteUserCapability,
   enableCapability,
   grantCapability,
   grantRoleCapability,
@@ -107,6 +109,10 @@ async function askChange(action: string, { access }: AccessReport): Promise<Chos
       ]);
       return chosen(grantCapability, { role, key, prefix: scope !== 'key', permission });
     }
+    case 'deleteRole': {
+      const roles = [...access.roles.keys()].map(role => [shortened(role), role] as const);
+      return chosen(deleteRoleCapability, { role: await choose(deleteRoleCapability.title, roles) });
+    }
     case 'revoke': {
       const { role, key, rangeEnd } = answered(grantsOf(access)[Number(row)]);
       return chosen(revokeCapability, { role, key: keyText(key), rangeEnd: rangeEnd && keyText(rangeEnd) });
@@ -121,6 +127,7 @@ async function askChange(action: string, { access }: AccessReport): Promise<Chos
       return choose(l10n.t('Change the User {0}', shortened(name)), [
         [passwordCapability.title, chosen(passwordCapability, { name })],
         ...roles,
+        [deleteUserCapability.title, chosen(deleteUserCapability, { name })],
       ]);
     }
   }
