@@ -192,6 +192,7 @@ function writeTabIcons() {
     'pulse',
     'server',
     'shield',
+    'table',
     'trash',
     'versions',
   ]) {

@@ -54,6 +54,8 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly auditLog?: AuditLog | undefined;
   /** Encrypts what a change writes, and decrypts what it must read for that: see `openAtRest`. */
   readonly atRest?: AtRest;
+  /** Reads the standard input. Returns undefined if that is a terminal, or is empty. */
+  readonly readPipe?: (maxBytes: number) => Promise<Uint8Array | undefined>;
   /** Asks for a new password, twice. It is no input field, because those appear in lists of processes and in the history of a shell. */
   readonly askNewPassword?: (user: string) => Promise<string | undefined>;
   /** Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end closes it. */
@@ -164,6 +166,8 @@ export interface InputField<T = unknown> {
   readonly shape: Shape<T>;
   readonly choices?: readonly string[];
   readonly isRequired?: boolean;
+  /** True if a `file` can be `-`, for `RunContext.readPipe`. */
+  readonly takesPipe?: boolean;
   /** True if a command line takes it without an option name, in the order of the fields. */
   readonly isArgument?: boolean;
   /** Set if it also takes objects as kubectl does: the use of one name for `resolveName`, or `query` for the words of a search. */

@@ -69,6 +69,8 @@ const list = {
   'member update': entry(later, 'updateMemberCapability', 'etcd_prepare_change'),
   'member remove': entry(later, 'removeMemberCapability', 'etcd_prepare_change'),
   'member promote': entry(later, 'promoteMemberCapability', 'etcd_prepare_change'),
+  'lease list': entry(later, 'leasesCapability'),
+  'lease revoke': entry(later, 'revokeLeaseCapability'),
   'access show': entry(later, 'accessCapability'),
   'access grant': entry(later, 'grantCapability'),
   'access revoke': entry(later, 'revokeCapability'),
@@ -76,6 +78,8 @@ const list = {
   'access revoke-role': entry(later, 'revokeRoleCapability'),
   'access add-user': entry(later, 'addUserCapability'),
   'access password': entry(later, 'passwordCapability'),
+  'access delete-user': entry(later, 'deleteUserCapability'),
+  'access delete-role': entry(later, 'deleteRoleCapability'),
   'access enable': entry(later, 'enableCapability'),
 };
 

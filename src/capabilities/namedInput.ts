@@ -79,7 +79,7 @@ export async function withResolvedName(
   const isKeyInScope =
     (describeRegistryKey(prefixFromInput(typed), source.etcdPrefixes) ?? { namespace: '' }).namespace === namespace;
   // This loads the schema, which the help and most checks do not need.
-  const { resolveName } = await import('./search/resolveName');
+  const { resolveName, resolveTypeList } = await import('./search/resolveName');
   const options = { use, other, signal: given.signal, hasScope: scope !== '' && !isKeyInScope };
   // The prefix `/registry/pods/shop` would also select the namespace `shop-prod`.
   const isPrefix = input.prefix === true || id === 'prefix';
@@ -88,7 +88,8 @@ export async function withResolvedName(
     namespace !== undefined &&
     describeRegistryKey(prefixFromInput(`${typed}x`), source.etcdPrefixes)?.namespace !== namespace;
   const inScope = endsInNamespace ? `${typed}/` : typed;
-  const result = await resolveName(source, isKeyInScope ? inScope : text, options);
+  const types = fields.selector && (await resolveTypeList(source, typed, scope, options));
+  const result = types ?? (await resolveName(source, isKeyInScope ? inScope : text, options));
   const { key, kind } = result;
   if (kind === 'typed' && scope !== '' && !isKeyInScope) {
     throw refusal('syntax');
@@ -108,6 +109,8 @@ export async function withResolvedName(
     given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));
   }
   const resolved = { ...rest, [id]: keyText(key) };
-  given.completeness?.isAbout(kind === 'directory' ? [prefixRange(key)] : rangesOfInput(resolved));
+  given.completeness?.isAbout(
+    kind === 'directory' ? (result.directories ?? [key]).map(prefixRange) : rangesOfInput(resolved),
+  );
   return [resolved, { ...given, named: result, ...(other && { openSource: async () => other }) }];
 }

@@ -15,6 +15,8 @@ export interface SourceFacts {
   readonly isKine?: true;
   /** True if the snapshot was read without checking its digest. */
   readonly isDigestSkipped?: true;
+  /** True if it was read from one member, without a quorum. */
+  readonly mayBeStale?: true;
 }
 
 /** Returns the facts of a source for a result. Call it after reading, because only a read reveals missing permissions. */
@@ -24,6 +26,7 @@ export function sourceFacts(source: Source, revision: bigint): SourceFacts {
     name: source.configuration.name,
     revision,
     ...(gap && { gap: gap === 'permissions' ? gap : 'file' }),
+    ...(source.store?.mayBeStale && { mayBeStale: true }),
     ...(isOfKine(source) && { isKine: true }),
     ...(source.kind === 'snapshot' && source.integrity.isDigestSkipped && { isDigestSkipped: true }),
   };
@@ -39,12 +42,14 @@ export function sourceHeader({
   revision,
   gap,
   isDigestSkipped,
+  mayBeStale,
 }: SourceFacts): Pick<ReportView, 'facts' | 'notice' | 'actions'> {
   return {
     facts: [
       name,
       l10n.t('revision {0}', numberText(revision)),
       ...(isDigestSkipped ? [l10n.t('digest not checked')] : []),
+      ...(mayBeStale ? [l10n.t('possibly stale')] : []),
     ],
     ...(gap && { notice: [gapText(gap)] }),
     actions: [],

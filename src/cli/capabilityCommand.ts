@@ -22,7 +22,7 @@ import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
 import { replacePrivateFile } from '../core/base/partialFiles';
 import { withProtectedOutputs } from '../core/base/protectedOutputs';
-import { isElsewhere } from '../core/base/remotePath';
+import { isElsewhere, pipeName } from '../core/base/remotePath';
 import { tryParseJson } from '../core/kubernetes/json';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
 import { longReplaySentence } from '../report/longReplaySentence';
@@ -170,7 +170,7 @@ export function defineCommand(name: CapabilityName, command: Command, capability
 function optionOf(name: string, { type, description, choices, isRequired = false }: InputField): Option {
   const value = { flag: '', texts: ' <text>', count: ' <number>' }[type as string] ?? ` <${type}>`;
   // As in kubectl.
-  const short = { namespace: '-n, ', allNamespaces: '-A, ', file: '-f, ' }[name] ?? '';
+  const short = { namespace: '-n, ', allNamespaces: '-A, ', file: '-f, ', selector: '-l, ' }[name] ?? '';
   const option = new Option(
     `${short}${optionName(name)}${value}`,
     isRequired ? `Required. ${description}` : description,
@@ -221,7 +221,7 @@ function inputFrom(
   return Object.fromEntries(entries);
 }
 
-function parsed({ type }: InputField, value: unknown): unknown {
+function parsed({ type, takesPipe }: InputField, value: unknown): unknown {
   const text = String([value].flat()[0]);
   switch (type) {
     case 'count':
@@ -230,7 +230,7 @@ function parsed({ type }: InputField, value: unknown): unknown {
     case 'json':
       return tryParseJson(text);
     case 'file':
-      return resolve(text);
+      return text === pipeName && takesPipe ? text : resolve(text);
     case 'source':
       return text;
     default:
@@ -255,6 +255,10 @@ async function run(
   const { command, options, files, session } = invocation;
   const { terminal, sources, signal } = session;
   const input = inputFrom(capability, values);
+  const mayBeStale = session.options.consistency === 's';
+  if (mayBeStale && (capability.needs !== 'keyspace' || capability.effect !== 'reads')) {
+    throw new UsageError('--consistency s is only for commands that read keys, such as get, list and export.');
+  }
   if (capability.needs === 'remains') {
     return runOnRemains(capability, values, invocation);
   }
@@ -291,6 +295,10 @@ async function run(
     ? sources.files(files)
     : sources.main(capability.effect !== 'changes', capability.skipsDigest && !isBareObject));
   const source = neededSource(capability.needs, opened);
+  if (mayBeStale && opened.store?.isKine === false) {
+    opened.store.permitStaleReads();
+    terminal.warn('Possibly stale: this is read from one member, without a quorum.');
+  }
   opened.store?.onWillReplay(revisions => terminal.warn(longReplaySentence(revisions)));
   const completeness = completenessOf(capability, opened, input);
   if (opened.kind === 'snapshot' && opened.integrity.isDigestSkipped) {
@@ -312,6 +320,7 @@ async function run(
     completeness,
     auditLog: options.auditLog && (await auditLogOf(options.auditLog, signal)),
     openBackups: async () => (await import('../sources/backups')).openBackupAccess(),
+    readPipe: maxBytes => terminal.readPipe(maxBytes, signal),
     askNewPassword: user => newPassword(terminal, user),
     openSource: async name => {
       const names = Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name;

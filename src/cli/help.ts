@@ -16,7 +16,8 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
     why: ['deploy/web -n shop', 'svc/web -n shop --snapshot backup.db'],
   },
   Read: {
-    get: ['deploy/web -n shop', 'svc -A -o json'],
+    get: ['deploy/web -n shop', 'pods,svc -A -l app=web'],
+    decode: ['value.bin', 'value.bin -o json'],
     list: ['/registry/', 'pods -n shop'],
     search: ['web -n shop', "'spec.replicas > 1' --in fields"],
     watch: ['deploy/web -n shop', '/app/ -o jsonl'],
@@ -82,6 +83,10 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
     'access revoke-role': ['alice reader --dry-run', 'alice reader --yes'],
     'access revoke': ['reader /app/ --prefix --yes', 'writer /app/config --dry-run'],
     'access enable': ['--dry-run', '--dry-run -o json'],
+    'access delete-user': ['alice --dry-run', 'alice --yes'],
+    'access delete-role': ['reader --dry-run', 'reader --yes'],
+    'lease list': ['', '694d77aa9e38260f'],
+    'lease revoke': ['694d77aa9e38260f --dry-run', '694d77aa9e38260f --yes'],
     connections: ['', '--settings settings.json'],
     mcp: ['', '--snapshot backup.db'],
     completion: ['bash', 'zsh'],
@@ -130,7 +135,10 @@ export function optionsHelp(program: Command, columns: number): string {
   const help: Help = Object.assign(program.createHelp(), { helpWidth: columns });
   const width = help.longestOptionTermLength(program, help);
   return `Options of all commands:
-${program.options.map(({ flags, description }) => help.formatItem(flags, width, description, help)).join('\n')}
+${program.options
+  .filter(({ hidden }) => !hidden)
+  .map(({ flags, description }) => help.formatItem(flags, width, description, help))
+  .join('\n')}
 
 The options of etcdctl can also be variables, such as ETCDCTL_ENDPOINTS.
 

@@ -131,7 +131,9 @@ export class OpenedSources {
     return (await getOrCreate(this.copies, location, () => fetchFile(location, {}, this.signal))).path;
   }
 
-  async cluster(given: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<OpenedSource> {
+  async cluster(named: ConnectionConfiguration, { isReadOnly, isMain }: ClusterUse): Promise<OpenedSource> {
+    const { tlsServerName: serverName } = this.options;
+    const given = isMain && serverName ? { ...named, tls: { ...named.tls, serverName } } : named;
     const { name, kubectl } = given;
     const username = kubectl?.passwordFrom === undefined ? given.username : undefined;
     const password =

@@ -1,7 +1,7 @@
 /** The commands of `etcdscope`: one for each capability, and those about the program itself. */
 
 import { resolve } from 'node:path';
-import { Command, CommanderError, Help } from 'commander';
+import { Command, CommanderError, Help, Option } from 'commander';
 import { version } from '../../package.json';
 import { agentsMayUse } from '../agents/agentAccess';
 import { capabilities, capabilityNames } from '../capabilities';
@@ -9,6 +9,7 @@ import type { ConnectionConfiguration } from '../report/connectionConfiguration'
 import { textOfReport } from '../report/writers/reportText';
 import { auditLogOption, collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
+import { defineDecode } from './decodeCommand';
 import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } from './help';
 import { exitCodes, Session } from './session';
 import { settingsOf } from './sourceOptions';
@@ -17,6 +18,7 @@ import { UsageError } from './terminal';
 const groups: Readonly<Record<string, string>> = {
   'upgrade-check': 'Checks what an upgrade of Kubernetes or of etcd would break.',
   snapshot: 'Saves a snapshot, checks or rebuilds one, plans a restore, or schedules backups.',
+  lease: 'Lists the leases of etcd, or revokes one.',
   member: 'Adds, changes or removes a member, or promotes a learner.',
   access: 'Lists and changes users, roles and permissions, or enables authentication.',
 };
@@ -26,7 +28,10 @@ const habits: readonly (readonly [RegExp, string])[] = [
   [/^get .*--prefix/, 'list PREFIX --recursive, or etcdscope export PREFIX for the values'],
   [/--rev\b/, 'COMMAND --at REVISION'],
   [/^describe\b/, 'get TYPE/NAME, or etcdscope why TYPE/NAME'],
-  [/ (-l|--selector)\b/, "search 'metadata.labels.app = web' --in fields"],
+  [/ (-l|--selector)\b/, 'get TYPE -l app=web'],
+  [/^lease (grant|keep-alive)\b|--lease\b/, 'put KEY VALUE --ttl 60s'],
+  [/^lease timetolive\b/, 'lease list ID'],
+  [/^(user|role|auth)\b/, 'access --help'],
   [/^(-n|--namespace|-A)\b/, 'COMMAND -n NAMESPACE'],
   [/^defrag\b/, 'defragment'],
   [/^del\b/, 'delete'],
@@ -36,6 +41,14 @@ const habits: readonly (readonly [RegExp, string])[] = [
   [/^compaction\b/, 'compact'],
   [/^snapshot restore( |$)/, 'snapshot restore-plan FILE'],
 ];
+
+function refuseInsecure(value: unknown): void {
+  if (value !== 'false') {
+    throw new UsageError(
+      'etcdscope always verifies the server. Give its CA with --cacert (kubeadm: /etc/kubernetes/pki/etcd/ca.crt), and a name in its certificate with --tls-server-name. Or use --ssh NODE, which finds both.',
+    );
+  }
+}
 
 function formatHelp(command: Command, help: Help): string {
   return command.parent ? Help.prototype.formatHelp.call(help, command, help) + examplesHelp(command) : programHelp();
@@ -54,6 +67,11 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     .option('--cacert <file>', 'The certificate of the CA.')
     .option('--cert <file>', 'The client certificate.')
     .option('--key <file>', 'The key of the client certificate.')
+    .option(
+      '--tls-server-name <name>',
+      'The name in the certificate of the server, if it is not the host of the endpoint.',
+    )
+    .addOption(new Option('--insecure-skip-tls-verify [value]').hideHelp())
     .option('--user <name[:password]>', 'The user. Without a password, it is asked for.')
     .option('--password <text>', 'The password. Prefer ETCDCTL_PASSWORD: other users can see options.')
     .option(
@@ -83,9 +101,16 @@ function createProgram(session: Session): { readonly program: Command; readonly 
       '--encryption-configuration <file>',
       'The EncryptionConfiguration of the API servers, to decrypt values. Or the token file of k3s or RKE2, or static_kuberesources of OpenShift.',
     )
+    .addOption(
+      new Option('--consistency <l|s>', 'With s, reads from one member without a quorum. That can be stale.').choices([
+        'l',
+        's',
+      ]),
+    )
     .option('--command-timeout <duration>', 'The time limit of each call. Default: 10s')
     .option('--settings <file>', 'The settings.json of VS Code, if it is not in its usual place.')
     .option('--dry-run', 'Changes nothing, and writes no file.')
+    .on('option:insecure-skip-tls-verify', refuseInsecure)
     .hook('preAction', () => {
       const { context, kubeconfig, kubeContext = context, ...options } = program.opts();
       if (context !== undefined && context !== kubeContext) {
@@ -123,6 +148,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
       defineCommand(name, command, await capabilities[name](), session);
     });
   }
+  defineDecode(program, session);
   program
     .command('connections')
     .description('Lists the connections in the settings of VS Code, and what each requires here.')

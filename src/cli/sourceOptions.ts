@@ -22,6 +22,8 @@ export interface SourceOptions {
   readonly cacert?: string;
   readonly cert?: string;
   readonly key?: string;
+  readonly tlsServerName?: string;
+  readonly consistency?: 'l' | 's';
   readonly user?: string;
   readonly password?: string;
   readonly commandTimeout?: string;
@@ -72,7 +74,9 @@ export async function flagConnection(options: SourceOptions, signal: AbortSignal
   const login = readLogin(flag);
   const typed = flag('endpoints');
   const name = typed ?? '127.0.0.1:2379';
-  const endpoints = parseEndpoints(name.split(','), login.tls !== undefined).map(({ url }) => url);
+  const endpoints = parseEndpoints(name.split(','), (login.tls ?? options.tlsServerName) !== undefined).map(
+    ({ url }) => url,
+  );
   const given = { ...(typed && { endpoints }), ...login };
   if (ssh !== undefined && context !== undefined) {
     throw new UsageError('Give only one of --ssh and --kube-context.');

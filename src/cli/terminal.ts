@@ -1,5 +1,6 @@
 /** The standard streams of a command: results go to the output, everything else to the error stream. */
-import { EtcdscopeError } from '../core/base/errors';
+import { addAbortSignal } from 'node:stream';
+import { EtcdscopeError, throwIfAborted } from '../core/base/errors';
 import { type TextOptions, terminalText } from '../report/writers/reportText';
 
 /** An error in how the command was used. Its message is shown as it is, so it must contain nothing from a cluster. */
@@ -77,6 +78,29 @@ export class Terminal {
       this.hasProgress = false;
       process.stderr.write('\r\x1b[K');
     }
+  }
+
+  /**
+   * Returns the standard input; undefined if it is a terminal, or is empty.
+   * @throws UsageError if it is too long; `cancelled`.
+   */
+  async readPipe(maxBytes: number, signal: AbortSignal): Promise<Buffer | undefined> {
+    const { stdin } = process;
+    const chunks: Buffer[] = [];
+    let length = 0;
+    try {
+      for await (const chunk of stdin.isTTY || stdin.readableEnded ? [] : addAbortSignal(signal, stdin)) {
+        length += chunk.length;
+        if (length > maxBytes) {
+          throw new UsageError('The input is too large for one value.');
+        }
+        chunks.push(chunk);
+      }
+    } catch (error) {
+      throwIfAborted(signal);
+      throw error;
+    }
+    return length > 0 ? Buffer.concat(chunks) : undefined;
   }
 
   /**

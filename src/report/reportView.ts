@@ -137,6 +137,8 @@ export interface ReportList {
   readonly filterLabel: string;
   /** The heading of the first column, which shows the state of a row. */
   readonly stateLabel: string;
+  /** Pixels, if its labels are short. */
+  readonly stateWidth?: number;
   readonly states: Readonly<Record<string, ReportState>>;
   readonly columns: readonly ListColumn[];
   /** The id of the action for the Enter key and a double click. */
@@ -156,6 +158,8 @@ export interface ListColumn {
   readonly from?: number;
   /** A second field that it shows in a page narrower than 720 pixels. */
   readonly beside?: string;
+  /** True if a click on its text opens the row. */
+  readonly isLink?: boolean;
 }
 
 export interface ListQuery {

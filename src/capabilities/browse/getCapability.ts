@@ -12,6 +12,7 @@ import type { DecodedValue } from '../../core/kubernetes/decodedValue';
 import { isLineWithEnd } from '../../core/kubernetes/diff/formatChanges';
 import { isJsonObject, objectAt } from '../../core/kubernetes/json';
 import { decodeContent } from '../../core/kubernetes/layers/decodeContent';
+import { matchesSelector, parseLabelSelector } from '../../core/kubernetes/references/selectors';
 import { numberReadings } from '../../core/kubernetes/render/numberReadings';
 import { renderJson, renderYaml } from '../../core/kubernetes/render/renderValue';
 import { keyFromInput, prefixFromInput } from '../../report/keyInput';
@@ -21,14 +22,24 @@ import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
 import { atField, contentOf, readerAt } from '../keyContent';
 import { namespaceFields, objectField } from '../nameFields';
+import type { Named } from '../search/resolveName';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { editModeOf } from '../values/documentFormat';
-import { type Listing, listCapability } from './listCapability';
+import { listCapability } from './listCapability';
+import { type ObjectTables, readObjectTables, type TableRequest } from './objectTables';
+import { describeAges, formatObjectTables, objectTablesView } from './objectTablesView';
+
+const maxSelectorLength = 2000;
 
 const input = inputOf({
   key: objectField(),
   ...namespaceFields(),
+  selector: field.text(
+    l10n.t('Only objects with these labels: app=web,tier!=db.'),
+    (value): value is string =>
+      typeof value === 'string' && value.length <= maxSelectorLength && parseLabelSelector(value) !== undefined,
+  ),
   at: atField(),
   showManagedFields: field.flag(l10n.t('Includes metadata.managedFields.')),
 });
@@ -51,6 +62,9 @@ export interface ReadValue {
 async function run(source: Source, input: Input, context: RunContext): Promise<ReadValue> {
   if (context.named?.kind === 'directory') {
     throw new EtcdscopeError('input.notOneObject', { name: input.key, reason: 'directory' });
+  }
+  if (input.selector !== undefined) {
+    throw new EtcdscopeError('input.notOneObject', { name: input.key, reason: 'selector' });
   }
   const key = keyFromInput(input.key);
   const reader = await readerAt(source.reader, input.at, context, key);
@@ -110,9 +124,11 @@ function lineEndText(content: DecodedValue): string {
   return isLineWithEnd(content) ? l10n.t('The stored value ends with a line break.') : '';
 }
 
-export const getCapability: Capability<'keyspace', Input, ReadValue | Listing> = {
+export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTables> = {
   title: l10n.t('Open Key'),
-  description: l10n.t('Prints the value of a key. Kubernetes objects are decoded, as kubectl shows them.'),
+  description: l10n.t(
+    'Prints the value of a key, an object, or a table of types such as pods,svc, as kubectl shows them.',
+  ),
   needs: 'keyspace',
   effect: 'reads',
   skipsDigest: true,
@@ -121,15 +137,22 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | Listing> =
   input,
   run: (source, input, context) =>
     context.named?.kind === 'directory'
-      ? listCapability.run(source, { prefix: input.key, at: input.at }, context)
+      ? readObjectTables(source, tableRequest(input, context.named), context)
       : run(source, input, context),
-  report: result => ('entries' in result ? listCapability.report(result) : valueView(result)),
+  report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
   takesDirectory: true,
   preferredStream: 'value',
   streams: {
     async *value(source, input, context) {
       if (context.named?.kind === 'directory') {
-        yield* names(source, input, context);
+        const result = await readObjectTables(source, tableRequest(input, context.named), context);
+        const note = result.tables.some(({ rows }) => rows.length > 0)
+          ? describeAges(result)
+          : l10n.t('No objects were found.');
+        if (note) {
+          context.warn?.(note);
+        }
+        yield* formatObjectTables(result);
         return;
       }
       const read = await run(source, input, context);
@@ -150,16 +173,30 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | Listing> =
   },
 };
 
-/** Yields the key, or all keys of a type of objects. */
+function tableRequest({ at, selector }: Input, { key, directories = [key] }: Named): TableRequest {
+  return { directories, at, selector: selector === undefined ? undefined : parseLabelSelector(selector) };
+}
+
+/** Yields the key, or the keys of the objects. */
 async function* names(source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
-  if (context.named?.kind === 'directory') {
+  if (context.named?.kind !== 'directory') {
+    yield `${keyText((await run(source, input, context)).keyValue.key)}\n`;
+    return;
+  }
+  const request = tableRequest(input, context.named);
+  if (request.selector) {
+    // A script could delete what it gets, so an object with unknown labels is omitted.
+    for (const { rows } of (await readObjectTables(source, request, context)).tables) {
+      yield rows.map(({ key, health }) => (health === 'unreadable' ? '' : `${key}\n`)).join('');
+    }
+    return;
+  }
+  for (const directory of request.directories) {
     yield* listCapability.streams?.name?.(
       source,
-      { prefix: input.key, at: input.at },
+      { prefix: keyText(directory), at: input.at },
       context,
     ) as AsyncIterable<string>;
-  } else {
-    yield `${keyText((await run(source, input, context)).keyValue.key)}\n`;
   }
 }
 
@@ -189,14 +226,18 @@ function asKubectl(format: 'json' | 'yaml') {
       return;
     }
     const reader = await readerAt(source.reader, input.at, context);
+    const { directories, selector } = tableRequest(input, context.named);
     const isJson = format === 'json';
     let [count, omitted] = [0, 0];
     yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
-    for await (const { keyValues, revision } of walkValues(reader, [context.named.key], { signal: context.signal })) {
+    for await (const { keyValues, revision } of walkValues(reader, directories, { signal: context.signal })) {
       for (const stored of keyValues) {
         const read = await readValue(source, stored, revision, input, context);
         if (read.content.object === undefined) {
           omitted++;
+          continue;
+        }
+        if (!matchesSelector(selector, objectAt(read.content.object, 'metadata', 'labels'))) {
           continue;
         }
         const item = checkedText(read).slice(0, -1).replaceAll('\n', '\n    ');

@@ -3,7 +3,12 @@
 import * as l10n from '@vscode/l10n';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes/diff/describeChange';
-import { describeRegistryKey, type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
+import {
+  describeRegistryKey,
+  type EtcdPrefixes,
+  type ObjectClass,
+  registryOfKey,
+} from '../../core/kubernetes/registryPath';
 import { changeWords } from '../../report/changeWords';
 import { type ConnectionConfiguration, placeOf } from '../../report/connectionConfiguration';
 import { namesOf, quoted } from '../../report/keyInput';
@@ -17,6 +22,19 @@ export function connectionLine(configuration: ConnectionConfiguration): string {
     name === endpoints.join() ? shortened(name) : `${shortened(name)} (${shortened(placeOf(configuration))})`;
   return production ? l10n.t('PRODUCTION: {0}', where) : l10n.t('Connection: {0}', where);
 }
+
+/** These rarely own anything. */
+const withoutDependents = new Set<ObjectClass | undefined>([
+  'namespace',
+  'definition',
+  'configMap',
+  'secret',
+  'service',
+  'access',
+  'event',
+  'lease',
+  'policy',
+]);
 
 /** Returns what it means to delete Kubernetes objects without the API server; undefined for other keys and prefixes. */
 export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPrefixes): string | undefined {
@@ -39,7 +57,7 @@ export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPr
       l10n.t('Until the namespace is created again, updates, evictions and token requests in it fail.'),
     keys.some(key => describeRegistryKey(key, etcdPrefixes)?.resource === 'services') &&
       l10n.t('The address and the node ports of a Service stay taken for some minutes, so creating it again can fail.'),
-    containers.length < keys.length &&
+    keys.some(key => !withoutDependents.has(describeRegistryKey(key, etcdPrefixes)?.what)) &&
       l10n.t(
         'Kubernetes then deletes what the objects own, such as Pods and volume claims. Undoing this deletion does not restore those.',
       ),

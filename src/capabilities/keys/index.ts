@@ -4,6 +4,7 @@ export { deleteCapability } from './deleteCapability';
 export { exportedKeys, importCapability, importTexts } from './importCapability';
 export { interruptedProgress } from './interruptedProgress';
 export { type KeyWrites, keyWrites, maxWrittenBytes, type WritingTexts } from './keyWrites';
+export { leasesCapability, planRevocation, revokeLeaseCapability } from './leaseCapabilities';
 export { type LeaseTimes, leaseWords } from './leaseNotes';
 export {
   clientText,
@@ -17,3 +18,4 @@ export {
 export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
 export { lockLine } from './runningProcesses';
+export { parseTimeToLive, withNewLease } from './timeToLive';

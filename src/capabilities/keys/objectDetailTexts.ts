@@ -1,16 +1,20 @@
 import * as l10n from '@vscode/l10n';
-import { durationText, nameText } from '../../report/messageText';
+import { durationText, nameText, shortened } from '../../report/messageText';
 import type { ObjectDetails } from './objectDetails';
 
 /** Returns the details as short texts, the most important first: "3d", "Deployment/web". */
 export function detailTexts(details: ObjectDetails, now: number): string[] {
-  const { createdAt, owner, isTerminating, encryptedBy, isDecrypted, isCorrupted } = details;
+  const { createdAt, owner, isTerminating, encryptedBy, isDecrypted, isCorrupted, status, preview } = details;
   return [
     ...(isCorrupted ? [l10n.t('not decodable')] : []),
     ...(encryptedBy === undefined || isDecrypted ? [] : [l10n.t('encrypted'), nameText(encryptedBy)]),
-    ...(isTerminating ? [l10n.t('terminating')] : []),
+    ...(status === undefined ? [] : [nameText(status)]),
+    ...(isTerminating && status !== 'Terminating' ? ['Terminating'] : []),
+    ...(details.hasLease ? [l10n.t('lease')] : []),
+    ...(preview === undefined ? [] : [shortened(preview)]),
     ...(createdAt === undefined ? [] : [durationText(now - createdAt, 'narrow')]),
-    ...(owner === undefined ? [] : [nameText(owner)]),
+    // A narrow view has no room for both.
+    ...(owner === undefined || status !== undefined ? [] : [nameText(owner)]),
   ];
 }
 
@@ -20,6 +24,8 @@ export function detailSentences(details: ObjectDetails, now: number): string[] {
   return [
     ...(isCorrupted ? [l10n.t('Cannot be decoded. Check with kubectl whether the API server can read it')] : []),
     ...(encryptedBy === undefined ? [] : [l10n.t('Encrypted at rest by {0}', nameText(encryptedBy))]),
+    ...(details.status === undefined ? [] : [l10n.t('Status: {0}', nameText(details.status))]),
+    ...(details.hasLease ? [l10n.t('Has a lease')] : []),
     ...(isDecrypted ? [l10n.t('Decrypted on this machine to show these details')] : []),
     ...(isTerminating ? [l10n.t('Terminating: its deletion was requested')] : []),
     ...(createdAt === undefined ? [] : [createdText(createdAt, now)]),

@@ -1,13 +1,22 @@
+import { textFromBytes } from '../../core/base/bytes';
+import type { KeyValue } from '../../core/base/keyValue';
 import { isReadableAtRest } from '../../core/kubernetes/atRest/atRestLabel';
 import { corruptedObjectAt, looksCutOff } from '../../core/kubernetes/corruption';
 import { decodeValue, decodeValueMetadata } from '../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../core/kubernetes/json';
-import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, type RegistryKey } from '../../core/kubernetes/registryPath';
+import { isSecretByName } from '../../core/kubernetes/secrets/secretKeys';
+import { namesSecret, shownPair, wholeObject } from '../../core/kubernetes/secrets/shownValue';
+import { decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
+import type { ObjectSummary } from '../../core/kubernetes/tables/tableLayout';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import type { AtRestValues, OpenOptions } from '../encryption/atRest/atRestValues';
 
-/** What a short line shows about a Kubernetes object, from its metadata alone. */
-export interface ObjectDetails {
+/** What a short line shows about a key. */
+export interface ObjectDetails extends Pick<ObjectSummary, 'status' | 'health'> {
+  /** Only for keys outside of Kubernetes: the value, if it is short and not secret. */
+  readonly preview?: string;
+  readonly hasLease?: boolean;
   /** Milliseconds since 1970. */
   readonly createdAt?: number;
   /** How often its specification changed; absent if it never did. */
@@ -60,7 +69,35 @@ export function detailsOfValue(
     ...(generation !== undefined && { generation }),
     ...(owner !== undefined && { owner }),
     ...(typeof metadata.deletionTimestamp === 'string' && { isTerminating: true }),
+    ...readStatus(describeRegistryKey(key, etcdPrefixes), value),
   };
+}
+
+function readStatus(described: RegistryKey | undefined, value: Uint8Array): Pick<ObjectDetails, 'status' | 'health'> {
+  const hasState =
+    described && described.what !== 'secret' && described.what !== 'configMap' && value.length <= maxParsed;
+  const layout = hasState ? findBuiltInTable(described) : undefined;
+  const object = layout && wholeObject(decodeForTable(layout, value));
+  const { status, health } = (object && summarizeRow(layout, object, 0)) ?? {};
+  return status ? { status: status.slice(0, maxPreviewBytes), health } : {};
+}
+
+const maxPreviewBytes = 60;
+
+/** Returns the details of a key that is no object of Kubernetes; undefined if it has none. */
+export function detailsOfPlainKey(
+  { key, value, lease }: KeyValue,
+  etcdPrefixes: EtcdPrefixes,
+): ObjectDetails | undefined {
+  const text = (value.length <= maxPreviewBytes && textFromBytes(value)?.trimEnd()) || '';
+  const isShown =
+    /^\P{Cc}+$/u.test(text) &&
+    !isSecretByName(key, etcdPrefixes, value) &&
+    !namesSecret(text) &&
+    shownPair(undefined, text).after !== undefined;
+  return isShown || lease !== 0n
+    ? { ...(isShown && { preview: text }), ...(lease !== 0n && { hasLease: true }) }
+    : undefined;
 }
 
 function controllerOf(owners: JsonValue | undefined): string | undefined {

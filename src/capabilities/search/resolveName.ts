@@ -26,6 +26,8 @@ export interface Named {
   readonly key: Uint8Array;
   /** `typed` if the text is itself the key or the prefix. A `directory` has all objects of a type, or those in one namespace. */
   readonly kind: 'typed' | 'object' | 'directory';
+  /** All directories of a list of types, such as `pods,svc`. */
+  readonly directories?: readonly Uint8Array[];
   /** True for a typed key that could also name objects of Kubernetes. */
   readonly hidesObjects?: boolean;
   /** True if the text has no namespace, and only one has such an object. */
@@ -136,6 +138,29 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     throw new EtcdscopeError('key.notFound', { key: text, meant, reason: 'name', isSimilar: meant !== undefined });
   }
   return { kind: 'object', key: onlyOf(keys, text) };
+}
+
+const maxTypes = 30;
+
+/**
+ * Returns the directories of a list of types, such as `pods,svc`; undefined for any other text, and if a key has this name.
+ * @param scope `-A`, `-n NAMESPACE` or nothing.
+ * @throws as {@link resolveName}.
+ */
+export async function resolveTypeList(
+  source: Source,
+  list: string,
+  scope: string,
+  options: NameOptions,
+): Promise<Named | undefined> {
+  const types = list.split(',');
+  const isList = types.length > 1 && types.length <= maxTypes && types.every(type => /^[a-z][a-z\d.-]*$/i.test(type));
+  if (!isList || (scope === '' && (await new Lookup([source], options).hasPrefix(list)))) {
+    return undefined;
+  }
+  const all = await Promise.all(types.map(type => resolveName(source, `${type} ${scope}`.trim(), options)));
+  const directories = [...new Map(all.map(({ key }) => [keyText(key), key])).values()];
+  return all.every(({ kind }) => kind === 'directory') ? { ...(all[0] as Named), directories } : undefined;
 }
 
 /** What the text of a search of keys stands for. */

@@ -3,6 +3,7 @@ import { bytesFromText, emptyBytes, equalBytes, textFromBytes } from '../../core
 import { type EtcdscopeError, throwUnless } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { readRegularFile } from '../../core/base/regularFile';
+import { pipeName } from '../../core/base/remotePath';
 import { type ShapeType, text } from '../../core/base/shape';
 import { readKey } from '../../core/keyspace/readKey';
 import { isEditError } from '../../core/kubernetes/encode/editError';
@@ -16,7 +17,7 @@ import { plainCodec } from '../../core/writes/restoration/valueCodec';
 import { expectedState } from '../../core/writes/writeAttempts';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
 import { keyFromInput, quoted } from '../../report/keyInput';
-import { numberText, shortened } from '../../report/messageText';
+import { durationText, numberText, shortened } from '../../report/messageText';
 import { argument, type Capability, field, inputOf, type RunContext } from '../capability';
 import { type ClusterChange, changeReport, type Lines, noChange, questionOf, refusedChange } from '../clusterChange';
 import { optionName } from '../commandText';
@@ -31,7 +32,8 @@ import {
   undoLine,
   writableCluster,
 } from '../keys/changedCluster';
-import { bypassLine, changeLine, connectionLine, plaintextRefusal } from '../keys/changeLines';
+import { bypassLine, changeLine, connectionLine, kubernetesLine, plaintextRefusal } from '../keys/changeLines';
+import { parseTimeToLive, withNewLease } from '../keys/timeToLive';
 import { gateChange } from '../keys/writeGate';
 import { namespaceFields, objectField } from '../nameFields';
 import { brokenSentence } from './brokenSentence';
@@ -44,7 +46,14 @@ const input = inputOf({
   key: objectField('create'),
   ...namespaceFields(),
   value: argument(field.text(l10n.t('The value. For a Kubernetes object, YAML or JSON.'), text(maxValueFileBytes))),
-  file: field.file(l10n.t('The file that contains the value.')),
+  file: {
+    ...field.file(l10n.t('The file that contains the value. Without both, it is read from a pipe.')),
+    takesPipe: true,
+  },
+  ttl: field.text(
+    l10n.t('Has etcd delete the key after this time, such as 30s or 2h.'),
+    (value): value is string => typeof value === 'string' && parseTimeToLive(value) !== undefined,
+  ),
   exact: field.flag(l10n.t('Takes the bytes as they are, without encoding them and without checking their syntax.')),
   skipValidation: field.flag(
     l10n.t('Writes a value even if the API server would refuse it, or if its format is unusual for its key.'),
@@ -61,17 +70,36 @@ export const putCapability: Capability<'cluster', ShapeType<typeof input>, Clust
   input,
   run: async (source, { key, value, file, ...options }, context) => {
     const cluster = await writableCluster(source, context);
-    if ((value === undefined) === (file === undefined)) {
-      return refusedChange(l10n.t('Nothing was written: specify either a value or {0}.', optionName('file')));
+    const content = await readContent(value, file, context);
+    if (!content) {
+      return refusedChange(
+        l10n.t(
+          'Nothing was written: specify either a value or {0}, or use a pipe that is not empty.',
+          optionName('file'),
+        ),
+      );
     }
-    const content = file === undefined ? bytesFromText(value ?? '') : await readRegularFile(file, maxValueFileBytes);
     const stored = keyFromInput(key);
     return keyWrite(cluster, stored, content, { ...options, before: await readKey(cluster.store, stored) }, context);
   },
   report: change => changeReport(putCapability.title, change),
 };
 
-interface WriteOptions extends Pick<ShapeType<typeof input>, 'exact' | 'skipValidation'> {
+/** Returns undefined unless exactly one value is given. An empty pipe is usually that of a command that has failed. */
+async function readContent(
+  value: string | undefined,
+  file: string | undefined,
+  { readPipe }: RunContext,
+): Promise<Uint8Array | undefined> {
+  if (value !== undefined) {
+    return file === undefined ? bytesFromText(value) : undefined;
+  }
+  return file === undefined || file === pipeName
+    ? readPipe?.(maxValueFileBytes)
+    : readRegularFile(file, maxValueFileBytes);
+}
+
+interface WriteOptions extends Pick<ShapeType<typeof input>, 'exact' | 'skipValidation' | 'ttl'> {
   /** The state that the write replaces; undefined for a new key. */
   readonly before: KeyValue | undefined;
 }
@@ -90,11 +118,12 @@ async function checkedWrite(
   cluster: ChangedCluster,
   key: Uint8Array,
   content: Uint8Array,
-  { exact: isExact = false, skipValidation = false, before }: WriteOptions,
+  { exact: isExact = false, skipValidation = false, ttl = '', before }: WriteOptions,
   context: RunContext,
 ): Promise<ClusterChange> {
   const { atRest, configuration, store } = cluster;
   const target = { connectionId: configuration.id, key };
+  const seconds = parseTimeToLive(ttl);
   const given = await decrypted(atRest, target, content);
   const opened = before && (await atRest.open(target, before.value));
   // A good value that is already encrypted repairs one that the configuration cannot decrypt.
@@ -129,7 +158,7 @@ async function checkedWrite(
   }
   const needsEncryption =
     before && !stored?.protection && (await atRest.providerCheck?.(configuration.id))?.(key, before.value) === false;
-  if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption) {
+  if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption && !seconds) {
     return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
   }
   const review = await reviewWrite(
@@ -194,7 +223,10 @@ async function checkedWrite(
             optionName('exact'),
           ),
         before && l10n.t('Last changed at revision {0}.', numberText(before.modRevision)),
-        before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),
+        seconds !== undefined &&
+          l10n.t('The key gets a new lease, and is DELETED in {0}.', durationText(seconds * 1000)),
+        seconds !== undefined && kubernetesLine([key], store.etcdPrefixes),
+        !seconds && before && before.lease !== 0n && l10n.t('The key keeps its lease and is deleted when it expires.'),
         layers && l10n.t('Packed as the current value is: {0}.', layersText(layers)),
         encryption &&
           l10n.t("Encrypted at rest by {0} with the key '{1}'.", encryption.provider, shortened(encryption.keyName)),
@@ -203,9 +235,11 @@ async function checkedWrite(
       extent: { existingKeys: before ? 1 : 0 },
     }),
     apply: async () => {
-      const written = await writeIgnoringStatus(objectReader(cluster), before, state =>
-        store.put(key, value, expectedState(state)),
-      );
+      const write = (lease?: bigint) =>
+        writeIgnoringStatus(objectReader(cluster), before, state =>
+          store.put(key, value, { ...expectedState(state), lease }),
+        );
+      const written = await (seconds ? withNewLease(store, seconds, write) : write());
       const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(written.revision));
       return singleOutcome(cluster, key, { ...written, value }, sentence);
     },

@@ -31,6 +31,7 @@ import {
   type TransactionRequest,
   type TransactionResponse,
   transactionMethod,
+  type WireRangeRequest,
 } from './keyValueMessages';
 import { Leases } from './leases';
 import { isLost, sendOnce } from './lostResponse';
@@ -129,6 +130,8 @@ const maxChangedKeys = 1000;
 export class EtcdStore {
   /** True for kine, which can only be read and watched: see `KineStore`. */
   readonly isKine: boolean = false;
+  /** See {@link permitStaleReads}. */
+  mayBeStale = false;
   readonly maintenance: Maintenance;
   readonly leases: Leases;
   readonly access: AccessControl;
@@ -215,7 +218,7 @@ export class EtcdStore {
   async range(request: RangeRequest, options: CallOptions = {}): Promise<RangeResult> {
     checkKey(request.key);
     const method = request.sharesMemory ? sharingRangeMethod : rangeMethod;
-    const response = await this.cluster.call(method, request, {
+    const response = await this.cluster.call(method, this.withConsistency(request), {
       ...this.settings(request.rangeEnd, options),
       facts: { revision: request.revision },
     });
@@ -233,19 +236,34 @@ export class EtcdStore {
     for (const { key } of requests) {
       checkKey(key);
     }
-    return this.cluster.operationLimit.read(requests, async some => {
-      const response = await this.cluster.call(readTransactionMethod, some, {
-        timeoutMilliseconds: this.timeouts.range,
-        signal: options.signal,
-        facts: { revision: some.find(request => request.revision !== undefined)?.revision },
-      });
-      return some.map((_, index) => rangeResult(rangeOf(response, index), response.header.revision));
-    });
+    return this.cluster.operationLimit.read(
+      requests.map(each => this.withConsistency(each)),
+      async some => {
+        const response = await this.cluster.call(readTransactionMethod, some, {
+          timeoutMilliseconds: this.timeouts.range,
+          signal: options.signal,
+          facts: { revision: some.find(request => request.revision !== undefined)?.revision },
+        });
+        return some.map((_, index) => rangeResult(rangeOf(response, index), response.header.revision));
+      },
+    );
+  }
+
+  /** Makes all further reads serializable: one member answers them, also without a quorum. Never base a write on them. */
+  permitStaleReads(): void {
+    this.mayBeStale = true;
+  }
+
+  private withConsistency(request: RangeRequest): WireRangeRequest {
+    return this.mayBeStale ? { ...request, isSerializable: true } : request;
   }
 
   /** See `KeyspaceReader.stream`. */
   stream(request: RangeRequest, { signal }: CallOptions = {}): AsyncIterable<readonly KeyValue[]> {
-    return streamRange(this.cluster, request, { signal, timeoutMilliseconds: this.timeouts.call });
+    return streamRange(this.cluster, this.withConsistency(request), {
+      signal,
+      timeoutMilliseconds: this.timeouts.call,
+    });
   }
 
   /**

@@ -186,7 +186,7 @@ export const transactionMethod: Method<TransactionRequest, TransactionResponse> 
 export const readTransactionMethod: Method<readonly WireRangeRequest[], TransactionResponse> = {
   path: transactionMethod.path,
   isWrite: false,
-  agreedKey: ([first]) => first?.key,
+  agreedKey: ([first]) => (first?.isSerializable ? undefined : first?.key),
   maxResponseBytes: requests => maxTransactionBytes(requests.map(range => ({ range }))),
   encode: requests => encodeTransaction({ success: requests.map(range => ({ range })) }),
   decode: (bytes, requests) => decodeTransactionResponse(bytes, { success: requests.map(range => ({ range })) }),

@@ -61,7 +61,26 @@ function pem(given: Uint8Array | string, field: string): Buffer {
   if (bytes.length > maxPemBytes) {
     throw new EtcdscopeError('tls.badCertificateFile', { field, reason: 'tooLarge' });
   }
-  return bytes;
+  return bytes[0] === derSequence ? pemFromDer(bytes) : bytes;
+}
+
+/** The first byte of each certificate and key in DER (ITU-T X.690). */
+const derSequence = 0x30;
+
+/** Returns the same bytes if they are neither a certificate nor an unencrypted key. */
+function pemFromDer(der: Buffer): Buffer {
+  const asKeys = (['pkcs8', 'pkcs1', 'sec1'] as const).map(
+    type => () => createPrivateKey({ key: der, format: 'der', type }).export({ type: 'pkcs8', format: 'pem' }),
+  );
+  // A file in PEM can begin with the digit 0, which is the same byte.
+  for (const convert of der.includes('-----BEGIN') ? [] : [() => new X509Certificate(der).toString(), ...asKeys]) {
+    try {
+      return Buffer.from(convert());
+    } catch {
+      // The next form may fit.
+    }
+  }
+  return der;
 }
 
 /** Returns each certificate of a PEM text. */

@@ -72,6 +72,9 @@ export async function run(args: string[]): Promise<void> {
       ...['space', inValues, 'upgrade-check kubernetes 1.37'].map(name => own(name, { ratio: 0.8 })),
       own('changes --since 1', { toBeside: 0.3 }),
     ]);
+    await beside('etcdctl get --prefix of the Pods', () => etcdctl('get', '--prefix', '/registry/pods/'), [
+      own('get pods -A', { ratio: 1.5 }),
+    ]);
     await beside('etcdctl snapshot save', () => etcdctl('snapshot', 'save', saved), [
       own('snapshot save', { ratio: 1.1 }, [saved, '--overwrite', ...cluster]),
     ]);

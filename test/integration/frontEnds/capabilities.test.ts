@@ -53,6 +53,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   diagnose: [{}, /cp-2 was removed from the cluster/],
   health: [{ thresholds: { walFsync: { warning: 20 } } }, /Single member: if it fails/],
   'access show': [{ key: '/a' }, /Authentication is disabled/],
+  'lease list': [{}, /Leases: 0/],
   space: [{}, /registry\/secrets\/shop\/db/],
   leftovers: [{}, /configmaps\/gone\/orphan/],
   'upgrade-check kubernetes': [{ release: '1.37' }, /batch\/v1beta1/],

@@ -45,6 +45,7 @@ describe('the help of the command line', () => {
       await run('snapshot', 'save', 'backup.db');
       await run('export', '/app/', '--out', 'keys.jsonl');
       await run('get', 'deploy/web', '--out', 'web.yaml');
+      await run('get', 'deploy/web', '-o', 'raw', '--out', 'value.bin');
       const failures: string[] = [];
       for (const [name, all] of examples) {
         // test/nodes runs those that require real nodes.

@@ -94,6 +94,8 @@ export function inputTexts(): ErrorTexts<'input'> {
             return l10n.t("'{0}' names all objects of a type. Add the name of one, as in deploy/web.", name);
           case 'withoutPrefix':
             return l10n.t("'{0}' names all objects of a type. Add the name of one, or --prefix for all.", name);
+          case 'selector':
+            return l10n.t("Labels select among the objects of a type, as in pods -l app=web. '{0}' is no type.", name);
           case 'scope':
             return l10n.t('Give either the name of one namespace, or -A for all.');
           case 'prefix':

@@ -1,0 +1,112 @@
+import * as l10n from '@vscode/l10n';
+import { hexFromBytes } from '../../core/base/bytes';
+import { leaseText } from '../../core/base/keyValue';
+import type { ShapeType } from '../../core/base/shape';
+import type { Lease } from '../../core/etcd/leases';
+import { namesOf } from '../../report/keyInput';
+import { durationText, keysText, numberText } from '../../report/messageText';
+import { jsonText } from '../../report/writers/dataFormats';
+import { argument, type Capability, field, inputOf, required } from '../capability';
+import { type ClusterChange, changeReport, noChange, questionOf } from '../clusterChange';
+import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import type { ClusterSource } from '../source';
+import { writableCluster } from './changedCluster';
+import { connectionLine, deletedList, kubernetesLine } from './changeLines';
+
+const isLeaseId = (value: unknown): value is string => typeof value === 'string' && /^-?[\da-f]{1,16}$/i.test(value);
+const idField = argument(field.text(l10n.t('The ID of a lease, in hexadecimal digits.'), isLeaseId));
+const parseId = (id: string) => BigInt.asIntN(64, id.startsWith('-') ? -BigInt(`0x${id.slice(1)}`) : BigInt(`0x${id}`));
+
+interface ListedLeases {
+  readonly name: string;
+  /** Also those that were not read. */
+  readonly count: number;
+  readonly isPartial: boolean;
+  /** Those that expire first come first. Times are in seconds. */
+  readonly leases: Listed<Omit<Lease, 'id'> & { readonly id: string }>;
+}
+
+const listInput = inputOf({ id: idField, ...pageFields() });
+
+export const leasesCapability: Capability<'cluster', ShapeType<typeof listInput>, ListedLeases> = {
+  title: l10n.t('Leases'),
+  description: l10n.t('Lists the leases of etcd, with their time left and their keys.'),
+  needs: 'cluster',
+  effect: 'reads',
+  input: listInput,
+  run: async ({ store, configuration: { name } }, { id, ...page }, { signal }) => {
+    store.requireEtcd();
+    const ids = id === undefined ? await store.leases.list({ signal }) : [parseId(id)];
+    const { leases, isPartial } = await store.leases.readAll(ids, { signal, withKeys: true });
+    const sorted = leases
+      .toSorted((a, b) => a.remaining - b.remaining)
+      .map(lease => ({ ...lease, id: leaseText(lease.id) }));
+    return { name, count: isPartial ? ids.length : leases.length, isPartial, leases: await pageOf(sorted, page) };
+  },
+  fails: ({ isPartial }) => isPartial,
+  report: ({ name, count, isPartial, leases }) => {
+    const head = [l10n.t('Lease'), l10n.t('Time left'), l10n.t('Granted for'), l10n.t('Keys')].map(cell => [cell]);
+    const rows = leases.items.map(({ id, remaining, granted, keys }) =>
+      [id, durationText(remaining * 1000), durationText(granted * 1000), namesOf(keys)].map(cell => [cell]),
+    );
+    const detail = isPartial ? l10n.t('Only {0} of them were read.', numberText(leases.total)) : '';
+    return {
+      title: leasesCapability.title,
+      facts: [name],
+      verdict: { level: 'information', sentence: l10n.t('Leases: {0}', numberText(count)), detail },
+      sections:
+        rows.length > 0 ? [{ title: l10n.t('By Time Left'), text: pageText(leases), table: { head, rows } }] : [],
+      actions: [],
+    };
+  },
+  formats: [{ ending: 'json', description: l10n.t('the entries of a page'), write: jsonText }],
+};
+
+export const revokeLeaseCapability: Capability<'cluster', { readonly id: string }, ClusterChange> = {
+  title: l10n.t('Revoke Lease'),
+  description: l10n.t('Ends a lease, which deletes its keys.'),
+  needs: 'cluster',
+  effect: 'changes',
+  input: inputOf({ id: required(idField) }),
+  run: async (source, { id }, context) => planRevocation(await writableCluster(source, context), parseId(id)),
+  report: change => changeReport(revokeLeaseCapability.title, change),
+};
+
+/** Reads the keys of the lease again, because clients can have attached others since it was shown. */
+export async function planRevocation(
+  { configuration, store }: Pick<ClusterSource, 'configuration' | 'store'>,
+  id: bigint,
+): Promise<ClusterChange> {
+  const { keys } = (await store.leases.read(id, { withKeys: true })) ?? {};
+  if (!keys) {
+    return noChange(l10n.t('The lease does not exist, or has already expired.'));
+  }
+  return {
+    effects: keys.map(key => ({ action: 'delete', key })),
+    ...questionOf(configuration, {
+      question: l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length)),
+      confirmLabel: l10n.t('Revoke'),
+      lines: [
+        connectionLine(configuration),
+        kubernetesLine(keys, store.etcdPrefixes),
+        l10n.t('The client that has this lease is not asked. This cannot be undone.'),
+      ],
+      list: keys.length > 0 ? deletedList(keys) : undefined,
+      extent: { existingKeys: keys.length },
+    }),
+    apply: async () => {
+      const known = new Set(keys.map(hexFromBytes));
+      const now = await store.leases.read(id, { withKeys: true });
+      if (now?.keys.some(key => !known.has(hexFromBytes(key)))) {
+        return { level: 'warning', sentence: l10n.t('Nothing was deleted: keys were written in the meantime.') };
+      }
+      await store.leases.revoke(id);
+      return {
+        level: 'good',
+        sentence: l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)),
+        logLine: `Revoked lease ${leaseText(id)} on ${configuration.id}, ${keys.length} keys`,
+        changed: keys.map(key => ({ key })),
+      };
+    },
+  };
+}

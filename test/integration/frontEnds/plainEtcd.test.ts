@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { recordedSnapshot } from '../../support/kubectlTables';
+
+describe('the command line in the place of etcdctl', function () {
+  this.timeout(120_000);
+  let etcd: RunningEtcd;
+  afterEach(() => etcd.stop());
+
+  /** Returns both streams and the exit code. */
+  async function run(command: string, input: string | Buffer = ''): Promise<string> {
+    const child = startCommandLine(command.split(' '), { ETCDCTL_ENDPOINTS: etcd.endpoints[0] ?? '' });
+    child.stdin.end(input);
+    const { stdout, stderr, code } = await ended(child);
+    return `${stdout}${stderr}exit ${code}`;
+  }
+
+  it('puts from a pipe with a time to live, and lists and revokes the lease', async () => {
+    etcd = await startEtcd();
+    assert.match(await run('put /a --ttl 1h --dry-run', 'piped'), /DELETED in 60 minutes/);
+    assert.match(await run('lease list'), /Leases: 0/);
+    assert.match(await run('put /a --ttl 1h --yes', 'piped'), /exit 0$/);
+    assert.match(await run('put /a --yes'), /pipe that is not empty.*exit 2$/s);
+    assert.equal(await etcd.etcdctl(['get', '/a']), '/a\npiped\n');
+    const id = /([\da-f]{10,16}) .*\/a/.exec(await run('lease list'))?.[1];
+    assert.match(await run(`lease revoke ${id}`), /delete 1 key.*exit 2$/s);
+    assert.match(await run(`lease revoke ${id} --yes`), /exit 0$/);
+    assert.equal(await etcd.etcdctl(['get', '/a']), '');
+  });
+
+  it('decodes a value with or without the lines of etcdctl, and marks one that is truncated', async () => {
+    etcd = await startEtcd();
+    const key = '/registry/pods/default/crashing';
+    const { bytes } = await runCommandLine(['get', key, '-o', 'raw', '--snapshot', recordedSnapshot]);
+    const decoded = await run('decode', bytes);
+    assert.match(decoded, /kind: Pod.*CrashLoopBackOff.*exit 0$/s);
+    for (const before of ['', `${key}\n`]) {
+      assert.equal(await run('decode', Buffer.concat([Buffer.from(before), bytes, Buffer.from('\n')])), decoded);
+    }
+    assert.match(await run('decode', bytes.subarray(0, 200)), /not a whole object.*exit [12]$/s);
+    await etcd.etcdctl(['put', key, 'k8s:enc:aescbc:v1:key1:0123']);
+    assert.match(await run('get pods -A -l app=web'), /crashing +<encrypted>.*Not readable/s);
+  });
+
+  it('reads without a quorum, and says that it can be stale', async () => {
+    etcd = await startEtcd({ members: 3 });
+    await etcd.etcdctl(['put', '/a', 'kept']);
+    await run('get /a');
+    await Promise.all(etcd.members.slice(1).map(member => member.kill()));
+    assert.match(await run('get /a'), /--consistency s.*exit 2$/s);
+    assert.match(await run('get /a --consistency s'), /kept.*Possibly stale.*exit 0$/s);
+    assert.match(await run('list / --consistency s'), /\/a.*Possibly stale.*exit 0$/s);
+    assert.match(await run('put /a b --consistency s --yes'), /only for commands that read/);
+  });
+
+  it('takes DER and a server name, and never skips the verification', async () => {
+    etcd = await startEtcd({ tls: 'mutual', serverCertificate: ({ wrongHostServer }) => wrongHostServer });
+    const { ca, client } = etcd.certificates ?? assert.fail();
+    const folder = await mkdtemp(join(tmpdir(), 'etcdscope-der-'));
+    try {
+      await writeFile(join(folder, 'cacert'), new X509Certificate(ca).raw);
+      await writeFile(join(folder, 'cert'), new X509Certificate(client.certificate).raw);
+      await writeFile(join(folder, 'key'), createPrivateKey(client.key).export({ format: 'der', type: 'pkcs8' }));
+      const command = `lease list ${['cacert', 'cert', 'key'].map(name => `--${name}=${join(folder, name)}`).join(' ')}`;
+      assert.match(await run(command), /--tls-server-name.*exit 2$/s);
+      assert.match(await run(`${command} --insecure-skip-tls-verify`), /always verifies.*exit 2$/s);
+      assert.match(await run(`${command} --tls-server-name elsewhere.example`), /exit 0$/);
+    } finally {
+      await rm(folder, { recursive: true });
+    }
+  });
+
+  it('deletes users and roles, unless that locks the user out', async () => {
+    etcd = await startEtcd({ auth: { rootPassword: 'a' } });
+    for (const command of ['user add admin:b', 'user grant-role admin root', 'user add old:c', 'role add unused']) {
+      await etcd.etcdctl(command.split(' '));
+    }
+    const remove = (what: string) => run(`access delete-${what} --user admin:b --yes`);
+    assert.match(await remove('user admin'), /lock you out/);
+    assert.match(await remove('user root'), /requires the user root/);
+    assert.match(await remove('role root'), /requires the user root/);
+    await remove('user old');
+    await remove('role unused');
+    assert.equal(await etcd.etcdctl(['user', 'list']), 'admin\nroot\n');
+    assert.doesNotMatch(await etcd.etcdctl(['role', 'list']), /unused/);
+  });
+});
