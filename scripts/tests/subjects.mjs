@@ -11,7 +11,10 @@ const subjects = {
     quick: 'saveSnapshot',
     also: ['core/snapshot', 'core/operations', 'sources', 'earlierMoment', 'firstHour', 'killedExtensionHost'],
   },
-  browse: { quick: 'treeByNamespace', also: ['core/keyspace', 'kine', 'mainTasks', 'shared/limitedUser'] },
+  browse: {
+    quick: 'treeByNamespace',
+    also: ['core/keyspace', 'kine', 'kubectlTables', 'mainTasks', 'shared/limitedUser'],
+  },
   connections: {
     quick: 'connectionManager',
     also: ['core/etcd', 'sources', 'kine', 'mainTasks', 'reload', 'tunnelJourney', 'workspaceFolder'],

@@ -17,6 +17,9 @@ export interface ControlPlane {
   readonly api: ApiClient;
   /** The path of the audit log, if one was asked for. It has the writes of Deployments, with their bodies. */
   readonly auditLog: string;
+  readonly kubeconfig: string;
+  /** Ends the controllers, the scheduler and the node, so that objects keep the status that a test gives them. */
+  freeze(): Promise<void>;
   /** The new controllers have no caches, and check every object again. */
   restartControllers(): Promise<void>;
   /** Kills the programs of Kubernetes, and starts them again after some work. */
@@ -95,16 +98,20 @@ export async function startControlPlane({ hasAuditLog = false } = {}): Promise<C
       await controllers.kill();
       controllers = await startControllers();
     };
-    const whileStopped = async (work: () => Promise<void>) => {
+    const freeze = async () => {
       await stopNode();
-      await Promise.all([apiServer, controllers, scheduler].map(program => program.kill()));
+      await Promise.all([controllers.kill(), scheduler.kill()]);
+    };
+    const whileStopped = async (work: () => Promise<void>) => {
+      await freeze();
+      await apiServer.kill();
       await work();
       apiServer = await startApiServer();
       await untilReady();
       [controllers, scheduler] = [await startControllers(), await startScheduler()];
       stopNode = await startSimulatedNode(api);
     };
-    return { etcd, api, auditLog, restartControllers, whileStopped, stop };
+    return { etcd, api, auditLog, kubeconfig: files.kubeconfig, freeze, restartControllers, whileStopped, stop };
   } catch (error) {
     await stop();
     throw error;
