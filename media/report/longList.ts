@@ -41,11 +41,15 @@ export function drawList(list: ReportList, options: ListOptions): LongList {
     table.reload();
   };
   const total = element('span', { class: 'muted number', attributes: { 'aria-live': 'polite' } });
+  const open = (row: ListRow) => options.act(list.openAction, row.id);
   const table = new Table<ListRow, string>({
     label: options.title,
-    columns: [stateColumn(list), ...list.columns.map(textColumn)],
+    columns: [
+      stateColumn(list),
+      ...list.columns.map(column => (column.isLink ? linkColumn(column, open) : textColumn(column))),
+    ],
     load: (from, limit, signal) => options.load({ ...layout, from, limit }, signal),
-    onOpen: row => options.act(list.openAction, row.id),
+    onOpen: open,
     actions: list.rowActions.map(({ id, label, icon }) => ({
       label,
       icon: icons[icon],
@@ -79,11 +83,11 @@ export function drawList(list: ReportList, options: ListOptions): LongList {
   };
 }
 
-function stateColumn({ states, stateLabel }: ReportList): Column<ListRow, string> {
+function stateColumn({ states, stateLabel, stateWidth = 176 }: ReportList): Column<ListRow, string> {
   return {
     id: 'state',
     label: stateLabel,
-    width: () => '176px',
+    width: () => `${stateWidth}px`,
     fill: (cell, { state }) => cell.replaceChildren(states[state] ? drawState(states[state]) : state),
   };
 }
@@ -103,5 +107,16 @@ function textColumn({ id, label, minWidth, weight, from = 0, beside }: ListColum
         element('span', { class: 'beside', text: `${row[beside]}` }),
       ),
     hint: row => `${row[id]}  ${row[beside]}`,
+  };
+}
+
+/** The keyboard opens the whole row, so the link takes no focus. */
+function linkColumn(column: ListColumn, open: (row: ListRow) => void): Column<ListRow, string> {
+  return {
+    ...textColumn(column),
+    fill: (cell, row) =>
+      cell.replaceChildren(
+        element('span', { class: 'item-link', text: `${row[column.id]}`, on: { click: () => open(row) } }),
+      ),
   };
 }

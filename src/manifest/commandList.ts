@@ -9,6 +9,7 @@ import {
   editorTitle,
   explorer,
   history,
+  inAdvanced,
   inCheck,
   inConnection,
   inCopy,
@@ -35,6 +36,12 @@ const isByNamespace = 'config.etcdscope.keyspace.byNamespace';
 const isKeyDocument = 'resourceScheme == etcd';
 const isOfCluster = not('resource =~ /^etcd:\\/\\/snapshot-[0-9a-f]{16}\\//');
 const isOnDisk = 'resourceScheme =~ /^(file|vscode-remote)$/';
+
+/** For a command that rarely makes sense with an object of Kubernetes. */
+const forPlainKeys = (...[group, ...conditions]: Parameters<typeof keyspace.row>) => [
+  keyspace.row(group, ...conditions, not(is('kubernetes'))),
+  inAdvanced(group, ...conditions, is('kubernetes')),
+];
 
 export const commandList = {
   addConnection: { title: 'Add Connection…', icon: 'add', menus: [keyspace.title('navigation@0')] },
@@ -157,7 +164,7 @@ export const commandList = {
   copyKey: {
     title: 'Copy Key',
     palette: false,
-    menus: [watchedEvent('5_copy@1'), search.row('3_copy@1'), inCopy('5_copy@1', is('key', 'prefix'))],
+    menus: [watchedEvent('5_copy@1'), search.row('3_copy@1'), keyspace.row('5_more@0', is('key', 'prefix'))],
     keybinding: { key: 'ctrl+c', mac: 'cmd+c', args: 'focused', when: keyspace.hasFocus },
   },
   copyName: { title: 'Copy Name', palette: false, menus: [inCopy('5_copy@2', is('key', 'prefix'))] },
@@ -175,12 +182,18 @@ export const commandList = {
     title: 'Rename or Move…',
     keybinding: { key: 'f2', args: 'focused', when: keyspace.hasFocus },
     palette: [hasConnections],
-    menus: [search.row('4_edit@1', is('key'), one), keyspace.row('3_edit@3', is('key', 'prefix'), is('writable'), one)],
+    menus: [
+      search.row('4_edit@1', is('key'), one),
+      ...forPlainKeys('3_edit@3', is('key', 'prefix'), is('writable'), one),
+    ],
   },
   duplicateKey: {
     title: 'Duplicate…',
     palette: [hasConnections],
-    menus: [search.row('4_edit@2', is('key'), one), keyspace.row('3_edit@4', is('key', 'prefix'), is('writable'), one)],
+    menus: [
+      search.row('4_edit@2', is('key'), one),
+      ...forPlainKeys('3_edit@4', is('key', 'prefix'), is('writable'), one),
+    ],
   },
   copyValue: {
     title: 'Copy Value',
@@ -216,14 +229,14 @@ export const commandList = {
   setTimeToLive: {
     title: 'Set Time to Live…',
     palette: [hasConnections],
-    menus: [keyspace.row('3_edit@6', is('key'), is('writable'), one)],
+    menus: [...forPlainKeys('3_edit@6', is('key'), is('writable'), one)],
   },
   showLocks: {
     title: 'Show Locks and Elections…',
     palette: [hasConnections],
     menus: [
       inCheck('3_leases@2', is('connected'), is('live'), notKine),
-      keyspace.row('4_watch@2', is('prefix'), is('live'), notKine, one),
+      keyspace.row('4_watch@2', is('prefix'), is('live'), not(is('kine', 'kubernetes')), one),
     ],
   },
   exportKeys: {
@@ -282,6 +295,12 @@ export const commandList = {
       editorTab('2_files@2', isKeyDocument),
     ],
   },
+  openAsTable: {
+    title: 'Open as Table',
+    icon: 'table',
+    palette: false,
+    menus: [keyspace.row('inline@0', is('table')), keyspace.row('1_open@0', is('table'), one)],
+  },
   openAsFolder: {
     title: 'Pin to Explorer',
     palette: [hasConnections],
@@ -299,8 +318,6 @@ export const commandList = {
     palette: [isAmong(context.secretDocuments)],
     menus: [editorTitle('1_open@3', isAmong(context.secretDocuments))],
   },
-  showUsers: { title: 'Who Uses This?', palette: false },
-  editEntry: { title: 'Edit Entry…', palette: false },
   editDecryptedValue: {
     title: 'Edit Decrypted Value…',
     icon: 'edit',
@@ -417,7 +434,7 @@ export const commandList = {
     title: 'Why Is This Unhealthy?',
     palette: [hasConnections, hasKubernetes],
     menus: [
-      keyspace.row('1_open@6', is('key'), not(is('plain')), one),
+      keyspace.row('1_open@6', is('key'), is('kubernetes'), not(is('healthy')), one),
       editorTitle('1_open@6', isKeyDocument, hasKubernetes),
     ],
   },
@@ -488,7 +505,7 @@ export const commandList = {
     icon: 'dashboard',
     menus: [
       keyspace.row('inline@2', is('connected'), is('live'), notKine),
-      inCheck('0_health@2', is('connected'), is('live'), notKine),
+      keyspace.row('0_overview@4', is('connected'), is('live'), notKine),
     ],
   },
   showSnapshotStatus: {
@@ -581,7 +598,7 @@ export const commandList = {
   browseAtRevision: {
     title: 'Browse at Revision…',
     icon: 'history',
-    menus: [keyspace.row('2_open@3', is('connected')), history.row('2_browse@1', is('revision'))],
+    menus: [inSearch('2_past@1', is('connected')), history.row('2_browse@1', is('revision'))],
   },
   browseNow: {
     title: 'Back to Current Revision',
@@ -589,7 +606,11 @@ export const commandList = {
     palette: [context.isBrowsingRevision],
     menus: [keyspace.row('2_open@4', is('past')), keyspace.row('inline@1', is('past'))],
   },
-  runHealthCheck: { title: 'Run Health Check', icon: 'pulse', menus: [inCheck('0_health@1', is('connection live'))] },
+  runHealthCheck: {
+    title: 'Run Health Check',
+    icon: 'pulse',
+    menus: [keyspace.row('0_overview@3', is('connection live'))],
+  },
   diagnose: {
     title: 'Diagnose…',
     icon: 'pulse',

@@ -3,7 +3,7 @@
 import type { commandList } from './commandList';
 
 /** Only our own buttons, rows and links run these, so package.json does not declare them. */
-type InternalCommand = 'compareField' | 'loadMore' | 'repair' | 'restoreField';
+type InternalCommand = 'compareField' | 'editEntry' | 'loadMore' | 'repair' | 'restoreField' | 'showUsers' | 'signIn';
 
 /** The name of a command in the code: `openKey` for `etcdscope.openKey`. */
 export type CommandName = keyof typeof commandList | InternalCommand;

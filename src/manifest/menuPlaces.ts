@@ -41,8 +41,10 @@ type RowToken =
   | 'former'
   | 'gone'
   | 'group'
+  | 'healthy'
   | 'key'
   | 'kine'
+  | 'kubernetes'
   | 'live'
   | 'log'
   | 'past'
@@ -51,6 +53,7 @@ type RowToken =
   | 'put'
   | 'revision'
   | 'snapshot'
+  | 'table'
   | 'tunneled'
   | 'writable';
 
@@ -96,6 +99,7 @@ export const submenus = {
   checkMenu: { label: 'Check and Maintain', group: '5_more@1' },
   copyMenu: { label: 'Copy', group: '5_more@2' },
   transferMenu: { label: 'Export and Import', group: '5_more@3' },
+  advancedMenu: { label: 'Advanced', group: '5_more@4' },
   connectionMenu: { label: 'Connection', group: '8_connection@1' },
 } as const;
 
@@ -105,3 +109,4 @@ export const inCheck = placeInSubmenu('checkMenu');
 export const inCopy = placeInSubmenu('copyMenu');
 export const inTransfer = placeInSubmenu('transferMenu');
 export const inConnection = placeInSubmenu('connectionMenu');
+export const inAdvanced = placeInSubmenu('advancedMenu');

@@ -22,7 +22,6 @@ export const inPalette: readonly CommandName[] = [
   'undoLastChange',
   'openAs',
   'showDecodedData',
-  'createEncryptionConfiguration',
   'rotateEncryptionKey',
   'analyzeSpace',
   'checkKubernetesUpgrade',
@@ -37,11 +36,10 @@ export const inPalette: readonly CommandName[] = [
   'scheduleBackups',
   'defragment',
   'replaceMember',
-  'showBlame',
   'browseAtRevision',
-  'browseNow',
   'showOverview',
   'deleteKey',
+  'showLeases',
 ];
 
 /**
@@ -54,5 +52,7 @@ export const userWords: Readonly<Partial<Record<CommandName, string>>> = {
   showDeletedKeys: 'undelete',
   saveSnapshot: 'backup',
   freeSpace: 'disk full, quota',
+  showAccess: 'users, roles',
+  compact: 'compaction',
   auditEncryption: 'secrets',
 };

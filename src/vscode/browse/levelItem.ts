@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { detailSentences, detailTexts } from '../../capabilities/keys/objectDetailTexts';
 import { maxDocumentKey } from '../../core/keyspace/keyPath';
-import { describeRegistryKey, type EtcdPrefixes } from '../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes, registryOfKey } from '../../core/kubernetes/registryPath';
 import { commands } from '../../manifest/commands';
 import { shortenedKey } from '../../report/keyInput';
 import { atRevision, keysText, numberText, shortened } from '../../report/messageText';
@@ -46,7 +46,11 @@ export function prefixItem(node: PrefixNode, traits: RowTraits, etcdPrefixes: Et
   const plaintext = isDirectoryOfSecrets(node, etcdPrefixes) ? (traits.plaintextSecrets ?? 0) : 0;
   const sentences = [keysText(node.count), ...(plaintext > 0 ? [plaintextText(plaintext)] : [])];
   item.tooltip = tooltipOf(node.prefix, ...sentences);
-  item.contextValue = tokens('prefix', traits);
+  const described = describeRegistryKey(node.prefix, etcdPrefixes);
+  item.contextValue = tokens('prefix', traits, {
+    kubernetes: registryOfKey(node.prefix, etcdPrefixes) !== undefined,
+    table: Boolean(described?.resource) && described?.what !== 'other',
+  });
   item.resourceUri = directoryUri(node);
   item.accessibilityInformation = { label: [label, l10n.t('directory'), ...sentences].join(', ') };
   return item;
@@ -81,7 +85,10 @@ export function keyItem(node: KeyNode, traits: RowTraits, etcdPrefixes: EtcdPref
   if (note !== undefined || !traits.isLive || traits.isFormer) {
     item.tooltip = keyTooltip(node, etcdPrefixes);
   }
-  item.contextValue = tokens('key', traits);
+  item.contextValue = tokens('key', traits, {
+    kubernetes: note !== undefined,
+    healthy: isKnownHealthy(node, etcdPrefixes),
+  });
   item.resourceUri = keyDecorationUri(node);
   // VS Code's own command opens the key as the Explorer does, including to the side or permanently, and does not depend on this
   // item. The arguments of any other command are discarded when the row is created again, and a click in between fails.
@@ -140,14 +147,29 @@ function sentencesOf({ key, details }: KeyNode, etcdPrefixes: EtcdPrefixes): rea
   ];
 }
 
+/** A Deployment with all replicas ready can still be stuck in a rollout, so only a Pod shows that by its status. */
+function isKnownHealthy({ key, details }: KeyNode, etcdPrefixes: EtcdPrefixes): boolean {
+  const { what } = describeRegistryKey(key, etcdPrefixes) ?? {};
+  const isHealthy =
+    what === 'pod'
+      ? details?.health === 'good' || details?.health === 'neutral'
+      : what === 'configMap' || what === 'secret';
+  return isHealthy && !details?.isTerminating;
+}
+
 /** Returns the tokens that package.json matches with `viewItem`. */
-function tokens(kind: string, { isWritable, isLive, isKine, isFormer }: RowTraits): string {
+function tokens(
+  kind: string,
+  { isWritable, isLive, isKine, isFormer }: RowTraits,
+  ofRow: Readonly<Record<string, boolean>>,
+): string {
   return [
     kind,
     ...(isWritable ? ['writable'] : []),
     ...(isLive ? ['live'] : []),
     ...(isKine ? ['kine'] : []),
     ...(isFormer ? ['former'] : []),
+    ...Object.keys(ofRow).filter(token => ofRow[token]),
   ].join(' ');
 }
 

@@ -80,6 +80,7 @@ export function extraItem(node: ActionNode | NoticeNode | LoadMoreNode): vscode.
 
 function describeAction(item: vscode.TreeItem, { action, parent }: ActionNode): vscode.TreeItem {
   const { label, icon, command } = {
+    signIn: { label: l10n.t('Sign In…'), icon: 'account', command: commands.signIn },
     diagnose: { label: l10n.t('Diagnose'), icon: 'pulse', command: commands.diagnose },
     retry: { label: l10n.t('Retry'), icon: 'refresh', command: commands.connect },
     showLog: { label: l10n.t('Show Log'), icon: 'output', command: commands.showLog },

@@ -10,6 +10,7 @@ import type { ActionNode, ConnectionNode, LoadedLevel, ParentNode, Scope, TreeNo
 /** Actions for a cluster that cannot be reached, and for a file that cannot be read. */
 const recoveryActions = {
   cluster: ['diagnose', 'retry', 'showLog', 'edit'],
+  login: ['signIn', 'edit'],
   snapshot: ['retry', 'openAnother', 'close'],
 } as const satisfies Record<string, readonly ActionNode['action'][]>;
 
@@ -72,7 +73,9 @@ function failureRows(
   { configuration }: Connection,
 ): readonly TreeNode[] {
   const { connectionId } = parent;
-  const actions = configuration.file ? recoveryActions.snapshot : recoveryActions.cluster;
+  const ofCluster =
+    error.code === 'auth.required' || error.code === 'auth.failed' ? recoveryActions.login : recoveryActions.cluster;
+  const actions = configuration.file ? recoveryActions.snapshot : ofCluster;
   return [
     { kind: 'problem', connectionId, parent, error },
     ...actions.map((action): ActionNode => ({ kind: 'action', connectionId, parent, action })),

@@ -1,5 +1,5 @@
 import type { AtRestValues } from '../../capabilities/encryption/atRest/atRestValues';
-import { type ObjectDetails, openDetails } from '../../capabilities/keys/objectDetails';
+import { detailsOfPlainKey, type ObjectDetails, openDetails } from '../../capabilities/keys/objectDetails';
 import { hexFromBytes } from '../../core/base/bytes';
 import { runsOf } from '../../core/base/collections';
 import { throwIfAborted } from '../../core/base/errors';
@@ -22,6 +22,8 @@ const maxBytes = 8 * 1024 * 1024;
 const maxCalls = 64;
 /** Maximum number of calls to KMS plugins for one page. A current API server has one seed for all values written since it started. */
 const maxPluginCalls = 16;
+/** Only short values of other programs are shown. After so many bytes of them, only the leases of the remaining keys are read. */
+const maxPlainBytes = 256 * 1024;
 
 /**
  * Reads the current values of rows, and sets the details of the rows. Rows beyond the maximum number of bytes and calls get no
@@ -54,12 +56,17 @@ export async function readRowDetails(
   for (const run of runs) {
     let from = run[0]?.key;
     const last = run.at(-1)?.key;
+    const isPlain = classifyRow(run[0] as KeyNode, reader.etcdPrefixes) === 'plain';
     while (from && last && bytes < maxBytes && calls < maxCalls) {
-      const { keyValues, more } = await reader.range({ key: from, rangeEnd: nextKey(last), limit }, { signal });
+      const { keyValues, more } = await reader.range(
+        { key: from, rangeEnd: nextKey(last), limit, ...(isPlain && bytes > maxPlainBytes && { keysOnly: true }) },
+        { signal },
+      );
       throwIfAborted(signal);
       calls++;
       let read = 0;
-      for (const { key, value } of keyValues) {
+      for (const stored of keyValues) {
+        const { key, value } = stored;
         read += value.length;
         const id = hexFromBytes(key);
         const row = unread.get(id);
@@ -67,7 +74,12 @@ export async function readRowDetails(
           unread.delete(id);
           const { connectionId } = row;
           await yieldIfDue();
-          set(row, await openDetails({ connectionId, key }, value, atRest, reader.etcdPrefixes, { signal, budget }));
+          set(
+            row,
+            isPlain
+              ? detailsOfPlainKey(stored, reader.etcdPrefixes)
+              : await openDetails({ connectionId, key }, value, atRest, reader.etcdPrefixes, { signal, budget }),
+          );
         }
       }
       bytes += read;
@@ -86,8 +98,14 @@ function nextLimit(limit: number, averageBytes: number): number {
   return Math.max(1, Math.min(wanted, limit * maxGrowth));
 }
 
-/** Returns groups of object rows without any other row between them, so that the values of each group can be read as a range. */
-export function runsOfObjects(rows: readonly LevelNode[], etcdPrefixes: EtcdPrefixes): KeyNode[][] {
-  const isObject = (row: LevelNode) => row.kind === 'key' && appearanceOfKey(row.key, etcdPrefixes).note !== undefined;
-  return runsOf(rows, isObject).filter((run): run is KeyNode[] => isObject(run[0] as LevelNode));
+function classifyRow(row: LevelNode, etcdPrefixes: EtcdPrefixes): 'directory' | 'object' | 'plain' {
+  if (row.kind !== 'key') {
+    return 'directory';
+  }
+  return appearanceOfKey(row.key, etcdPrefixes).note === undefined ? 'plain' : 'object';
+}
+
+/** Returns groups of objects, or of other keys, without any other row between them, so that the values of each group can be read as a range. */
+export function runsOfKeys(rows: readonly LevelNode[], etcdPrefixes: EtcdPrefixes): KeyNode[][] {
+  return runsOf(rows, row => classifyRow(row, etcdPrefixes)).filter((run): run is KeyNode[] => run[0]?.kind === 'key');
 }

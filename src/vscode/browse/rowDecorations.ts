@@ -9,7 +9,7 @@ import { exists, type KeyNode, nodeId, type PrefixNode, type RowMark } from './t
 /** Scheme of the URIs that decorate rows. */
 const scheme = 'etcdscope-row';
 
-type Decorated = RowMark | 'deleted' | 'terminating' | 'corrupted';
+type Decorated = RowMark | 'deleted' | 'terminating' | 'corrupted' | 'unhealthy';
 
 /** The maximum number of directories that have a decoration. */
 const maxDirectories = 5000;
@@ -21,6 +21,7 @@ const decorations: Readonly<Record<Decorated, () => vscode.FileDecoration>> = {
   changed: () => decoration('●', l10n.t('Changed just now'), 'gitDecoration.modifiedResourceForeground'),
   deleted: () => decoration('D', l10n.t('Deleted'), 'disabledForeground'),
   terminating: () => decoration('T', l10n.t('Terminating'), 'editorWarning.foreground'),
+  unhealthy: () => decoration('!', l10n.t('Unhealthy'), 'list.errorForeground'),
   corrupted: () => decoration('!', l10n.t('Not decodable'), 'list.errorForeground'),
 };
 
@@ -91,5 +92,8 @@ function decorationOfObject({ details }: KeyNode): Decorated | undefined {
   if (details?.isCorrupted) {
     return 'corrupted';
   }
-  return details?.isTerminating ? 'terminating' : undefined;
+  if (details?.isTerminating) {
+    return 'terminating';
+  }
+  return details?.health === 'bad' ? 'unhealthy' : undefined;
 }

@@ -58,8 +58,8 @@ export class RowDetails {
   private async readPages(reader: KeyspaceReader, rows: readonly LevelNode[], signal: AbortSignal): Promise<void> {
     const size = this.options.pageSize();
     for (let start = 0, isRead = true; isRead && start < rows.length; start += size) {
-      const { runsOfObjects } = await import('./readRowDetails');
-      const runs = runsOfObjects(rows.slice(start, start + size), reader.etcdPrefixes);
+      const { runsOfKeys } = await import('./readRowDetails');
+      const runs = runsOfKeys(rows.slice(start, start + size), reader.etcdPrefixes);
       isRead = runs.length === 0 || (await this.readPage(reader, runs, signal));
     }
   }

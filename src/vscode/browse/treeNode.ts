@@ -104,7 +104,7 @@ export interface ProblemNode extends ConnectionTarget {
 export interface ActionNode extends ConnectionTarget {
   readonly kind: 'action';
   readonly parent: ConnectionNode;
-  readonly action: 'diagnose' | 'retry' | 'showLog' | 'edit' | 'openAnother' | 'close';
+  readonly action: 'signIn' | 'diagnose' | 'retry' | 'showLog' | 'edit' | 'openAnother' | 'close';
 }
 
 export interface NoticeNode extends ConnectionTarget {

@@ -19,7 +19,8 @@ export async function connectAndReport(
     void warnOfOutage(services, { connectionId });
     return true;
   } catch (error) {
-    if (!hasCode(error, 'cancelled')) {
+    // A missing user is asked for instead.
+    if (!hasCode(error, 'cancelled', 'auth.required')) {
       const isSnapshot = services.connections.find(connectionId)?.configuration.file !== undefined;
       void showFailure(failureSentence(error, services.connections), { connectionId }, isSnapshot);
     }

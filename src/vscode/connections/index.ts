@@ -9,3 +9,4 @@ export {
 } from './connectionCommands';
 export { setEncryptionConfiguration, setKmsPlugin } from './encryptionCommands';
 export { exportConnections, importConnections, moveToGroup } from './sharingCommands';
+export { signIn } from './signIn';

@@ -19,12 +19,18 @@ const connectionCommands = [
   'setEncryptionConfiguration',
   'setKmsPlugin',
   'openSettings',
+  'signIn',
 ] as const;
 
 /** Registers the commands that add, change, remove and connect connections. */
 export function register(services: ConnectionFeatureServices): Disposable {
   return vscode.Disposable.from(
     registerCommands(services, connectionCommands, async (name, target) => (await load())[name](services, target)),
+    services.connections.onDidChangeState(({ configuration: { id, username }, state }) => {
+      if (state.kind === 'failed' && state.error.code === 'auth.required' && username === undefined) {
+        void vscode.commands.executeCommand(commands.signIn, { connectionId: id });
+      }
+    }),
     registerCommand(services, commands.showLog, () => services.log.show()),
   );
 }

@@ -37,7 +37,7 @@ const groups = (): readonly (readonly [label: string, words: Words])[] => [
     {
       whatChanged: l10n.t('incident, cause, recent changes, postmortem'),
       whyUnhealthy: l10n.t('Pods that crash, root cause'),
-      openAuditLog: l10n.t('who did it, user'),
+      openAuditLog: l10n.t('who did it'),
       showHistory: l10n.t('who changed an object, revisions'),
       showDeletedKeys: l10n.t('undelete, restore objects, bring back'),
       undoLastChange: l10n.t('revert'),

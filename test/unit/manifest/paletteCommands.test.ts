@@ -72,6 +72,15 @@ describe('the command palette', () => {
     }
   });
 
+  it('finds the basics of an etcd without Kubernetes', () => {
+    for (const word of ['lease', 'user', 'role', 'compaction']) {
+      assert.ok(
+        palette(contextKeys.onlyPlainKeyspaces).some(title => title.toLowerCase().includes(word)),
+        word,
+      );
+    }
+  });
+
   // VS Code puts the most recently used match first.
   it('has only one match for "delete key"', () => {
     assert.deepEqual(

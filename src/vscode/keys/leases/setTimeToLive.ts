@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
 import { errorAbout } from '../../../capabilities/errorAbout';
+import { parseTimeToLive, withNewLease } from '../../../capabilities/keys';
 import { type ChangedCluster, objectReader } from '../../../capabilities/keys/changedCluster';
 import { connectionLine, kubernetesLine } from '../../../capabilities/keys/changeLines';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { parseDuration } from '../../../core/kubernetes/encode/readTime';
 import { writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
 import { expectedState } from '../../../core/writes/writeAttempts';
 import { quoted } from '../../../report/keyInput';
@@ -16,9 +16,6 @@ import { givenTarget } from '../../shared/targets/commandTarget';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { clusterToChange, confirmAndApply } from '../../shared/writes/clusterChanges';
 import { existingKey } from '../givenKey';
-
-/** Seconds. etcd refuses longer leases (etcd-io/etcd, server/lease/lessor.go, MaxLeaseTTL). */
-const maxSeconds = 9_000_000_000;
 
 /** Lets a key expire after some time, or never. */
 export async function setTimeToLive(services: Services, row: unknown): Promise<void> {
@@ -49,12 +46,12 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
         )
       : l10n.t('The key does not expire. Enter a time after which etcd deletes it, such as 30s, 10m or 2h.'),
     validateInput: text =>
-      text === '' || secondsFrom(text) !== undefined ? undefined : l10n.t('Enter a time such as 30s, 10m or 2h.'),
+      text === '' || parseTimeToLive(text) !== undefined ? undefined : l10n.t('Enter a time such as 30s, 10m or 2h.'),
   });
   if (typed === undefined || (typed === '' && !lease)) {
     return;
   }
-  await confirmAndApply(services, cluster, expiry(cluster, current, secondsFrom(typed)), {
+  await confirmAndApply(services, cluster, expiry(cluster, current, parseTimeToLive(typed)), {
     skipsDialog: !kubernetesLine([key], cluster.etcdPrefixes),
   });
 }
@@ -73,15 +70,11 @@ function expiry(cluster: ChangedCluster, shown: KeyValue, seconds: number | unde
       extent: { existingKeys: 1 },
     }),
     apply: async () => {
-      const lease = seconds === undefined ? 0n : await store.leases.grant(seconds);
-      const attach = (state: KeyValue) => store.put(key, state.value, { ...expectedState(state), lease });
-      const { revision, before } = await writeIgnoringStatus(objectReader(cluster), shown, attach).catch(
-        async error => {
-          // Nothing else uses the new lease. If this fails as well, it expires.
-          await (lease === 0n ? undefined : store.leases.revoke(lease).catch(() => undefined));
-          throw error;
-        },
-      );
+      const write = (lease: bigint) =>
+        writeIgnoringStatus(objectReader(cluster), shown, state =>
+          store.put(key, state.value, { ...expectedState(state), lease }),
+        );
+      const { revision, before } = await (seconds === undefined ? write(0n) : withNewLease(store, seconds, write));
       return {
         level: 'good',
         sentence: time
@@ -93,11 +86,4 @@ function expiry(cluster: ChangedCluster, shown: KeyValue, seconds: number | unde
       };
     },
   };
-}
-
-/** Returns whole seconds; undefined for a text that is not a time. A number alone means seconds. */
-function secondsFrom(text: string): number | undefined {
-  const nanoseconds = parseDuration(/^\d+$/.test(text.trim()) ? `${text.trim()}s` : text.trim());
-  const seconds = nanoseconds === undefined ? 0 : Math.ceil(Number(nanoseconds) / 1e9);
-  return seconds >= 1 && seconds <= maxSeconds ? seconds : undefined;
 }

@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterChange, noChange, questionOf } from '../../../capabilities/clusterChange';
-import { connectionLine, deletedList, kubernetesLine } from '../../../capabilities/keys/changeLines';
-import { hexFromBytes } from '../../../core/base/bytes';
+import { planRevocation } from '../../../capabilities/keys';
 import { leaseText } from '../../../core/base/keyValue';
 import type { Lease } from '../../../core/etcd/leases';
 import { shortenedKey } from '../../../report/keyInput';
@@ -86,41 +84,6 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
     await openKey(services, { connectionId: configuration.id, key: chosen.key });
   } else if (chosen) {
     const changed = await clusterToChange(services, configuration.id);
-    await confirmAndApply(services, changed, await revocation(cluster, lease.id));
+    await confirmAndApply(services, changed, await planRevocation(cluster, lease.id));
   }
-}
-
-/** Reads the keys of the lease again, because clients can have attached others since it was shown. */
-async function revocation({ configuration, store }: LiveCluster, id: bigint): Promise<ClusterChange> {
-  const { keys } = (await store.leases.read(id, { withKeys: true })) ?? {};
-  if (!keys) {
-    return noChange(l10n.t('The lease has already expired.'));
-  }
-  return {
-    ...questionOf(configuration, {
-      question: l10n.t('Revoke lease {0} and delete {1}?', leaseText(id), keysText(keys.length)),
-      confirmLabel: l10n.t('Revoke'),
-      lines: [
-        connectionLine(configuration),
-        kubernetesLine(keys, store.etcdPrefixes),
-        l10n.t('The client that has this lease is not asked. This cannot be undone.'),
-      ],
-      list: keys.length > 0 ? deletedList(keys) : undefined,
-      extent: { existingKeys: keys.length },
-    }),
-    apply: async () => {
-      const known = new Set(keys.map(hexFromBytes));
-      const now = await store.leases.read(id, { withKeys: true });
-      if (now?.keys.some(key => !known.has(hexFromBytes(key)))) {
-        return { level: 'warning', sentence: l10n.t('Nothing was deleted: keys were written in the meantime.') };
-      }
-      await store.leases.revoke(id);
-      return {
-        level: 'good',
-        sentence: l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)),
-        logLine: `Revoked lease ${leaseText(id)} on ${configuration.id}, ${keys.length} keys`,
-        changed: keys.map(key => ({ key })),
-      };
-    },
-  };
 }

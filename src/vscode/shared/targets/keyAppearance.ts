@@ -71,13 +71,20 @@ export function appearanceOfKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes, det
   // A key that ends with a slash is not an object, even under a registry prefix.
   const described = textFromBytes(key)?.endsWith('/') ? undefined : describeRegistryKey(key, etcdPrefixes);
   if (described?.name === undefined) {
-    return { icon: iconOfAnyKey };
+    return { icon: details?.hasLease ? iconsOfKeys.lease : iconOfAnyKey };
   }
   const { resource, group, namespace, what } = described;
   const resourceName = group === undefined ? resource : `${resource}.${group}`;
   const note = namespace === undefined ? resourceName : `${resourceName} · ${namespace}`;
   if (details?.isCorrupted) {
     return { icon: 'warning', note, color: 'list.errorForeground' };
+  }
+  if (details?.health === 'bad' || details?.health === 'warning') {
+    return {
+      icon: iconsOfKeys[what],
+      note,
+      color: details.health === 'bad' ? 'list.errorForeground' : 'list.warningForeground',
+    };
   }
   if (details?.encryptedBy !== undefined) {
     return { icon: 'lock', note, color: 'descriptionForeground' };
