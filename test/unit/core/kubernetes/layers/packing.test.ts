@@ -4,18 +4,20 @@ import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes
 import { type LayerKind, LayerTooLargeError } from '../../../../../src/core/kubernetes/layers/layer';
 import { snappy, snappyFrames } from '../../../../../src/core/kubernetes/layers/snappy';
 import { packLike, unpackValue } from '../../../../../src/core/kubernetes/layers/unpackValue';
-import { unpackFrame, zstandard } from '../../../../../src/core/kubernetes/layers/zstandard';
+import { unpackFrame, writeRawFrame } from '../../../../../src/core/kubernetes/layers/zstandard';
 import { type SeededRandom, seededRandom } from '../../../../support/seededRandom';
 
 const values = 10_000;
 const none = new Uint8Array(0);
+
+const loadZstd = async () => (await import('@hpcc-js/wasm-zstd')).Zstd.load();
 
 const packers: Readonly<
   Record<LayerKind, (bytes: Uint8Array, random: SeededRandom) => Uint8Array | Promise<Uint8Array>>
 > = {
   gzip: bytes => gzipSync(bytes),
   zlib: bytes => deflateSync(bytes),
-  zstandard: bytes => zstandard.pack(bytes, none),
+  zstandard: async bytes => (await loadZstd()).compress(bytes),
   snappy: bytes => snappy.pack(bytes, none),
   snappyFrames: bytes => snappyFrames.pack(bytes, none),
   base64: (bytes, random) => {
@@ -54,6 +56,13 @@ describe('values in layers', () => {
       const packed = await packLike(value, bytesFromText(edited));
       const again = unpackValue(packed);
       assert.deepEqual([again.layers, textFromBytes(again.content)], [layers, edited], what);
+    }
+  });
+
+  it('are valid Zstandard without a compressor', async () => {
+    for (const length of [0, 1, 131_072, 131_073, 400_000]) {
+      const content = Uint8Array.from({ length }, (_, index) => index % 251);
+      assert.deepEqual((await loadZstd()).decompress(writeRawFrame(content)), content);
     }
   });
 
