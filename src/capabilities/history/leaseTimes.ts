@@ -74,9 +74,10 @@ async function leasesAt(
   options: CallOptions,
 ): Promise<readonly RenewedLease[]> {
   const registries = await knownRegistries(reader).catch(() => registryPrefixes);
+  // Outside of kube-system and kube-node-lease, any tenant could write a wrong time.
   const ranges = registries
     .slice(0, maxRegistries)
-    .map(prefix => ({ ...prefixRange(bytesFromText(`${prefix}/leases/`)), limit: maxLeases, revision }));
+    .map(prefix => ({ ...prefixRange(bytesFromText(`${prefix}/leases/kube-`)), limit: maxLeases, revision }));
   const results = await reader.ranges(ranges, options);
   const latest = Date.now() + maxAhead;
   return results

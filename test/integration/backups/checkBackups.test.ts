@@ -44,8 +44,8 @@ describe('snapshot check @oldEtcd', function () {
       kind: 'Namespace',
       metadata: { name: 'kube-system', uid },
     });
-  const renewLease = (renewTime: Date) =>
-    put('/registry/leases/kube-system/a', { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', spec: { renewTime } });
+  const renewLease = (renewTime: Date, namespace = 'kube-system') =>
+    put(`/registry/leases/${namespace}/a`, { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', spec: { renewTime } });
   const ofCluster = () => `--endpoints=${etcd.endpoints}`;
 
   async function save(from = etcd): Promise<Buffer> {
@@ -75,6 +75,7 @@ describe('snapshot check @oldEtcd', function () {
     store = await openEtcd({ endpoints: etcd.endpoints });
     await putNamespace('ours');
     await renewLease(hoursAgo(1));
+    await renewLease(new Date(), 'tenant');
     const secret = bytesFromText(
       JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'db', labels: { seen: 'opened-label' } } }),
     );
@@ -187,8 +188,9 @@ describe('snapshot check @oldEtcd', function () {
   it('restores on trial, whatever the variables of etcd say', async () => {
     const { etcd: server, etcdctl, etcdutl = etcdctl } = etcd.binaries;
     const environment = { PATH: [server, etcdutl].map(dirname).join(delimiter), ETCD_NAME: 'other' };
-    await expectOutput('snapshot check good.db --drill', /^0 .*served the same 4 keys/s, environment);
+    await expectOutput('snapshot check good.db --drill', /^0 .*served the same 5 keys/s, environment);
     await expectOutput('snapshot check good.db --drill', /^0 .*Drill +\? Not checked: etcd and/s, { PATH: folder });
+ await expectOutput('snapshot check good.db --drill --fail-on warning', /^1 /, { PATH: folder });
     await withEtcd({ auth: { rootPassword: password } }, async ({ etcd: locked }) => {
       await locked.etcdctl(['put', 'a', 'b']);
       await write('locked.db', await save(locked));

@@ -62,9 +62,9 @@ export function judgeBackups(survey: BackupSurvey): Verdict {
     };
   }
   if (worst) {
-    return worst.level === 'bad'
+    return worst.level === 'bad' && (newest.time ?? 0) <= survey.takenAt
       ? { level: 'bad', sentence: l10n.t('The newest backup is too old'), detail }
-      : { level: 'warning', sentence: l10n.t('The newest backup needs attention'), detail };
+      : { level: worst.level === 'bad' ? 'bad' : 'warning', sentence: l10n.t('The newest backup needs attention'), detail };
   }
   const unknown = newest.checks.filter(({ level }) => level === 'unknown');
   if (!isExamined(newest)) {
@@ -80,7 +80,8 @@ export function judgeBackups(survey: BackupSurvey): Verdict {
     unknown.length === 0,
     { sentence: l10n.t('The newest backup has passed all checks'), detail: `${labelBackup(newest, survey)}.` },
     {
-      level: 'information',
+      // A job that relies on these must be able to notice that they no longer run.
+      level: unknown.some(({ id }) => id === 'drill' || id === 'age') ? 'warning' : 'information',
       sentence: l10n.t('The newest backup is intact, but not everything was checked'),
       detail: `${labelBackup(newest, survey)}. ${notChecked}`,
     },

@@ -186,7 +186,7 @@ function judgeAge(time: number | undefined, maxAge: number, basis: string): Back
   if (age < -clockTolerance) {
     return {
       id,
-      level: 'warning',
+      level: -age > maxAge ? 'bad' : 'warning',
       sentence: l10n.t('Its time is in the future, so its age is unknown. Check the clocks.'),
     };
   }

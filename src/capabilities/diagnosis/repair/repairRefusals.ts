@@ -48,7 +48,7 @@ export function describeRefusal({
     case 'process':
       return [
         l10n.t('etcd on {0} runs with a different --{1} than its settings have', names, subject),
-        l10n.t('Find out which one is right, and make them agree.'),
+        l10n.t('Check its owner with ps -fC etcd: any user can start a process of that name. End it, or make the two agree.'),
       ];
     case 'locked':
       return [
@@ -109,7 +109,7 @@ export function describeRefusal({
       return [
         l10n.t('No data of this cluster was found in {0}', names),
         l10n.t(
-          'Check that the disks are mounted, and name all members with --ssh. If the data is lost, give a backup with --from.',
+          'Check that the disks are mounted, and name all members with --ssh. If the data is lost, --from requires a backup of this cluster.',
         ),
       ];
     case 'corruptedBackup':

@@ -47,11 +47,11 @@ const companionName = /(?:^|\/)static_kuberesources_[^/]*$/;
 
 /** Returns a row for each file, the newest first. */
 export function listBackupRows(files: readonly StoredFile[]): readonly BackupRow[] {
-  const series = new Set(files.filter(({ head }) => peekFormat(head) === 'database').map(nameSeries));
+  const series = new Set(files.filter(({ head }) => peekFormat(head) === 'database').map(nameStem));
   const rows = files.map((file): BackupRow => {
     const { location, name, bytes, isNamed } = file;
     const state = judgeFile(file);
-    const isExpected = isNamed || backupEnding.test(name) || series.has(nameSeries(file));
+    const isExpected = isNamed || backupEnding.test(name) || series.has(nameStem(file));
     const isOther = state === 'unfinished' || state === 'incremental' || companionName.test(name);
     const canBe = state === 'unread' || state === 'encrypted';
     return {
@@ -75,6 +75,11 @@ export function newestFirst(a: BackupRow, b: BackupRow): number {
 /** Returns what the names of the files of one job have in common. */
 export function nameSeries({ name }: Pick<StoredFile, 'name'>): string {
   return name.replaceAll(/\d+/g, '0');
+}
+
+/** A job that fails can leave its file without the ending. */
+function nameStem(file: StoredFile): string {
+  return nameSeries(file).replace(backupEnding, '');
 }
 
 /** Returns the format of a file, or of its content if that is packed with gzip or zlib. */
