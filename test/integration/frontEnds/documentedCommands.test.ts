@@ -26,6 +26,7 @@ const placeholders: Readonly<Record<string, string>> = {
   'PATH…': 'support-bundle.tar.gz',
   COMMAND: 'get',
   SYSTEM: 'systemd',
+  ID: '694d77aa9e38260f',
   ROLE: 'reader',
   USER: 'alice',
   'ns/NAME': 'ns/payments',

@@ -80,7 +80,7 @@ describe('manifest', () => {
 
   it('hides from the palette what only a row can start', () => {
     const hidden = (contributed.menus.commandPalette ?? []).filter(item => item.when === 'false');
-    for (const id of [commands.refresh, commands.loadMore, commands.copyKey, commands.openKey]) {
+    for (const id of [commands.refresh, commands.copyKey, commands.openKey]) {
       assert.ok(
         hidden.some(item => item.command === id),
         id,

@@ -6,7 +6,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 const importOfFiles = /^import (?!type )[^;]*? from '(?:node:)?fs(?:\/promises)?';$/gm;
 
 /** Functions of `node:fs` that open a file by its name, or all of them at once. */
-const opener = /\bopen|(read|write|append|copy)File|(Read|Write)Stream|^import (\w|\*)/;
+const opener = /\bopen(?!dir)|(read|write|append|copy)File|(Read|Write)Stream|^import (\w|\*)/;
 
 /** VS Code creates files that everybody on the machine can read. The keys of its file system are no files. */
 const sharedWriter = /workspace\.fs\.(writeFile|copy)\((?!uriFromKey\()/;

@@ -40,7 +40,7 @@ export const kubernetesTexts: TextsOf<
             'Other objects are encrypted, so the API servers already have an EncryptionConfiguration. Run **etcd: Audit Encryption at Rest…** with that file to see the next steps. A new one without its keys would make the encrypted objects unreadable.',
           )
         : l10n.t(
-            'Run **etcd: Audit Encryption at Rest…** to check all of them, and **etcd: Create EncryptionConfiguration…** to create a configuration with the steps to roll it out.',
+            'Run **etcd: Audit Encryption at Rest…** to check all of them, and **etcd: All Tasks…** › **Create EncryptionConfiguration…** to create a configuration with the steps to roll it out.',
           ),
     }),
   },

@@ -1,0 +1,62 @@
+import { dirname } from 'node:path';
+import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { recordedSnapshot } from '../../support/kubectlTables';
+import { waitForEditorText } from '../support/editor';
+import { useWorkbench } from '../support/journey';
+import { panelPage } from '../support/panel';
+import { enterText, quickInput, runCommand } from '../support/quickInput';
+import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from '../support/tree';
+
+describe('from a login to the state of the Pods in a backup', () => {
+  let etcd: RunningEtcd;
+  before(async () => {
+    etcd = await startEtcd({ auth: { rootPassword: 'secret' } });
+    const [, lease] = (await etcd.etcdctl(['lease', 'grant', '3600'])).split(' ');
+    await etcd.etcdctl(['put', 'leader', 'node-1', `--lease=${lease}`]);
+  });
+  after(() => etcd?.stop());
+
+  const workbench = useWorkbench(() => ({
+    settings: {
+      'workbench.tree.enableStickyScroll': false,
+      'etcdscope.connections': [
+        { name: 'plain', endpoints: etcd.endpoints, backups: dirname(recordedSnapshot), backupMaxAge: '1s' },
+      ],
+    },
+  }));
+
+  it('asks for the name and the password, and previews a value with its lease', async () => {
+    const { page } = workbench();
+    await openViewContainer(page, 'etcd');
+    await treeRow(page, 'plain').click();
+    await quickInput(page).getByText('requires a user name').waitFor();
+    await enterText(page, 'root');
+    await quickInput(page).locator('input[type=password]').waitFor();
+    await enterText(page, 'secret');
+    await treeRow(page, 'leader').filter({ hasText: 'node-1' }).filter({ hasText: 'lease' }).waitFor();
+  });
+
+  it('checks the backups, and opens one from its row', async () => {
+    const { page, checkPage } = workbench();
+    await runCommand(page, 'etcd: Check Backups');
+    const open = panelPage(page).getByRole('button', { name: 'snapshot.db.gz' });
+    await open.waitFor();
+    await checkPage('backups');
+    await open.click();
+    await treeRow(page, 'configmaps').waitFor();
+  });
+
+  it('shows the status in the tree and in a table, which leads to the object', async () => {
+    const { page, checkPage } = workbench();
+    await expandRow(treeRow(page, 'pods'));
+    await expandRow(treeRow(page, 'default'));
+    await treeRow(page, 'crashing').filter({ hasText: 'CrashLoopBackOff' }).waitFor();
+    await chooseFromContextMenu(treeRow(page, 'pods'), 'Open as Table');
+    await panelPage(page).getByText('pods: 25').waitFor();
+    await checkPage('object table');
+    await panelPage(page).getByPlaceholder('Filter').fill('oomkilled');
+    await panelPage(page).getByText('ImagePullBackOff').waitFor({ state: 'hidden' });
+    await panelPage(page).getByText('killed', { exact: true }).click();
+    await waitForEditorText(page, 'name: killed');
+  });
+});
