@@ -6,7 +6,7 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { link, mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { link, mkdir, mkdtemp, rm, utimes } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -62,6 +62,8 @@ export async function run(args: string[]): Promise<void> {
     );
     const backups = join(folder, 'backups');
     await mkdir(backups);
+    // If a file is much newer than its content, as a copy is, up to five are read.
+    await utimes(file, new Date('2020-01-01'), new Date('2020-01-01'));
     await Promise.all(Array.from({ length: 50 }, (_, index) => link(file, join(backups, `${index}.db`))));
     await beside('our snapshot status', () => measureNode(commandLinePath, 'snapshot', 'status', file), [
       own('snapshot check', { ratio: 1.5 }, [backups, '--max-age=9999d']),

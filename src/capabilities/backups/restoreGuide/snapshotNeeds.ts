@@ -6,8 +6,8 @@ import type { KeyValue } from '../../../core/base/keyValue';
 import type { EncryptionConfiguration } from '../../../core/encryption/configuration/encryptionConfiguration';
 import { decryptAtRest } from '../../../core/encryption/decryptAtRest';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { walkValues } from '../../../core/keyspace/walkValues';
 import { readAtRestNames } from '../../../core/kubernetes/atRest/atRestNames';
-import { pagesBelow } from '../../../core/writes/changePages';
 
 /** A rotation leaves two or three. */
 const maxKeyNames = 20;
@@ -24,8 +24,8 @@ export async function sampleEncryptedValues(
   signal: AbortSignal | undefined,
 ): Promise<EncryptedSamples> {
   const samples = new Map<string, readonly [KeyValue, KeyValue]>();
-  for await (const page of pagesBelow(reader, new Uint8Array(0), { signal })) {
-    for (const keyValue of page) {
+  for await (const { keyValues } of reader.scan?.({ signal }) ?? walkValues(reader, [new Uint8Array(0)], { signal })) {
+    for (const keyValue of keyValues) {
       const name = readAtRestNames(keyValue.value)?.keyName;
       if (
         !name ||
@@ -34,10 +34,12 @@ export async function sampleEncryptedValues(
       ) {
         continue;
       }
-      const [oldest, newest] = samples.get(name) ?? [keyValue, keyValue];
+      // The next page of a scan overwrites this one.
+      const copy = () => ({ ...keyValue, key: new Uint8Array(keyValue.key), value: new Uint8Array(keyValue.value) });
+      const [oldest, newest] = samples.get(name) ?? [copy(), copy()];
       samples.set(name, [
-        keyValue.modRevision < oldest.modRevision ? keyValue : oldest,
-        keyValue.modRevision > newest.modRevision ? keyValue : newest,
+        keyValue.modRevision < oldest.modRevision ? copy() : oldest,
+        keyValue.modRevision > newest.modRevision ? copy() : newest,
       ]);
     }
   }
