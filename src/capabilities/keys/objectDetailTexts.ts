@@ -8,7 +8,7 @@ export function detailTexts(details: ObjectDetails, now: number): string[] {
   return [
     ...(isCorrupted ? [l10n.t('not decodable')] : []),
     ...(encryptedBy === undefined || isDecrypted ? [] : [l10n.t('encrypted'), nameText(encryptedBy)]),
-    ...(status === undefined ? [] : [nameText(status)]),
+    ...(status === undefined ? [] : [shortened(status)]),
     ...(isTerminating && status !== 'Terminating' ? ['Terminating'] : []),
     ...(details.hasLease ? [l10n.t('lease')] : []),
     ...(preview === undefined ? [] : [shortened(preview)]),
@@ -24,7 +24,7 @@ export function detailSentences(details: ObjectDetails, now: number): string[] {
   return [
     ...(isCorrupted ? [l10n.t('Cannot be decoded. Check with kubectl whether the API server can read it')] : []),
     ...(encryptedBy === undefined ? [] : [l10n.t('Encrypted at rest by {0}', nameText(encryptedBy))]),
-    ...(details.status === undefined ? [] : [l10n.t('Status: {0}', nameText(details.status))]),
+    ...(details.status === undefined ? [] : [l10n.t('Status: {0}', shortened(details.status))]),
     ...(details.hasLease ? [l10n.t('Has a lease')] : []),
     ...(isDecrypted ? [l10n.t('Decrypted on this machine to show these details')] : []),
     ...(isTerminating ? [l10n.t('Terminating: its deletion was requested')] : []),

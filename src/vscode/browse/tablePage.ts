@@ -51,7 +51,7 @@ const states: Readonly<Record<ObjectRow['health'], ReportState>> = {
 };
 
 /** Pixels. */
-const [characterWidth, cellPadding, maxMinWidth] = [7, 28, 190];
+const [characterWidth, capitalWidth, cellPadding, maxMinWidth] = [7, 10, 28, 190];
 const collator = new Intl.Collator('en', { numeric: true });
 
 /** Shows the objects of a directory as kubectl does. */
@@ -105,7 +105,7 @@ function tableView({ directory, result, table }: ShownTable): ReportView {
     return {
       id: String(index),
       label,
-      minWidth: Math.min(maxMinWidth, length * characterWidth + cellPadding),
+      minWidth: Math.min(maxMinWidth, Math.max(length * characterWidth, label.length * capitalWidth) + cellPadding),
       weight: length,
       isLink: label === linked,
     };

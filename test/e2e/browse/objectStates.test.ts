@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedSnapshot } from '../../support/kubectlTables';
+import { assertAccessible } from '../support/accessibility';
 import { waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { panelPage } from '../support/panel';
@@ -37,11 +38,11 @@ describe('from a login to the state of the Pods in a backup', () => {
   });
 
   it('checks the backups, and opens one from its row', async () => {
-    const { page, checkPage } = workbench();
+    const { page } = workbench();
     await runCommand(page, 'etcd: Check Backups');
     const open = panelPage(page).getByRole('button', { name: 'snapshot.db.gz' });
     await open.waitFor();
-    await checkPage('backups');
+    await assertAccessible(page);
     await open.click();
     await treeRow(page, 'configmaps').waitFor();
   });
@@ -52,10 +53,10 @@ describe('from a login to the state of the Pods in a backup', () => {
     await expandRow(treeRow(page, 'default'));
     await treeRow(page, 'crashing').filter({ hasText: 'CrashLoopBackOff' }).waitFor();
     await chooseFromContextMenu(treeRow(page, 'pods'), 'Open as Table');
-    await panelPage(page).getByText('pods: 25').waitFor();
+    await panelPage(page).getByText('ContainerCreating').waitFor();
     await checkPage('object table');
-    await panelPage(page).getByPlaceholder('Filter').fill('oomkilled');
-    await panelPage(page).getByText('ImagePullBackOff').waitFor({ state: 'hidden' });
+    await panelPage(page).getByRole('textbox', { name: 'Filter' }).fill('oomkilled');
+    await panelPage(page).getByText('ContainerCreating').waitFor({ state: 'hidden' });
     await panelPage(page).getByText('killed', { exact: true }).click();
     await waitForEditorText(page, 'name: killed');
   });

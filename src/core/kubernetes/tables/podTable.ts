@@ -53,7 +53,8 @@ export const podTable: TableLayout = {
     return {
       cells: [`${ready}/${total}`, status, restarts, formatObjectAge(pod, now)],
       status: status === 'Running' && ready < total ? `Running ${ready}/${total}` : status,
-      health: judgeStatus(status, isServing),
+      // kubectl shows the reason of the first container, which can be Completed in a Pod that has failed.
+      health: textAt(pod, 'status', 'phase') === 'Failed' ? 'bad' : judgeStatus(status, isServing),
     };
   },
 };
