@@ -45,7 +45,11 @@ describe('snapshot check @oldEtcd', function () {
       metadata: { name: 'kube-system', uid },
     });
   const renewLease = (renewTime: Date, namespace = 'kube-system') =>
-    put(`/registry/leases/${namespace}/a`, { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', spec: { renewTime } });
+    put(`/registry/leases/${namespace}/a`, {
+      apiVersion: 'coordination.k8s.io/v1',
+      kind: 'Lease',
+      spec: { renewTime },
+    });
   const ofCluster = () => `--endpoints=${etcd.endpoints}`;
 
   async function save(from = etcd): Promise<Buffer> {
@@ -190,7 +194,7 @@ describe('snapshot check @oldEtcd', function () {
     const environment = { PATH: [server, etcdutl].map(dirname).join(delimiter), ETCD_NAME: 'other' };
     await expectOutput('snapshot check good.db --drill', /^0 .*served the same 5 keys/s, environment);
     await expectOutput('snapshot check good.db --drill', /^0 .*Drill +\? Not checked: etcd and/s, { PATH: folder });
- await expectOutput('snapshot check good.db --drill --fail-on warning', /^1 /, { PATH: folder });
+    await expectOutput('snapshot check good.db --drill --fail-on warning', /^1 /, { PATH: folder });
     await withEtcd({ auth: { rootPassword: password } }, async ({ etcd: locked }) => {
       await locked.etcdctl(['put', 'a', 'b']);
       await write('locked.db', await save(locked));

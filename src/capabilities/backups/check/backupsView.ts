@@ -64,7 +64,11 @@ export function judgeBackups(survey: BackupSurvey): Verdict {
   if (worst) {
     return worst.level === 'bad' && (newest.time ?? 0) <= survey.takenAt
       ? { level: 'bad', sentence: l10n.t('The newest backup is too old'), detail }
-      : { level: worst.level === 'bad' ? 'bad' : 'warning', sentence: l10n.t('The newest backup needs attention'), detail };
+      : {
+          level: worst.level === 'bad' ? 'bad' : 'warning',
+          sentence: l10n.t('The newest backup needs attention'),
+          detail,
+        };
   }
   const unknown = newest.checks.filter(({ level }) => level === 'unknown');
   if (!isExamined(newest)) {

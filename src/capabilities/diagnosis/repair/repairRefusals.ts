@@ -48,7 +48,9 @@ export function describeRefusal({
     case 'process':
       return [
         l10n.t('etcd on {0} runs with a different --{1} than its settings have', names, subject),
-        l10n.t('Check its owner with ps -fC etcd: any user can start a process of that name. End it, or make the two agree.'),
+        l10n.t(
+          'Check its owner with ps -fC etcd: any user can start a process of that name. End it, or make the two agree.',
+        ),
       ];
     case 'locked':
       return [

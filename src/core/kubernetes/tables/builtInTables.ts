@@ -153,7 +153,8 @@ const accessModes = (part: string) => (object: JsonValue) =>
     .flatMap(([mode, short]) => (listAt(object, part, 'accessModes').includes(mode) ? short : []))
     .join();
 // A new claim is stored without a phase. The API server adds it when it reads.
-const volumePhase = (object: JsonValue) => (isBeingDeleted(object) ? 'Terminating' : textIn('status.phase', 'Pending')(object));
+const volumePhase = (object: JsonValue) =>
+  isBeingDeleted(object) ? 'Terminating' : textIn('status.phase', 'Pending')(object);
 const judgeVolume = judgeBy(volumePhase, {
   Bound: 'good',
   Available: 'neutral',
