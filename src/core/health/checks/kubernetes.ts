@@ -106,12 +106,12 @@ const revisionsToReconnect = 10_000n;
  * begins a new log, so only a restore leaves the revision ahead of the index. A raised revision is also marked as compacted. Once Kubernetes
  * has compacted, only the size of that lead distinguishes the two.
  */
-export const restoredRevision: Check<'restoredRevision'> = ({
+export const restoredRevision = ({
   kubernetes,
   members,
   compaction,
   apiServersSince = 0n,
-}) => {
+}: HealthFacts): ReturnType<Check<'restoredRevision'>> => {
   const ahead = members.flatMap(({ status: { value } }) => (value ? [value.header.revision - value.raftIndex] : []));
   const revision = ahead.reduce((least, each) => (each < least ? each : least), ahead[0] ?? 0n);
   const watchers = members.reduce((sum, { metrics }) => sum + (metrics.value?.watchers ?? 0), 0);

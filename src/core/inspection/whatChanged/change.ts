@@ -1,8 +1,9 @@
 /** A change that somebody made, with the writes that followed from it. Each can become a line of What Changed. */
+
 import type { Write } from '../../keyspace/history/writeHistory';
 import type { StoryCause, StoryEffect, StoryLine, StoryWrite } from './changeStory';
+import type { Traits } from './objectTraits';
 import type { RenewalsAround, StoryClock } from './storyClock';
-import type { Traits } from './writtenObject';
 
 /** When something happened. What is known only from the state of an object has no revision, and a plain etcd has no times. */
 export interface Moment {
@@ -73,6 +74,8 @@ export class Change {
   /** The id of the workload to which its object belongs, or its own. */
   root = '';
   traits: Traits = {};
+  /** Set for the write of a controller, which has no line: the change that it has carried out. */
+  origin: Change | undefined;
   last: Moment;
   private readonly firstWrites: StoryWrite[] = [];
   private readonly effects = new Map<string, StoryEffect>();
@@ -191,4 +194,17 @@ export function spanning(first: Pick<StoryCause, 'fields'>, last: Pick<StoryCaus
     const { before } = first.fields.find(({ path, line }) => path === field.path && line === field.line) ?? {};
     return { ...field, ...(before !== undefined && { before }) };
   });
+}
+
+/** Returns true if a later change of the same object has set the same fields again, or has reversed its creation or deletion. */
+export function undoes({ cause: later }: Change, { cause: earlier }: Change): boolean {
+  if (earlier.action !== 'changed') {
+    return later.action === (earlier.action === 'created' ? 'deleted' : 'created');
+  }
+  const paths = later.fields.map(({ path }) => path);
+  const isCovered = (path: string) => paths.some(each => each.startsWith(path) || path.startsWith(each));
+  return (
+    later.action === 'deleted' ||
+    (!later.isVague && earlier.fields.length > 0 && earlier.fields.every(({ path }) => isCovered(path)))
+  );
 }

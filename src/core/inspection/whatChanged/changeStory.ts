@@ -125,6 +125,12 @@ export type Symptom =
   | 'waiting'
   /** Its deletion does not end. */
   | 'terminating'
+  /** A rollout that does not continue, although no Pod fails. */
+  | 'stalled'
+  /** Pods on a cordoned node, whose budget allows no eviction. */
+  | 'notEvicted'
+  /** A program sets the same value again and again, so a different one keeps changing it. */
+  | 'contested'
   /** A condition or a Warning event of any other object. */
   | 'warning';
 
@@ -145,27 +151,56 @@ export interface StoryHarm {
   readonly isOver: boolean;
 }
 
-/** How a change is connected to a harm: see the table in `causeRules.ts`. */
-export type Link =
-  | 'named'
-  | 'own'
-  | 'owner'
-  | 'uses'
-  | 'firstUsed'
-  | 'node'
-  | 'namespace'
+/** How one object depends on another: see `causes/edgeTypes.ts`. */
+export type EdgeType =
+  | 'belongsTo'
+  | 'mounts'
+  | 'readsVariables'
+  | 'pullsWith'
+  | 'runsAs'
+  | 'runsOn'
+  | 'refersTo'
+  | 'preemptedBy'
+  | 'names'
+  | 'quotes'
+  | 'inNamespace'
+  | 'contains'
+  | 'limitedBy'
+  | 'admittedBy'
+  | 'needsNode'
+  | 'needsClass'
+  | 'competesWith'
+  | 'conflictsWith'
+  | 'attractedTo'
+  | 'repelledBy'
   | 'selects'
-  | 'selected'
-  | 'rights'
-  | 'controller'
-  | 'stopped'
-  | 'admission'
-  | 'preemptor'
-  | 'room'
-  | 'load'
+  | 'protectedBy'
+  | 'isolatedBy'
   | 'calls'
-  | 'network'
-  | 'nearby';
+  | 'callsThrough'
+  | 'networkedBy'
+  | 'authorizedBy'
+  | 'controlledBy'
+  | 'operatedBy'
+  | 'managedBy'
+  | 'near';
+
+export interface PathStep {
+  readonly from: StoryObject;
+  /** `writtenFor` leads from the write of a controller to the change that it has carried out. `writtenAfter` only infers that. */
+  readonly edge: EdgeType | 'writtenFor' | 'writtenAfter';
+  readonly to: StoryObject;
+}
+
+/**
+ * The best first.
+ * - `named`: the reason that Kubernetes gives points to this change.
+ * - `fitting`: a field that can cause the symptom has changed in a dependency.
+ * - `related`: a dependency has changed.
+ * - `nearby`: only time and namespace connect them. That is no cause.
+ */
+export const evidenceClasses = ['named', 'fitting', 'related', 'nearby'] as const;
+export type EvidenceClass = (typeof evidenceClasses)[number];
 
 /** What a change is to the harm of the story. All of these are inferred: etcd records no causes. */
 export type Role = 'likely' | 'possible' | 'trigger' | 'repair' | 'before';
@@ -188,9 +223,11 @@ export interface StoryLine {
   /** How often the cause happened. */
   readonly times: number;
   readonly role?: Role | undefined;
-  /** The connection to the first of its harms. */
-  readonly link?: Link | undefined;
-  /** Set if `link` leads to a different harm, from which its own ones follow. */
+  /** For a cause: the path to it from the first of its harms, and the changed field that fits. */
+  readonly evidence?: EvidenceClass | undefined;
+  readonly path?: readonly PathStep[] | undefined;
+  readonly field?: FieldChange | undefined;
+  /** Set if `path` leads through a different harm, from which its own ones follow. */
   readonly through?: StoryHarm | undefined;
   /** The harms for which it has its role, the worst first. */
   readonly harms: readonly StoryHarm[];

@@ -5,6 +5,9 @@ import { type Change, periodicTimes } from './change';
 export const systemWriter =
   /^(kube(let|-controller-manager|-scheduler|-apiserver)?|k3s|api-priority-and-fairness-.*|clusterrole-aggregation-controller)$/;
 
+/** The field managers of tools that people run. Their writes are never treated as effects of an owner. */
+export const personalWriter = /^(kubectl|oc$|k9s|helm|Mozilla|dashboard|node-fetch)/;
+
 /** This includes custom kinds of these names, such as `StatefulSet.apps.kruise.io`. */
 export const workloadKinds = /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|ReplicationController|Job|CronJob|Pod)\b/;
 /** The kinds whose new objects restrict or redirect others. */
@@ -14,15 +17,16 @@ const restrictingKinds =
 const routingKinds = /^(Service|Endpoints|EndpointSlice|Ingress\w*|\w*Route|Gateway|(Cluster)?Role(Binding)?)$/;
 /** Settings that say where a program connects to, and with what. */
 const connecting = /host|url|uri|addr|port|endpoint|dsn|passw|token|secret|cert|\.key|\.crt|upstream|server/i;
-const cosmetic = /log|debug|verbos|banner|motd|message|title|theme|colou?r|description|readme|notes?\b|HistoryLimit/i;
+const cosmetic =
+  /(?<![a-z])log(?!in)|debug|verbos|banner|motd|message|title|theme|colou?r|description|readme|notes?\b|HistoryLimit/i;
 
 /** Returns true if only labels or annotations differ. */
-export function isOnlyMetadata({ cause: { fields, omittedFields } }: Change): boolean {
+export function isOnlyMetadata({ cause: { fields, omittedFields } }: Pick<Change, 'cause'>): boolean {
   return fields.length > 0 && !omittedFields && fields.every(({ path }) => path.startsWith('metadata.'));
 }
 
 /** Returns true if a change only replaces the Pods, as Helm and Reloader do with a checksum of their configuration. */
-export function isReload({ cause: { fields, isVague } }: Change): boolean {
+export function isReload({ cause: { fields, isVague } }: Pick<Change, 'cause'>): boolean {
   const isChecksum = (path: string) =>
     /template\.metadata\.annotations.*(checksum|hash|reload)|\.env\[STAKATER_/i.test(path);
   return !isVague && fields.length > 0 && fields.every(({ path }) => isChecksum(path));
@@ -76,7 +80,7 @@ export function riskOf(change: Change): number {
     return 0.65;
   }
   const risks = fields.map(({ path, what }) => {
-    const name = path.replace(/^.*(?:\.env|^data)/, '');
+    const name = path.replace(/^.*(?:\.env|^data|ontainers\[[^\]]*\])/, '');
     if (what === 'added' && /^(data|binaryData)\b|\.env(\[[^\]]*\])?$/.test(path)) {
       // A new entry replaces nothing, except for a default address.
       return /host|url|addr|endpoint|proxy/i.test(name) ? 0.5 : 0.2;

@@ -1,7 +1,10 @@
 /** Finds what belongs to the answer about one object, also if that object shows no harm. */
+
 import { equalBytes } from '../../base/bytes';
 import { fieldAt, type JsonObject, type JsonValue, numberAt, textAt } from '../../kubernetes/json';
 import { matchesSelector } from '../../kubernetes/references/selectors';
+import { allowsNoEviction } from './blockedDrains';
+import { ObjectGraph, type Route } from './causes/objectGraph';
 import type { Change } from './change';
 import { type Dependent, readDependencies } from './dependencies';
 import type { ObjectReader } from './objectReader';
@@ -76,27 +79,22 @@ export async function servicesOf(
   return names.map((each = '') => idOf(registry, { kind: 'Service', namespace, name: each }));
 }
 
-/** Returns true if a change concerns the object that was asked about, even if that shows no harm. */
-export function governs(
-  { reached }: StoryFacts,
-  change: Change,
-  { root, registry, object, uses, selected, selectedLabels, labels }: Dependent,
-): boolean {
-  const { kind = '', namespace, name } = change.cause.object ?? {};
-  const pods = object.kind === 'Service' ? selectedLabels : [labels];
-  const isPolicy =
-    /^(NetworkPolicy|ResourceQuota|LimitRange)$/.test(kind) &&
-    namespace === object.namespace &&
-    change.id.startsWith(`${registry} `) &&
-    (pods.length === 0 || (change.traits.selectors?.some(by => pods.some(each => matchesSelector(by, each))) ?? true));
-  return (
-    isPolicy ||
-    (change.cause.action === 'deleted' &&
-      change.id === idOf(registry, { kind: 'Namespace', name: object.namespace ?? '' })) ||
-    // Kubernetes creates the account `default` in every namespace.
-    (uses.has(change.id) && !(change.cause.action === 'created' && kind === 'ServiceAccount' && name === 'default')) ||
-    [root, ...selected].some(id => change.root === id || reached.get(id)?.includes(change))
-  );
+const governingRoutes: readonly Route[] = [
+  [['belongsTo', 'mounts', 'readsVariables', 'pullsWith', 'runsAs', 'refersTo', 'limitedBy', 'inNamespace']],
+  ['mounts', 'refersTo'],
+];
+
+/** Returns the changes that concern the object that was asked about, even if that shows no harm. */
+export function listGoverning(changes: readonly Change[], focus: Dependent): ReadonlySet<Change> {
+  const follow = new ObjectGraph(changes, [focus]).from(focus);
+  const ofPods: readonly Route[] = focus.selectsWorkload ? [['selects'], ['selects', 'isolatedBy']] : [['isolatedBy']];
+  const ids = new Set([...governingRoutes, ...ofPods].flatMap(follow).map(({ vertex }) => vertex.id));
+  const isRelevant = ({ cause: { object, action } }: Change) =>
+    object?.kind === 'Namespace'
+      ? action === 'deleted'
+      : // Kubernetes creates the account `default` in every namespace.
+        !(action === 'created' && object?.kind === 'ServiceAccount' && object.name === 'default');
+  return new Set(changes.filter(each => ids.has(each.root) && isRelevant(each)).map(each => each.origin ?? each));
 }
 
 export interface Waiting {
@@ -140,7 +138,7 @@ function waitingState(object: JsonObject | undefined): Waiting['focusState'] {
   const count = (...path: string[]) => numberAt(object, ...path) ?? 0;
   switch (object?.kind) {
     case 'PodDisruptionBudget':
-      return count('status', 'expectedPods') > 0 && !count('status', 'disruptionsAllowed') ? 'blocking' : undefined;
+      return allowsNoEviction(object) ? 'blocking' : undefined;
     case 'Deployment':
       return count('status', 'updatedReplicas') < count('spec', 'replicas') ? 'rollingOut' : undefined;
     default:

@@ -4,14 +4,16 @@
  * For example, `kubectl set image` changes a Deployment: `takeChange` records that, and marks the Deployment. The controller then creates
  * a ReplicaSet. Its owner is marked, so `takeCreation` counts it as an effect and marks it too. Its Pods follow in the same way.
  */
+
 import type { Write } from '../../keyspace/history/writeHistory';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { writeOrigin } from '../../kubernetes/diff';
-import { equalJson, fieldAt, type JsonObject, listAt, textAt, timeAt } from '../../kubernetes/json';
+import { equalJson, fieldAt, type JsonObject, listAt, objectsAt, textAt, timeAt } from '../../kubernetes/json';
 import { resourceNameOf } from '../../kubernetes/registryPath';
 import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary, periodicTimes, spanning } from './change';
-import { isOnlyMetadata, systemWriter } from './concern';
+import { isOnlyMetadata, personalWriter, systemWriter } from './concern';
+import { traitsOf } from './objectTraits';
 import {
   anonymous,
   authorOf,
@@ -26,11 +28,9 @@ import {
   type StoryFacts,
   type Subject,
 } from './storyFacts';
-import { observe } from './symptoms';
-import { changedPart, decodedIn, differsOnlyInStatus, objectIn, readinessOf, traitsOf, without } from './writtenObject';
+import { observe, observeContest } from './symptoms';
+import { changedPart, decodedIn, differsOnlyInStatus, objectIn, readinessOf, without } from './writtenObject';
 
-/** The field managers of tools that people run. Their writes are never treated as effects of an owner. */
-const personalWriter = /^(kubectl|oc$|k9s|helm|Mozilla|dashboard|node-fetch)/;
 /** The classes of objects whose third field in protobuf is their status. */
 const hasStatus = /^(pod|workload|job|node)$/;
 
@@ -130,15 +130,16 @@ function ownerIds(seen: ObjectWrite): readonly string[] {
 }
 
 /** Marks an object as affected by a change, so that the change also explains what happens to its dependents. */
-function mark({ facts, id, root }: ObjectWrite, change: Change, removals: number): void {
+function mark({ facts, id }: ObjectWrite, change: Change, removals: number): void {
   const earlier = facts.marks.get(id);
   facts.marks.set(id, { change, removals: removals + (earlier?.change === change ? earlier.removals : 0) });
-  if (id === root && change.id !== id && earlier?.change !== change) {
-    facts.reached.set(id, [...(facts.reached.get(id) ?? []).slice(-3), change]);
-  }
 }
 
-function follow(seen: ObjectWrite, change: Change, action: Write['action']): Change {
+function follow(seen: ObjectWrite, change: Change, opening: Opening & Pick<Write, 'action'>): Change {
+  const { action } = opening;
+  if (seen.id === seen.root && change.id !== seen.id && seen.kind !== 'ControllerRevision') {
+    seen.facts.derive(change, seen.place, seen.write, withTraits(seen, opening));
+  }
   seen.facts.add(change, seen.subject, seen.write);
   // A controller scales the same ReplicaSet many times during one rollout.
   if (action === 'deleted' || seen.facts.marks.get(seen.id)?.change !== change) {
@@ -147,16 +148,18 @@ function follow(seen: ObjectWrite, change: Change, action: Write['action']): Cha
   return change;
 }
 
-function open(seen: ObjectWrite, group: string, opening: Opening): Change {
-  const { facts, subject, write, kind, root, before, after } = seen;
-  const isPartial = write.action === 'created' && seen.place.what !== 'pod';
-  const whole = () => ({
+function withTraits({ place, write, kind, root, before, after }: ObjectWrite, opening: Opening): Opening {
+  const isPartial = write.action === 'created' && (place.what !== 'pod' || !ownerOf(after));
+  return {
     ...opening,
     kind,
     root,
     traits: traitsOf(kind, before, isPartial ? objectIn(write.value(), without.status) : after),
-  });
-  return facts.open(subject, write, group, whole, kind);
+  };
+}
+
+function open(seen: ObjectWrite, group: string, opening: Opening): Change {
+  return seen.facts.open(seen.subject, seen.write, group, () => withTraits(seen, opening), seen.kind);
 }
 
 function takeCreation(seen: ObjectWrite, decoded: DecodedValue | undefined): void {
@@ -164,7 +167,7 @@ function takeCreation(seen: ObjectWrite, decoded: DecodedValue | undefined): voi
   subject.terminating = undefined;
   const owners = ownerIds(seen).flatMap(id => [facts.marks.get(id)?.change, facts.touched.get(id)]);
   const cause = facts.latest(write, owners);
-  const change = cause ? follow(seen, cause, 'created') : openCreation(seen, decoded);
+  const change = cause ? follow(seen, cause, { action: 'created' }) : openCreation(seen, decoded);
   subject.changes = cause ? [] : [change];
   if (kind !== 'Pod') {
     mark(seen, change, 0);
@@ -221,7 +224,7 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
     subject.terminating = isPending || undefined;
     return;
   }
-  const change = cause ? follow(seen, cause, 'deleted') : openDeletion(seen, owners.length > 0);
+  const change = cause ? follow(seen, cause, { action: 'deleted' }) : openDeletion(seen, owners.length > 0);
   if (kind !== 'Pod') {
     mark(seen, change, Number.POSITIVE_INFINITY);
   } else if (change.root !== seen.root) {
@@ -293,13 +296,27 @@ function takeUnknownChange(seen: ObjectWrite, origin: ReturnType<typeof writeOri
   mark(seen, open(seen, '', { action: 'changed', managers: [manager.name] }), Number.POSITIVE_INFINITY);
 }
 
+/** Controllers add finalizers all the time. One from a person can have no controller that removes it. */
+function addsFinalizer({ facts, write, before, after }: ObjectWrite): boolean {
+  const count = (object: JsonObject | undefined) => listAt(object, 'metadata', 'finalizers').length;
+  return (
+    count(after) > count(before) &&
+    personalWriter.test(facts.describe(write.key, write.before(), write.value()).writer ?? '')
+  );
+}
+
 function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void {
   const { facts, subject, place, write, kind, id, before, after } = seen;
   const part = before && after ? changedPart(before, after) : 'content';
   const isScheduled =
     kind === 'Pod' && !equalJson(fieldAt(before, ['spec', 'nodeName']), fieldAt(after, ['spec', 'nodeName']));
   const isMirrored = kind === 'EndpointSlice' && ownerOf(after) !== undefined;
-  if (part === undefined || isScheduled || isMirrored || (kind === 'Pod' && part === 'annotations')) {
+  if (
+    (part === undefined && !addsFinalizer(seen)) ||
+    isScheduled ||
+    isMirrored ||
+    (kind === 'Pod' && part === 'annotations')
+  ) {
     takeStatus(facts, subject, write);
     return;
   }
@@ -321,7 +338,7 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
   const isReaction = own && (isSystem || writer === '') && (own.cause.action !== 'created' || removals === 0);
   const isBinding = isSystem && /^PersistentVolume(Claim)?$/.test(kind);
   if (cause && (isSystem || cause.cause.action !== 'created')) {
-    follow(seen, cause, 'changed');
+    follow(seen, cause, { ...described, action: 'changed' });
     // A ReplicaSet gets the annotations of its Deployment, which do not affect its Pods.
     if (kind !== 'ReplicaSet' || part !== 'annotations') {
       mark(seen, cause, removals);
@@ -331,10 +348,9 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
   } else if (isBinding || (isSystem && part === 'annotations') || (/^Endpoint/.test(kind) && (isSystem || !writer))) {
     facts.routine.bookkeeping++;
   } else {
+    observeContest(facts, subject, write, described);
     const change = openChange(seen, withTaints(described, seen));
-    // A rollout that is under way remains the work of the change that has begun it.
-    const isBeside = own && /^(Deployment|StatefulSet|DaemonSet)$/.test(kind);
-    if (!isOnlyMetadata(change) || (kind !== 'Node' && !isBeside)) {
+    if (canHaveEffects(change, own)) {
       mark(seen, change, removals);
     } else if (kind === 'Node' && part !== 'annotations') {
       facts.marks.set(`labeled ${id}`, { change, removals });
@@ -350,11 +366,23 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
   }
 }
 
+/** Returns false if controllers do nothing about a change. What follows it then only follows in time. */
+function canHaveEffects(change: Change, earlier: Change | undefined): boolean {
+  const { object, fields, omittedFields } = change.cause;
+  if (/^(Deployment|StatefulSet|DaemonSet)$/.test(object?.kind ?? '') && fields.length > 0 && !omittedFields) {
+    return fields.some(({ path }) => /^spec\.(template|replicas|paused|updateStrategy|ordinals)/.test(path));
+  }
+  // An operator can take orders from an annotation, but what is under way remains the work of the edit that has begun it.
+  return !isOnlyMetadata(change) || (object?.kind !== 'Node' && earlier?.cause.action !== 'changed');
+}
+
 /** Returns how many deletions of dependents a change explains. */
 function removalsOf({ kind, before, after }: ObjectWrite): number {
   const differs = (...path: string[]) => !equalJson(fieldAt(before, path), fieldAt(after, path));
   if (kind === 'Node') {
-    const repels = fieldAt(after, ['spec', 'unschedulable']) === true || listAt(after, 'spec', 'taints').length > 0;
+    const repels =
+      fieldAt(after, ['spec', 'unschedulable']) === true ||
+      objectsAt(after, 'spec', 'taints').some(({ effect }) => effect === 'NoExecute');
     return repels || differs('metadata', 'labels') ? Number.POSITIVE_INFINITY : 0;
   }
   const [from, to] = [before, after].map(each => fieldAt(each, ['spec', 'replicas']));

@@ -17,6 +17,7 @@ import { pathText } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary } from './change';
 import { systemWriter } from './concern';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
+import { type Traits, traitsOf } from './objectTraits';
 import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
 import { requestedScalings, rollbackTime, type Scaling, takeScaling } from './scalings';
@@ -36,17 +37,7 @@ import {
   type Subject,
 } from './storyFacts';
 import { addStart, observeLostPods, observeState } from './symptoms';
-import {
-  conditionOf,
-  hasFailed,
-  isAddress,
-  jsonOf,
-  objectIn,
-  readinessOf,
-  type Traits,
-  traitsOf,
-  without,
-} from './writtenObject';
+import { conditionOf, hasFailed, isAddress, jsonOf, objectIn, readinessOf, without } from './writtenObject';
 
 /** An object that somebody may have written in the span. */
 interface Candidate extends Sample {
@@ -175,7 +166,7 @@ function followControllers({ changes, reached }: StoryFacts): void {
     if (leader && leader !== change && !leader.isDropped) {
       change.drop();
       leader.count(change.cause.object?.kind ?? '', 'changed');
-      reached.set(change.id, [leader]);
+      reached.set(change.id, [Object.assign(change, { origin: leader })]);
     }
   }
 }
@@ -231,7 +222,10 @@ function takeState(
   }
   const isReady = place.what === 'pod' && readinessOf(value).isReady;
   const isWell = isReady && !hasFailed(value);
-  const object = objectIn(value, !isWell && signsOf(place) ? without.templates : without.content);
+  const object = objectIn(
+    value,
+    !isWell && (signsOf(place) || place.what === 'namespace') ? without.templates : without.content,
+  );
   const created = timeAt(object, 'metadata', 'creationTimestamp');
   const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
   const lost = facts.options.lacksKeys ? 0 : pods.take(place, object);

@@ -2,11 +2,13 @@
  * Handles Leases, Events and keys that are written all the time. They are only counted, unless they stop, come in bursts or are
  * warnings.
  */
+
 import { equalBytes, indexOfBytes } from '../../base/bytes';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { childOf, textAt, timeAt } from '../../kubernetes/json';
 import { type Change, canPrecede } from './change';
 import { systemWriter } from './concern';
+import { traitsOf } from './objectTraits';
 import { renewalTime } from './storyClock';
 import { idOf, kindOfReference, maxName, type Place, remember, type StoryFacts, type Subject } from './storyFacts';
 import { objectIn, reasonIn, without } from './writtenObject';
@@ -46,7 +48,8 @@ export function takeHot(facts: StoryFacts, subject: Subject, write: Write): bool
     const described = facts.describe(write.key, write.before(), write.value());
     const writer =
       described.writer ?? earlier.find(({ cause }) => cause.writer === described.lastManager)?.cause.writer;
-    const opening = { ...described, writer, action: 'hot', time: undefined, earliest: burstStart } as const;
+    const traits = traitsOf(described.kind ?? '', undefined, place && objectIn(write.value()));
+    const opening = { ...described, traits, writer, action: 'hot', time: undefined, earliest: burstStart } as const;
     const group = `hot ${place?.resource ?? write.id.slice(0, write.id.lastIndexOf('/') + 1)} ${writer ?? described.lastManager}`;
     subject.hot = facts.open(subject, write, group, () => opening, described.kind);
     subject.hot.absorb(earlier);

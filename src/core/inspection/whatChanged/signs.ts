@@ -1,6 +1,7 @@
 /** Reads the signs of harm from the state of one object. `symptoms.ts` follows them over time. */
 import {
   fieldAt,
+  isBeingDeleted,
   type JsonObject,
   type JsonValue,
   listAt,
@@ -10,7 +11,7 @@ import {
   timeAt,
 } from '../../kubernetes/json';
 import type { Symptom } from './changeStory';
-import { type Harm, ownerOf, type Place } from './storyFacts';
+import { type Harm, maxName, ownerOf, type Place } from './storyFacts';
 import { conditionOf, reasonIn } from './writtenObject';
 
 /** What the state of one object shows. */
@@ -23,6 +24,8 @@ export interface Sign extends Pick<Harm, 'isUnnoticed' | 'hasNeverWorked'> {
   readonly missing?: number;
   /** True for what is normal for a moment, such as a Pod that starts. It is harm only if it lasts. */
   readonly isPending?: boolean;
+  /** True for what some clusters have for weeks. It is harm only after a change in the span, or if the user asks about it. */
+  readonly canBeIntended?: boolean;
 }
 
 /** The reasons with which a kubelet reports a container that does not run (pkg/kubelet/container, pkg/kubelet/images). */
@@ -46,7 +49,7 @@ export function signOfPod(pod: JsonObject): Sign | undefined {
     return signOfCondition(isPreempted ? 'preempted' : 'evicted', disruption);
   }
   const status = objectAt(pod, 'status');
-  if (textAt(ready, 'status') === 'True' || status.phase === 'Succeeded' || isTerminating(pod)) {
+  if (textAt(ready, 'status') === 'True' || status.phase === 'Succeeded' || isBeingDeleted(pod)) {
     return undefined;
   }
   const time = timeAt(ready, 'lastTransitionTime') ?? timeAt(pod, 'metadata', 'creationTimestamp');
@@ -108,7 +111,55 @@ export function signOfWorkload(workload: JsonObject): Sign | undefined {
     return { ...signOfCondition('notCreated', failure), missing: pods.missing };
   }
   // The condition counts only if its Pods show nothing.
-  return isUnseen || (missing > 0 && !isWaiting) ? { symptom: 'notCreated', ...pods } : signOfOther(workload);
+  return isUnseen || (missing > 0 && !isWaiting)
+    ? { symptom: 'notCreated', ...pods }
+    : (signOfRollout(workload) ?? signOfOther(workload));
+}
+
+/** Returns the sign of a rollout that its own settings hold back, or whose deadline has passed (pkg/controller/deployment/progress.go). */
+function signOfRollout(workload: JsonObject): Sign | undefined {
+  const [spec, status] = [objectAt(workload, 'spec'), objectAt(workload, 'status')];
+  const wanted = numberAt(spec, 'replicas') ?? numberAt(status, 'desiredNumberScheduled') ?? 0;
+  const updated = numberAt(status, 'updatedReplicas') ?? numberAt(status, 'updatedNumberScheduled') ?? 0;
+  const isReady = (numberAt(status, 'readyReplicas') ?? numberAt(status, 'numberReady')) === wanted;
+  const reason = [
+    spec.paused === true && 'DeploymentPaused',
+    textAt(spec, 'updateStrategy', 'type') === 'OnDelete' && 'OnDelete',
+    isReady && (numberAt(spec, 'updateStrategy', 'rollingUpdate', 'partition') ?? 0) >= wanted - updated && 'Partition',
+  ].find(Boolean);
+  const expired = conditionOf(workload, 'Progressing', 'False');
+  if (reason && updated < wanted) {
+    return { symptom: 'stalled', reason, canBeIntended: true };
+  }
+  return expired ? signOfCondition('stalled', expired) : undefined;
+}
+
+/** The conditions of a namespace that cannot be emptied, the most specific first (pkg/controller/namespace/deletion). */
+const deletionFailures = [
+  'DeletionDiscoveryFailure',
+  'DeletionContentFailure',
+  'FinalizersRemaining',
+  'ContentRemaining',
+];
+const maxFinalizers = 5;
+
+export function signOfDeletion(object: JsonObject, time: number): Sign {
+  const failure = deletionFailures.map(type => conditionOf(object, `Namespace${type}`, 'True')).find(Boolean);
+  const finalizers = listAt(object, 'metadata', 'finalizers')
+    .slice(0, maxFinalizers)
+    .map(each => textAt(each))
+    .join(', ')
+    .slice(0, maxName);
+  const { reason, message = finalizers && `finalizers: ${finalizers}` } = signOfCondition('terminating', failure);
+  return { symptom: 'terminating', reason, message, time, isPending: !reason?.endsWith('Failed') };
+}
+
+/** pkg/controller/podautoscaler/horizontal.go. A target without replicas disables it on purpose. */
+function signOfAutoscaler(autoscaler: JsonObject): Sign | undefined {
+  const failed = conditionOf(autoscaler, 'AbleToScale', 'False') ?? conditionOf(autoscaler, 'ScalingActive', 'False');
+  return failed && textAt(failed, 'reason') !== 'ScalingDisabled'
+    ? { ...signOfCondition('warning', failed), isPending: true }
+    : undefined;
 }
 
 export function signOfSlice(slice: JsonObject): Sign | undefined {
@@ -156,6 +207,7 @@ const signsByResource: Readonly<Record<string, (object: JsonObject) => Sign | un
   daemonsets: signOfWorkload,
   endpointslices: signOfSlice,
   persistentvolumeclaims: signOfClaim,
+  horizontalpodautoscalers: signOfAutoscaler,
   jobs: signOfOther,
   apiservices: signOfOther,
 };
@@ -166,8 +218,4 @@ export function signsOf({ resource, what }: Place): ((object: JsonObject) => Sig
     : Object.hasOwn(signsByResource, resource)
       ? signsByResource[resource]
       : undefined;
-}
-
-function isTerminating(object: JsonObject): boolean {
-  return fieldAt(object, ['metadata', 'deletionTimestamp']) !== undefined;
 }

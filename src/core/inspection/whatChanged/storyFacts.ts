@@ -1,6 +1,7 @@
 /** What one pass over the writes has found: changes, harm, and what is known about each key. All of it has a size limit. */
 
 import { LRUCache } from 'lru-cache';
+import { bytesFromText } from '../../base/bytes';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import {
   describeChange,
@@ -12,15 +13,15 @@ import {
 } from '../../kubernetes/diff';
 import { maxCreationDelay } from '../../kubernetes/diff/writeOrigin';
 import { fieldAt, type JsonObject, type JsonValue, listAt, textAt } from '../../kubernetes/json';
-import { distinctKind, kindOfKey } from '../../kubernetes/references/objectKinds';
+import { distinctKind, kindOfKey, placesOf } from '../../kubernetes/references/objectKinds';
 import { describeGroupedKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../kubernetes/search/objectQuery';
 import { Change, elapsed, type Moment, periodicTimes } from './change';
 import type { CauseAction, RoutineKind, StoryCause, StoryObject, StoryOptions, Symptom } from './changeStory';
 import { concernOf } from './concern';
+import type { Traits } from './objectTraits';
 import { StoryClock } from './storyClock';
-import type { Traits } from './writtenObject';
 
 export type Place = RegistryKey & { readonly name: string; readonly registry: string };
 
@@ -97,6 +98,8 @@ export interface Harm {
   reason?: string | undefined;
   /** As Kubernetes has written them. They can quote secrets. */
   readonly messages: string[];
+  /** The ids of other objects that a question about this harm can name. */
+  readonly alsoOf?: readonly string[];
   /** The Pod that has preempted these. */
   preemptor?: Sample | undefined;
   /** True if its controller has not noticed that Pods are gone. Only a change of that controller can explain it. */
@@ -143,6 +146,7 @@ export const maxPause = 15_000;
 /** Milliseconds by which the clock of an API server can be behind those of the nodes and of this machine. */
 const maxBehind = 5 * 60_000;
 const maxChanges = 4000;
+const [maxReached, maxReachedWrites] = [1000, 4];
 /** The number of changes of one group that are kept apart. The others are only counted. */
 const maxOfGroup = 100;
 const maxFields = 8;
@@ -156,8 +160,8 @@ export class StoryFacts {
   /** `marks` has the objects that a change has affected, and `touched` those whose dependents it has. Both are keyed by {@link idOf}. */
   readonly marks = createCache<Mark>(8 * mebibyte);
   readonly touched = createCache<Change>(8 * mebibyte);
-  /** The last changes that have reached a workload from outside: from its owner, its autoscaler or its namespace. */
-  readonly reached = createCache<readonly Change[]>(4 * mebibyte);
+  /** The last writes of each object that follow from a change of its owner, its autoscaler or its namespace. See `Change.origin`. */
+  readonly reached = new LRUCache<string, readonly Change[]>({ max: maxReached });
   /** The last change of a different object that has deleted a Pod of each workload, such as the drain of its node. */
   readonly displaced = createCache<Change>(2 * mebibyte);
   /** The last Pods of each workload that became ready. */
@@ -253,8 +257,28 @@ export class StoryFacts {
   }
 
   /** Records a change without any of its writes. */
-  record(place: Place | undefined, { key, revision }: Sample, opening: Opening): Change {
-    const { kind, time, earliest, lastManager: _, root, traits = {}, ...facts } = opening;
+  record(place: Place | undefined, sample: Sample, opening: Opening): Change {
+    const change = this.create(place, sample, opening);
+    this.prune();
+    this.changes.push(change);
+    return change;
+  }
+
+  /** Records what a controller has written because of a change. */
+  derive(origin: Change, place: Place, sample: Sample, opening: Opening): void {
+    const change = Object.assign(this.create(place, sample, opening), { origin });
+    this.reached.set(change.id, [...(this.reached.get(change.id) ?? []), change].slice(-maxReachedWrites));
+  }
+
+  /** Returns the changes that can become lines, and what controllers have written because of them. */
+  listWithEffects(): readonly Change[] {
+    return [...this.changes.filter(({ origin }) => !origin), ...[...this.reached.values()].flat()].filter(
+      each => !(each.origin ?? each).isDropped,
+    );
+  }
+
+  private create(place: Place | undefined, { key, revision }: Sample, opening: Opening): Change {
+    const { kind, time, earliest, lastManager: manager, root, traits = {}, ...facts } = opening;
     const object = place && { kind: kindOf(place, kind), namespace: place.namespace, name: place.name };
     const cause = { fields: [], ...facts, key: new Uint8Array(key), ...(object && { object }) };
     const isOrdered = !this.isDifference && !cause.isRecorded;
@@ -267,10 +291,12 @@ export class StoryFacts {
       isOrdered,
     );
     const id = place && object ? idOf(place.registry, object) : '';
-    Object.assign(change, { id, root: root ?? id, traits, isWanted: this.isWanted(place) });
-    this.prune();
-    this.changes.push(change);
-    return change;
+    return Object.assign(change, {
+      id,
+      root: root ?? id,
+      traits: { ...traits, manager },
+      isWanted: this.isWanted(place),
+    });
   }
 
   /** Returns what a write changed and who did it, without secrets. */
@@ -370,6 +396,18 @@ export function kindOfReference(reference: JsonValue | undefined): string | unde
 /** Returns an id from the kind, the namespace and the name, which is all that a reference to an object has. */
 export function idOf(registry: string, { kind, namespace = '', name }: StoryObject): string {
   return `${registry} ${kind} ${namespace} ${name}`;
+}
+
+export function nameObject(state: JsonObject): StoryObject {
+  const [name = '', namespace] = ['name', 'namespace'].map(
+    field => textAt(state, 'metadata', field)?.slice(0, maxName) || undefined,
+  );
+  return { kind: kindOfReference(state) ?? '', namespace, name };
+}
+
+export function keyOf(registry: string, object: StoryObject): Uint8Array | undefined {
+  const [path] = placesOf(object).paths;
+  return path === undefined ? undefined : bytesFromText(`${registry}/${path}`);
 }
 
 export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {

@@ -1,12 +1,16 @@
 /** Finds harm: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait. */
+
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { type JsonObject, listAt, textAt, timeAt } from '../../kubernetes/json';
+import { areWithin } from './causes/timeOrder';
 import { canPrecede, elapsed, type Moment } from './change';
+import { personalWriter, systemWriter } from './concern';
 import {
   hasEndpoints,
   type Sign,
   signOfCondition,
+  signOfDeletion,
   signOfPod,
   signOfRestarts,
   signOfSlice,
@@ -14,17 +18,8 @@ import {
   signsOf,
 } from './signs';
 import { renewalTime } from './storyClock';
-import {
-  type Harm,
-  idOf,
-  kindOf,
-  maxName,
-  ownerOf,
-  type Place,
-  rootOf,
-  type StoryFacts,
-  type Subject,
-} from './storyFacts';
+import type { Opening } from './storyFacts';
+import { type Harm, idOf, kindOf, ownerOf, type Place, rootOf, type StoryFacts, type Subject } from './storyFacts';
 import { conditionOf, objectIn, readinessOf, without } from './writtenObject';
 
 const maxHarms = 4000;
@@ -147,6 +142,53 @@ function observePod(facts: StoryFacts, subject: Subject, write: Write, value: Ui
   }
 }
 
+/** Notes if a program sets the same values for the third time, within two minutes. {@link settle} decides whether that has ended. */
+export function observeContest(
+  facts: StoryFacts,
+  { place, changes = [] }: Subject,
+  write: Write,
+  { writer, fields = [] }: Opening,
+): void {
+  if (
+    !place ||
+    !writer ||
+    personalWriter.test(writer) ||
+    systemWriter.test(writer) ||
+    !fields.some(({ after }) => after)
+  ) {
+    return;
+  }
+  const now = facts.momentOf(write);
+  const listValues = (all: typeof fields) => all.map(({ path, after }) => `${path} ${after}`).join();
+  const own = changes.filter(({ cause, last }) => cause.writer === writer && areWithin(last, now, 2 * maxRelief));
+  const [first] = own;
+  const object = first?.cause.object;
+  const times = own.reduce((sum, each) => sum + each.times, 0);
+  if (!first || !object || times < 2 || own.some(({ cause }) => listValues(cause.fields) !== listValues(fields))) {
+    return;
+  }
+  const known = facts.lastHarms.get(`${first.id} contested`);
+  if (known) {
+    known.end = now;
+  } else if (facts.harms.length < maxHarms) {
+    const sample = { key: first.cause.key, revision: write.revision };
+    const harm: Harm = {
+      root: first.id,
+      registry: place.registry,
+      object,
+      symptom: 'contested',
+      sample,
+      start: first.moment,
+      end: now,
+      count: 1,
+      open: 0,
+      messages: [],
+    };
+    facts.harms.push(harm);
+    facts.lastHarms.set(`${first.id} contested`, harm);
+  }
+}
+
 export function addStart(facts: StoryFacts, root: string, created: Moment, ready: Moment): void {
   const known = facts.starts.get(root) ?? [];
   // The first Pods prove the most, because they are ready before any harm.
@@ -226,6 +268,9 @@ export function addMessage({ messages }: Harm, message: string | undefined): voi
 
 /** Adds the harm that only the end of the span shows: what has been pending for too long. */
 export async function settle(facts: StoryFacts): Promise<void> {
+  for (const harm of facts.harms.filter(({ symptom }) => symptom === 'contested')) {
+    harm.end = areWithin(harm.end ?? {}, { time: facts.clock.now() }, maxRelief) ? undefined : harm.end;
+  }
   for (const { subject, write } of facts.unsettled.values()) {
     await yieldIfDue();
     const object = subject.harm ? undefined : objectIn(write.value(), without.templates);
@@ -249,17 +294,9 @@ export function observeState(
 ): void {
   const { place } = subject;
   const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
-  const finalizers = listAt(object, 'metadata', 'finalizers')
-    .slice(0, 5)
-    .map(each => textAt(each))
-    .join(', ')
-    .slice(0, maxName);
   const own = place && (signsOf(place)?.(object) ?? signOfRestarts(object, facts.clock.now()));
-  const sign: Sign | undefined =
-    deleted === undefined
-      ? own
-      : { symptom: 'terminating', time: deleted, message: finalizers && `finalizers: ${finalizers}`, isPending: true };
-  if (!sign) {
+  const sign = deleted === undefined ? own : signOfDeletion(object, deleted);
+  if (!sign || (sign.canBeIntended && !changedAt && !facts.options.focus)) {
     return;
   }
   const written = lastWritten(object);
@@ -270,7 +307,10 @@ export function observeState(
       ? { time: sign.time }
       : (!hasLostPods && changedAt) || { time: sign.time ?? written };
   const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
-  const isLasting = (age ?? 0) >= (sign.symptom === 'notCreated' ? controllerPatience : patience);
+  const isOfController =
+    sign.symptom === 'notCreated' ||
+    (sign.symptom === 'terminating' && place?.what !== 'pod' && place?.what !== 'namespace');
+  const isLasting = (age ?? 0) >= (isOfController ? controllerPatience : patience);
   // A new claim can be waiting for its first Pod, and nobody misses a Service that has long been empty from its start.
   // Whoever asks about one object expects it to work.
   const isUnused =

@@ -10,21 +10,25 @@ import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
 import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
 import { objectAt, textAt } from '../../kubernetes/json';
 import { internalRecords } from '../../kubernetes/registryObjects';
+import { addBlockedDrains } from './blockedDrains';
+import type { Relation } from './causes/assignRoles';
 import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
 import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
-import { addWarnings, type Dependent, keyOf, markUsers, readDependencies } from './dependencies';
-import { focusOf, governs, nodesOf, servicesOf } from './focus';
+import { type Dependent, readDependencies } from './dependencies';
+import { focusOf, listGoverning, nodesOf, servicesOf } from './focus';
+import { markUsers } from './markUsers';
 import { takeObject } from './objectChanges';
 import { ObjectReader, objectsAtOnce } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
-import { type RankedChange, type Relation, rank, weightOf } from './ranking';
+import { type RankedChange, rank, weightOf } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
-import { type Harm, maxName, placeOf, StoryFacts, type Subject } from './storyFacts';
+import { type Harm, keyOf, maxName, placeOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
 import { markTrafficRisks } from './trafficRisk';
 import { addMissingBindings } from './untracedChanges';
+import { addWarnings } from './warningEvents';
 import { without } from './writtenObject';
 
 /** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
@@ -71,19 +75,23 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   }
   await Promise.all((isSearched ? registries : []).map(each => addMissingBindings(facts, objects, each)));
   await addWarnings(facts, objects);
+  await Promise.all(registries.map(each => addBlockedDrains(facts, objects, each)));
   // A question about a namespace is about all of its objects, which the filter selects.
   const focus = options.focus && !options.namespace ? await focusOf(facts, objects, options.focus) : undefined;
   const services = new Set(focus && (await servicesOf(facts, objects, focus)));
-  const isWanted = ({ root, registry, object, sample, end }: Harm) =>
+  const isWanted = ({ root, registry, object, sample, end, alsoOf = [] }: Harm) =>
     focus
-      ? root === focus.root || (services.has(root) && !end)
+      ? [root, ...alsoOf].includes(focus.root) || (services.has(root) && !end)
       : [sample.key, keyOf(registry, object)].some(key => key && facts.isWanted(placeOf(key, source.etcdPrefixes)));
-  const weight = (harm: Harm) => weightOf(harm, spanStart) + (isWanted(harm) ? 100 : 0);
-  const unwell = new Set(
-    facts.harms.filter(({ symptom, open }) => symptom !== 'warning' && open > 0).map(({ root }) => root),
-  );
+  // The headline is about the object of the question, even if its Service or its content is worse off.
+  const isOfQuestion = ({ root, sample, end }: Harm) =>
+    !end && (root === focus?.root || (options.focus && equalBytes(sample.key, options.focus)));
+  const isSummary = ({ symptom }: Harm) => symptom === 'warning' || symptom === 'stalled';
+  const weight = (harm: Harm) =>
+    weightOf(harm, spanStart) + (isWanted(harm) ? 100 : 0) + (isOfQuestion(harm) ? 100 : 0);
+  const unwell = new Set(facts.harms.filter(harm => !isSummary(harm) && harm.open > 0).map(({ root }) => root));
   const found = facts.harms
-    .filter(harm => isHarm(harm) && !(harm.symptom === 'warning' && unwell.has(harm.root)))
+    .filter(harm => isHarm(harm) && !(isSummary(harm) && unwell.has(harm.root)))
     // Events stay for an hour, also those of an earlier incident.
     .filter(({ end }) => !end || canPrecede({ time: recordedSince }, end))
     .sort((a, b) => weight(b) - weight(a) || (elapsed(b.start, a.start) ?? 0));
@@ -95,10 +103,11 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   await markExisting(facts, objects, deletions.slice(-maxExplained));
   const byId = entries && groupBy(entries, idOfEntry);
   const nodes = await nodesOf(facts, objects, focus);
+  const governing = focus && listGoverning(facts.listWithEffects(), focus);
   const isAskedFor = (change: Change) =>
     (nodes.has(change.id) && change.cause.fields.some(({ path }) => path === 'spec.unschedulable')) ||
     isStoppedController(change.cause) ||
-    (focus ? governs(facts, change, focus) || services.has(change.id) : change.isWanted);
+    (governing ? governing.has(change) || services.has(change.id) : change.isWanted);
   await markTrafficRisks(facts, objects, facts.changes.filter(isAskedFor));
   const usersOf = (change: Change) => byId && finish(facts, change, byId).cause.user?.names.join();
   // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
@@ -106,7 +115,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     isAskedFor(first) === isAskedFor(change) && new Set([first, change].flatMap(each => usersOf(each) ?? [])).size < 2;
   const hasHarm = harms.some(isWanted);
   // A node or a ConfigMap can be well itself, and have harmed others.
-  const isShown = ({ harm, role }: Relation, { id }: Change) =>
+  const isShown = ({ harm, role, change: { id } }: Relation) =>
     isWanted(harm) || (!hasHarm && id === focus?.root && role === 'likely');
   const ranked = await rank(facts, harms, spanStart, isShown, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
@@ -329,7 +338,9 @@ function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries:
   return {
     ...finish(facts, change, entries),
     role: first?.role,
-    link: nearest?.link,
+    evidence: nearest?.evidence,
+    path: nearest?.path,
+    field: nearest?.field,
     through: nearest?.through && harmOf(nearest.through),
     harms: relations
       .toSorted((a, b) => Number(a.through !== undefined) - Number(b.through !== undefined))

@@ -163,6 +163,26 @@ describe('the story of an invented incident', () => {
     assert.match((await story()).join('\n'), /was deleted, and exists again/);
   });
 
+  it('invents no workload from the name of a Pod that is gone', async () => {
+    const involvedObject = { kind: 'Pod', namespace: 'shop', name: 'node-exporter-x7k2p' };
+    event('gone.1', 'kube-scheduler', { reason: 'Preempted', involvedObject });
+    const harms = async () => (await whatChanged(cluster, { since: BigInt(quiet.length + 1) })).harms.map(harmText);
+    assert.deepEqual(await harms(), []);
+    cluster.create('/registry/daemonsets/shop/node-exporter', 'helm', { kind: 'DaemonSet' });
+    event('gone.2', 'kube-scheduler', {
+      reason: 'Preempted',
+      involvedObject: { ...involvedObject, name: 'node-exporter-b2c4d' },
+    });
+    assert.deepEqual(await harms(), ['DaemonSet shop/node-exporter: 1 Pod preempted']);
+  });
+
+  it('blames the pause for a rollout that does not continue', async () => {
+    cluster.edit(web, 'kubectl-rollout', ({ spec }) => Object.assign(spec, { paused: true }));
+    cluster.edit(web, 'helm', ({ spec }) => Object.assign(spec.template.spec.containers[0], { image: 'web:2' }));
+    cluster.edit(web, controller, ({ status }) => Object.assign(status, { updatedReplicas: 0 }));
+    assert.match((await story())[0] ?? '', /spec\.paused.*Likely cause of: .*does not continue \(DeploymentPaused\)/);
+  });
+
   it('gives a controller time to replace a Pod that was removed with its node', async () => {
     const pod = first('/registry/pods/shop/web-');
     cluster.write(`/registry/minions/${cluster.object(pod).spec.nodeName}`);

@@ -1,0 +1,111 @@
+/** Says what each suspect is to a harm. A likely cause is alone in the best class, and that is one of the first two. */
+
+import { type Change, canPrecede, inOrder, undoes } from '../change';
+import type { Role } from '../changeStory';
+import { riskOf } from '../concern';
+import type { Dependent } from '../dependencies';
+import { findCreation } from './changeConditions';
+import { isRoutine, type Suspect } from './findSuspects';
+import type { ObjectGraph } from './objectGraph';
+import { areWithin, isLongBefore } from './timeOrder';
+
+/** What a change is to one harm. */
+export interface Relation extends Partial<Omit<Suspect, 'change'>> {
+  readonly change: Change;
+  readonly role: Role;
+  readonly harm: Dependent;
+  /** Among the suspects of the harm, from 0. */
+  readonly place: number;
+  readonly trigger?: Change | undefined;
+}
+
+const maxPossible = 3;
+/** Milliseconds from a request to its Pods. A rollout that is stuck creates them later. */
+const [maxPodDelay, maxStuckDelay] = [15_000, 60_000];
+/** See `riskOf`: that of an annotation, and of a restart. */
+const [noRisk, lowRisk] = [0.05, 0.1];
+
+/** @param triggers The changes of the workload and those that have displaced its Pods, in their order. */
+export function assignRoles(
+  graph: ObjectGraph,
+  harm: Dependent,
+  suspects: readonly Suspect[],
+  triggers: readonly Change[],
+): readonly Relation[] {
+  const [first] = suspects;
+  const inRole = (role: Role, change: Change | undefined) => (change ? [{ change, role, harm, place: 0 }] : []);
+  if (!first || first.evidence === 'nearby') {
+    const before = suspects.filter(
+      ({ change }) => riskOf(change) > lowRisk || areWithin(change.moment, harm.start, maxStuckDelay),
+    );
+    return [
+      ...before.map(({ change }, place): Relation => ({ change, role: 'before', harm, place })),
+      ...inRole('trigger', first && triggers.findLast(each => hasAskedForPods(each, harm))),
+    ];
+  }
+  const trigger = findTrigger(harm, first, triggers);
+  const isRival = (each: Suspect) =>
+    !areTwins(first, each) && each.evidence === first.evidence && !(each.change === trigger && isRoutine(each));
+  const isLikely = first.evidence !== 'related' && !first.doubts.includes('later') && !suspects.some(isRival);
+  const causes = suspects.flatMap((suspect, place): readonly Relation[] => {
+    if (areTwins(first, suspect)) {
+      return [{ ...suspect, role: isLikely ? 'likely' : 'possible', harm, place: 0, trigger }];
+    }
+    // A rollback of the last change would return to this template, which has not worked either.
+    const isEarlierTry = suspect.change.traits.isStuck && suspect.change.id === first.change.id;
+    const isOpen = isRival(suspect) || (suspect.evidence !== 'nearby' && (isEarlierTry || isRunnerUp(first, suspect)));
+    return suspect.doubts.includes('later') || (place < maxPossible && isOpen)
+      ? [{ ...suspect, role: 'possible', harm, place }]
+      : [];
+  });
+  const repair =
+    harm.end &&
+    graph.find(first.change.id)?.changes.find(each => inOrder(each, first.change) > 0 && undoes(each, first.change));
+  return [...causes, ...inRole('trigger', trigger), ...inRole('repair', repair)];
+}
+
+/** One command can taint three nodes. */
+function areTwins(a: Suspect, b: Suspect): boolean {
+  const { group, cause } = b.change;
+  const isOfGroup = group !== '' && group === a.change.group && ['Node', 'Pod'].includes(cause.object?.kind ?? '');
+  return a === b || (isOfGroup && a.evidence === b.evidence);
+}
+
+/** A program can fail some time after a healthy start. Unless a message decides, such a change is still worth a look. */
+function isRunnerUp(first: Suspect, { doubts }: Suspect): boolean {
+  return first.evidence === 'fitting' && !first.through && doubts.join() === 'worked';
+}
+
+/** Returns the later change that has made the harm appear. */
+function findTrigger(
+  harm: Dependent,
+  { change: cause, through, path }: Suspect,
+  triggers: readonly Change[],
+): Change | undefined {
+  const isReadAtStart =
+    ['mounts', 'readsVariables', 'runsAs'].includes(path[0]?.edge ?? '') && harm.state?.kind === 'Pod';
+  const created = isReadAtStart ? findCreation(harm) : harm.created;
+  // If nothing dates the loss of a Pod, every earlier rollout would pass for its trigger.
+  const isDated = (harm.start.time ?? harm.start.revision) !== undefined;
+  const asked = created ?? (isDated && ['notCreated', 'terminating'].includes(harm.symptom) ? harm.start : undefined);
+  if (!asked || through || cause.root === harm.root) {
+    return undefined;
+  }
+  // The real trigger can be compacted.
+  const isTooEarly = ({ cause: { isRecorded }, moment, traits }: Change) =>
+    isRecorded && isLongBefore(moment, asked, traits.isStuck ? maxStuckDelay : maxPodDelay);
+  return triggers.findLast(
+    each =>
+      each !== cause &&
+      riskOf(each) > noRisk &&
+      canPrecede(cause.moment, each.moment) &&
+      canPrecede(each.moment, asked) &&
+      !isTooEarly(each),
+  );
+}
+
+/** Without a cause, the restart or the scaling that has asked for the failing Pods is the best clue. */
+function hasAskedForPods({ cause, traits, moment }: Change, harm: Dependent): boolean {
+  const asked = harm.symptom === 'notCreated' ? harm.start : findCreation(harm);
+  return (cause.action === 'restarted' || traits.scaled === 'up') && areWithin(moment, asked, maxPodDelay);
+}

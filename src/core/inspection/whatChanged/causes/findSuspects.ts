@@ -1,0 +1,285 @@
+/**
+ * Stage 4: gives each change that a row reaches a class of evidence. Each doubt lowers that by one class, and nothing is added up.
+ *
+ * For example, somebody edits a ConfigMap, a pipeline restarts a Deployment, and its new Pods crash. The edit fits, and the restart is only
+ * nearby. Had a Pod started and become ready in between, the edit would only be related.
+ */
+
+import { groupBy } from '../../../base/collections';
+import type { FieldChange } from '../../../kubernetes/diff/lineChanges';
+import { type Change, canPrecede, inOrder, type Moment, undoes } from '../change';
+import { type EvidenceClass, evidenceClasses, type PathStep } from '../changeStory';
+import { isOnlyMetadata, riskOf } from '../concern';
+import type { Dependent } from '../dependencies';
+import type { StoryFacts } from '../storyFacts';
+import { type CauseRow, selectRows } from './causeTable';
+import { closesNode, findCreation, isScaledUp } from './changeConditions';
+import type { ObjectGraph, Reached } from './objectGraph';
+import { areWithin, findInterval, findOrder, isLongBefore } from './timeOrder';
+import { traceOrigin } from './traceOrigin';
+
+export interface Suspect {
+  readonly change: Change;
+  readonly evidence: EvidenceClass;
+  /** From the unhealthy object to the changed one. */
+  readonly path: readonly PathStep[];
+  /** The changed field for which the row applies. */
+  readonly field?: FieldChange | undefined;
+  readonly doubts: readonly Doubt[];
+  /** Set if it explains a different harm, from which this one follows. */
+  readonly through?: Dependent | undefined;
+}
+
+/**
+ * - `later`: it came after the start, or its time is so recorded.
+ * - `replaced`: it was reverted or overwritten before the start.
+ * - `worked`: a Pod has started after it, and become ready.
+ * - `old`: running Pods have lived with it for long.
+ * - `minor`: it only adds an entry, or changes something like a log level.
+ * - `narrow`: it explains one workload, while a change of the same class explains several.
+ */
+type Doubt = 'later' | 'replaced' | 'worked' | 'old' | 'minor' | 'narrow';
+
+export interface Findings extends Pick<StoryFacts, 'starts'> {
+  readonly graph: ObjectGraph;
+  readonly changes: readonly Change[];
+  readonly firstRenewal: number | undefined;
+  readonly hasAuditLog: boolean;
+}
+
+const minute = 60_000;
+const maxSuspects = 12;
+/** Through how many other harms a path leads, and how many of them one harm can follow from. */
+const [maxDepth, maxSources] = [3, 5];
+/** How long before a harm a change is still nearby. */
+const maxNearby = 15 * minute;
+/** Without a probe, a Pod is ready until it crashes. */
+const maxEarlyCrash = minute / 2;
+/** See `riskOf`. */
+const minorRisk = 0.2;
+
+export const rankEvidence = ({ evidence }: Pick<Suspect, 'evidence'>) => evidenceClasses.indexOf(evidence);
+
+interface Source extends Pick<Suspect, 'evidence' | 'path'> {
+  readonly harm: Dependent;
+}
+
+/** The changes, and the other harms, that the rows reach from one harm. */
+export interface Leads {
+  readonly suspects: readonly Suspect[];
+  readonly sources: readonly Source[];
+}
+
+export function findLeads(findings: Findings, harm: Dependent): Leads {
+  const follow = findings.graph.from(harm);
+  const suspects: Suspect[] = [];
+  const sources: Source[] = [];
+  for (const row of selectRows(harm)) {
+    for (const reached of follow(row.route)) {
+      const { vertex, path } = reached;
+      for (const change of vertex.changes.filter(each => row.fits?.(each, harm))) {
+        suspects.push(...judgeChange(findings, harm, row, reached, change));
+      }
+      for (const other of vertex.harms.filter(each => row.symptoms?.includes(each.symptom) && canLeadTo(each, harm))) {
+        sources.push({ harm: other, evidence: row.evidence, path });
+      }
+    }
+  }
+  const isConsequence = sources.some(source => explainsFully(source.harm, harm));
+  return {
+    suspects: isConsequence ? [] : keepBest(suspects).map(each => traceOrigin(findings, each)),
+    sources: sources.sort((a, b) => rankEvidence(a) - rankEvidence(b)).slice(0, maxSources),
+  };
+}
+
+/** Returns the suspects of a harm and of those that it follows from, the best first. A path is as weak as its weakest part. */
+export function findSuspects(
+  leads: ReadonlyMap<Dependent, Leads>,
+  harm: Dependent,
+  visited: readonly Dependent[] = [],
+): readonly Suspect[] {
+  const { suspects = [], sources = [] } = leads.get(harm) ?? {};
+  const inherited = sources
+    .filter(source => visited.length < maxDepth && !visited.includes(source.harm))
+    .flatMap(source =>
+      findSuspects(leads, source.harm, [...visited, harm])
+        .filter(({ change, evidence }) => evidence !== 'nearby' && canPrecede(change.moment, harm.start))
+        .map(each => ({
+          ...each,
+          evidence: rankEvidence(source) > rankEvidence(each) ? source.evidence : each.evidence,
+          path: [...source.path, ...each.path],
+          through: each.through ?? source.harm,
+        })),
+    );
+  return keepBest([...suspects, ...inherited]);
+}
+
+/** One change that explains several workloads is more likely than a different change for each. */
+export function preferCommonCauses(
+  all: ReadonlyMap<Dependent, readonly Suspect[]>,
+): ReadonlyMap<Dependent, readonly Suspect[]> {
+  const isStrong = (each: Suspect) => each.evidence === 'fitting' && !isRoutine(each);
+  const pairs = [...all].flatMap(([{ root, object }, suspects]) =>
+    object.kind === 'Service' ? [] : suspects.filter(isStrong).map(({ change }) => ({ change, root })),
+  );
+  const byChange = groupBy(pairs, ({ change }) => change);
+  const isCommon = (each: Suspect) =>
+    isStrong(each) && new Set(byChange.get(each.change)?.map(({ root }) => root)).size > 1;
+  const doubt = (each: Suspect): Suspect =>
+    isStrong(each) && !isCommon(each) ? { ...each, evidence: 'related', doubts: [...each.doubts, 'narrow'] } : each;
+  return new Map(
+    [...all].map(([harm, suspects]) => [harm, suspects.some(isCommon) ? keepBest(suspects.map(doubt)) : suspects]),
+  );
+}
+
+/** Returns true for what people do every day. Within a class, that is rather the trigger than the cause. */
+export function isRoutine({ change }: Suspect): boolean {
+  return isScaledUp(change) || change.cause.fields.some(({ path }) => path === 'spec.unschedulable');
+}
+
+/**
+ * Returns each change with its best evidence. Within a class, a later one comes first, because only a message can have made it a suspect. Then
+ * come fewer doubts, what is no routine, the riskier, and the closer.
+ */
+function keepBest(suspects: readonly Suspect[]): readonly Suspect[] {
+  const risks = new Map(suspects.map(({ change }) => [change, riskOf(change)]));
+  const sorted = suspects.toSorted(
+    (a, b) =>
+      rankEvidence(a) - rankEvidence(b) ||
+      Number(b.doubts.includes('later')) - Number(a.doubts.includes('later')) ||
+      a.doubts.length - b.doubts.length ||
+      Number(isRoutine(a)) - Number(isRoutine(b)) ||
+      Number(risks.get(b.change)) - Number(risks.get(a.change)) ||
+      inOrder(b.change, a.change) ||
+      a.path.length - b.path.length,
+  );
+  return [...groupBy(sorted, ({ change }) => change).values()].slice(0, maxSuspects).flatMap(same => same.slice(0, 1));
+}
+
+/** Pods that are not ready explain an empty Service and a budget that is used up, whatever has changed about those. */
+function explainsFully(ofPods: Dependent, { symptom, start }: Dependent): boolean {
+  return symptom === 'notEvicted'
+    ? !ofPods.end
+    : symptom === 'noEndpoints' && !ofPods.created && canPrecede(ofPods.start, start);
+}
+
+function canLeadTo(other: Dependent, harm: Dependent): boolean {
+  if (
+    other === harm ||
+    (other.end && isLongBefore(other.end, harm.start, minute)) ||
+    (harm.end && !canPrecede(other.start, harm.end))
+  ) {
+    return false;
+  }
+  if (harm.symptom === 'preempted') {
+    return !harm.preemptedBy && other.preemptedBy !== undefined;
+  }
+  // These are noticed before what they wait for.
+  const isWaiting =
+    ['noEndpoints', 'terminating', 'notEvicted', 'warning'].includes(harm.symptom) || other.symptom === 'waiting';
+  return isWaiting || canPrecede(other.start, harm.start);
+}
+
+/** Returns no suspect if the order of events rules the change out. */
+function judgeChange(
+  findings: Findings,
+  harm: Dependent,
+  row: CauseRow,
+  { vertex, path }: Reached,
+  change: Change,
+): readonly Suspect[] {
+  const order = findOrder(findInterval(change, findings.firstRenewal), harm.start);
+  if (row.evidence === 'nearby') {
+    const isNear = order === 'before' && !change.origin && !isLongBefore(change.moment, harm.start, maxNearby);
+    return isNear ? [{ change, evidence: 'nearby', path, doubts: [] }] : [];
+  }
+  const successors = vertex.changes.filter(other => inOrder(other, change) > 0 && supersedes(other, change));
+  // The scheduler keeps trying, so a node that was closed later also keeps the Pod waiting.
+  const isObstacle =
+    harm.symptom === 'unschedulable' &&
+    !harm.end &&
+    row.evidence !== 'related' &&
+    closesNode(change, harm) &&
+    successors.length === 0;
+  const isLater = order === 'after' || (order === 'around' && change.cause.isVague === true);
+  // An audit log would have the earlier request itself.
+  const canBeEarlier = order === 'around' && row.evidence === 'named' && !findings.hasAuditLog;
+  if (isLater && !isObstacle && !canBeEarlier) {
+    return [];
+  }
+  const isNamed = row.evidence === 'named';
+  const doubts = (
+    [
+      isLater && 'later',
+      (successors.some(other => findOrder(findInterval(other, findings.firstRenewal), harm.start) !== 'after') ||
+        change.isUndone ||
+        (change.cause.existsAgain && !harm.end && !isNamed)) &&
+        'replaced',
+      !isNamed && hasWorked(findings, change, harm) && 'worked',
+      isOld(change, harm) && 'old',
+      !isNamed && change.cause.action === 'changed' && !change.origin && riskOf(change) === minorRisk && 'minor',
+    ] as const
+  ).flatMap(each => each || []);
+  const evidence = order === 'after' ? 'related' : (evidenceClasses[rankEvidence(row) + doubts.length] ?? 'nearby');
+  const { cause, traits, moment, size } = change;
+  const field = cause.fields.find(each =>
+    row.fits?.({ cause: { ...cause, fields: [each] }, traits, moment, size }, harm),
+  );
+  return [{ change, evidence, path, field, doubts }];
+}
+
+/** An object that a client has created again is not the one that was deleted. A restore records no writer. */
+function supersedes(later: Change, earlier: Change): boolean {
+  if (earlier.cause.action === 'deleted') {
+    return (
+      undoes(later, earlier) &&
+      later.cause.writer === undefined &&
+      !later.origin &&
+      later.cause.object?.kind !== 'ServiceAccount'
+    );
+  }
+  return undoes(later, earlier) || (earlier.cause.action === 'created' && riskOf(later) > minorRisk);
+}
+
+function hasWorked(findings: Findings, change: Change, harm: Dependent): boolean {
+  const isOfStart = ['image', 'configuration', 'crash', 'memory', 'notReady', 'notCreated'].includes(harm.symptom);
+  const { action, isVague, object } = change.cause;
+  // A Pod can be ready before its first call, and the first Pods fit into a quota that the last ones exceed.
+  const actsLater =
+    (!harm.created && /Policy$|Role|^Service$/.test(object?.kind ?? '')) || harm.text.includes('exceeded quota');
+  if (action === 'missing' || actsLater || !(isOfStart || (isVague && isOnlyMetadata(change)))) {
+    return false;
+  }
+  const { time } = harm.start;
+  const isEarlyCrash = harm.symptom === 'crash' && areWithin(findCreation(harm), harm.start, maxEarlyCrash);
+  return hasStarted(
+    findings,
+    change,
+    harm.root,
+    isEarlyCrash ? (harm.created ?? { time: time && time - maxEarlyCrash }) : harm.start,
+  );
+}
+
+/** A change reaches a running Pod within minutes or never, and a wrong selector empties its Service at once. */
+function isOld({ cause, moment, id }: Change, { symptom, created, start, root }: Dependent): boolean {
+  const wasRunning = !created && ['crash', 'notReady', 'memory', 'noEndpoints'].includes(symptom);
+  if (cause.action === 'created') {
+    return (wasRunning || id === root) && isLongBefore(moment, start, 3 * minute);
+  }
+  return wasRunning && isLongBefore(moment, start, symptom === 'noEndpoints' && id === root ? minute : 10 * minute);
+}
+
+/** Returns true if a Pod of a workload has started since a change, and was ready before a moment. */
+export function hasStarted(
+  { starts }: Pick<StoryFacts, 'starts'>,
+  { moment, root, traits }: Change,
+  of = root,
+  before?: Moment,
+): boolean {
+  // Times have whole seconds, so those of a Pod and of its own rollout can be equal.
+  const isSince = (created: Moment) => (of === root ? canPrecede(moment, created) : !canPrecede(created, moment));
+  return (
+    !traits.isStuck &&
+    (starts.get(of) ?? []).some(({ created, ready }) => isSince(created) && !(before && canPrecede(before, ready)))
+  );
+}

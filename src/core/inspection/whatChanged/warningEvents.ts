@@ -1,0 +1,152 @@
+import { equalBytes } from '../../base/bytes';
+import { groupBy } from '../../base/collections';
+import { mapAtOnce } from '../../base/limiter';
+import { listAt, textAt } from '../../kubernetes/json';
+import { canPrecede, elapsed } from './change';
+import type { StoryObject, Symptom } from './changeStory';
+import { type ObjectReader, objectsAtOnce } from './objectReader';
+import { signsOf } from './signs';
+import { type Harm, idOf, keyOf, kindOf, placeOf, rootOf, type StoryFacts, type Warning } from './storyFacts';
+import { addMessage } from './symptoms';
+import { without } from './writtenObject';
+
+/** What the reason of a Warning event says about an object that shows nothing else. */
+const warningSymptoms: Readonly<Record<string, Symptom>> = {
+  FailedCreate: 'notCreated',
+  FailedMount: 'configuration',
+  FailedAttachVolume: 'configuration',
+  FailedCreatePodSandBox: 'configuration',
+  FailedScheduling: 'unschedulable',
+  Preempted: 'preempted',
+  ProvisioningFailed: 'waiting',
+};
+
+/** Warnings about what Kubernetes repairs itself, such as the allocated address of a restored Service. */
+const selfRepairing = /^(FailedToUpdateEndpoint|(ClusterIP|Port)NotAllocated$)/;
+/** The number of warnings whose objects are read. */
+const maxResolved = 300;
+/** A warning that is repeated for less than this is a hiccup, and one that is older than that has ended. In milliseconds. */
+const [minWarning, maxWarningAge] = [5000, 120_000];
+
+/** Adds each warning to the harm of its workload. A lasting warning about any other object is a harm itself. */
+export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Promise<void> {
+  const byRoot = groupBy(facts.harms, ({ root }) => root);
+  const now = { time: facts.clock.now(), revision: facts.until };
+  // The Pods of a workload have the same warning. The first of each workload comes before the second of any.
+  const ranks = new Map<string, number>();
+  const ranked = [...facts.warnings.values()].map(warning => {
+    const id = `${warning.about.namespace} ${warning.about.name.replace(/-\w+$/, '')} ${warning.reason}`;
+    return { warning, rank: ranks.set(id, (ranks.get(id) ?? 0) + 1).get(id) ?? 0 };
+  });
+  /** The harms that only Events show. */
+  const reported = new Set<Harm>();
+  const chosen = ranked.sort((a, b) => a.rank - b.rank).slice(0, maxResolved);
+  const resolved = await mapAtOnce(chosen, objectsAtOnce, async ({ warning }) => {
+    const key = keyOf(warning.registry, warning.about);
+    return { warning, key, object: key && (await rootAt(facts, objects, key, warning.revision, warning.about)) };
+  });
+  for (const { warning, key, object } of resolved) {
+    const { registry, about, reason, message, related, revision, first, last } = warning;
+    if (!key || !object) {
+      continue;
+    }
+    const root = idOf(registry, object);
+    const symptom = Object.hasOwn(warningSymptoms, reason) ? warningSymptoms[reason] : undefined;
+    const during = (byRoot.get(root) ?? []).filter(({ end, count }) => count > 0 && (!end || canPrecede(first, end)));
+    let harm = during.find(each => each.symptom === symptom) ?? during.find(each => fits(warning, each, symptom));
+    if (reason === 'Preempted') {
+      // The Event can be written after its Pod is gone.
+      harm ??= byRoot
+        .get(root)
+        ?.find(each => each.symptom === symptom && Math.abs(elapsed(each.start, first) ?? 0) <= maxWarningAge);
+      if (harm && reported.has(harm)) {
+        harm.count++;
+      }
+    }
+    const isRecent = (elapsed(last, now) ?? 0) <= maxWarningAge;
+    const isOwn = about.kind !== 'Pod' && about.kind !== 'Node' && !selfRepairing.test(reason);
+    if (!harm && (reason === 'Preempted' || (isOwn && (elapsed(first, last) ?? 0) >= minWarning))) {
+      // A workload that has been failing since before the span has no write in it.
+      const place = isOwn ? placeOf(key, facts.source.etcdPrefixes) : undefined;
+      const current = place && (await objects.read({ key, revision: facts.until }, without.templates));
+      // A controller that keeps failing sends only one Event in five minutes (client-go, tools/record/events_cache.go).
+      const isFailing =
+        place &&
+        current &&
+        (symptom
+          ? signsOf(place)?.(current)?.symptom === symptom
+          : listAt(current, 'status', 'conditions').some(each => textAt(each, 'reason') === reason));
+      const isOver =
+        !isFailing && (!isRecent || current === null || (symptom !== undefined && !/Job$/.test(object.kind)));
+      const state = { count: 1, open: Number(!isOver), end: isOver ? last : undefined, messages: [] };
+      harm = {
+        root,
+        registry,
+        object,
+        symptom: symptom ?? 'warning',
+        sample: { key, revision },
+        start: first,
+        ...state,
+      };
+      facts.harms.push(harm);
+      reported.add(harm);
+      byRoot.set(root, [...(byRoot.get(root) ?? []), harm]);
+    }
+    // The condition of a ReplicaSet has the time and the message of this failure. Its Events can also be about an earlier one.
+    if (harm?.reason === 'FailedCreate' && about.kind === 'ReplicaSet' && !reported.has(harm)) {
+      continue;
+    }
+    if (harm && (harm.symptom !== symptom || !isOfEarlierIncident(warning, key, harm))) {
+      harm.symptom = harm.symptom === 'notReady' && symptom === 'configuration' ? symptom : harm.symptom;
+      harm.reason ??= reason;
+      if (harm.symptom === symptom && harm.start.revision === undefined && !canPrecede(harm.start, first)) {
+        harm.start = first;
+      }
+      const preemptor = reason === 'Preempted' && related && keyOf(registry, related);
+      harm.preemptor ??= preemptor ? { key: preemptor, revision } : undefined;
+      addMessage(harm, message);
+    }
+  }
+}
+
+/** Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the harm began. Events stay for an hour. */
+function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start }: Harm): boolean {
+  return !equalBytes(key, sample.key) && (elapsed(last, start) ?? 0) > minWarning;
+}
+
+/** Returns true if a warning can describe a harm of its workload. */
+function fits({ about, last, reason }: Warning, harm: Harm, symptom: Symptom | undefined): boolean {
+  const isOfPods = /^(image|configuration|crash|memory|notReady)$/.test(harm.symptom);
+  // A kubelet reports a failed probe shortly before the Pod stops being ready.
+  const age = elapsed(last, harm.start) ?? 0;
+  return about.kind === 'Pod'
+    ? age <= maxWarningAge && isOfPods && (symptom ?? 'configuration') === 'configuration'
+    : age <= minWarning && !symptom && (harm.symptom !== 'noEndpoints' || reason.includes('Endpoint'));
+}
+
+/** Returns the workload of an object. For a Pod that is gone, that is an existing owner whose name fits. */
+export async function rootAt(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  key: Uint8Array,
+  revision: bigint,
+  about?: StoryObject,
+): Promise<StoryObject | undefined> {
+  const place = placeOf(key, facts.source.etcdPrefixes);
+  const object = await objects.read({ key, revision }, without.content);
+  if (place && object) {
+    return rootOf(place, kindOf(place, textAt(object, 'kind')), object);
+  }
+  if (place?.what !== 'pod') {
+    return about;
+  }
+  for (const kind of ['ReplicaSet', 'DaemonSet', 'StatefulSet', 'Job']) {
+    const owner = { kind, namespace: place.namespace, name: place.name.replace(/-\w+$/, '') };
+    const ownerKey = keyOf(place.registry, owner);
+    const state = ownerKey && (await objects.read({ key: ownerKey, revision }, without.content));
+    if (state) {
+      return rootOf({ ...place, name: owner.name }, kind, state);
+    }
+  }
+  return undefined;
+}
