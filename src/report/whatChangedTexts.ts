@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import { leaseText } from '../core/base/keyValue';
 import type {
   ChangeStory,
-  Link,
+  PathStep,
   Role,
   StoryCause,
   StoryEffect,
@@ -138,6 +138,9 @@ export function harmText({ object, symptom, pods: count, reason, isOver }: Story
     noEndpoints: () => l10n.t('no ready endpoint'),
     waiting: () => l10n.t('no volume'),
     terminating: () => (count > 0 ? l10n.t('{0} still terminating', pods) : l10n.t('still terminating')),
+    contested: () => l10n.t('clients keep overwriting each other'),
+    stalled: () => l10n.t('its rollout does not continue'),
+    notEvicted: () => l10n.t('{0} cannot be evicted from a cordoned node', pods),
     warning: () => l10n.t('warnings'),
     ...(object.kind === 'Node' && { notReady: () => l10n.t('not ready') }),
   };
@@ -160,29 +163,61 @@ export function roleText(role: Role): string {
   }[role];
 }
 
-/** Returns why a change is ranked as a cause of the first of its harms. */
-export function linkText(link: Link): string {
+/** Returns why a change is a cause, such as `Pod shop/web-1 mounts ConfigMap shop/settings, whose key url was removed.` */
+export function pathToCauseText({ path = [], field, cause }: StoryLine): string {
+  const steps = path.filter(({ from, to }) => objectText(from) !== objectText(to));
+  if (steps.length === 0) {
+    return l10n.t('It is a change of the unhealthy object itself.');
+  }
+  const key = /^data\W(.+?)\]?$/.exec(field?.path ?? '')?.[1];
+  const words = { path: steps.map(stepText).join('. '), field: key ? l10n.t('key {0}', key) : (field?.path ?? '') };
+  if (field && !cause.isVague) {
+    return {
+      added: l10n.t('{path}, whose {field} was added.', words),
+      removed: l10n.t('{path}, whose {field} was removed.', words),
+      changed: l10n.t('{path}, whose {field} was changed.', words),
+    }[field.what];
+  }
+  return cause.action === 'deleted' ? l10n.t('{path}, which was deleted.', words) : `${words.path}.`;
+}
+
+function stepText({ from, edge, to }: PathStep): string {
+  const names = { from: objectText(from), to: objectText(to) };
   return {
-    named: l10n.t('The message names it.'),
-    own: l10n.t('It is a change of the unwell object itself.'),
-    owner: l10n.t('Through a controller, it has changed the workload or what that uses.'),
-    uses: l10n.t('The unwell object refers to it.'),
-    firstUsed: l10n.t('The failing Pods use it, and were started after it.'),
-    node: l10n.t('The Pods run on this node, or need a node.'),
-    namespace: l10n.t('It applies to the namespace of the Pods.'),
-    selects: l10n.t('It selects the Pods that then failed.'),
-    selected: l10n.t('The Service selects the Pods of this workload.'),
-    rights: l10n.t('It grants rights to the service account of the Pods.'),
-    controller: l10n.t('It grants rights to the controller that then stopped acting.'),
-    stopped: l10n.t('Its holder must act on these Pods, and has probably stopped.'),
-    admission: l10n.t('It checks or changes each new Pod.'),
-    preemptor: l10n.t('The scheduler has removed the Pods for one with a higher priority.'),
-    room: l10n.t('It takes room on the nodes or in the quota, which the Pods then lacked.'),
-    load: l10n.t('It has started many Pods in the same namespace, which can overload what they share.'),
-    calls: l10n.t('The settings or the messages of the workload name this Service.'),
-    network: l10n.t('It can affect the network of the Pods, or of others that they call.'),
-    nearby: l10n.t('It is in the same namespace, or applies to the whole cluster.'),
-  }[link];
+    belongsTo: l10n.t('{from} belongs to {to}', names),
+    mounts: l10n.t('{from} mounts {to}', names),
+    readsVariables: l10n.t('{from} takes variables from {to}', names),
+    pullsWith: l10n.t('{from} pulls its images with {to}', names),
+    runsAs: l10n.t('{from} runs as {to}', names),
+    runsOn: l10n.t('{from} was placed on {to}', names),
+    refersTo: l10n.t('{from} refers to {to}', names),
+    preemptedBy: l10n.t('{from} was preempted for {to}', names),
+    names: l10n.t('The message about {from} names {to}', names),
+    quotes: l10n.t('The message about {from} has an address from {to}', names),
+    inNamespace: l10n.t('{from} is in {to}', names),
+    contains: l10n.t('{from} contains {to}', names),
+    limitedBy: l10n.t('{from} is limited by {to}', names),
+    admittedBy: l10n.t('Requests for {from} can pass through {to}', names),
+    needsNode: l10n.t('{from} needs a node such as {to}', names),
+    needsClass: l10n.t('{from} can depend on {to}', names),
+    competesWith: l10n.t('{from} can compete for resources with {to}', names),
+    conflictsWith: l10n.t('{from} needs the same host port or volume as {to}', names),
+    attractedTo: l10n.t('{from} must run beside the Pods of {to}', names),
+    repelledBy: l10n.t('{from} must not run beside the Pods of {to}', names),
+    selects: l10n.t('{from} gets its Pods from {to}', names),
+    protectedBy: l10n.t('{from} is protected by {to}', names),
+    isolatedBy: l10n.t('The traffic of {from} is subject to {to}', names),
+    calls: l10n.t('The settings or messages of {from} name {to}', names),
+    callsThrough: l10n.t('The calls of {from} can be subject to {to}', names),
+    networkedBy: l10n.t('The network of {from} probably depends on {to}', names),
+    authorizedBy: l10n.t('{from} gets rights from {to}', names),
+    controlledBy: l10n.t('The controller of {from} depends on {to}', names),
+    operatedBy: l10n.t('Judging by the names, the controller of {from} depends on {to}', names),
+    managedBy: l10n.t('{from} is probably managed through {to}', names),
+    near: l10n.t('{from} can depend on {to}', names),
+    writtenFor: l10n.t('A controller wrote {from} for {to}', names),
+    writtenAfter: l10n.t('A controller wrote {from}, probably because of {to}', names),
+  }[edge];
 }
 
 /** Returns a sentence if a change can make requests fail without a sign in etcd. */

@@ -18,7 +18,7 @@ const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
   'preemption.tar.gz': [
     '26T12:14:01',
     'deployments/ops/trainer',
-    /user ci\b.*\n.*Pods preempted[\s\S]*higher priority/,
+    /user ci\b.*\n.*Pods preempted[\s\S]*was preempted for Deployment ops\/trainer/,
   ],
   'network-policy.tar.gz': [
     '26T12:09:53',
@@ -33,7 +33,7 @@ const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
   'key-renamed.db.gz': [
     '27T12:38:56',
     'configmaps/checkout/cart-config',
-    /couldn't find key[\s\S]*Trigger: .*Pod \S+ was deleted/,
+    /takes variables from ConfigMap checkout\/cart-config, whose key \w+ was removed.*\n.*couldn't find key[\s\S]*Trigger: .*Pod \S+ was deleted/,
   ],
   'webhook.db.gz': ['27T12:40:43', 'validatingwebhookconfigurations/image-policy', /failed calling webhook/],
   'webhook-drain.db.gz': [
@@ -88,11 +88,11 @@ describe('the cause of a recorded incident @slow', function () {
       assert.ok(changes.length > 0 && changes.every(({ cause }) => cause.user), textOf(story));
     }));
 
-  it('is only possible if a second change fits, and no message decides', async () => {
+  it('is the change after which no Pod has started, while the other one that fits remains possible', async () => {
     const story = await storyOf('egress-busy.db.gz', { since: '41959' });
     assert.deepEqual(
       [keysOf(story, 'likely'), keysOf(story, 'possible')],
-      [[], ['networkpolicies/card-vault/restrict-egress', 'deployments/card-vault/tokenizer']],
+      [['networkpolicies/card-vault/restrict-egress'], ['deployments/card-vault/tokenizer']],
     );
   });
 
@@ -120,14 +120,14 @@ describe('the cause of a recorded incident @slow', function () {
   });
 
   it('counts preempted Pods once, and does not credit an annotation with their replacements', async () => {
-    const { harms, lines } = await storyOf('several.db.gz', { since: '1287', namespace: 'pre' });
+    const { harms, lines } = await storyOf('several.db.gz', { since: '1287', namespace: 'pre', all: true });
     assert.deepEqual(
       harms.filter(({ symptom }) => symptom === 'preempted').map(({ pods }) => pods),
       [2],
     );
     assert.deepEqual(
       lines.find(({ cause }) => cause.writer === 'kubectl-annotate')?.effects.map(({ kind }) => kind),
-      ['ReplicaSet'],
+      [],
     );
   });
 

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import { groupBy } from '../../../core/base/collections';
 import { canBeEarlier } from '../../../core/inspection/whatChanged/change';
 import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
 import { isAlarming, isStoppedController } from '../../../core/inspection/whatChanged/concern';
@@ -14,8 +15,8 @@ import {
   effectTexts,
   harmText,
   isUnrecorded,
-  linkText,
   objectText,
+  pathToCauseText,
   roleText,
   routineTexts,
   subjectText,
@@ -36,6 +37,8 @@ export interface Story extends ChangeStory, Waiting {
   readonly focus?: string | undefined;
   /** True if it is encrypted or corrupted. */
   readonly isFocusUnread?: boolean;
+  /** Set if the health check finds a restore that has not raised the revision. */
+  readonly followsRestore?: true | undefined;
   /** True if no revision is known for the requested time, so that all history was read. */
   readonly isSinceUnknown: boolean;
   /** Set if a prefix has kept the objects from being searched for what is compacted. */
@@ -191,13 +194,22 @@ function verdictOf(story: Story): ReportView['verdict'] {
   const others = harms.length + omittedHarms - (worst ? 1 : 0);
   const user = alarming?.cause.neededBy;
   const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
+  // The question can be about the node or the budget, while the harm is that of a workload.
+  const isDrain = worst?.symptom === 'notEvicted' && story.focusState !== undefined;
   const isCut = story.since > 1n && (story.sinceTime !== undefined || story.recordedSince === undefined);
   const detail = [
+    ...(story.followsRestore
+      ? [
+          l10n.t(
+            'This cluster was restored, probably without raising its revision, so controllers can miss changes. Run the health check.',
+          ),
+        ]
+      : []),
     ...(user ? [l10n.t('{0} still refers to it, and can fail without it.', objectText(user))] : []),
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
-    ...(story.focusState && (alarming || worst?.isOver || (worst && story.focusState !== 'rollingOut'))
+    ...(story.focusState && !isDrain && (alarming || worst?.isOver || (worst && story.focusState !== 'rollingOut'))
       ? [`${sentenceOf(story)}.`]
       : []),
     ...(story.blockingBudgets?.length
@@ -210,7 +222,7 @@ function verdictOf(story: Story): ReportView['verdict'] {
       : []),
     ...(worst?.time && worst.time < (story.sinceTime ?? 0)
       ? [l10n.t('The trouble began before this span: choose a longer one.')]
-      : isCut && worst && cause?.role !== 'likely'
+      : isCut && worst && (!cause || canBeTrigger(cause))
         ? [
             l10n.t(
               'The cause can be older than this span, and a restart or a rollout only its trigger: choose a longer span.',
@@ -252,7 +264,12 @@ function verdictOf(story: Story): ReportView['verdict'] {
   if (alarming) {
     return { level: 'warning', sentence: briefText(alarming), detail };
   }
-  return { level, sentence: worst ? harmText(worst) : sentenceOf(story), detail };
+  return { level, sentence: worst && !isDrain ? harmText(worst) : sentenceOf(story), detail };
+}
+
+/** Returns true for a weak cause that is a change of the unhealthy workload itself, or only the trace of an earlier one. */
+function canBeTrigger({ evidence, path, cause }: StoryLine): boolean {
+  return evidence === 'related' && (path?.at(-1)?.edge === 'belongsTo' || cause.action === 'rewritten');
 }
 
 /** Returns how much was read, and what is omitted. */
@@ -361,7 +378,7 @@ function findingOf(
   timeText: (time: number) => string,
   action: ReportAction | undefined,
 ): ReportFinding {
-  const { role, link, through, harms, trigger, cause, revision } = line;
+  const { role, through, harms, trigger, cause, revision } = line;
   const isCause = role === 'likely' || role === 'possible';
   const when = trigger?.time === undefined ? [] : [`${trigger.isTimeExact ? '' : '~'}${timeText(trigger.time)}`];
   const labeled = (label: string, text: string) => ({ label, text: [text] });
@@ -371,7 +388,11 @@ function findingOf(
   const at = cause.isRecorded || story.isDifference ? [] : [` ${l10n.t('at revision {0}', String(revision))}`];
   const key = { label: l10n.t('Key'), text: [{ code: keyText(cause.key.subarray(0, 1000)) }, ...at] };
   // The same message would be repeated for each possible cause.
-  const isFirst = story.lines.find(other => other.harms.some(harm => isSame(harm, harms[0]))) === line;
+  const isFirst = (harm: StoryHarm) =>
+    story.lines.find(other => other.path && [...other.harms, other.through].some(each => isSame(harm, each))) === line;
+  const reasons = [
+    ...groupBy([...harms, ...(through ? [through] : [])].filter(isFirst), ({ symptom }) => symptom).values(),
+  ];
   return {
     level: levelOf(line),
     title: `${whenText(story, line, timeText)} · ${causeText(line)}`,
@@ -379,9 +400,9 @@ function findingOf(
     paragraphs: [
       ...(role ? [labeled(roleText(role), firstNames(harms, namedHarms, harmText))] : []),
       ...(isCause && through ? [labeled(l10n.t('Through'), harmText(through))] : []),
-      ...(isCause && link ? [labeled(l10n.t('Why'), linkText(link))] : []),
-      ...(isCause && isFirst ? messageOf(harms) : []),
-      ...(isCause && cause.object?.kind === 'Service' && link === 'own' && !through ? selectorOf(harms[0]) : []),
+      ...(isCause ? [labeled(l10n.t('Why'), pathToCauseText(line))] : []),
+      ...(isCause ? reasons.flatMap(messageOf) : []),
+      ...(isCause && cause.object?.kind === 'Service' && !through ? selectorOf(harms[0]) : []),
       ...(isCause && trigger ? [labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · '))] : []),
       ...(cause.neededBy ? [labeled(l10n.t('Still used by'), objectText(cause.neededBy))] : []),
       ...trafficRiskTexts(cause).map(text => labeled(l10n.t('Note'), text)),

@@ -1,6 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
+import { restoredRevision } from '../../../core/health/checks/kubernetes';
+import { collectFacts } from '../../../core/health/collectFacts';
 import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { waitingOf } from '../../../core/inspection/whatChanged/focus';
 import { ObjectReader } from '../../../core/inspection/whatChanged/objectReader';
@@ -12,9 +14,10 @@ import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { wholeObject } from '../../../core/kubernetes/secrets/shownValue';
 import { keyFromInput } from '../../../report/keyInput';
 import { objectText } from '../../../report/whatChangedTexts';
-import { type Capability, field, inputOf } from '../../capability';
+import { type Capability, field, inputOf, type RunContext } from '../../capability';
 import { knownRegistries } from '../../knownRegistries';
 import { namespaceFields, objectField } from '../../nameFields';
+import { currentStore, type Source } from '../../source';
 import { readStory, whatChangedCapability } from './whatChangedCapability';
 import { type Story, wholeStory } from './whatChangedView';
 
@@ -57,6 +60,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
     return {
       isFocusUnread: !state,
+      followsRestore: (until === undefined && (await followsRestore(source, story, context))) || undefined,
       ...(state && until === undefined && (await waitingOf(objects, registry, state, story.until))),
       ...story,
       focus: objectText({ ...object, kind: kindOfKey(object) }),
@@ -70,3 +74,12 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     lines.some(({ cause }) => cause.neededBy || isStoppedController(cause)),
   formats: whatChangedCapability.formats,
 };
+
+/** No write shows a restore. The members are asked only if no change explains the trouble. */
+async function followsRestore(source: Source, { harms, lines }: Story, { signal }: RunContext): Promise<boolean> {
+  const store = currentStore(source);
+  if (!store || store.isKine || harms.every(({ isOver }) => isOver) || lines.some(({ role }) => role === 'likely')) {
+    return false;
+  }
+  return restoredRevision(await collectFacts(store, { signal, isLight: true })) !== undefined;
+}
