@@ -49,7 +49,9 @@ async function decode(file: string, { output, showManagedFields }: DecodeOptions
   });
   await terminal.write(text);
   if (!isWhole) {
-    terminal.warn('The value is not a whole object. A terminal changes bytes: use kubectl exec and ssh without -t.');
+    terminal.warn(
+      'The value is not a whole object. Give one value at a time. A terminal changes bytes: use kubectl exec and ssh without -t.',
+    );
     session.exitCode = exitCodes.failed;
   }
 }

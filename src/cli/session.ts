@@ -23,7 +23,7 @@ const diagnoseHint = 'If etcd is down, etcdscope diagnose finds out why.';
 /** Advice for the command line, by error code. It replaces the advice to edit a connection in VS Code. */
 const hints: { readonly [Code in ErrorCode]?: string } = {
   'connection.refused': diagnoseHint,
-  'cluster.noLeader': `To read keys without a quorum, add --consistency s. ${diagnoseHint}`,
+  'cluster.noLeader': `Without a quorum, get, list and export still work with --consistency s. ${diagnoseHint}`,
   'tls.wrongHost': 'Or give a name that it has with --tls-server-name.',
   'connection.plaintextToTls': 'Use https:// in --endpoints, with --cacert, --cert and --key.',
   'connection.tlsToPlaintext': 'If the cluster is meant to be unencrypted, use http:// in --endpoints.',

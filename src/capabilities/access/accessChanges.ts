@@ -315,6 +315,15 @@ export const addUserCapability = accessChange(
         },
 );
 
+function warnOfKubernetes(access: Access, roles: readonly string[]): string | false {
+  const key = bytesFromText('/registry/pods/');
+  const canServe = (role: string) =>
+    role === root || access.roles.get(role)?.some(each => each.canWrite && isInRange(key, each));
+  return (
+    access.isEnabled && roles.some(canServe) && l10n.t('If API servers rely on these rights, Kubernetes STOPS working.')
+  );
+}
+
 export const deleteUserCapability = accessChange(
   {
     title: l10n.t('Delete User'),
@@ -342,6 +351,7 @@ export const deleteUserCapability = accessChange(
         l10n.t('Its roles: {0}.', namesText(roles)),
         withoutEffect(access) ||
           l10n.t('Clients that sign in as this user, also by a certificate, are refused at once.'),
+        warnOfKubernetes(access, roles),
         l10n.t('Its password cannot be restored.'),
       ],
       isDrastic: access.isEnabled && roles.length > 0,
@@ -370,6 +380,7 @@ export const deleteRoleCapability = accessChange(
       lines: [
         l10n.t('Its permissions: {0}.', namesText(permissions.map(each => `${rightsText(each)} ${rangeText(each)}`))),
         usersLine(access, role),
+        warnOfKubernetes(access, [role]),
         withoutEffect(access) || l10n.t('They lose access at once, unless a different permission covers these keys.'),
       ],
       isDrastic: access.isEnabled && usersOf(access, role).length > 0,

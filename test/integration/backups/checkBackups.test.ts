@@ -120,6 +120,7 @@ describe('snapshot check @oldEtcd', function () {
     await putNamespace('theirs');
     const faults = {
       empty: '',
+      'skip-hash-check': Buffer.concat([good.subarray(0, -32), Buffer.alloc(512, 1)]),
       truncated: good.subarray(0, 9000),
       'not a snapshot': '<Error>AccessDenied</Error>',
       'digest is wrong': Buffer.from(good).fill(0, good.length - 32),

@@ -56,9 +56,18 @@ export async function examineBackup(
 
 function judgeIntegrity({ file: { kine } }: SnapshotSource, description: SnapshotDescription): Judgment {
   const { level, sentence, detail } = statusReport({ name: '', path: '', isChanged: false, kine }, description).verdict;
+  if (level === 'bad') {
+    return { level, sentence: `${sentence}.` };
+  }
+  if (kine || description.digest !== 'absent') {
+    return { level: level === 'information' ? 'warning' : level, sentence: `${sentence}. ${detail}`.trim() };
+  }
+  // A copy of a database ends with a whole page. Padding, as on a tape, hides the digest of a snapshot.
   return {
-    level: level === 'information' ? 'warning' : level,
-    sentence: `${sentence}. ${level === 'bad' ? '' : detail}`.trim(),
+    level: description.fileSize % description.pageSize === 0 ? 'warning' : 'bad',
+    sentence: l10n.t(
+      'The file does not end with a digest, so its values are not verified. etcdutl restores it only with --skip-hash-check.',
+    ),
   };
 }
 

@@ -134,7 +134,7 @@ const sections: readonly Section[] = [
     named([uses], isGone, isNamed),
     named(['inNamespace'], isGone, isStillGone, (_, { symptom }) => symptom !== 'terminating'),
     fitting([uses], either(was('missing'), both(isEdited, isNamed))),
-    related(['names'], isAltered, isRestricting),
+    related(['names'], isAltered, isRestricting, isInNamespace),
     nearby(['near'], not(was('failed')))),
   when(reported, always,
     named(['names'], was('deleted'), not(isKind('Namespace'))),
