@@ -91,8 +91,12 @@ class RowWrite implements Write {
     const { rows } = source.index;
     this.key = key;
     this.id = id;
-    const isNew = earlier < 0 ? rows.numbersOf(row).version === 1n : rows.isDeletion(earlier);
-    this.action = rows.isDeletion(row) ? 'deleted' : isNew ? 'created' : 'changed';
+    if (rows.isDeletion(row)) {
+      this.action = 'deleted';
+    } else {
+      const isNew = earlier < 0 ? rows.numbersOf(row).version === 1n : rows.isDeletion(earlier);
+      this.action = isNew ? 'created' : 'changed';
+    }
   }
 
   get revision(): bigint {

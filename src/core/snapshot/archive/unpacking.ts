@@ -113,7 +113,14 @@ export function unpackError(error: unknown, path: string): EtcdscopeError {
     return new EtcdscopeError(error.code, { path, ...error.facts }, { cause: error.cause });
   }
   const code = error instanceof Error && 'code' in error ? String(error.code) : undefined;
-  // The codes of zlib: Z_BUF_ERROR means that the file is truncated.
-  const reason = code === undefined || code.startsWith('Z_') ? 'damaged' : code === 'ENOSPC' ? 'noSpace' : code;
+  const reason = translateErrorCode(code);
   return new EtcdscopeError('snapshot.notUnpacked', { path, reason }, { cause: error });
+}
+
+function translateErrorCode(code: string | undefined): string {
+  // The codes of zlib: Z_BUF_ERROR means that the file is truncated.
+  if (code === undefined || code.startsWith('Z_')) {
+    return 'damaged';
+  }
+  return code === 'ENOSPC' ? 'noSpace' : code;
 }

@@ -84,7 +84,14 @@ export function joinDirectories(first: GroupedKeys, second: GroupedKeys | undefi
   for (let atA = 0, atB = 0; atA < orderA.length || atB < orderB.length; count++) {
     const inA = orderA[atA];
     const inB = orderB[atB];
-    const order = inA === undefined ? 1 : inB === undefined ? -1 : compareKeys(a, inA, b, inB);
+    let order: number;
+    if (inA === undefined) {
+      order = 1;
+    } else if (inB === undefined) {
+      order = -1;
+    } else {
+      order = compareKeys(a, inA, b, inB);
+    }
     const own = order <= 0 ? keyAt(a, inA ?? 0) : keyAt(b, inB ?? 0);
     bytes.set(own, starts[count]);
     starts[count + 1] = (starts[count] as number) + own.length;

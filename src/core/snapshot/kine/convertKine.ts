@@ -130,8 +130,12 @@ function* recordsOf(
         continue;
       }
       const number = keys.numberOf(withView(key), 0, key.length);
-      // The row that created a key can be compacted.
-      versions[number] = isDeletion ? 0 : row.created ? 1 : (versions[number] || 1) + 1;
+      if (isDeletion) {
+        versions[number] = 0;
+      } else {
+        // The row that created a key can be compacted.
+        versions[number] = row.created ? 1 : (versions[number] || 1) + 1;
+      }
       // The ID of a lease is its TTL in seconds.
       if (lease > 0n && !leases.has(lease) && leases.size < maxLeases) {
         leases.set(lease, leaseEntry(lease, lease));

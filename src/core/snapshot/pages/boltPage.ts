@@ -48,7 +48,14 @@ export function pageKind(bytes: Uint8Array, at: number, id: number): 'branch' | 
     return 'wrongId';
   }
   const flags = readUint16(bytes, at + 8);
-  return flags === leafFlag ? 'leaf' : flags === branchFlag ? 'branch' : 'wrongType';
+  switch (flags) {
+    case leafFlag:
+      return 'leaf';
+    case branchFlag:
+      return 'branch';
+    default:
+      return 'wrongType';
+  }
 }
 
 export function elementCount(bytes: Uint8Array, at: number): number {

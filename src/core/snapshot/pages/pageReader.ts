@@ -105,8 +105,15 @@ export class PageReader {
     const { pageSize, pageCount } = this.layout;
     const isKnown = this.isWholeFile || this.ahead.find(id);
     const head = isKnown ? this.window : this.read(id, 1);
-    const at = this.isWholeFile ? id * pageSize : isKnown ? this.ahead.start : 0;
-    const knownEnd = this.isWholeFile ? head.bytes.length : isKnown ? this.ahead.end : 0;
+    let at = 0;
+    let knownEnd = 0;
+    if (this.isWholeFile) {
+      at = id * pageSize;
+      knownEnd = head.bytes.length;
+    } else if (isKnown) {
+      at = this.ahead.start;
+      knownEnd = this.ahead.end;
+    }
     const kind = pageKind(head.bytes, at, id);
     if (kind !== 'leaf' && kind !== 'branch') {
       return kind;

@@ -11,11 +11,14 @@ import { putsIn } from '../wal/loggedRequest';
 import type { JoinedHistory } from './joinedHistory';
 import type { JoinedLog } from './joinedLog';
 import { LogRun } from './logRun';
-import { otherHistory } from './storedRevisions';
+import { otherHistory, type StoredRevision } from './storedRevisions';
+import type { StoredTree } from './storedTree';
 
 /** The number of revisions between two yields. */
 const step = 256;
 const maxAnchors = 1000;
+/** The total is unknown, so the progress only approaches 1. */
+const rowsAtHalfProgress = 100_000;
 
 /** @throws EtcdscopeError `snapshot.notRebuilt` with the reason `otherHistory`; the errors of reading files. */
 export function* buildHistory(history: JoinedHistory): Generator<number, void> {
@@ -32,39 +35,64 @@ export function* buildHistory(history: JoinedHistory): Generator<number, void> {
     const entry =
       log && next && next.revision > tried ? log.entryOf(next.changes.find(({ hash }) => hash !== 0)?.hash ?? 0) : 0;
     if (ended) {
-      history.startedFrom.add(ended);
-      history.skipTo(ended.revision);
-      if (log?.reaches(ended) && history.revision === ended.revision) {
-        table.replay.compactRevision = BigInt(ended.compactRevision);
-        if (ended === history.origin?.tree && history.origin.revision > ended.revision) {
-          if (next && next.revision <= history.origin.revision) {
-            throw otherHistory(log.source, ended.database.source, next.revision);
-          }
-          history.compactions.push(history.origin.revision);
-          history.moveTo(history.origin.revision, true);
-        }
-        yield* new LogRun(history, log, true).from(ended.index + 1);
-      }
+      yield* replayAfterTree(history, ended, next);
     } else if (log && next && entry > history.lastIndex && history.entriesLeft > 0) {
       tried = next.revision;
-      if (history.anchors.size < maxAnchors) {
-        history.anchors.set(entry, next.revision);
-      }
-      history.skipTo(next.revision - 1);
-      yield* doubtAfterHole(history, log, entry);
-      yield* new LogRun(history, log, false).from(entry);
+      yield* replayFromAnchor(history, log, entry, next.revision);
     } else if (next) {
       history.take(next);
     } else {
-      history.skipTo(Math.max(1, ...history.compacted.map(({ revision }) => revision)));
-      for (const key of stored.changedValues) {
-        history.disputed.add(key);
-      }
+      finishHistory(history);
       return;
     }
     if (++steps % step === 0) {
-      yield table.rows.count / (table.rows.count + 100_000);
+      yield table.rows.count / (table.rows.count + rowsAtHalfProgress);
     }
+  }
+}
+
+/** Replays the entries after the last one that a database has applied, if the log has them. */
+function* replayAfterTree(
+  history: JoinedHistory,
+  ended: StoredTree,
+  next: StoredRevision | undefined,
+): Generator<number, void> {
+  const { log, table } = history;
+  history.startedFrom.add(ended);
+  history.skipTo(ended.revision);
+  if (!log?.reaches(ended) || history.revision !== ended.revision) {
+    return;
+  }
+  table.replay.compactRevision = BigInt(ended.compactRevision);
+  if (ended === history.origin?.tree && history.origin.revision > ended.revision) {
+    if (next && next.revision <= history.origin.revision) {
+      throw otherHistory(log.source, ended.database.source, next.revision);
+    }
+    history.compactions.push(history.origin.revision);
+    history.moveTo(history.origin.revision, true);
+  }
+  yield* new LogRun(history, log, true).from(ended.index + 1);
+}
+
+/** Replays the log from an entry that writes exactly what a database has at a revision. */
+function* replayFromAnchor(
+  history: JoinedHistory,
+  log: JoinedLog,
+  entry: number,
+  revision: number,
+): Generator<number, void> {
+  if (history.anchors.size < maxAnchors) {
+    history.anchors.set(entry, revision);
+  }
+  history.skipTo(revision - 1);
+  yield* doubtAfterHole(history, log, entry);
+  yield* new LogRun(history, log, false).from(entry);
+}
+
+function finishHistory(history: JoinedHistory): void {
+  history.skipTo(Math.max(1, ...history.compacted.map(({ revision }) => revision)));
+  for (const key of history.stored.changedValues) {
+    history.disputed.add(key);
   }
 }
 

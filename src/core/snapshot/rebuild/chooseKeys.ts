@@ -65,6 +65,8 @@ export interface ChosenKeys {
 
 /** Each list must fit into a message between threads, and into a report. */
 const maxNamedKeys = 100_000;
+/** About how many bytes a record has besides its value. */
+const recordOverheadBytes = 200;
 
 /** @param numbers Those of keys in a table. */
 export function keyListOf(keys: ReplayedKeys, numbers: readonly number[]): KeyList {
@@ -72,89 +74,188 @@ export function keyListOf(keys: ReplayedKeys, numbers: readonly number[]): KeyLi
 }
 
 export function chooseKeys(history: JoinedHistory, revision: number, choices: KeyChoices): ChosenKeys {
-  const { table, trees } = history;
-  const { rows, replay } = table;
+  const { rows } = history.table;
   const { without = [], include = [], isWithoutHistory = without.length > 0 } = choices;
   const lastGap = Math.min(revision, history.gaps.findLast(({ from }) => from <= revision)?.to ?? 0);
-  // An older file has the keys that the newest one no longer has because they were deleted.
-  const newest = trees.reduce(
-    (best, tree) => (tree.revision > best.revision ? tree : best),
-    trees[0] as (typeof trees)[0],
-  );
-  const ownHolders = trees.reduce(
-    (bits, { database }, number) => (database === newest.database ? bits | (1 << number) : bits),
-    0,
-  );
-  const exactAt = history.exactAt.findLast(each => each <= revision) ?? 0;
-  const { doubtedAt, unprovenAfter } = findOpenDoubts(history, revision, exactAt);
-  const isUnproven = (row: number) =>
-    !table.has(row, mark.stored) && table.revisionOf(row) > (unprovenAfter ?? Number.POSITIVE_INFINITY);
+  const chooser = new KeyChooser(history, revision, lastGap, without, include);
+  const account = chooser.chooseAll();
+  const earliest = isWithoutHistory || without.length > 0 ? revision : lastGap;
+  const compactRevision = findCompactRevision(history, { earliest, revision, lastGap });
+  const kept = keptRows(history, chooser.current, compactRevision, revision);
+  let [count, bytes] = [0, 0];
+  for (let row = 0; row < rows.count; row++) {
+    count += kept[row] as number;
+    bytes += (kept[row] as number) * ((rows.length[row] as number) + recordOverheadBytes);
+  }
+  return {
+    account,
+    unprovenAfter: chooser.doubts.unprovenAfter,
+    compactRevision: compactRevision > 1 ? compactRevision : 0,
+    leases: chooser.leases,
+    records: readRecords(history, kept),
+    count,
+    bytes,
+  };
+}
 
-  const lists = Object.fromEntries(keyClasses.map(name => [name, { count: 0, keys: [] as Uint8Array[] }])) as Record<
-    KeyClass,
-    { count: number; keys: Uint8Array[] }
-  >;
-  const counts = { total: 0, certain: 0, unchecked: 0, omitted: 0, discardedWrites: 0 };
-  const leases = new Set<bigint>();
-  let unmatched = without;
+/** Chooses the value of each key at a revision, and sorts the uncertain keys into their classes. */
+class KeyChooser {
   /** For each key, the row of its value in the result; -1 if it has none. */
-  const current = new Int32Array(replay.keys.table.count).fill(-1);
-  for (let key = 0; key < current.length; key++) {
-    const bytes = replay.keys.bytesOf(key);
+  readonly current: Int32Array;
+  readonly leases = new Set<bigint>();
+  readonly doubts: OpenDoubts;
+  private readonly lists = createKeyLists();
+  private readonly counts = { total: 0, certain: 0, unchecked: 0, omitted: 0, discardedWrites: 0 };
+  private readonly ownHolders: number;
+  private readonly exactAt: number;
+  private unmatched: readonly Uint8Array[];
+
+  constructor(
+    private readonly history: JoinedHistory,
+    private readonly revision: number,
+    private readonly lastGap: number,
+    private readonly without: readonly Uint8Array[],
+    private readonly include: readonly Uint8Array[],
+  ) {
+    // An older file has the keys that the newest one no longer has because they were deleted.
+    this.ownHolders = findNewestHolders(history);
+    this.exactAt = history.exactAt.findLast(each => each <= revision) ?? 0;
+    this.doubts = findOpenDoubts(history, revision, this.exactAt);
+    this.unmatched = without;
+    this.current = new Int32Array(history.table.replay.keys.table.count).fill(-1);
+  }
+
+  chooseAll(): KeyAccount {
+    for (let key = 0; key < this.current.length; key++) {
+      this.choose(key);
+    }
+    this.leases.delete(0n);
+    return { ...this.counts, ...this.lists, unmatched: this.unmatched };
+  }
+
+  private choose(key: number): void {
+    const { table } = this.history;
+    const bytes = table.replay.keys.bytesOf(key);
     const isBelow = (prefix: Uint8Array) => startsWithBytes(bytes, prefix);
-    const add = (name: KeyClass) => lists[name].count++ < maxNamedKeys && lists[name].keys.push(bytes.slice());
-    let row = table.lastRowOf(key);
-    const isChangedLater = row >= 0 && table.revisionOf(row) > revision;
+    const lastRow = table.lastRowOf(key);
+    let row = this.discardLaterWrites(lastRow);
+    const isChangedLater = row !== lastRow;
+    const isMissed = table.has(row, mark.maybe);
+    row = isMissed ? (table.before[row] as number) : row;
+    const exists = row >= 0 && table.rows.isDeletion[row] === 0;
+    if (this.without.some(isBelow)) {
+      this.unmatched = this.unmatched.filter(prefix => !isBelow(prefix));
+      this.counts.omitted += exists ? 1 : 0;
+      return;
+    }
+    if (isChangedLater) {
+      this.add('discarded', bytes);
+    }
+    if (!exists) {
+      this.addIfAbsenceIsDoubted(key, row, bytes);
+      return;
+    }
+    const isBeforeGap = isMissed || this.history.lastUntil(row) < this.lastGap;
+    const isOlder = isMissed || (isBeforeGap && ((table.holders[row] as number) & this.ownHolders) === 0);
+    if (isOlder && !this.include.some(isBelow)) {
+      this.add('withheld', bytes);
+      return;
+    }
+    this.keep(key, row, bytes, this.classifyKept(key, row, isOlder, isBeforeGap));
+  }
+
+  /** Counts the changes of a key after the revision of the result, and returns the row before them. */
+  private discardLaterWrites(lastRow: number): number {
+    const { revision, counts } = this;
+    const { table } = this.history;
+    let row = lastRow;
     for (; row >= 0 && table.revisionOf(row) > revision; row = table.before[row] as number) {
       counts.discardedWrites += table.has(row, mark.inferred) ? 0 : 1;
     }
-    const isMissed = table.has(row, mark.maybe);
-    row = isMissed ? (table.before[row] as number) : row;
-    const exists = row >= 0 && rows.isDeletion[row] === 0;
-    if (without.some(isBelow)) {
-      unmatched = unmatched.filter(prefix => !isBelow(prefix));
-      counts.omitted += exists ? 1 : 0;
-      continue;
+    return row;
+  }
+
+  private addIfAbsenceIsDoubted(key: number, row: number, bytes: Uint8Array): void {
+    if (this.isEstimated(row)) {
+      this.add('estimated', bytes);
+    } else if (this.hasOpenDoubt(key, row)) {
+      this.add('lost', bytes);
     }
-    if (isChangedLater) {
-      add('discarded');
+  }
+
+  private classifyKept(key: number, row: number, isOlder: boolean, isBeforeGap: boolean): KeyClass | undefined {
+    if (this.history.table.has(row, mark.suspect)) {
+      return 'suspect';
     }
-    const isEstimated = (table.has(row, mark.estimated) && table.revisionOf(row) > exactAt) || isUnproven(row);
-    const isDoubted = isEstimated || (doubtedAt.get(key) ?? -1) >= (row < 0 ? 0 : history.lastUntil(row));
-    if (!exists) {
-      if (isDoubted) {
-        add(isEstimated ? 'estimated' : 'lost');
-      }
-      continue;
+    if (isOlder) {
+      return 'included';
     }
-    const isBeforeGap = isMissed || history.lastUntil(row) < lastGap;
-    const isOlder = isMissed || (isBeforeGap && ((table.holders[row] as number) & ownHolders) === 0);
-    if (isOlder && !include.some(isBelow)) {
-      add('withheld');
-      continue;
+    if (isBeforeGap) {
+      return 'outdated';
     }
-    const doubt = table.has(row, mark.suspect)
-      ? 'suspect'
-      : isOlder
-        ? 'included'
-        : isBeforeGap
-          ? 'outdated'
-          : isDoubted
-            ? 'estimated'
-            : undefined;
+    return this.isEstimated(row) || this.hasOpenDoubt(key, row) ? 'estimated' : undefined;
+  }
+
+  private keep(key: number, row: number, bytes: Uint8Array, doubt: KeyClass | undefined): void {
+    const { history, counts } = this;
+    const { table } = history;
     if (doubt) {
-      add(doubt);
+      this.add(doubt, bytes);
     }
     counts.total++;
     counts.certain += doubt || history.disputed.has(key) || history.dependsOnOrigin(row) ? 0 : 1;
     counts.unchecked += table.has(row, mark.verified) ? 0 : 1;
-    current[key] = row;
-    leases.add(rows.lease[row] as bigint);
+    this.current[key] = row;
+    this.leases.add(table.rows.lease[row] as bigint);
   }
-  leases.delete(0n);
 
-  // etcd counts the versions of a key from its first record, so history may begin only where all numbers are right.
-  let compactRevision = isWithoutHistory || without.length > 0 ? revision : lastGap;
+  private isEstimated(row: number): boolean {
+    const { table } = this.history;
+    return (table.has(row, mark.estimated) && table.revisionOf(row) > this.exactAt) || this.isUnproven(row);
+  }
+
+  private isUnproven(row: number): boolean {
+    const { table } = this.history;
+    const { unprovenAfter = Number.POSITIVE_INFINITY } = this.doubts;
+    return !table.has(row, mark.stored) && table.revisionOf(row) > unprovenAfter;
+  }
+
+  private hasOpenDoubt(key: number, row: number): boolean {
+    return (this.doubts.doubtedAt.get(key) ?? -1) >= (row < 0 ? 0 : this.history.lastUntil(row));
+  }
+
+  private add(name: KeyClass, bytes: Uint8Array): void {
+    const list = this.lists[name];
+    if (list.count++ < maxNamedKeys) {
+      list.keys.push(bytes.slice());
+    }
+  }
+}
+
+function createKeyLists() {
+  return Object.fromEntries(keyClasses.map(name => [name, { count: 0, keys: [] as Uint8Array[] }])) as Record<
+    KeyClass,
+    { count: number; keys: Uint8Array[] }
+  >;
+}
+
+/** Returns a bit for each tree of the newest file, by its number. */
+function findNewestHolders({ trees }: JoinedHistory): number {
+  const newest = trees.reduce(
+    (best, tree) => (tree.revision > best.revision ? tree : best),
+    trees[0] as (typeof trees)[0],
+  );
+  return trees.reduce((bits, { database }, number) => (database === newest.database ? bits | (1 << number) : bits), 0);
+}
+
+/** etcd counts the versions of a key from its first record, so history may begin only where all numbers are right. */
+function findCompactRevision(
+  history: JoinedHistory,
+  { earliest, revision, lastGap }: { earliest: number; revision: number; lastGap: number },
+): number {
+  const { table, trees } = history;
+  const { rows } = table;
+  let compactRevision = earliest;
   for (const compacted of [...trees.map(tree => tree.compactRevision), ...history.compactions]) {
     compactRevision = compacted <= revision ? Math.max(compactRevision, compacted) : compactRevision;
   }
@@ -169,41 +270,34 @@ export function chooseKeys(history: JoinedHistory, revision: number, choices: Ke
       compactRevision = Math.max(compactRevision, table.revisionOf(row));
     }
   }
-  const kept = keptRows(history, current, compactRevision, revision);
-  let [count, bytes] = [0, 0];
+  return compactRevision;
+}
+
+function* readRecords({ table }: JoinedHistory, kept: Uint8Array): Generator<WrittenRecord, void> {
+  const { rows, replay } = table;
   for (let row = 0; row < rows.count; row++) {
-    count += kept[row] as number;
-    bytes += (kept[row] as number) * ((rows.length[row] as number) + 200);
-  }
-  function* records(): Generator<WrittenRecord, void> {
-    for (let row = 0; row < rows.count; row++) {
-      if (kept[row] === 1) {
-        const isDeletion = rows.isDeletion[row] === 1;
-        yield {
-          key: replay.keys.bytesOf(rows.key[row] as number),
-          value: isDeletion ? noValue : table.valueOf(row),
-          modRevision: rows.revision[row] as bigint,
-          createRevision: rows.createRevision[row] as bigint,
-          version: rows.version[row] as bigint,
-          lease: rows.lease[row] as bigint,
-          isDeletion,
-        };
-      }
+    if (kept[row] === 1) {
+      const isDeletion = rows.isDeletion[row] === 1;
+      yield {
+        key: replay.keys.bytesOf(rows.key[row] as number),
+        value: isDeletion ? noValue : table.valueOf(row),
+        modRevision: rows.revision[row] as bigint,
+        createRevision: rows.createRevision[row] as bigint,
+        version: rows.version[row] as bigint,
+        lease: rows.lease[row] as bigint,
+        isDeletion,
+      };
     }
   }
-  return {
-    account: { ...counts, ...lists, unmatched },
-    unprovenAfter,
-    compactRevision: compactRevision > 1 ? compactRevision : 0,
-    leases,
-    records: records(),
-    count,
-    bytes,
-  };
+}
+
+interface OpenDoubts {
+  readonly doubtedAt: ReadonlyMap<number, number>;
+  readonly unprovenAfter: number | undefined;
 }
 
 /** Returns the doubts that matter for a result at a revision: for each key the last one, and the first that affects all later writes. */
-function findOpenDoubts(history: JoinedHistory, revision: number, exactAt: number) {
+function findOpenDoubts(history: JoinedHistory, revision: number, exactAt: number): OpenDoubts {
   const lastBefore = revision === history.revision ? revision : revision - 1;
   const isOpen = (doubt: Omit<Doubt, 'key'>) => doubt.revision <= lastBefore && !history.isSuperseded(doubt, revision);
   const assumptions = history.assumptions.filter(isOpen).sort((a, b) => a.revision - b.revision);
@@ -236,9 +330,11 @@ function keptRows(
     // Like etcd since 3.5.16, this keeps a deletion at the compaction itself, for watches that begin there.
     const isLastDeletion =
       rows.isDeletion[row] === 1 && table.revisionOf(row) === compactRevision && !table.has(row, mark.inferred);
-    const first = isLastDeletion ? row : !isChanged ? (current[key] as number) : rows.isDeletion[row] === 0 ? row : -1;
-    if (first >= 0) {
-      kept[first] = 1;
+    const currentRow = current[key] as number;
+    if (isLastDeletion || (isChanged && rows.isDeletion[row] === 0)) {
+      kept[row] = 1;
+    } else if (!isChanged && currentRow >= 0) {
+      kept[currentRow] = 1;
     }
   }
   return kept;

@@ -36,7 +36,10 @@ export function guessWrite(history: KnownHistory, request: LoggedRequest, source
   const last = table.lastRowOf(key);
   const named = Number(guard.number);
   const isMissed = table.has(last, mark.maybe);
-  const knownUntil = last < 0 ? 0 : isMissed ? table.revisionOf(table.before[last] as number) : history.lastUntil(last);
+  let knownUntil = 0;
+  if (last >= 0) {
+    knownUntil = isMissed ? table.revisionOf(table.before[last] as number) : history.lastUntil(last);
+  }
   const isUnknown = knownUntil < (gaps.at(-1)?.to ?? 0) || table.has(last, mark.estimated);
   const isAssumed =
     isUnknown && (guard.target === 'version' || named === 0 || (named > knownUntil && named <= revision));

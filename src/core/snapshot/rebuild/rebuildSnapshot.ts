@@ -98,12 +98,13 @@ async function openSources(
           return { digest: 'absent' as const };
         },
       );
+      const kineDigest = kine?.isCorrupted ? 'wrong' : 'absent';
       databases.push({
         ...file,
         source,
         hasLog: log !== undefined,
         walFile: kine?.walFile,
-        digest: kine ? (kine.isCorrupted ? 'wrong' : 'absent') : digest,
+        digest: kine ? kineDigest : digest,
       });
     }
     if (log !== undefined) {

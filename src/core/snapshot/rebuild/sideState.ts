@@ -191,13 +191,14 @@ export class SideState {
     auth = areUsersDisputed && logged.withoutPassword.length === 0 ? logged : auth;
     const isOfOtherRevision =
       !isReplayed && stored?.revision !== revision && (auth?.isUsed || (log?.authChanges.length ?? 0) > 0);
+    const otherRevision = isOfOtherRevision ? stored?.revision : undefined;
     const included = (isReplayed ? index : stored?.index) ?? 0;
     return {
       auth,
       areUsersDisputed,
       discardedUserChanges:
         log?.authChanges.filter(each => each.index > included && each.index <= log.last).length ?? 0,
-      usersFrom: !auth ? ('lost' as const) : isOfOtherRevision ? stored?.revision : undefined,
+      usersFrom: auth ? otherRevision : ('lost' as const),
     };
   }
 }

@@ -83,40 +83,18 @@ export class StoredRevisions {
     const having = this.trees.filter(({ row }) => row && order(row, position) === 0);
     const tree = having.reduce((best, next) => (trustIn(next) > trustIn(best) ? next : best));
     const row = tree.row as TreeRow;
-    let value: StoredChange['value'] =
-      tree.database.digest === 'right'
-        ? 'verified'
-        : row.hasEmptyPage || tree.database.digest === 'wrong'
-          ? 'suspect'
-          : 'unchecked';
+    let value = judgeByDigest(row, tree.database);
     let [holders, isRemoved] = [0, false];
     for (const [number, other] of this.trees.entries()) {
       if (other.kind === 'stray') {
         continue;
       }
-      const isOtherFile = other.database !== tree.database && tree.kind !== 'stray';
       if (having.includes(other)) {
         holders |= 1 << number;
-        const isSame = other === tree || this.compare(tree, other);
-        if (isOtherFile) {
-          this.related.add(tree.database).add(other.database);
-        }
-        value =
-          !isOtherFile || value === 'verified'
-            ? value
-            : isSame && !row.hasEmptyPage
-              ? 'verified'
-              : other.row?.hasEmptyPage
-                ? value
-                : 'suspect';
-      } else if (other.row ? !rangeWith(other.holes, row.revision) : other.hasEnded && row.revision <= other.revision) {
+        value = this.judgeByCopy(value, tree, other);
+      } else if (coversRevision(other, row.revision)) {
         isRemoved = true;
-        // A compaction keeps whatever a later one keeps. Only whether it keeps a deletion depends on the release.
-        const isKept =
-          row.revision > other.compactRevision || (!row.isDeletion && other.compactRevision <= tree.finishedCompaction);
-        if (isOtherFile && isKept) {
-          throw otherHistory(tree.database.source, other.database.source, row.revision);
-        }
+        throwUnlessCompacted(row, tree, other);
       }
     }
     const isKnown = holders !== 0 || !isRemoved;
@@ -128,6 +106,19 @@ export class StoredRevisions {
       each.advance();
     }
     return change;
+  }
+
+  /** Returns how certain a value is after a comparison with a tree that has the same change. Records their files as related. */
+  private judgeByCopy(value: StoredChange['value'], tree: StoredTree, other: StoredTree): StoredChange['value'] {
+    const isSame = other === tree || this.compare(tree, other);
+    if (!isOtherFile(tree, other)) {
+      return value;
+    }
+    this.related.add(tree.database).add(other.database);
+    if (value === 'verified' || (isSame && !tree.row?.hasEmptyPage)) {
+      return 'verified';
+    }
+    return other.row?.hasEmptyPage ? value : 'suspect';
   }
 
   /** Returns true if two trees have the same value in their current rows. */
@@ -152,6 +143,32 @@ export class StoredRevisions {
       }
     }
     return false;
+  }
+}
+
+function judgeByDigest(row: TreeRow, { digest }: DatabaseFile): StoredChange['value'] {
+  if (digest === 'right') {
+    return 'verified';
+  }
+  return row.hasEmptyPage || digest === 'wrong' ? 'suspect' : 'unchecked';
+}
+
+function isOtherFile(tree: StoredTree, other: StoredTree): boolean {
+  return other.database !== tree.database && tree.kind !== 'stray';
+}
+
+/** Returns true if neither a hole nor its end explains why a tree lacks a change of the revision that is being merged. */
+function coversRevision(tree: StoredTree, revision: number): boolean {
+  return tree.row ? !rangeWith(tree.holes, revision) : tree.hasEnded && revision <= tree.revision;
+}
+
+/** Throws if a different file lacks a row that its compaction would have kept. */
+function throwUnlessCompacted(row: TreeRow, tree: StoredTree, other: StoredTree): void {
+  // A compaction keeps whatever a later one keeps. Only whether it keeps a deletion depends on the release.
+  const isKept =
+    row.revision > other.compactRevision || (!row.isDeletion && other.compactRevision <= tree.finishedCompaction);
+  if (isOtherFile(tree, other) && isKept) {
+    throw otherHistory(tree.database.source, other.database.source, row.revision);
   }
 }
 

@@ -101,15 +101,12 @@ export class StoredTree {
   advance(): void {
     let isAfterHole = false;
     for (;;) {
-      if (this.rows.length === 0) {
-        const leaf = this.leaves.next();
-        if (leaf.done) {
-          this.row = undefined;
-          appendRange(this.holes, isAfterHole ? this.last.revision : 1, isAfterHole ? Number.POSITIVE_INFINITY : 0);
-          return;
+      if (this.rows.length === 0 && !this.readNextRows()) {
+        this.row = undefined;
+        if (isAfterHole) {
+          appendRange(this.holes, this.last.revision, Number.POSITIVE_INFINITY);
         }
-        this.rows = leaf.value ? this.rowsOf(leaf.value).reverse() : [undefined];
-        continue;
+        return;
       }
       const row = this.rows.pop();
       const { revision, change } = this.last;
@@ -117,22 +114,40 @@ export class StoredTree {
         isAfterHole = true;
         continue;
       }
-      const isNext =
-        row.revision === revision ? row.change === change + 1 : row.change === 0 && row.revision <= this.revision + 1;
-      // Since its last compaction, etcd keeps every change. A copy of a file in use can lack some although each page is readable.
-      row.isAfterHole = isAfterHole || (row.revision > this.compactRevision && !isNext);
-      if (row.isAfterHole) {
-        appendRange(this.holes, revision, row.change === 0 ? Math.max(revision, row.revision - 1) : row.revision);
-        isAfterHole = false;
-      }
-      this.last = row;
-      this.revision = Math.max(this.revision, row.revision);
+      this.moveTo(row, isAfterHole);
+      isAfterHole = false;
       // A restore with `--bump-revision` writes an entry without a key.
       if (row.key.end > row.key.start) {
         this.row = row;
         return;
       }
     }
+  }
+
+  /** Reads leaves until one has rows or is unreadable. Returns false at the end of the tree. */
+  private readNextRows(): boolean {
+    while (this.rows.length === 0) {
+      const leaf = this.leaves.next();
+      if (leaf.done) {
+        return false;
+      }
+      this.rows = leaf.value ? this.rowsOf(leaf.value).reverse() : [undefined];
+    }
+    return true;
+  }
+
+  /** Makes a row the last one that was read, and records the hole before it, if any. */
+  private moveTo(row: TreeRow, isAfterHole: boolean): void {
+    const { revision, change } = this.last;
+    const isNext =
+      row.revision === revision ? row.change === change + 1 : row.change === 0 && row.revision <= this.revision + 1;
+    // Since its last compaction, etcd keeps every change. A copy of a file in use can lack some although each page is readable.
+    row.isAfterHole = isAfterHole || (row.revision > this.compactRevision && !isNext);
+    if (row.isAfterHole) {
+      appendRange(this.holes, revision, row.change === 0 ? Math.max(revision, row.revision - 1) : row.revision);
+    }
+    this.last = row;
+    this.revision = Math.max(this.revision, row.revision);
   }
 
   /** Yields the leaves in order, and undefined in the place of those that are unreadable. */

@@ -286,7 +286,10 @@ function without(
 
 /** Returns the first key after a range; undefined if there is none. */
 function endOf({ key, rangeEnd }: Omit<Permission, 'type'>): Uint8Array | undefined {
-  return rangeEnd.length === 0 ? nextKey(key) : equalBytes(rangeEnd, endOfKeyspace) ? undefined : rangeEnd;
+  if (rangeEnd.length === 0) {
+    return nextKey(key);
+  }
+  return equalBytes(rangeEnd, endOfKeyspace) ? undefined : rangeEnd;
 }
 
 function isBefore(key: Uint8Array | undefined, end: Uint8Array | undefined): boolean {

@@ -85,7 +85,10 @@ function* compareEnd(
     const ahead = guard?.target === 'mod' ? guard.number - newest.revision : 0n;
     isOutdated ||= isKnown && ahead > 0n && ahead <= BigInt(writes);
   });
-  return writes < minWrites && !isOutdated && !lacksLast ? 'same' : isKnown ? 'torn' : 'foreign';
+  if (writes < minWrites && !isOutdated && !lacksLast) {
+    return 'same';
+  }
+  return isKnown ? 'torn' : 'foreign';
 }
 
 /**

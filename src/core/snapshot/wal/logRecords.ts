@@ -9,7 +9,7 @@ export const recordType = { metadata: 1, entry: 2, hardState: 3, checksum: 4, sn
 const maxRecord = 32 * 1024 * 1024;
 
 /** The length before each record. Records are padded to a multiple of it. */
-const frameBytes = 8;
+export const frameBytes = 8;
 
 /** The number of bytes after the last record that must be zero. */
 const maxChecked = 256 * 1024;

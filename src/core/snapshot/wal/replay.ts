@@ -220,7 +220,10 @@ export class Replay {
     const { revision, createRevision, version, lease } = this.rows;
     const column = { mod: revision, create: createRevision, version, lease }[target];
     const stored = row === undefined ? 0n : (column[row] as bigint);
-    return stored < number ? -1 : stored > number ? 1 : 0;
+    if (stored < number) {
+      return -1;
+    }
+    return stored > number ? 1 : 0;
   }
 
   private countCompared(size: number): void {
