@@ -125,7 +125,8 @@ export function withValueAt(
   }
   const child = withValueAt(childOf(value, name), rest, replacement);
   if (Array.isArray(value)) {
-    return value.flatMap((item, index) => (index !== name ? [item] : child === undefined ? [] : [child]));
+    const replacing = child === undefined ? [] : [child];
+    return value.flatMap((item, index) => (index === name ? replacing : [item]));
   }
   const { [name]: _, ...others } = objectAt(value);
   return child === undefined ? others : { ...objectAt(value), [name]: child };

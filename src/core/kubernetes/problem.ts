@@ -82,7 +82,10 @@ export function pathText(path: readonly (string | number)[]): string {
         return `[${part}]`;
       }
       const name = part.length > maxNameLength ? `${part.slice(0, maxNameLength)}…` : part;
-      return /^[\w-]+$/.test(name) ? (index === 0 ? name : `.${name}`) : `[${JSON.stringify(name)}]`;
+      if (!/^[\w-]+$/.test(name)) {
+        return `[${JSON.stringify(name)}]`;
+      }
+      return index === 0 ? name : `.${name}`;
     })
     .join('');
 }

@@ -169,12 +169,13 @@ function entryOf(line: string): AuditEntry | undefined {
   const [from, to] = [timeAt(event, 'requestReceivedTimestamp'), timeAt(event, 'stageTimestamp')];
   const code = numberAt(event, 'responseStatus', 'code') ?? 0;
   // An apply can create an object.
-  const verb = code === 201 ? 'created' : actions.get(text('verb'));
-  const action = subresource === 'eviction' ? 'deleted' : subresource === '' ? verb : 'changed';
+  const verb = code === httpStatus.created ? 'created' : actions.get(text('verb'));
+  const actionOfSubresource = subresource === 'eviction' ? 'deleted' : 'changed';
+  const action = subresource === '' ? verb : actionOfSubresource;
   const isStored =
     /^(|status|scale|binding|eviction|finalize|ephemeralcontainers|resize|approval)$/.test(subresource) &&
     !/^(events|leases|\w*reviews|)$/.test(resource);
-  const isTimedOut = code === 504;
+  const isTimedOut = code === httpStatus.gatewayTimeout;
   const isDone =
     text('stage') === 'ResponseComplete' &&
     ((code >= 200 && code < 300) || isTimedOut) &&
@@ -197,6 +198,8 @@ function entryOf(line: string): AuditEntry | undefined {
     revision,
   };
 }
+
+const httpStatus = { created: 201, gatewayTimeout: 504 } as const;
 
 /** Returns the key of the object of an entry, relative to the prefix of its API server. */
 export function keyPathOf({ group, resource, namespace, name }: AuditEntry): string {
@@ -273,15 +276,11 @@ export function userOf(entries: EntriesById, write: SoughtWrite, etcdPrefixes: E
     // Any request for this object would match.
     return undefined;
   }
-  const timely = isExact ? [exact] : within(0).length > 0 ? within(0) : within(tolerance);
-  const named = timely.filter(({ name }) => name !== '');
-  // Without a time, the deletion is the last one. A garbage collector or a kubelet only finishes what the first request has begun.
-  const created = own.findLast(entry => entry.name !== '' && entry.action === 'created' && entry.from <= to)?.from ?? 0;
-  const request = named.find(entry => entry.from >= created);
-  const ofCollection = timely.findLast(entry => entry.name === '' && entry.from <= (request?.from ?? entry.from));
-  const isBegun = request?.manager === 'kubelet' && ofCollection !== undefined && ofCollection.from >= created;
-  const ofDeletion = isBegun ? ofCollection : (request ?? ofCollection);
-  const found = action === 'deleted' ? [ofDeletion ?? []].flat() : named.length > 0 ? named : timely;
+  let timely = isExact ? [exact] : within(0);
+  if (timely.length === 0) {
+    timely = within(tolerance);
+  }
+  const found = action === 'deleted' ? findDeletion(own, timely, to) : preferNamed(timely);
   const names = [...new Set(found.map(({ user }) => user))];
   const [first] = found;
   return first && names.length <= maxNames
@@ -292,4 +291,20 @@ export function userOf(entries: EntriesById, write: SoughtWrite, etcdPrefixes: E
         time: found.length === 1 ? first.from : undefined,
       }
     : undefined;
+}
+
+function preferNamed(entries: readonly AuditEntry[]): readonly AuditEntry[] {
+  const named = entries.filter(({ name }) => name !== '');
+  return named.length > 0 ? named : entries;
+}
+
+/** Returns the one among the timely requests that began the deletion of an object, or none. */
+function findDeletion(own: readonly AuditEntry[], timely: readonly AuditEntry[], to: number): readonly AuditEntry[] {
+  // Without a time, the deletion is the last one. A garbage collector or a kubelet only finishes what the first request has begun.
+  const created = own.findLast(entry => entry.name !== '' && entry.action === 'created' && entry.from <= to)?.from ?? 0;
+  const request = timely.find(entry => entry.name !== '' && entry.from >= created);
+  const ofCollection = timely.findLast(entry => entry.name === '' && entry.from <= (request?.from ?? entry.from));
+  const isBegun = request?.manager === 'kubelet' && ofCollection !== undefined && ofCollection.from >= created;
+  const ofDeletion = isBegun ? ofCollection : (request ?? ofCollection);
+  return ofDeletion ? [ofDeletion] : [];
 }

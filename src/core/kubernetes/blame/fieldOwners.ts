@@ -96,5 +96,8 @@ function idOf(element: JsonObject, names: readonly string[]): string {
 }
 
 function scalarId(value: JsonValue | undefined): string {
-  return typeof value === 'string' ? `"${value}` : typeof value === 'object' ? '' : String(value);
+  if (typeof value === 'string') {
+    return `"${value}`;
+  }
+  return typeof value === 'object' ? '' : String(value);
 }

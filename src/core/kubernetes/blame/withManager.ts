@@ -90,31 +90,51 @@ function moveFields(
     if (equalJson(from, to) || untracked.test(place)) {
       continue;
     }
-    const owners = sets.filter(fields => isJsonObject(childOf(fields, name)));
-    const below = owners.map(fields => fields[name] as Fields);
-    // A manager that owns a filled field without any of its parts shows that the field is atomic, as a selector is.
-    const isAtomic = below.length > 0 && below.every(isEmpty) && !isEmpty(from ?? {});
-    const hasParts =
-      !isAtomic &&
-      !name.startsWith('v:') &&
-      depth < maxDepth &&
-      [from ?? to, to].every(value => membersOf(value, below, place));
-    const wasLeaf = below.map(isEmpty);
-    const inner = to !== undefined && hasParts ? moveFields(from, to, below, place, depth + 1) : undefined;
-    for (const [index, fields] of owners.entries()) {
-      const rest = below[index] ?? {};
-      if (!hasParts || (isEmpty(rest) && !wasLeaf[index])) {
-        delete fields[name];
-      } else if (Object.keys(rest).join() === '.') {
-        setProperty(fields, name, {});
-      }
-    }
-    const whole = from === undefined && inner ? { '.': {}, ...inner } : inner;
-    if (to !== undefined && (whole || !hasParts || from === undefined)) {
-      setProperty(taken, name, whole ?? {});
+    const set = moveMember({ name, from, to, place }, sets, depth);
+    if (set) {
+      setProperty(taken, name, set);
     }
   }
   return isEmpty(taken) ? undefined : taken;
+}
+
+interface ChangedMember {
+  /** Its name in FieldsV1. */
+  readonly name: string;
+  readonly from: JsonValue | undefined;
+  readonly to: JsonValue | undefined;
+  readonly place: string;
+}
+
+/** Takes one part of a field from its managers. Returns what the edit has set; undefined if it has set nothing. */
+function moveMember(member: ChangedMember, sets: readonly Fields[], depth: number): Fields | undefined {
+  const { name, from, to, place } = member;
+  const owners = sets.filter(fields => isJsonObject(childOf(fields, name)));
+  const below = owners.map(fields => fields[name] as Fields);
+  const hasParts = depth < maxDepth && isOwnedInParts(member, below);
+  const wasLeaf = below.map(isEmpty);
+  const inner = to !== undefined && hasParts ? moveFields(from, to, below, place, depth + 1) : undefined;
+  for (const [index, fields] of owners.entries()) {
+    const rest = below[index] ?? {};
+    if (!hasParts || (isEmpty(rest) && !wasLeaf[index])) {
+      delete fields[name];
+    } else if (Object.keys(rest).join() === '.') {
+      setProperty(fields, name, {});
+    }
+  }
+  if (to === undefined) {
+    return undefined;
+  }
+  if (from === undefined) {
+    return inner ? { '.': {}, ...inner } : {};
+  }
+  return hasParts ? inner : {};
+}
+
+function isOwnedInParts({ name, from, to, place }: ChangedMember, below: readonly Fields[]): boolean {
+  // A manager that owns a filled field without any of its parts shows that the field is atomic, as a selector is.
+  const isAtomic = below.length > 0 && below.every(isEmpty) && !isEmpty(from ?? {});
+  return !isAtomic && !name.startsWith('v:') && [from ?? to, to].every(value => membersOf(value, below, place));
 }
 
 function isEmpty(value: JsonValue): boolean {
@@ -135,10 +155,7 @@ function membersOf(
   }
   const known = sets.flatMap(fields => Object.keys(fields)).filter(name => /^[kv]:/.test(name));
   const keyed = known.find(name => name.startsWith('k:'));
-  const inPod =
-    /^spec\.((jobTemplate\.spec\.)?template\.spec\.)?((initC|c)ontainers\.)?\w+$/.test(path) &&
-    /template|ontainers\./.test(path);
-  const names = keyed ? keysIn(keyed) : inPod ? podListKeys.get(path.slice(path.lastIndexOf('.') + 1)) : undefined;
+  const names = keyed ? keysIn(keyed) : findPodListKeys(path);
   const isSet = known.length > 0 ? !keyed : path === 'metadata.finalizers';
   const members = new Map<string, JsonValue>();
   for (const element of value as readonly JsonValue[]) {
@@ -153,6 +170,13 @@ function membersOf(
     members.set(keys ? `k:${JSON.stringify(Object.fromEntries(keys))}` : `v:${JSON.stringify(element)}`, element);
   }
   return names || isSet ? members : undefined;
+}
+
+function findPodListKeys(path: string): readonly string[] | undefined {
+  const inPod =
+    /^spec\.((jobTemplate\.spec\.)?template\.spec\.)?((initC|c)ontainers\.)?\w+$/.test(path) &&
+    /template|ontainers\./.test(path);
+  return inPod ? podListKeys.get(path.slice(path.lastIndexOf('.') + 1)) : undefined;
 }
 
 function keysIn(member: string): readonly string[] {

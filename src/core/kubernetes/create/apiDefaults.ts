@@ -138,12 +138,11 @@ export function withDefaults(type: MessageType, object: JsonObject): JsonObject 
     const { message, shape } = fields.get(name) ?? {};
     if (message?.json === 'object') {
       const inside = (item: JsonValue) => (isJsonObject(item) ? withDefaults(message, item) : item);
-      completed[name] =
-        shape === 'map' && isJsonObject(value)
-          ? Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inside(item)]))
-          : Array.isArray(value)
-            ? value.map(inside)
-            : inside(value);
+      if (shape === 'map' && isJsonObject(value)) {
+        completed[name] = Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inside(item)]));
+      } else {
+        completed[name] = Array.isArray(value) ? value.map(inside) : inside(value);
+      }
     }
   }
   return completed;

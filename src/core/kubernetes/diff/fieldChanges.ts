@@ -12,7 +12,14 @@ import {
   shownPair,
   shownValue,
 } from '../secrets/shownValue';
-import { changedLines, type FieldChange, hasLines, type MatchingBudget, newMatchingBudget } from './lineChanges';
+import {
+  changedLines,
+  classifyChange,
+  type FieldChange,
+  hasLines,
+  type MatchingBudget,
+  newMatchingBudget,
+} from './lineChanges';
 
 export interface FieldChanges {
   /** The most informative fields first. */
@@ -209,7 +216,7 @@ function report(walk: Walk, path: Path, before: JsonValue | undefined, after: Js
     return;
   }
   collect(walk, path, () => {
-    const what = before === undefined ? 'added' : after === undefined ? 'removed' : 'changed';
+    const what = classifyChange(before, after);
     if (!isHidden()) {
       return {
         what,
@@ -257,14 +264,16 @@ const companions = new Set([
   'lastProbeTime',
 ]);
 
+const fieldRank = { desiredState: 0, status: 1, metadata: 2, companion: 4 } as const;
+
 /** Returns the sort order of a field: the desired state first, then `status`, then `metadata`. Companions come last. */
 function rankOf(path: Path): number {
   const [root] = path;
   const last = path.at(-1);
   if (typeof last === 'string' && companions.has(last)) {
-    return 4;
+    return fieldRank.companion;
   }
-  return root === 'metadata' ? 2 : root === 'status' ? 1 : 0;
+  return root === 'metadata' || root === 'status' ? fieldRank[root] : fieldRank.desiredState;
 }
 
 /** Returns the value that identifies a list element if it is short and not a uid, otherwise the index. */

@@ -67,7 +67,10 @@ function beginsLikeJson({ format, text = '' }: DecodedValue): boolean {
 
 function scalarTypeOf(value: DecodedValue | undefined): JsonType {
   const text = value?.text?.trim() ?? '';
-  return /^-?\d+(?:\.\d+)?$/.test(text) ? 'number' : /^(?:true|false)$/.test(text) ? 'boolean' : 'string';
+  if (/^-?\d+(?:\.\d+)?$/.test(text)) {
+    return 'number';
+  }
+  return /^(?:true|false)$/.test(text) ? 'boolean' : 'string';
 }
 
 function typeChanges(
@@ -99,15 +102,28 @@ function typesIn(decoded: DecodedValue | undefined): ReadonlyMap<string, Readonl
     if (value === null || left-- <= 0 || path.length > maxDepth) {
       return;
     }
-    const type = Array.isArray(value) ? 'array' : typeof value === 'bigint' ? 'number' : (typeof value as JsonType);
+    const type = nameJsonType(value);
     const field = pathText(path.map(part => (typeof part === 'number' ? 0 : part)));
     const types = fields.get(field) ?? new Map<JsonType, FieldPath>();
     fields.set(field, types.set(type, types.get(type) ?? path));
-    const children = Array.isArray(value) ? value.entries() : isJsonObject(value) ? Object.entries(value) : [];
-    for (const [name, child] of children) {
+    for (const [name, child] of listChildren(value)) {
       visit(child, [...path, name]);
     }
   };
   visit((decoded?.format === 'json' && decoded.object) || null, []);
   return fields;
+}
+
+function nameJsonType(value: NonNullable<JsonValue>): JsonType {
+  if (Array.isArray(value)) {
+    return 'array';
+  }
+  return typeof value === 'bigint' ? 'number' : (typeof value as JsonType);
+}
+
+function listChildren(value: JsonValue): Iterable<readonly [string | number, JsonValue]> {
+  if (Array.isArray(value)) {
+    return value.entries();
+  }
+  return isJsonObject(value) ? Object.entries(value) : [];
 }

@@ -51,9 +51,16 @@ export function changedLines(
   const isHidden = namesSecret(before) || namesSecret(after);
   return compareLines(before, after, budget).map(change => () => ({
     line: change.line,
-    what: change.before === undefined ? 'added' : change.after === undefined ? 'removed' : 'changed',
+    what: classifyChange(change.before, change.after),
     ...(!isHidden && shownPair(...withoutIndentation(change))),
   }));
+}
+
+export function classifyChange(before: unknown, after: unknown): FieldChange['what'] {
+  if (before === undefined) {
+    return 'added';
+  }
+  return after === undefined ? 'removed' : 'changed';
 }
 
 /** Returns both lines without their common leading whitespace. */

@@ -114,7 +114,10 @@ function valueProposals(shape: FieldShape | undefined, text: ObjectText): readon
 }
 
 export function scalarText(value: JsonValue, { isJson }: ObjectText): string {
-  return typeof value !== 'string' ? String(value) : isJson ? JSON.stringify(value) : yamlText(value);
+  if (typeof value !== 'string') {
+    return String(value);
+  }
+  return isJson ? JSON.stringify(value) : yamlText(value);
 }
 
 /** Where the objects are that a field can refer to. */

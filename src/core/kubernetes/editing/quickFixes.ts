@@ -35,9 +35,12 @@ export function quickFixesAt(text: ObjectText, root: FieldShape, line: number, c
       return name === undefined ? [] : [{ kind: 'replace', place: ofName, text: scalarText(name, text) }];
     }
     case 'notSupported': {
-      const values = (shape?.values ?? []).filter(value => typeof value === 'string').filter(value => value !== '');
+      if (shape?.form !== 'scalar') {
+        return [];
+      }
+      const values = (shape.values ?? []).filter(value => typeof value === 'string').filter(value => value !== '');
       const meant = nearest(unquoted(written), values);
-      const offered = shape?.form !== 'scalar' ? [] : meant === undefined ? values.slice(0, maxValues) : [meant];
+      const offered = meant === undefined ? values.slice(0, maxValues) : [meant];
       return offered.map(value => ({ kind: 'replace', place, text: scalarText(value, text) }));
     }
     case 'wrongType':

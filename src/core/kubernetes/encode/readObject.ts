@@ -132,8 +132,11 @@ class ObjectReader {
         return value === undefined ? undefined : onlyField(type, { [field.name]: value });
       }
     }
+    if (type.json === 'list') {
+      return this.wrong(node, 'list');
+    }
     const isOrList = type.fields.some(field => field?.shape === 'list');
-    return this.wrong(node, type.json === 'list' ? 'list' : isOrList ? 'objectOrList' : 'objectOrBoolean');
+    return this.wrong(node, isOrList ? 'objectOrList' : 'objectOrBoolean');
   }
 
   private scalar(

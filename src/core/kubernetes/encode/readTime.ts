@@ -81,7 +81,10 @@ export function parseDuration(text: string): bigint | undefined {
     const size = nanosecondsOf.get(unit) ?? 0n;
     total += (BigInt(whole + fraction) * size) / 10n ** BigInt(fraction.length);
   }
-  return total > largestDuration ? undefined : sign === '-' ? -total : total;
+  if (total > largestDuration) {
+    return undefined;
+  }
+  return sign === '-' ? -total : total;
 }
 
 /** Formats a duration as Go prints it: `1h30m0s`. */

@@ -13,16 +13,20 @@ import type { MapNode, TextNode } from './textNode';
 
 const magic = bytesFromText('k8s\0');
 
+/** The field numbers of runtime.Unknown. */
+const envelopeField = { typeMeta: 1, raw: 2 } as const;
+
 /** Replaces the message in an envelope. Type, encoding and everything else in the envelope are kept. */
 export function replaceMessage(value: Uint8Array, message: Uint8Array): Uint8Array {
   const spans = readSpans(value, magic.length, value.length);
   // If there are several, the last one counts. If there is none, the message is inserted after the type.
-  const raw = spans.findLast(({ number, wire }) => number === 2 && wire === wireType.bytes);
-  const place = raw ?? spans.findLast(({ number }) => number === 1);
+  const raw = spans.findLast(({ number, wire }) => number === envelopeField.raw && wire === wireType.bytes);
+  const place = raw ?? spans.findLast(({ number }) => number === envelopeField.typeMeta);
+  const restStart = place ? place.end : magic.length;
   const writer = new ByteWriter();
-  writer.copy(value, 0, raw ? raw.start : place ? place.end : magic.length);
-  writer.bytesField(2, message);
-  writer.copy(value, place ? place.end : magic.length, value.length);
+  writer.copy(value, 0, raw ? raw.start : restStart);
+  writer.bytesField(envelopeField.raw, message);
+  writer.copy(value, restStart, value.length);
   return writer.finish();
 }
 
@@ -139,7 +143,12 @@ function indented(json: string, indentation: string, maxLength: number): string 
     text += isFirst ? newLine() : '';
     isFirst = part === '{' || part === '[';
     depth += isFirst ? 1 : 0;
-    text += part === ',' ? part + newLine() : part === ':' ? ': ' : part;
+    text += part;
+    if (part === ',') {
+      text += newLine();
+    } else if (part === ':') {
+      text += ' ';
+    }
   }
   return text;
 }

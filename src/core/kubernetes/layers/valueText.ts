@@ -19,17 +19,15 @@ export function textOfContent(decoded: DecodedValue): string {
 
 /** Returns the YAML of an object without the escapes of its quoted strings, in the same lines; empty if it has none. */
 export function unescapedYaml(yaml: string): string {
-  const plain = yaml
-    .split('\n')
-    .map(line =>
-      line.endsWith('"')
-        ? line.replaceAll(/\\["\\t]/g, each => JSON.parse(`"${each}"`))
-        : line.endsWith("'")
-          ? line.replaceAll("''", "'")
-          : line,
-    )
-    .join('\n');
+  const plain = yaml.split('\n').map(unescapeLine).join('\n');
   return plain === yaml ? '' : plain;
+}
+
+function unescapeLine(line: string): string {
+  if (line.endsWith('"')) {
+    return line.replaceAll(/\\["\\t]/g, each => JSON.parse(`"${each}"`));
+  }
+  return line.endsWith("'") ? line.replaceAll("''", "'") : line;
 }
 
 /** Returns true if a value can contain a text that {@link textOfContent} lacks: one in a different encoding than UTF-8, or in unknown bytes. */

@@ -21,11 +21,14 @@ const cleaners: Readonly<Record<string, (object: JsonObject) => JsonObject>> = {
 export function cleanedFields(object: JsonObject, kind: string): CleanedObject {
   const clean = Object.hasOwn(cleaners, kind) ? cleaners[kind] : undefined;
   const cleaned = clean ? clean(object) : object;
-  return {
-    object: cleaned,
-    notes:
-      kind === 'PersistentVolumeClaim' ? volumeNotes(object) : kind === 'Service' ? addressNotes(object, cleaned) : [],
-  };
+  switch (kind) {
+    case 'PersistentVolumeClaim':
+      return { object: cleaned, notes: volumeNotes(object) };
+    case 'Service':
+      return { object: cleaned, notes: addressNotes(object, cleaned) };
+    default:
+      return { object: cleaned, notes: [] };
+  }
 }
 
 function withoutInSpec(object: JsonObject, ...names: readonly string[]): JsonObject {

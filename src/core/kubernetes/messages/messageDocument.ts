@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import {
+  type DescField,
   type DescMessage,
   fromBinary,
   fromJson,
@@ -157,15 +158,24 @@ function withShortFloats(json: JsonValue, descriptor: DescMessage, registry: Reg
     const { message, scalar, fieldKind } = field;
     if (value !== undefined && (message || scalar === ScalarType.FLOAT)) {
       const convert = (each: JsonValue) => (message ? withShortFloats(each, message, registry) : shortFloat(each));
-      result[field.name] =
-        fieldKind === 'list' && Array.isArray(value)
-          ? value.map(convert)
-          : fieldKind === 'map' && isJsonObject(value)
-            ? Object.fromEntries(Object.entries(value).map(([name, each]) => [name, convert(each)]))
-            : convert(value);
+      result[field.name] = convertElements(value, fieldKind, convert);
     }
   }
   return result;
+}
+
+function convertElements(
+  value: JsonValue,
+  fieldKind: DescField['fieldKind'],
+  convert: (element: JsonValue) => JsonValue,
+): JsonValue {
+  if (fieldKind === 'list' && Array.isArray(value)) {
+    return value.map(convert);
+  }
+  if (fieldKind === 'map' && isJsonObject(value)) {
+    return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, convert(each)]));
+  }
+  return convert(value);
 }
 
 /** Returns true for the types whose JSON does not consist of their fields. */

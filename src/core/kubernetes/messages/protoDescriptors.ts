@@ -126,8 +126,9 @@ function scalarType(name: string): FieldDescriptorProto_Type | undefined {
 function featuresOf({ required, hasPresence, packed, delimited }: protobuf.Field) {
   const { EXPLICIT, IMPLICIT, LEGACY_REQUIRED } = FeatureSet_FieldPresence;
   const { EXPANDED, PACKED } = FeatureSet_RepeatedFieldEncoding;
+  const presenceIfOptional = hasPresence ? EXPLICIT : IMPLICIT;
   return {
-    fieldPresence: required ? LEGACY_REQUIRED : hasPresence ? EXPLICIT : IMPLICIT,
+    fieldPresence: required ? LEGACY_REQUIRED : presenceIfOptional,
     repeatedFieldEncoding: packed ? PACKED : EXPANDED,
     ...(delimited && { messageEncoding: FeatureSet_MessageEncoding.DELIMITED }),
   };

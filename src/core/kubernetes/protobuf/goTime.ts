@@ -139,8 +139,7 @@ export function onlyField(type: MessageType, object: MutableObject): JsonValue {
   for (const shape of ['plain', 'message', 'list']) {
     for (const field of type.fields) {
       const value = field && object[field.name];
-      const is = field?.shape === 'list' ? 'list' : field?.message ? 'message' : 'plain';
-      if (is === shape && value !== undefined && value !== null) {
+      if (classifyField(field) === shape && value !== undefined && value !== null) {
         chosen = value;
       }
     }
@@ -148,9 +147,19 @@ export function onlyField(type: MessageType, object: MutableObject): JsonValue {
   return chosen;
 }
 
+function classifyField(field: FieldType | undefined): 'plain' | 'message' | 'list' {
+  if (field?.shape === 'list') {
+    return 'list';
+  }
+  return field?.message ? 'message' : 'plain';
+}
+
 /** Returns the JSON of a list that was set, but has no elements, if that differs from one that was never set: null. */
 export function emptyList({ isPointer, message }: FieldType): JsonValue | undefined {
-  return isPointer && message?.json === 'list' ? (message.fields[1]?.shape === 'list' ? [] : {}) : undefined;
+  if (!isPointer || message?.json !== 'list') {
+    return undefined;
+  }
+  return message.fields[1]?.shape === 'list' ? [] : {};
 }
 
 /** Returns true for scalar values that `omitempty` omits. */

@@ -42,7 +42,10 @@ export function canonicalQuantity(text: string): string | undefined {
   }
   const isBinary = suffix.endsWith('i');
   const isExponent = /^[eE]./.test(suffix);
-  const exponent = isBinary ? 0 : isExponent ? Number(suffix.slice(1)) : (decimalExponents[suffix] ?? 0);
+  let exponent = 0;
+  if (!isBinary) {
+    exponent = isExponent ? Number(suffix.slice(1)) : (decimalExponents[suffix] ?? 0);
+  }
   if (Math.abs(exponent) > maxExponent) {
     return text;
   }

@@ -69,9 +69,20 @@ function readField(reader: WireReader, depth: number, budget: { left: number }):
     }
     default: {
       reader.skip(tag);
-      const wire = (tag & 7) === wireType.fixed32 ? 'fixed32' : (tag & 7) === wireType.fixed64 ? 'fixed64' : 'group';
+      const wire = nameSkippedWireType(tag & 7);
       return { number, start, end: reader.position, wire, bytes: reader.bytes.subarray(content, reader.position) };
     }
+  }
+}
+
+function nameSkippedWireType(wire: number): 'fixed32' | 'fixed64' | 'group' {
+  switch (wire) {
+    case wireType.fixed32:
+      return 'fixed32';
+    case wireType.fixed64:
+      return 'fixed64';
+    default:
+      return 'group';
   }
 }
 

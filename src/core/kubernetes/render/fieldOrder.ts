@@ -41,7 +41,10 @@ function compareNumbers(a: string, b: string, index: number): number {
   if (leftNumber.length !== rightNumber.length) {
     return leftNumber.length - rightNumber.length;
   }
-  return leftNumber < rightNumber ? -1 : leftNumber > rightNumber ? 1 : left.length - right.length;
+  if (leftNumber !== rightNumber) {
+    return leftNumber < rightNumber ? -1 : 1;
+  }
+  return left.length - right.length;
 }
 
 function digitsFrom(text: string, index: number): string {

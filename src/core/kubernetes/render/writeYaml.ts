@@ -95,9 +95,12 @@ function inline(value: JsonValue, blockIndent: number): string {
         ? yamlBlock(value, Math.max(2, blockIndent))
         : `${yamlText(value)}\n`;
     case 'number':
-      return `${Number.isFinite(value) ? numberText(value) : Number.isNaN(value) ? '.nan' : value > 0 ? '.inf' : '-.inf'}\n`;
+      return `${numberText(value)}\n`;
     case 'object':
-      return value === null ? 'null\n' : isJsonList(value) ? '[]\n' : '{}\n';
+      if (value === null) {
+        return 'null\n';
+      }
+      return isJsonList(value) ? '[]\n' : '{}\n';
     default:
       return `${value}\n`;
   }
@@ -105,11 +108,16 @@ function inline(value: JsonValue, blockIndent: number): string {
 
 /** Without a point or an exponent, -0 would be read as 0, and a large floating-point number as an integer with different digits. */
 function numberText(value: number): string {
-  return Object.is(value, -0)
-    ? '-0.0'
-    : Math.abs(value) > Number.MAX_SAFE_INTEGER
-      ? value.toExponential()
-      : String(value);
+  if (Number.isNaN(value)) {
+    return '.nan';
+  }
+  if (!Number.isFinite(value)) {
+    return value > 0 ? '.inf' : '-.inf';
+  }
+  if (Object.is(value, -0)) {
+    return '-0.0';
+  }
+  return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value);
 }
 
 function fitsIndented(value: JsonObject | readonly JsonValue[], indent: number): boolean {

@@ -56,7 +56,7 @@ export function fitsBlock(text: string): boolean {
 export function yamlBlock(text: string, indent: number): string {
   // If the first line is empty or begins with spaces, a reader cannot detect the indentation.
   const hint = /^[ \n]/.test(text) ? '2' : '';
-  const keep = text.endsWith('\n\n') ? '+' : text.endsWith('\n') ? '' : '-';
+  const keep = chooseChompingIndicator(text);
   const padding = ' '.repeat(indent);
   const lines = text.endsWith('\n') ? text.slice(0, -1) : text;
   // Empty lines stay empty.
@@ -65,6 +65,14 @@ export function yamlBlock(text: string, indent: number): string {
       ? lines.replace(/^(?=[^\n])/gm, padding)
       : padding + lines.replaceAll('\n', `\n${padding}`);
   return `|${hint}${keep}\n${indented}\n`;
+}
+
+/** Returns the indicator with which a block keeps exactly the line feeds at the end of a string. */
+function chooseChompingIndicator(text: string): string {
+  if (text.endsWith('\n\n')) {
+    return '+';
+  }
+  return text.endsWith('\n') ? '' : '-';
 }
 
 function hasMeaning(text: string): boolean {

@@ -176,10 +176,11 @@ function readField(line: string, packageName: string): FieldType {
   const type = [...scalarTypeNames, ...specialTypeNames].find(known => known === typeName) ?? 'message';
   const message =
     type === 'message' ? findMessage(typeName.includes('.') ? typeName : `${packageName}.${typeName}`) : undefined;
-  const shape = prefix === '[]' ? 'list' : prefix === '{}' ? 'map' : 'single';
+  const shape = readShape(prefix);
   const isPointer = prefix === '*';
   const isEmptyable = shape !== 'single' || isPointer || isScalar(type);
   const canBeNull = shape !== 'single' || isPointer || type === 'bytes';
+  const printedWhenAbsent = canBeNull ? 'null' : 'zero';
   // encoding/json: `omitempty` omits empty values, and a struct is never empty; `omitzero` omits structs as well.
   const omits = (omitEmpty !== undefined && isEmptyable) || omitZero !== undefined;
   return {
@@ -191,8 +192,19 @@ function readField(line: string, packageName: string): FieldType {
     isInline: name === '.',
     isPointer,
     omitsZero: omits && !isPointer,
-    whenAbsent: omits ? 'omit' : canBeNull ? 'null' : 'zero',
+    whenAbsent: omits ? 'omit' : printedWhenAbsent,
   };
+}
+
+function readShape(prefix: string | undefined): FieldType['shape'] {
+  switch (prefix) {
+    case '[]':
+      return 'list';
+    case '{}':
+      return 'map';
+    default:
+      return 'single';
+  }
 }
 
 function isScalar(type: FieldType['type']): boolean {

@@ -33,7 +33,14 @@ export function replacementsIn(
 }
 
 function expanded(replacement: string, match: RegExpExecArray): string {
-  return replacement.replaceAll(/\$([$&]|\d{1,2})/g, (written, name: string) =>
-    name === '$' ? '$' : name === '&' ? match[0] : Number(name) < match.length ? (match[Number(name)] ?? '') : written,
-  );
+  return replacement.replaceAll(/\$([$&]|\d{1,2})/g, (written, name: string) => {
+    switch (name) {
+      case '$':
+        return '$';
+      case '&':
+        return match[0];
+      default:
+        return Number(name) < match.length ? (match[Number(name)] ?? '') : written;
+    }
+  });
 }

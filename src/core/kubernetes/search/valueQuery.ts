@@ -39,13 +39,12 @@ export function fieldQueryOrProblem(text: string): FieldQuery | ConditionProblem
     return 'form';
   }
   // kubectl and jq write `[*]` and `[]` for all items, and our reports put a name with dots in brackets without quotes.
-  const written = typed.replaceAll(/\[("[^"]+"|[^\]]*)\]/g, (part, name: string) =>
-    name === '' || name === '*'
-      ? ''
-      : /^('.+'|[\w-]*[./][\w./-]*)$/.test(name)
-        ? `["${name.replace(/^'|'$/g, '')}"]`
-        : part,
-  );
+  const written = typed.replaceAll(/\[("[^"]+"|[^\]]*)\]/g, (part, name: string) => {
+    if (name === '' || name === '*') {
+      return '';
+    }
+    return /^('.+'|[\w-]*[./][\w./-]*)$/.test(name) ? `["${name.replace(/^'|'$/g, '')}"]` : part;
+  });
   if (!/^([^.[\]"{\\*]+|\["[^"]+"\])(\.[^.[\]"{\\*]+|\["[^"]+"\])*$/.test(written)) {
     return 'path';
   }
@@ -130,6 +129,9 @@ function matches(field: JsonValue, operator: FieldOperator, value: string): bool
   }
   return scales.some(scale => {
     const difference = scale(text) - scale(value);
-    return difference === 0 ? operator.endsWith('=') : operator.startsWith('>') ? difference > 0 : difference < 0;
+    if (difference === 0) {
+      return operator.endsWith('=');
+    }
+    return operator.startsWith('>') ? difference > 0 : difference < 0;
   });
 }

@@ -78,31 +78,8 @@ function* eachCredential(given: string, isDecoded = false): Generator<string, vo
   if (privateKey.test(text)) {
     yield given;
   }
-  let isSecretPair = false;
-  let valueBefore: string | undefined;
-  for (const { 0: all, 1: name = '', 2: value = '', index } of text.matchAll(assignment)) {
-    const isSecret = (isSecretName(name) && name !== 'secretName') || (isSecretPair && name === 'value');
-    // An error such as "failed to fetch token: timed out".
-    const isProse = () =>
-      /^[a-z] [a-z]+: [a-z]+:? $/.test(text.slice(Math.max(0, index - 2), index + all.length + value.length + 1));
-    if (isSecret && !noValue.test(value) && !refersToSecret(name, value) && !isProse()) {
-      yield value;
-    }
-    // An environment variable of a container has its name and its value in separate fields.
-    isSecretPair = (name === 'name' || name === 'key') && isSecretName(value);
-    if (isSecretPair && valueBefore !== undefined && !refersToSecret(value, valueBefore)) {
-      yield valueBefore;
-    }
-    valueBefore = name === 'value' ? value : undefined;
-  }
-  for (const pattern of separated) {
-    for (const [, name = '', value = ''] of text.matchAll(pattern)) {
-      // `proxy_pass` of nginx is followed by a URL.
-      if (isSecretName(name) && !noValue.test(value) && !value.includes('://') && !refersToSecret(name, value)) {
-        yield value;
-      }
-    }
-  }
+  yield* findAssignedSecrets(text);
+  yield* findSeparatedSecrets(text);
   for (const format of formats) {
     for (const [, credential = ''] of text.matchAll(format)) {
       yield credential;
@@ -125,6 +102,37 @@ function* eachCredential(given: string, isDecoded = false): Generator<string, vo
       String.fromCharCode(Number.parseInt(hex, 16)),
     );
     yield* eachCredential(decoded, true);
+  }
+}
+
+function* findAssignedSecrets(text: string): Generator<string, void, undefined> {
+  let isSecretPair = false;
+  let valueBefore: string | undefined;
+  for (const { 0: all, 1: name = '', 2: value = '', index } of text.matchAll(assignment)) {
+    const isSecret = (isSecretName(name) && name !== 'secretName') || (isSecretPair && name === 'value');
+    // An error such as "failed to fetch token: timed out".
+    const isProse = () =>
+      /^[a-z] [a-z]+: [a-z]+:? $/.test(text.slice(Math.max(0, index - 2), index + all.length + value.length + 1));
+    if (isSecret && !noValue.test(value) && !refersToSecret(name, value) && !isProse()) {
+      yield value;
+    }
+    // An environment variable of a container has its name and its value in separate fields.
+    isSecretPair = (name === 'name' || name === 'key') && isSecretName(value);
+    if (isSecretPair && valueBefore !== undefined && !refersToSecret(value, valueBefore)) {
+      yield valueBefore;
+    }
+    valueBefore = name === 'value' ? value : undefined;
+  }
+}
+
+function* findSeparatedSecrets(text: string): Generator<string, void, undefined> {
+  for (const pattern of separated) {
+    for (const [, name = '', value = ''] of text.matchAll(pattern)) {
+      // `proxy_pass` of nginx is followed by a URL.
+      if (isSecretName(name) && !noValue.test(value) && !value.includes('://') && !refersToSecret(name, value)) {
+        yield value;
+      }
+    }
   }
 }
 

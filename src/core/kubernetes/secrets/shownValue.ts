@@ -83,7 +83,10 @@ function spelled(character: string): string {
 }
 
 function shownIfEmpty(value: object): string | undefined {
-  return Object.keys(value).length > 0 ? undefined : Array.isArray(value) ? '[]' : '{}';
+  if (Object.keys(value).length > 0) {
+    return undefined;
+  }
+  return Array.isArray(value) ? '[]' : '{}';
 }
 
 /** A field by its name, or a list element by its index or by the value that identifies it. */
@@ -104,11 +107,10 @@ export function pathText(path: ChangePath): string {
         return `[${part.element}]`;
       }
       const name = part.length > maxNameLength ? `${part.slice(0, maxNameLength)}…` : part;
-      return /^[\w-]+$/.test(name) && !looksRandom(name)
-        ? index === 0
-          ? name
-          : `.${name}`
-        : `[${shownValue(name) ?? '…'}]`;
+      if (/^[\w-]+$/.test(name) && !looksRandom(name)) {
+        return index === 0 ? name : `.${name}`;
+      }
+      return `[${shownValue(name) ?? '…'}]`;
     })
     .join('');
 }

@@ -150,11 +150,14 @@ function isNestedTooDeep(text: string): boolean {
   for (let at = text.indexOf('<'); at >= 0; at = text.indexOf('<', at)) {
     const other = Object.entries(endsOfOthers).find(([start]) => text.startsWith(start, at));
     const isDefinition = !other && text[at + 1] === '!';
-    const end = other
-      ? text.indexOf(other[1], at + other[0].length)
-      : isDefinition
-        ? endOfDefinition(text, at)
-        : endOutsideQuotes(text, at, '>');
+    let end: number;
+    if (other) {
+      end = text.indexOf(other[1], at + other[0].length);
+    } else if (isDefinition) {
+      end = endOfDefinition(text, at);
+    } else {
+      end = endOutsideQuotes(text, at, '>');
+    }
     if (end < 0) {
       return false;
     }

@@ -32,7 +32,10 @@ export function guessLanguage(text: string): GuessedLanguage | undefined {
   if (lines.every(line => section.test(line) || assignment.test(line))) {
     const values = lines.filter(line => assignment.test(line));
     const isToml = values.length > 0 && values.every(line => tomlValue.test(line));
-    return lines.some(line => section.test(line)) ? (isToml ? 'toml' : 'ini') : isToml ? 'toml' : 'properties';
+    if (isToml) {
+      return 'toml';
+    }
+    return lines.some(line => section.test(line)) ? 'ini' : 'properties';
   }
   return lines.every(line => /^\s/.test(line) || yamlEntry.test(line)) && yamlEntry.test(lines[0] ?? '')
     ? 'yaml'

@@ -163,9 +163,16 @@ function isColon(line: string, index: number): boolean {
 function finish(entry: OpenEntry, index: number): OutlineEntry {
   const { line, endLine, column, endColumn, value, isItem } = entry;
   const children = entry.children.map(finish);
-  const kind = isItem ? 'item' : children.length === 0 ? 'scalar' : children[0]?.kind === 'item' ? 'list' : 'object';
+  const kind = isItem ? 'item' : classifyByChildren(children);
   const name = isItem ? itemName(children, value, index) : entry.name;
   return { name, line, endLine, column, endColumn, kind, value, children };
+}
+
+function classifyByChildren(children: readonly OutlineEntry[]): OutlineEntry['kind'] {
+  if (children.length === 0) {
+    return 'scalar';
+  }
+  return children[0]?.kind === 'item' ? 'list' : 'object';
 }
 
 /** Returns the name of an item in a list: the value of a field that identifies it, the item itself, or its index. */

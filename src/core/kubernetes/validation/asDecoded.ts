@@ -79,12 +79,12 @@ function isNone({ shape, isPointer, type }: FieldType, value: JsonValue): boolea
 }
 
 function fieldValue({ shape, type, message }: FieldType, value: JsonValue): JsonValue {
-  const element = (item: JsonValue): JsonValue =>
-    type === 'Quantity' && typeof item !== 'object'
-      ? (canonicalQuantity(String(item)) ?? item)
-      : message?.json === 'object' && isJsonObject(item)
-        ? withoutZeros(message, item)
-        : item;
+  const element = (item: JsonValue): JsonValue => {
+    if (type === 'Quantity' && typeof item !== 'object') {
+      return canonicalQuantity(String(item)) ?? item;
+    }
+    return message?.json === 'object' && isJsonObject(item) ? withoutZeros(message, item) : item;
+  };
   if (shape === 'map' && isJsonObject(value)) {
     return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, element(item)]));
   }

@@ -80,8 +80,10 @@ export class Field {
   /** The elements of a list, or the entries of a map. */
   get items(): Field[] {
     const { value } = this;
-    const names = Array.isArray(value) ? [...value.keys()] : isJsonObject(value) ? Object.keys(value) : [];
-    return names.map(name => this.child(name));
+    if (Array.isArray(value)) {
+      return [...value.keys()].map(index => this.child(index));
+    }
+    return isJsonObject(value) ? Object.keys(value).map(name => this.child(name)) : [];
   }
 
   /** The elements of a list that the stored list does not have. */

@@ -75,7 +75,10 @@ function typeOf(value: JsonValue | undefined): string {
   if (typeof value === 'number' || typeof value === 'bigint') {
     return Number.isInteger(Number(value)) ? 'integer' : 'number';
   }
-  return value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value;
+  if (value === null) {
+    return 'null';
+  }
+  return Array.isArray(value) ? 'array' : typeof value;
 }
 
 export const schemaTypes = ['object', 'array', 'string', 'integer', 'number', 'boolean'];

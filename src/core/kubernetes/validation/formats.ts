@@ -46,8 +46,13 @@ function isSchedule(text: string): boolean {
   const parts = text.trim().toLowerCase().split(/\s+/);
   const isInRange = ([min, max, names]: (typeof cronRanges)[number], term: string) => {
     const [, from, to = from, step = '1'] = /^(?:[*?]|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(term) ?? [0, '', '', '0'];
-    const numberOf = (name: string) =>
-      /^\d+$/.test(name) ? Number(name) : names.split(' ').includes(name) ? names.indexOf(name) / 4 + min : -1;
+    const numberOf = (name: string) => {
+      if (/^\d+$/.test(name)) {
+        return Number(name);
+      }
+      const index = names.split(' ').indexOf(name);
+      return index < 0 ? -1 : min + index;
+    };
     const [first, last] = from === undefined ? [min, max] : [numberOf(String(from)), numberOf(String(to))];
     return Number(step) > 0 && min <= first && first <= last && last <= max;
   };

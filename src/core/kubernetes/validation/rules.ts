@@ -146,11 +146,10 @@ export function identityOf(value: JsonValue | undefined): string {
     const names = Object.keys(value).sort();
     return `{${names.map(name => `${JSON.stringify(name)}:${identityOf(value[name])}`)}}`;
   }
-  return Array.isArray(value)
-    ? `[${value.map(identityOf)}]`
-    : typeof value === 'string'
-      ? JSON.stringify(value)
-      : `${value}`;
+  if (Array.isArray(value)) {
+    return `[${value.map(identityOf)}]`;
+  }
+  return typeof value === 'string' ? JSON.stringify(value) : `${value}`;
 }
 
 /** Refuses each field that repeats an earlier one. */
@@ -264,15 +263,17 @@ export function notAbove(name: string): Rule {
 
 /** Returns the innermost field that contains all differences from the stored object, or else the first difference. */
 function firstChange(field: Field): Field {
-  const { value, stored } = field;
-  const names =
-    isJsonObject(value) && isJsonObject(stored)
-      ? Object.keys({ ...value, ...stored })
-      : Array.isArray(value) && Array.isArray(stored) && value.length === stored.length
-        ? [...value.keys()]
-        : [];
-  const changed = names.map(name => field.child(name)).find(({ isChanged }) => isChanged);
+  const changed = listComparableChildren(field)
+    .map(name => field.child(name))
+    .find(({ isChanged }) => isChanged);
   return changed ? firstChange(changed) : field;
+}
+
+function listComparableChildren({ value, stored }: Field): readonly (string | number)[] {
+  if (isJsonObject(value) && isJsonObject(stored)) {
+    return Object.keys({ ...value, ...stored });
+  }
+  return Array.isArray(value) && Array.isArray(stored) && value.length === stored.length ? [...value.keys()] : [];
 }
 
 export const immutable: Rule = field =>

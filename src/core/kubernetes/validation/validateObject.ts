@@ -30,8 +30,12 @@ function checkerOf(root: JsonObject, definition: JsonObject | undefined): Checke
   const metadata = objectMetadata(version ? 'custom' : name);
   return {
     ignoresStatus: version ? version.subresources.status !== undefined : name !== undefined,
-    prepare: object =>
-      type ? asDecoded(type, object) : version ? (withSchemaDefaults(version.schema, object) as JsonObject) : object,
+    prepare(object) {
+      if (type) {
+        return asDecoded(type, object);
+      }
+      return version ? (withSchemaDefaults(version.schema, object) as JsonObject) : object;
+    },
     check(object) {
       metadata(object.at('metadata'));
       if (version) {

@@ -19,7 +19,14 @@ function fail(): never {
 
 const patternOf = (source: string) => goPattern(source) ?? fail();
 const isQuantity = (text: string) => !Number.isNaN(quantityNumber(text));
-const ascending = (list: readonly number[]) => list.toSorted((a, b) => (a < b ? -1 : a > b ? 1 : 0));
+const ascending = (list: readonly number[]) => list.toSorted(compareElements);
+
+function compareElements(a: number, b: number): number {
+  if (a < b) {
+    return -1;
+  }
+  return a > b ? 1 : 0;
+}
 
 /** Fails for lists of maps or lists, which `includes` cannot compare. */
 const scalars = (list: readonly unknown[]) => (list.some(item => typeof item === 'object') ? fail() : list);

@@ -80,10 +80,10 @@ export function checkRules(rules: readonly JsonObject[], schema: JsonObject, fie
     const [self, oldSelf] = getOrCreate(converted, sorts, () =>
       [value, stored].map(each => celValue(each, schema, sorts)),
     );
-    return {
-      self,
-      oldSelf: rule.optionalOldSelf ? (stored === null ? Optional.none() : Optional.of(oldSelf)) : oldSelf,
-    };
+    if (!rule.optionalOldSelf) {
+      return { self, oldSelf };
+    }
+    return { self, oldSelf: stored === null ? Optional.none() : Optional.of(oldSelf) };
   };
   for (const rule of rules) {
     if (stored === null && !rule.optionalOldSelf && /\boldSelf\b/.test(String(rule.rule))) {

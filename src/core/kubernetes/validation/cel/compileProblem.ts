@@ -26,13 +26,14 @@ function simplified(code: string): string {
 }
 
 function childrenOf(node: ASTNode): ASTNode[] {
+  if (node.op === 'value') {
+    return [];
+  }
   // A key that is a plain name is skipped, because it can be the field of a message and not a variable.
   const parts: unknown[] =
     node.op === 'map'
       ? node.args.flatMap(([key, value]) => (key.op === 'id' ? [value] : [key, value]))
-      : node.op === 'value'
-        ? []
-        : [node.args].flat(2);
+      : [node.args].flat(2);
   return parts.filter((part): part is ASTNode => typeof part === 'object');
 }
 
