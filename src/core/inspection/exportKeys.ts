@@ -109,7 +109,10 @@ function escaped(bytes: Uint8Array, doubled = ''): string {
   return Array.from(bytes, byte => {
     const character = String.fromCharCode(byte);
     const isPlain = byte >= 0x20 && byte < 0x7f && character !== "'" && character !== '\\';
-    return isPlain ? (character === doubled ? doubled + doubled : character) : `\\${byte.toString(8).padStart(3, '0')}`;
+    if (!isPlain) {
+      return `\\${byte.toString(8).padStart(3, '0')}`;
+    }
+    return character === doubled ? doubled + doubled : character;
   }).join('');
 }
 

@@ -57,31 +57,33 @@ export async function objectUsers(
   const walk = { except: below('events/'), revision: wanted, signal };
   // A custom resource refers to its definition by its key, so its value is not searched for the name.
   const isDefinition = describeRegistryKey(used, reader.etcdPrefixes)?.resource === 'customresourcedefinitions';
+  const mayUse = (key: Uint8Array, value: Uint8Array) =>
+    isDefinition
+      ? describeRegistryKey(key, reader.etcdPrefixes)?.what === 'customResource'
+      : indexOfBytes(value, name) >= 0;
   const users: ObjectUser[] = [];
   const counts = new Map<string, number>();
   let [unread, bytes, revision] = [0, 0, 0n];
+  const addUser = (kind: string, key: Uint8Array, value: Uint8Array, paths: readonly FieldPath[]) => {
+    const counted = counts.has(kind) || counts.size < maxKinds ? kind : '';
+    counts.set(counted, (counts.get(counted) ?? 0) + 1);
+    bytes += value.length;
+    if (users.length < maxUsers && bytes <= maxBytes) {
+      users.push({ key, value: new Uint8Array(value), paths });
+    }
+  };
   for await (const page of walkValues(reader, below(''), walk)) {
     revision = page.revision;
     onProgress?.(page.walked / Math.max(1, page.total));
     for (const { key, value: stored } of page.keyValues) {
       const value = await open(key, stored);
       unread += value ? 0 : 1;
-      const mayUse =
-        value &&
-        (isDefinition
-          ? describeRegistryKey(key, reader.etcdPrefixes)?.what === 'customResource'
-          : indexOfBytes(value, name) >= 0);
-      const { object = null, kind = '' } = mayUse ? decodeValue(key, value) : {};
+      const { object = null, kind = '' } = value && mayUse(key, value) ? decodeValue(key, value) : {};
       const paths = referencesOf(object, reader.etcdPrefixes, { key })
         .filter(({ keys }) => keys.some(each => equalBytes(each, used)))
         .map(({ path }) => path);
       if (value && paths.length > 0) {
-        const counted = counts.has(kind) || counts.size < maxKinds ? kind : '';
-        counts.set(counted, (counts.get(counted) ?? 0) + 1);
-        bytes += value.length;
-        if (users.length < maxUsers && bytes <= maxBytes) {
-          users.push({ key, value: new Uint8Array(value), paths });
-        }
+        addUser(kind, key, value, paths);
       }
     }
   }

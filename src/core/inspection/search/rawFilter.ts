@@ -24,8 +24,7 @@ export class RawFilter {
   private readonly names: readonly (readonly string[])[];
 
   constructor(query: ValueQuery) {
-    const text =
-      query.kind === 'text' ? query.text : query.kind === 'field' && isText(query.operator) ? query.value : '';
+    const text = findRequiredText(query);
     const words = text.toLowerCase().match(/[a-z0-9]{3,}/g) ?? [];
     const word = /[^\x20-\x7e]|[\w+/]{16}/.test(text)
       ? undefined
@@ -50,6 +49,14 @@ export class RawFilter {
       isPacked(value)
     );
   }
+}
+
+/** Returns the text that every match contains; empty if the query has none. */
+function findRequiredText(query: ValueQuery): string {
+  if (query.kind === 'text') {
+    return query.text;
+  }
+  return query.kind === 'field' && isText(query.operator) ? query.value : '';
 }
 
 /** The kinds in protobuf that have fields of bytes. An envelope begins with its API version and kind. */

@@ -64,54 +64,39 @@ export async function* searchValues(
     // Fails before anything is read.
     patternOf(query);
   }
-  const skippedKeys: Uint8Array[] = [];
-  const notTextKeys: Uint8Array[] = [];
-  let [locked, skipped, notText] = [0, 0, 0];
+  const [skipped, notText] = [new UnsearchedKeys(), new UnsearchedKeys()];
+  let locked = 0;
   const pages = readPages(reader, { ...readOptions, takesAnyOrder: true, freesValues: true });
   for await (const { keyValues, walked, total, withoutValue } of pages) {
-    const candidates: Candidate[] = [];
-    for (const keyValue of keyValues) {
-      const { key, value } = keyValue;
-      const plaintext = isEncryptedAtRest(value) ? await options.decrypt?.(keyValue) : value;
-      // The data of Secrets is base64 in documents, and plaintext in the store.
-      const isSecret =
-        indexOfBytes(key, secrets) >= 0 && describeRegistryKey(key, reader.etcdPrefixes)?.what === 'secret';
-      if (plaintext === undefined) {
-        locked++;
-        continue;
-      }
-      const type = messageTypeOf?.(key);
-      const message = type && (await textOfMessageInThread(plaintext, type));
-      const searched = message ? bytesFromText(message.text) : plaintext;
-      const mayHideMatch = message?.lostField !== undefined && filter.mayMatch(plaintext);
-      if (isSecret || mayHideMatch || filter.mayMatch(searched)) {
-        candidates.push({ keyValue, searched, mayHideMatch, isSecret: isSecret || plaintext !== value });
-      }
-    }
+    const { candidates, lockedInPage } = await selectCandidates(reader, keyValues, filter, {
+      decrypt: options.decrypt,
+      messageTypeOf,
+    });
+    locked += lockedInPage;
     const results = await matchInThread(
       candidates.map(({ searched }) => searched),
       query,
     );
-    for (const [index, { keyValue, mayHideMatch, isSecret }] of candidates.entries()) {
+    for (const [index, candidate] of candidates.entries()) {
       const found = results[index];
-      // The key shares the memory of its page.
       if (!found) {
-        skipped++;
-        if (skippedKeys.length < maxNamed) {
-          skippedKeys.push(keyValue.key.slice());
-        }
-      } else if (found.isNotText || (mayHideMatch && found.count === 0)) {
-        notText++;
-        if (notTextKeys.length < maxNamed) {
-          notTextKeys.push(keyValue.key.slice());
-        }
+        skipped.add(candidate.keyValue.key);
+      } else if (found.isNotText || (candidate.mayHideMatch && found.count === 0)) {
+        notText.add(candidate.keyValue.key);
       } else if (found.count > 0) {
-        const { key, value, modRevision } = keyValue;
-        const isHidden = isSecret || isSecretByName(key, reader.etcdPrefixes, value);
-        yield { key: key.slice(), modRevision, lines: isHidden ? [] : found.lines, count: found.count };
+        yield describeMatch(reader, candidate, found);
       }
     }
-    onProgress?.({ inspected: walked, total, withoutValue, locked, skipped, skippedKeys, notText, notTextKeys });
+    onProgress?.({
+      inspected: walked,
+      total,
+      withoutValue,
+      locked,
+      skipped: skipped.count,
+      skippedKeys: skipped.first,
+      notText: notText.count,
+      notTextKeys: notText.first,
+    });
   }
 }
 
@@ -123,4 +108,58 @@ interface Candidate {
   readonly mayHideMatch: boolean;
   /** True if its lines are not to be shown in a list: a Secret, and what somebody found worth encrypting. */
   readonly isSecret: boolean;
+}
+
+/** Returns the values of a page that can match, and the number of those that cannot be decrypted. */
+async function selectCandidates(
+  reader: KeyspaceReader,
+  keyValues: readonly KeyValue[],
+  filter: RawFilter,
+  { decrypt, messageTypeOf }: Pick<SearchValuesOptions, 'decrypt' | 'messageTypeOf'>,
+): Promise<{ readonly candidates: readonly Candidate[]; readonly lockedInPage: number }> {
+  const candidates: Candidate[] = [];
+  let lockedInPage = 0;
+  for (const keyValue of keyValues) {
+    const { key, value } = keyValue;
+    const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : value;
+    // The data of Secrets is base64 in documents, and plaintext in the store.
+    const isSecret =
+      indexOfBytes(key, secrets) >= 0 && describeRegistryKey(key, reader.etcdPrefixes)?.what === 'secret';
+    if (plaintext === undefined) {
+      lockedInPage++;
+      continue;
+    }
+    const type = messageTypeOf?.(key);
+    const message = type && (await textOfMessageInThread(plaintext, type));
+    const searched = message ? bytesFromText(message.text) : plaintext;
+    const mayHideMatch = message?.lostField !== undefined && filter.mayMatch(plaintext);
+    if (isSecret || mayHideMatch || filter.mayMatch(searched)) {
+      candidates.push({ keyValue, searched, mayHideMatch, isSecret: isSecret || plaintext !== value });
+    }
+  }
+  return { candidates, lockedInPage };
+}
+
+function describeMatch(
+  reader: KeyspaceReader,
+  { keyValue, isSecret }: Candidate,
+  { lines, count }: Pick<FoundValue, 'lines' | 'count'>,
+): FoundValue {
+  const { key, value, modRevision } = keyValue;
+  const isHidden = isSecret || isSecretByName(key, reader.etcdPrefixes, value);
+  // The key shares the memory of its page.
+  return { key: key.slice(), modRevision, lines: isHidden ? [] : lines, count };
+}
+
+class UnsearchedKeys {
+  count = 0;
+  readonly first: Uint8Array[] = [];
+
+  add(key: Uint8Array): void {
+    this.count++;
+    if (this.first.length < maxNamed) {
+      // The key shares the memory of its page.
+      this.first.push(key.slice());
+    }
+  }
 }

@@ -156,18 +156,21 @@ function directoryOf(
 ): { readonly prefix: Uint8Array; readonly cause: SpaceCause | 'secrets' | undefined } {
   const end = key.indexOf(slash, key.indexOf(slash, 1) + 1);
   const prefix = key.slice(0, end < 1 ? key.length : end + 1);
+  return { prefix, cause: classifyKey(key, etcdPrefixes) };
+}
+
+function classifyKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): SpaceCause | 'secrets' | undefined {
   const { resource, group = '', what } = describeRegistryKey(key, etcdPrefixes) ?? {};
-  const cause =
-    what === 'event'
-      ? 'events'
-      : what === 'lease'
-        ? 'leases'
-        : resource === 'secrets' && group === ''
-          ? 'secrets'
-          : reportGroups.test(group)
-            ? 'policyReports'
-            : undefined;
-  return { prefix, cause };
+  if (what === 'event') {
+    return 'events';
+  }
+  if (what === 'lease') {
+    return 'leases';
+  }
+  if (resource === 'secrets' && group === '') {
+    return 'secrets';
+  }
+  return reportGroups.test(group) ? 'policyReports' : undefined;
 }
 
 /** Returns the last known field manager of an object; undefined if it has none, or if the key or its revision is gone. */

@@ -3,7 +3,7 @@ import type { KeyValue } from '../../base/keyValue';
 import type { Summary } from '../../keyspace/cache/cachedPage';
 import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import { decodeValue } from '../../kubernetes/decodeValue';
-import { listAt, objectAt, objectsAt } from '../../kubernetes/json';
+import { type JsonObject, listAt, objectAt, objectsAt } from '../../kubernetes/json';
 import { describeStoredKey } from '../../kubernetes/registryObjects';
 import {
   describeRegistryKey,
@@ -317,25 +317,27 @@ function definitionFrom(key: Uint8Array, value: Uint8Array): Omit<Definition, 'k
   const { object } = decodeValue(key, value);
   const spec = objectAt(object, 'spec');
   const names = objectAt(spec, 'names');
-  const { group, versions, version } = spec;
+  const { group } = spec;
   if (typeof group !== 'string' || typeof names.plural !== 'string') {
     return undefined;
   }
-  const listed = objectsAt(versions);
   return {
     group,
     plural: names.plural,
-    versions:
-      listed.length > 0
-        ? listed.map(({ name, served, storage }) => ({
-            name: typeof name === 'string' ? name : '',
-            isServed: served === true,
-            isStored: storage === true,
-          }))
-        : // apiextensions.k8s.io/v1beta1 allowed a single version without a list.
-          typeof version === 'string'
-          ? [{ name: version, isServed: true, isStored: true }]
-          : [],
+    versions: readDefinedVersions(spec),
     storedVersions: listAt(object, 'status', 'storedVersions').filter(name => typeof name === 'string'),
   };
+}
+
+function readDefinedVersions({ versions, version }: JsonObject): readonly DefinedVersion[] {
+  const listed = objectsAt(versions);
+  if (listed.length > 0) {
+    return listed.map(({ name, served, storage }) => ({
+      name: typeof name === 'string' ? name : '',
+      isServed: served === true,
+      isStored: storage === true,
+    }));
+  }
+  // apiextensions.k8s.io/v1beta1 allowed a single version without a list.
+  return typeof version === 'string' ? [{ name: version, isServed: true, isStored: true }] : [];
 }

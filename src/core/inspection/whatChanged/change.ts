@@ -1,7 +1,7 @@
 /** A change that somebody made, with the writes that followed from it. Each can become a line of What Changed. */
 
 import type { Write } from '../../keyspace/history/writeHistory';
-import type { StoryCause, StoryEffect, StoryLine, StoryWrite } from './changeStory';
+import type { CauseAction, StoryCause, StoryEffect, StoryLine, StoryWrite } from './changeStory';
 import type { Traits } from './objectTraits';
 import type { RenewalsAround, StoryClock } from './storyClock';
 
@@ -136,10 +136,9 @@ export class Change {
   /** Merges a change of the same group into this one. */
   join(change: Change): void {
     const { action, object } = change.cause;
-    const done = action === 'created' ? action : /^(deleted|leaseEnded)$/.test(action) ? 'deleted' : 'changed';
     this.count(
       object?.kind ?? '',
-      done,
+      toEffectAction(action),
       'alongside',
       1,
       object && [[object.namespace, object.name].filter(Boolean).join('/')],
@@ -186,6 +185,13 @@ export class Change {
     this.firstWrites.sort((a, b) => Number(a.revision - b.revision)).splice(maxWrites);
     change.drop();
   }
+}
+
+function toEffectAction(action: CauseAction): StoryEffect['action'] {
+  if (action === 'created') {
+    return action;
+  }
+  return action === 'deleted' || action === 'leaseEnded' ? 'deleted' : 'changed';
 }
 
 /** Returns the fields of a later change, each with the value that it had before an earlier one. */

@@ -1,5 +1,6 @@
 /** Ranks the changes that no harm points to: by what they can break, and by how rare they are. */
 import { type Change, periodicTimes } from './change';
+import type { CauseAction, StoryCause } from './changeStory';
 
 /** The field managers of Kubernetes itself. An API server writes as `kube` if its binary has that name. */
 export const systemWriter =
@@ -19,6 +20,28 @@ const routingKinds = /^(Service|Endpoints|EndpointSlice|Ingress\w*|\w*Route|Gate
 const connecting = /host|url|uri|addr|port|endpoint|dsn|passw|token|secret|cert|\.key|\.crt|upstream|server/i;
 const cosmetic =
   /(?<![a-z])log(?!in)|debug|verbos|banner|motd|message|title|theme|colou?r|description|readme|notes?\b|HistoryLimit/i;
+const alarmingActions: ReadonlySet<CauseAction> = new Set(['hot', 'flood', 'failed', 'silent', 'malformed']);
+
+/** How likely each sort of change is to break something. */
+const risks = {
+  harmless: 0.1,
+  creation: { quota: 0.4, restriction: 0.7, other: 0.1 },
+  deletion: { replaceable: 0.3, other: 0.75 },
+  metadata: { read: 0.4, unread: 0.05 },
+  edit: { counter: 0.2, addedRule: 0.55, blocking: 0.8, budgetOrAutoscaler: 0.65, bySystem: 0.15, unknownFields: 0.5 },
+  field: { addedAddress: 0.5, addedEntry: 0.2, cosmetic: 0.2, needed: 0.7, other: 0.5 },
+} as const;
+const risksByAction: Readonly<Partial<Record<CauseAction, number>>> = {
+  restarted: 0.1,
+  rewritten: 0.3,
+  takenOver: 0.35,
+  leaseEnded: 0.4,
+  leaseAdded: 0.6,
+  leaseRemoved: 0.6,
+};
+/** A number above this that grows is treated as a counter. */
+const maxSettingValue = 10_000;
+const minSystemFlood = 1000;
 
 /** Returns true if only labels or annotations differ. */
 export function isOnlyMetadata({ cause: { fields, omittedFields } }: Pick<Change, 'cause'>): boolean {
@@ -43,56 +66,76 @@ export function riskOf(change: Change): number {
   const isAggregation =
     kind === 'ClusterRole' && writer === '' && fields.length > 0 && fields.every(({ what }) => what === 'added');
   if (change.traits.isPermissive || isReload(change) || isAggregation) {
-    return 0.1;
+    return risks.harmless;
   }
-  if (action === 'created') {
-    return systemWriter.test(writer) ? 0 : restrictingKinds.test(kind) ? (kind === 'ResourceQuota' ? 0.4 : 0.7) : 0.1;
+  switch (action) {
+    case 'created':
+      return rateCreation(kind, writer);
+    case 'deleted':
+    case 'missing':
+      return change.root !== change.id || /^(Pod|Job)$/.test(kind) ? risks.deletion.replaceable : risks.deletion.other;
+    case 'changed':
+      return rateEdit(change, kind, writer);
+    default:
+      return risksByAction[action] ?? 1;
   }
-  if (action === 'deleted' || action === 'missing') {
-    return change.root !== change.id || /^(Pod|Job)$/.test(kind) ? 0.3 : 0.75;
+}
+
+function rateCreation(kind: string, writer: string): number {
+  if (systemWriter.test(writer)) {
+    return 0;
   }
-  if (action !== 'changed') {
-    return (
-      { restarted: 0.1, rewritten: 0.3, takenOver: 0.35, leaseEnded: 0.4, leaseAdded: 0.6, leaseRemoved: 0.6 }[
-        action as string
-      ] ?? 1
-    );
+  if (kind === 'ResourceQuota') {
+    return risks.creation.quota;
   }
+  return restrictingKinds.test(kind) ? risks.creation.restriction : risks.creation.other;
+}
+
+function rateEdit(change: Change, kind: string, writer: string): number {
+  const { object, fields } = change.cause;
   if (
     !object &&
     fields.length > 0 &&
-    fields.every(({ before, after }) => Number(after) > Number(before) && Number(before) > 10_000)
+    fields.every(({ before, after }) => Number(after) > Number(before) && Number(before) > maxSettingValue)
   ) {
     // An offset or a time that only grows.
-    return 0.2;
+    return risks.edit.counter;
   }
   if (isOnlyMetadata(change)) {
     // Selectors and controllers act on the labels of these objects, and on the annotations of the last ones.
     const isRead = ({ path, what }: (typeof fields)[number]) =>
       path.startsWith('metadata.labels') ? what !== 'added' || kind === 'Namespace' : /Ingress|Class$/.test(kind);
-    return fields.some(isRead) ? 0.4 : 0.05;
+    return fields.some(isRead) ? risks.metadata.read : risks.metadata.unread;
   }
   const stops = fields.some(({ path, after }) => /^spec\.(suspend|paused)$/.test(path) && after === 'true');
   if (stops || change.traits.scaled === 'toZero' || restrictingKinds.test(kind) || routingKinds.test(kind)) {
-    return fields.length > 0 && !stops && fields.every(({ what }) => what === 'added') ? 0.55 : 0.8;
+    const onlyAdds = fields.length > 0 && !stops && fields.every(({ what }) => what === 'added');
+    return onlyAdds ? risks.edit.addedRule : risks.edit.blocking;
   }
   if (kind === 'PodDisruptionBudget' || kind === 'HorizontalPodAutoscaler') {
-    return 0.65;
+    return risks.edit.budgetOrAutoscaler;
   }
-  const risks = fields.map(({ path, what }) => {
-    const name = path.replace(/^.*(?:\.env|^data|ontainers\[[^\]]*\])/, '');
-    if (what === 'added' && /^(data|binaryData)\b|\.env(\[[^\]]*\])?$/.test(path)) {
-      // A new entry replaces nothing, except for a default address.
-      return /host|url|addr|endpoint|proxy/i.test(name) ? 0.5 : 0.2;
-    }
-    return cosmetic.test(name) ? 0.2 : what === 'removed' || connecting.test(name) ? 0.7 : 0.5;
-  });
-  return systemWriter.test(writer) ? 0.15 : risks.length === 0 ? 0.5 : Math.max(...risks);
+  if (systemWriter.test(writer)) {
+    return risks.edit.bySystem;
+  }
+  return fields.length === 0 ? risks.edit.unknownFields : Math.max(...fields.map(rateField));
+}
+
+function rateField({ path, what }: StoryCause['fields'][number]): number {
+  const name = path.replace(/^.*(?:\.env|^data|ontainers\[[^\]]*\])/, '');
+  if (what === 'added' && /^(data|binaryData)\b|\.env(\[[^\]]*\])?$/.test(path)) {
+    // A new entry replaces nothing, except for a default address.
+    return /host|url|addr|endpoint|proxy/i.test(name) ? risks.field.addedAddress : risks.field.addedEntry;
+  }
+  if (cosmetic.test(name)) {
+    return risks.field.cosmetic;
+  }
+  return what === 'removed' || connecting.test(name) ? risks.field.needed : risks.field.other;
 }
 
 /** Returns true if the controller manager has missed its renewals, or a controller has lost its rights. Any status can then be outdated. */
 export function isStoppedController({ action, object, existsAgain }: Change['cause']): boolean {
-  if (/^(deleted|missing)$/.test(action) && /^ClusterRole(Binding)?$/.test(object?.kind ?? '')) {
+  if ((action === 'deleted' || action === 'missing') && /^ClusterRole(Binding)?$/.test(object?.kind ?? '')) {
     return !existsAgain && /^system:(controller:|kube-controller-manager$)/.test(object?.name ?? '');
   }
   return action === 'silent' && object?.namespace === 'kube-system' && object.name === 'kube-controller-manager';
@@ -103,17 +146,12 @@ export function isAlarming({ cause, size, times }: Pick<Change, 'cause' | 'size'
   const { action, object, writer = '', isRecorded, neededBy } = cause;
   if (action === 'flood' && systemWriter.test(writer)) {
     // Kubernetes reports each outage with many Events.
-    return times >= 1000;
+    return times >= minSystemFlood;
   }
   const isContainer = /^(Namespace|CustomResourceDefinition|Node)$/.test(object?.kind ?? '');
   // An audit log does not show what a deletion has taken along.
   const isLoss = action === 'deleted' && isContainer && (size > 0 || isRecorded === true);
-  return (
-    /^(hot|flood|failed|silent|malformed)$/.test(action) ||
-    isLoss ||
-    neededBy !== undefined ||
-    isStoppedController(cause)
-  );
+  return alarmingActions.has(action) || isLoss || neededBy !== undefined || isStoppedController(cause);
 }
 
 /** Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2. */

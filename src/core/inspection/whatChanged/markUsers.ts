@@ -19,7 +19,7 @@ export async function markUsers({ changes, until, source }: StoryFacts, objects:
     ({ isDropped, cause: { object, action } }) =>
       !isDropped &&
       (action === 'deleted' ? neededKinds : settingKinds).test(object?.kind ?? '') &&
-      /^(changed|deleted)$/.test(action) &&
+      (action === 'changed' || action === 'deleted') &&
       !/system$|^openshift/.test(object?.namespace ?? ''),
   );
   const byNamespace = groupBy(settings, ({ id, cause }) => `${id.split(' ')[0]}/*/${cause.object?.namespace}/`);

@@ -9,7 +9,7 @@ import type { Write } from '../../keyspace/history/writeHistory';
 import type { DecodedValue } from '../../kubernetes/decodedValue';
 import { writeOrigin } from '../../kubernetes/diff';
 import { equalJson, fieldAt, type JsonObject, listAt, objectsAt, textAt, timeAt } from '../../kubernetes/json';
-import { resourceNameOf } from '../../kubernetes/registryPath';
+import { type ObjectClass, resourceNameOf } from '../../kubernetes/registryPath';
 import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary, periodicTimes, spanning } from './change';
 import { isOnlyMetadata, personalWriter, systemWriter } from './concern';
@@ -32,7 +32,9 @@ import { observe, observeContest } from './symptoms';
 import { changedPart, decodedIn, differsOnlyInStatus, objectIn, readinessOf, without } from './writtenObject';
 
 /** The classes of objects whose third field in protobuf is their status. */
-const hasStatus = /^(pod|workload|job|node)$/;
+const classesWithStatus: ReadonlySet<ObjectClass> = new Set(['pod', 'workload', 'job', 'node']);
+/** The classes of objects that only mirror a Pod if it owns them. */
+const derivedClasses: ReadonlySet<ObjectClass> = new Set(['storage', 'customResource', 'other']);
 
 /** A write of a Kubernetes object, with its decoded values. */
 interface ObjectWrite {
@@ -56,7 +58,7 @@ export function takeObject(facts: StoryFacts, subject: Subject, write: Write): v
     return;
   }
   const [old, value] = [write.before(), write.value()];
-  if (old && value && hasStatus.test(place.what) && differsOnlyInStatus(old, value)) {
+  if (old && value && classesWithStatus.has(place.what) && differsOnlyInStatus(old, value)) {
     takeStatus(facts, subject, write);
     return;
   }
@@ -105,11 +107,7 @@ function isDerived({ place, object }: ObjectWrite): boolean {
       isLocal && fieldAt(object, ['metadata', 'labels', 'kube-aggregator.kubernetes.io/automanaged']) !== undefined
     );
   }
-  return (
-    place.namespace !== undefined &&
-    /^(storage|customResource|other)$/.test(place.what) &&
-    textAt(ownerOf(object), 'kind') === 'Pod'
-  );
+  return place.namespace !== undefined && derivedClasses.has(place.what) && textAt(ownerOf(object), 'kind') === 'Pod';
 }
 
 function takeStatus(facts: StoryFacts, subject: Subject, write: Write): void {
@@ -264,7 +262,7 @@ function openDeletion(seen: ObjectWrite, isOwned: boolean): Change {
     isTemporary &&
     change.id === creation.id &&
     creation.size === 0 &&
-    /^(configMap|customResource)$/.test(place.what)
+    (place.what === 'configMap' || place.what === 'customResource')
   ) {
     creation.isUndone = change.isUndone = (elapsed(creation.moment, change.moment) ?? 0) <= maxTemporary;
   }
@@ -305,18 +303,12 @@ function addsFinalizer({ facts, write, before, after }: ObjectWrite): boolean {
   );
 }
 
+type ChangedPart = ReturnType<typeof changedPart>;
+
 function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void {
-  const { facts, subject, place, write, kind, id, before, after } = seen;
+  const { facts, subject, write, before, after } = seen;
   const part = before && after ? changedPart(before, after) : 'content';
-  const isScheduled =
-    kind === 'Pod' && !equalJson(fieldAt(before, ['spec', 'nodeName']), fieldAt(after, ['spec', 'nodeName']));
-  const isMirrored = kind === 'EndpointSlice' && ownerOf(after) !== undefined;
-  if (
-    (part === undefined && !addsFinalizer(seen)) ||
-    isScheduled ||
-    isMirrored ||
-    (kind === 'Pod' && part === 'annotations')
-  ) {
+  if (countsAsStatus(seen, part)) {
     takeStatus(facts, subject, write);
     return;
   }
@@ -325,18 +317,32 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
   if (observe(facts, subject, write)) {
     return;
   }
-  const described = facts.describe(write.key, old, value);
+  attributeChange(seen, part, facts.describe(write.key, old, value));
+}
+
+function countsAsStatus(seen: ObjectWrite, part: ChangedPart): boolean {
+  const { kind, before, after } = seen;
+  const isScheduled =
+    kind === 'Pod' && !equalJson(fieldAt(before, ['spec', 'nodeName']), fieldAt(after, ['spec', 'nodeName']));
+  const isMirrored = kind === 'EndpointSlice' && ownerOf(after) !== undefined;
+  return (
+    (part === undefined && !addsFinalizer(seen)) ||
+    isScheduled ||
+    isMirrored ||
+    (kind === 'Pod' && part === 'annotations')
+  );
+}
+
+/** Records a write as the effect of an earlier change, as bookkeeping, or as a new change. */
+function attributeChange(seen: ObjectWrite, part: ChangedPart, described: Opening): void {
+  const { facts, subject, write, kind, id } = seen;
   const writer = described.writer ?? described.lastManager ?? described.managers?.[0] ?? '';
   const isSystem = systemWriter.test(writer);
   const own = facts.active(facts.marks.get(id)?.change, write);
-  const isScaled =
-    (isSystem || /^(keda.*|)$/.test(described.writer ?? '')) && traitsOf(kind, before, after).scaled !== undefined;
-  const leaders = [...ownerIds(seen), ...(isScaled ? [`scaled ${id}`] : [])].map(each => facts.marks.get(each)?.change);
-  const cause = personalWriter.test(writer) || kind === 'Pod' ? undefined : facts.latest(write, leaders);
+  const cause = findCause(seen, described, writer);
   const removals = removalsOf(seen);
   // Kubernetes taints a node that has failed or was cordoned, and removes the taints of a new one.
   const isReaction = own && (isSystem || writer === '') && (own.cause.action !== 'created' || removals === 0);
-  const isBinding = isSystem && /^PersistentVolume(Claim)?$/.test(kind);
   if (cause && (isSystem || cause.cause.action !== 'created')) {
     follow(seen, cause, { ...described, action: 'changed' });
     // A ReplicaSet gets the annotations of its Deployment, which do not affect its Pods.
@@ -345,7 +351,7 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
     }
   } else if (kind === 'Node' && part === 'content' && isReaction) {
     facts.add(own, subject, write);
-  } else if (isBinding || (isSystem && part === 'annotations') || (/^Endpoint/.test(kind) && (isSystem || !writer))) {
+  } else if (isBookkeeping(kind, part, writer)) {
     facts.routine.bookkeeping++;
   } else {
     observeContest(facts, subject, write, described);
@@ -355,14 +361,36 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
     } else if (kind === 'Node' && part !== 'annotations') {
       facts.marks.set(`labeled ${id}`, { change, removals });
     }
-    const { target } = change.traits;
-    if (target) {
-      facts.marks.set(`scaled ${named(seen, target.kind, target.name, place.namespace)}`, { change, removals: 0 });
-    }
-    // A Pod with other labels can leave its owner, which then replaces it.
-    for (const each of kind === 'Pod' ? [id, ...ownerIds(seen).slice(0, 1)] : []) {
-      facts.touched.set(each, change);
-    }
+    markRelated(seen, change);
+  }
+}
+
+/** Returns the change of an owner or an autoscaler that can explain a write. */
+function findCause(seen: ObjectWrite, described: Opening, writer: string): Change | undefined {
+  const { facts, write, kind, id, before, after } = seen;
+  const isSystem = systemWriter.test(writer);
+  const isScaled =
+    (isSystem || /^(keda.*|)$/.test(described.writer ?? '')) && traitsOf(kind, before, after).scaled !== undefined;
+  const leaders = [...ownerIds(seen), ...(isScaled ? [`scaled ${id}`] : [])].map(each => facts.marks.get(each)?.change);
+  return personalWriter.test(writer) || kind === 'Pod' ? undefined : facts.latest(write, leaders);
+}
+
+function isBookkeeping(kind: string, part: ChangedPart, writer: string): boolean {
+  const isSystem = systemWriter.test(writer);
+  const isBinding = isSystem && /^PersistentVolume(Claim)?$/.test(kind);
+  return isBinding || (isSystem && part === 'annotations') || (/^Endpoint/.test(kind) && (isSystem || !writer));
+}
+
+/** Marks what a change can affect besides the dependents of its object. */
+function markRelated(seen: ObjectWrite, change: Change): void {
+  const { facts, place, kind, id } = seen;
+  const { target } = change.traits;
+  if (target) {
+    facts.marks.set(`scaled ${named(seen, target.kind, target.name, place.namespace)}`, { change, removals: 0 });
+  }
+  // A Pod with other labels can leave its owner, which then replaces it.
+  for (const each of kind === 'Pod' ? [id, ...ownerIds(seen).slice(0, 1)] : []) {
+    facts.touched.set(each, change);
   }
 }
 

@@ -58,6 +58,8 @@ export interface Traits {
 const maxTraits = 50;
 /** The maximum size of a selector or of labels, in characters of JSON. */
 const maxTrait = 4096;
+/** The longest name that Kubernetes allows for most objects. */
+const maxObjectName = 253;
 
 /** See `Traits.subjects`. */
 export function subjectsOf(binding: JsonObject | undefined): readonly string[] {
@@ -78,10 +80,10 @@ export function traitsOf(kind: string, before: JsonObject | undefined, after: Js
   const isScaled = typeof from === 'number' && typeof to === 'number' && from !== to;
   const labels = both(object => [kind === 'Node' ? objectAt(object, 'metadata', 'labels') : podLabelsOf(object)]);
   const [targetKind, target] = ['kind', 'name'].map(field =>
-    textAt(after, 'spec', 'scaleTargetRef', field)?.slice(0, 253),
+    textAt(after, 'spec', 'scaleTargetRef', field)?.slice(0, maxObjectName),
   );
   const [ownerKind, owner] = ['kind', 'name'].map(field =>
-    textAt(after, 'metadata', 'ownerReferences', 0, field)?.slice(0, 253),
+    textAt(after, 'metadata', 'ownerReferences', 0, field)?.slice(0, maxObjectName),
   );
   const isKnown = (before ?? after) !== undefined;
   return {
@@ -104,8 +106,16 @@ export function traitsOf(kind: string, before: JsonObject | undefined, after: Js
     owner: ownerKind && owner ? { kind: ownerKind, name: owner } : undefined,
     // KEDA omits the kind for a Deployment.
     target: target ? { kind: targetKind ?? 'Deployment', name: target } : undefined,
-    scaled: isScaled ? (to === 0 ? 'toZero' : to > from ? 'up' : 'down') : undefined,
+    scaled: isScaled ? classifyScaling(from, to) : undefined,
   };
+}
+
+/** See `Traits.scaled`. */
+function classifyScaling(from: number, to: number): Traits['scaled'] {
+  if (to === 0) {
+    return 'toZero';
+  }
+  return to > from ? 'up' : 'down';
 }
 
 /** See `Traits.aliases`. An autoscaler names the resource with its group. */

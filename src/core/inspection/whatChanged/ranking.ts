@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
-import { assignRoles, type Relation } from './causes/assignRoles';
+import { assignRoles, isCauseRole, type Relation } from './causes/assignRoles';
 import { isScaledUp } from './causes/changeConditions';
 import {
   findLeads,
@@ -14,7 +14,7 @@ import {
 } from './causes/findSuspects';
 import { ObjectGraph } from './causes/objectGraph';
 import { type Change, canPrecede, elapsed, inOrder, undoes } from './change';
-import type { Role } from './changeStory';
+import type { Role, Symptom } from './changeStory';
 import { concernOf, isAlarming, riskOf, systemWriter, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
 import { type Harm, maxPause, type StoryFacts } from './storyFacts';
@@ -26,20 +26,35 @@ export interface RankedChange {
   readonly isFolded: boolean;
 }
 
+type WeighedHarm = Harm & Partial<Pick<Dependent, 'isStopped'>>;
+
+const minorSymptoms: ReadonlySet<Symptom> = new Set(['warning', 'terminating', 'stalled', 'notEvicted', 'contested']);
+/** One unhealthy Pod weighs 1. */
+const weights = { node: 2.5, notInUse: 0.5, minor: 0.4, noEndpoints: 2, perDoubling: 0.25, maxEnded: 2.1 } as const;
+const factors = { ongoing: 3, ended: 1.4, old: 0.2 } as const;
+/** A harm is old if it began more than this many milliseconds before the span. */
+const maxAgeAtStart = 60_000;
+
 /** Returns how much a harm matters: about 3 for one Pod that is unwell now. */
-export function weightOf(
-  { object, symptom, count, end, start, isStopped, hasNeverWorked }: Harm & Partial<Pick<Dependent, 'isStopped'>>,
-  spanStart?: number,
-): number {
-  const base = ['warning', 'terminating', 'stalled', 'notEvicted', 'contested'].includes(symptom)
-    ? 0.4
-    : symptom === 'noEndpoints'
-      ? 2
-      : 1 + Math.log2(count) / 4;
-  const isOld = (start.time ?? Number.NaN) < (spanStart ?? 0) - 60_000;
-  const weight = object.kind === 'Node' ? 2.5 : isStopped || hasNeverWorked ? 0.5 : base;
+export function weightOf(harm: WeighedHarm, spanStart?: number): number {
+  const isOld = (harm.start.time ?? Number.NaN) < (spanStart ?? 0) - maxAgeAtStart;
+  const weight = weighSymptom(harm);
   // Whatever has ended weighs less than one Pod that is unwell now.
-  return (end ? Math.min(weight, 2.1) * 1.4 : weight * 3) * (isOld ? 0.2 : 1);
+  const current = harm.end ? Math.min(weight, weights.maxEnded) * factors.ended : weight * factors.ongoing;
+  return isOld ? current * factors.old : current;
+}
+
+function weighSymptom({ object, symptom, count, isStopped, hasNeverWorked }: WeighedHarm): number {
+  if (object.kind === 'Node') {
+    return weights.node;
+  }
+  if (isStopped || hasNeverWorked) {
+    return weights.notInUse;
+  }
+  if (minorSymptoms.has(symptom)) {
+    return weights.minor;
+  }
+  return symptom === 'noEndpoints' ? weights.noEndpoints : 1 + Math.log2(count) * weights.perDoubling;
 }
 
 /** A rollout without a ready Pod after this many milliseconds is not harm yet, but more suspect than other changes. */
@@ -68,12 +83,7 @@ export async function rank(
   const isReversal = (change: Change) =>
     causes
       .get(change.id)
-      ?.some(
-        each =>
-          /^(likely|possible)$/.test(relations.get(each)?.[0]?.role ?? '') &&
-          inOrder(change, each) > 0 &&
-          undoes(change, each),
-      );
+      ?.some(each => isCauseRole(relations.get(each)?.[0]?.role) && inOrder(change, each) > 0 && undoes(change, each));
   const isWell = (change: Change) =>
     !isReversal(change) &&
     (harmsByRoot.get(change.root) ?? []).every(harm => hasStarted(facts, change) && !hasFailedSince(change, harm)) &&
@@ -148,7 +158,7 @@ function ordered(
     const all = relations.get(change) ?? [];
     const role = roles.find(each => all.some(relation => relation.role === each));
     const own = all.filter(each => each.role === role).sort((a, b) => weigh(b) - weigh(a));
-    const isCause = role === 'likely' || role === 'possible';
+    const isCause = isCauseRole(role);
     const weight = (isCause ? own : own.slice(0, 1)).reduce((sum, each) => sum + weigh(each), 0);
     const concern = concerns.get(change) ?? 0;
     const isFolded = (role === undefined || role === 'before') && hasLeftNoTrouble(change, isWell(change));
@@ -218,7 +228,8 @@ function hasLeftNoTrouble(change: Change, isWell: boolean): boolean {
   const isRoutine =
     cause.action === 'deleted'
       ? kind === 'Pod' && root !== change.id
-      : /^(created|restarted)$/.test(cause.action) ||
+      : cause.action === 'created' ||
+        cause.action === 'restarted' ||
         (cause.action === 'changed' && isRollout && traits.scaled !== 'toZero');
   return workloadKinds.test(kind) && isRoutine && isWell && !traits.isPartOfRollback;
 }

@@ -250,7 +250,7 @@ function takeState(
         subject,
         write,
         object,
-        /^(workload|service)$/.test(place.what) ? subject.changedAt : undefined,
+        place.what === 'workload' || place.what === 'service' ? subject.changedAt : undefined,
       ),
     );
   }
@@ -299,7 +299,8 @@ async function openingsOf(
   const requested = requestedScalings(scalings, sets);
   for (const [index, { time, from, to, isPartial }] of requested.entries()) {
     if (!exact.some(each => isNear(each.time, time))) {
-      const scaled = to === '0' ? 'toZero' : Number(to) > Number(from) ? 'up' : 'down';
+      const direction = Number(to) > Number(from) ? 'up' : 'down';
+      const scaled = to === '0' ? 'toZero' : direction;
       const fields = [
         { path: 'spec.replicas', what: 'changed' as const, ...(!isPartial && { before: from, after: to }) },
       ];

@@ -41,7 +41,7 @@ export function takeHot(facts: StoryFacts, subject: Subject, write: Write): bool
   if (subject.hot && !subject.hot.isDropped) {
     subject.hot.times++;
     subject.hot.add(write, facts.clock.rough);
-  } else if (isHot && !/^(workload|job)$/.test(place?.what ?? '')) {
+  } else if (isHot && place?.what !== 'workload' && place?.what !== 'job') {
     const isOfBurst = ({ cause, last }: Change) =>
       cause.action === 'changed' && (last.time ?? 0) >= (burstStart ?? 0) && equalBytes(cause.key, write.key);
     const earlier = facts.changes.filter(isOfBurst);
@@ -56,7 +56,7 @@ export function takeHot(facts: StoryFacts, subject: Subject, write: Write): bool
     remember(subject, subject.hot);
   }
   // Writes of a Pod, a node or a Lease still go through their own rules, however frequent they are.
-  return subject.hot !== undefined && !/^(pod|node|lease)$/.test(place?.what ?? '');
+  return subject.hot !== undefined && place?.what !== 'pod' && place?.what !== 'node' && place?.what !== 'lease';
 }
 
 export function takeInternal(facts: StoryFacts, { place }: Subject): void {

@@ -213,9 +213,8 @@ const signsByResource: Readonly<Record<string, (object: JsonObject) => Sign | un
 };
 
 export function signsOf({ resource, what }: Place): ((object: JsonObject) => Sign | undefined) | undefined {
-  return what === 'customResource'
-    ? signOfOther
-    : Object.hasOwn(signsByResource, resource)
-      ? signsByResource[resource]
-      : undefined;
+  if (what === 'customResource') {
+    return signOfOther;
+  }
+  return Object.hasOwn(signsByResource, resource) ? signsByResource[resource] : undefined;
 }

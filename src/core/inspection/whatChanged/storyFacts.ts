@@ -333,7 +333,8 @@ export class StoryFacts {
 
   /** Returns true if the value records an earlier write than this one, as after a restore. */
   private isRewritten(write: Write, { action, time }: Opening): boolean {
-    const isRecorded = time !== undefined && !this.isDifference && /^(created|changed|restarted)$/.test(action);
+    const recordsTime = action === 'created' || action === 'changed' || action === 'restarted';
+    const isRecorded = time !== undefined && !this.isDifference && recordsTime;
     return (
       isRecorded && time < (this.clock.notBefore(write) ?? time) - (action === 'created' ? maxCreationDelay : maxBehind)
     );

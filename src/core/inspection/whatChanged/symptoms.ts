@@ -44,28 +44,11 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
     return observeNode(facts, subject, place, write, value);
   }
   if (!place || !value || subject.terminating) {
-    // If the Service still exists, it has lost the endpoints of this slice.
-    const old = place?.resource === 'endpointslices' && !subject.harm ? objectIn(write.before()) : undefined;
-    if (place && old && ownerOf(old) && hasEndpoints(old)) {
-      const sample = { ...write, revision: write.revision - 1n };
-      addHarm(facts, subject, sample, old, { symptom: 'noEndpoints' }, facts.momentOf(write));
-    } else if (place?.resource === 'pods' && !value) {
-      facts.podRemovals.set(podOwnerId(place, place.name.replace(/-\w+$/, '')), facts.momentOf(write));
-    }
-    endHarm(subject, facts.momentOf(write));
+    observeRemoval(facts, subject, write, value);
   } else if (place.resource === 'pods') {
     observePod(facts, subject, write, value, root);
   } else if (place.resource === 'endpointslices') {
-    const slice = objectIn(value);
-    const old = slice && !subject.harm && signOfSlice(slice) ? objectIn(write.before(), without.templates) : undefined;
-    if (slice && old && hasEndpoints(old)) {
-      addHarm(facts, subject, write, slice, { symptom: 'noEndpoints' }, facts.momentOf(write));
-    } else if (slice && hasEndpoints(slice)) {
-      endHarm(subject, facts.momentOf(write));
-    } else if (old) {
-      // It was empty before. A new label of its Service is copied to it, and replaces the time of that.
-      subject.changedAt ??= { time: lastWritten(old) };
-    }
+    observeSlice(facts, subject, write, value);
   } else if (signsOf(place) === signOfWorkload) {
     observeLateAnswer(facts, subject, write);
   }
@@ -79,6 +62,33 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
     facts.unsettled.delete(write.id);
   }
   return false;
+}
+
+/** Ends the harm of an object that is gone or terminating. */
+function observeRemoval(facts: StoryFacts, subject: Subject, write: Write, value: Uint8Array | undefined): void {
+  const { place } = subject;
+  // If the Service still exists, it has lost the endpoints of this slice.
+  const old = place?.resource === 'endpointslices' && !subject.harm ? objectIn(write.before()) : undefined;
+  if (place && old && ownerOf(old) && hasEndpoints(old)) {
+    const sample = { ...write, revision: write.revision - 1n };
+    addHarm(facts, subject, sample, old, { symptom: 'noEndpoints' }, facts.momentOf(write));
+  } else if (place?.resource === 'pods' && !value) {
+    facts.podRemovals.set(podOwnerId(place, place.name.replace(/-\w+$/, '')), facts.momentOf(write));
+  }
+  endHarm(subject, facts.momentOf(write));
+}
+
+function observeSlice(facts: StoryFacts, subject: Subject, write: Write, value: Uint8Array): void {
+  const slice = objectIn(value);
+  const old = slice && !subject.harm && signOfSlice(slice) ? objectIn(write.before(), without.templates) : undefined;
+  if (slice && old && hasEndpoints(old)) {
+    addHarm(facts, subject, write, slice, { symptom: 'noEndpoints' }, facts.momentOf(write));
+  } else if (slice && hasEndpoints(slice)) {
+    endHarm(subject, facts.momentOf(write));
+  } else if (old) {
+    // It was empty before. A new label of its Service is copied to it, and replaces the time of that.
+    subject.changedAt ??= { time: lastWritten(old) };
+  }
 }
 
 /** Adds the harm that ends when a controller writes the first status long after a change of its workload. */
@@ -241,7 +251,7 @@ function addHarm(
   }
   if (subject.harm !== harm) {
     // A Pod can fail again, but is removed only once.
-    harm.count += Number(harm.open === harm.count || !harm.end || /^(preempted|evicted)$/.test(symptom));
+    harm.count += Number(harm.open === harm.count || !harm.end || symptom === 'preempted' || symptom === 'evicted');
     harm.open++;
     harm.end = undefined;
     subject.harm = harm;

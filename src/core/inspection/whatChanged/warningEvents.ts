@@ -2,7 +2,7 @@ import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import { mapAtOnce } from '../../base/limiter';
 import { listAt, textAt } from '../../kubernetes/json';
-import { canPrecede, elapsed } from './change';
+import { canPrecede, elapsed, type Moment } from './change';
 import type { StoryObject, Symptom } from './changeStory';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { signsOf } from './signs';
@@ -20,6 +20,7 @@ const warningSymptoms: Readonly<Record<string, Symptom>> = {
   Preempted: 'preempted',
   ProvisioningFailed: 'waiting',
 };
+const podSymptoms: ReadonlySet<Symptom> = new Set(['image', 'configuration', 'crash', 'memory', 'notReady']);
 
 /** Warnings about what Kubernetes repairs itself, such as the allocated address of a restored Service. */
 const selfRepairing = /^(FailedToUpdateEndpoint|(ClusterIP|Port)NotAllocated$)/;
@@ -28,85 +29,128 @@ const maxResolved = 300;
 /** A warning that is repeated for less than this is a hiccup, and one that is older than that has ended. In milliseconds. */
 const [minWarning, maxWarningAge] = [5000, 120_000];
 
+interface ResolvedWarning {
+  readonly warning: Warning;
+  /** The key of the object that the warning is about. */
+  readonly key: Uint8Array;
+  /** The workload of that object. */
+  readonly object: StoryObject;
+  /** The id of `object`. */
+  readonly root: string;
+  readonly symptom: Symptom | undefined;
+}
+
 /** Adds each warning to the harm of its workload. A lasting warning about any other object is a harm itself. */
 export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Promise<void> {
   const byRoot = groupBy(facts.harms, ({ root }) => root);
   const now = { time: facts.clock.now(), revision: facts.until };
+  /** The harms that only Events show. */
+  const reported = new Set<Harm>();
+  for (const resolved of await resolveWarnings(facts, objects)) {
+    const { warning, root } = resolved;
+    const known = byRoot.get(root) ?? [];
+    let harm = findHarm(resolved, known);
+    if (harm && warning.reason === 'Preempted' && reported.has(harm)) {
+      harm.count++;
+    }
+    if (!harm && isHarmItself(warning)) {
+      harm = createHarm(resolved, await hasEnded(facts, objects, resolved, now));
+      facts.harms.push(harm);
+      reported.add(harm);
+      byRoot.set(root, [...known, harm]);
+    }
+    // The condition of a ReplicaSet has the time and the message of this failure. Its Events can also be about an earlier one.
+    if (harm?.reason === 'FailedCreate' && warning.about.kind === 'ReplicaSet' && !reported.has(harm)) {
+      continue;
+    }
+    if (harm) {
+      addToHarm(resolved, harm);
+    }
+  }
+}
+
+/** Returns the first warnings with their workloads. Omits those whose workload is unknown. */
+async function resolveWarnings(facts: StoryFacts, objects: ObjectReader): Promise<readonly ResolvedWarning[]> {
   // The Pods of a workload have the same warning. The first of each workload comes before the second of any.
   const ranks = new Map<string, number>();
   const ranked = [...facts.warnings.values()].map(warning => {
     const id = `${warning.about.namespace} ${warning.about.name.replace(/-\w+$/, '')} ${warning.reason}`;
     return { warning, rank: ranks.set(id, (ranks.get(id) ?? 0) + 1).get(id) ?? 0 };
   });
-  /** The harms that only Events show. */
-  const reported = new Set<Harm>();
   const chosen = ranked.sort((a, b) => a.rank - b.rank).slice(0, maxResolved);
   const resolved = await mapAtOnce(chosen, objectsAtOnce, async ({ warning }) => {
     const key = keyOf(warning.registry, warning.about);
     return { warning, key, object: key && (await rootAt(facts, objects, key, warning.revision, warning.about)) };
   });
-  for (const { warning, key, object } of resolved) {
-    const { registry, about, reason, message, related, revision, first, last } = warning;
-    if (!key || !object) {
-      continue;
-    }
-    const root = idOf(registry, object);
+  return resolved.flatMap(({ warning, key, object }) => {
+    const { registry, reason } = warning;
     const symptom = Object.hasOwn(warningSymptoms, reason) ? warningSymptoms[reason] : undefined;
-    const during = (byRoot.get(root) ?? []).filter(({ end, count }) => count > 0 && (!end || canPrecede(first, end)));
-    let harm = during.find(each => each.symptom === symptom) ?? during.find(each => fits(warning, each, symptom));
-    if (reason === 'Preempted') {
-      // The Event can be written after its Pod is gone.
-      harm ??= byRoot
-        .get(root)
-        ?.find(each => each.symptom === symptom && Math.abs(elapsed(each.start, first) ?? 0) <= maxWarningAge);
-      if (harm && reported.has(harm)) {
-        harm.count++;
-      }
-    }
-    const isRecent = (elapsed(last, now) ?? 0) <= maxWarningAge;
-    const isOwn = about.kind !== 'Pod' && about.kind !== 'Node' && !selfRepairing.test(reason);
-    if (!harm && (reason === 'Preempted' || (isOwn && (elapsed(first, last) ?? 0) >= minWarning))) {
-      // A workload that has been failing since before the span has no write in it.
-      const place = isOwn ? placeOf(key, facts.source.etcdPrefixes) : undefined;
-      const current = place && (await objects.read({ key, revision: facts.until }, without.templates));
-      // A controller that keeps failing sends only one Event in five minutes (client-go, tools/record/events_cache.go).
-      const isFailing =
-        place &&
-        current &&
-        (symptom
-          ? signsOf(place)?.(current)?.symptom === symptom
-          : listAt(current, 'status', 'conditions').some(each => textAt(each, 'reason') === reason));
-      const isOver =
-        !isFailing && (!isRecent || current === null || (symptom !== undefined && !/Job$/.test(object.kind)));
-      const state = { count: 1, open: Number(!isOver), end: isOver ? last : undefined, messages: [] };
-      harm = {
-        root,
-        registry,
-        object,
-        symptom: symptom ?? 'warning',
-        sample: { key, revision },
-        start: first,
-        ...state,
-      };
-      facts.harms.push(harm);
-      reported.add(harm);
-      byRoot.set(root, [...(byRoot.get(root) ?? []), harm]);
-    }
-    // The condition of a ReplicaSet has the time and the message of this failure. Its Events can also be about an earlier one.
-    if (harm?.reason === 'FailedCreate' && about.kind === 'ReplicaSet' && !reported.has(harm)) {
-      continue;
-    }
-    if (harm && (harm.symptom !== symptom || !isOfEarlierIncident(warning, key, harm))) {
-      harm.symptom = harm.symptom === 'notReady' && symptom === 'configuration' ? symptom : harm.symptom;
-      harm.reason ??= reason;
-      if (harm.symptom === symptom && harm.start.revision === undefined && !canPrecede(harm.start, first)) {
-        harm.start = first;
-      }
-      const preemptor = reason === 'Preempted' && related && keyOf(registry, related);
-      harm.preemptor ??= preemptor ? { key: preemptor, revision } : undefined;
-      addMessage(harm, message);
-    }
+    return key && object ? [{ warning, key, object, root: idOf(registry, object), symptom }] : [];
+  });
+}
+
+/** Returns the harm that a warning describes, among those of its workload. */
+function findHarm({ warning, symptom }: ResolvedWarning, harms: readonly Harm[]): Harm | undefined {
+  const { reason, first } = warning;
+  const during = harms.filter(({ end, count }) => count > 0 && (!end || canPrecede(first, end)));
+  const harm = during.find(each => each.symptom === symptom) ?? during.find(each => fits(warning, each, symptom));
+  if (harm || reason !== 'Preempted') {
+    return harm;
   }
+  // The Event can be written after its Pod is gone.
+  return harms.find(each => each.symptom === symptom && Math.abs(elapsed(each.start, first) ?? 0) <= maxWarningAge);
+}
+
+function isHarmItself(warning: Warning): boolean {
+  const { reason, first, last } = warning;
+  return reason === 'Preempted' || (canBeOnlySign(warning) && (elapsed(first, last) ?? 0) >= minWarning);
+}
+
+/** Returns true if a warning can be about a problem that nothing else shows. */
+function canBeOnlySign({ about, reason }: Warning): boolean {
+  return about.kind !== 'Pod' && about.kind !== 'Node' && !selfRepairing.test(reason);
+}
+
+async function hasEnded(
+  facts: StoryFacts,
+  objects: ObjectReader,
+  { warning, key, object, symptom }: ResolvedWarning,
+  now: Moment,
+): Promise<boolean> {
+  const { reason, last } = warning;
+  const isRecent = (elapsed(last, now) ?? 0) <= maxWarningAge;
+  // A workload that has been failing since before the span has no write in it.
+  const place = canBeOnlySign(warning) ? placeOf(key, facts.source.etcdPrefixes) : undefined;
+  const current = place && (await objects.read({ key, revision: facts.until }, without.templates));
+  // A controller that keeps failing sends only one Event in five minutes (client-go, tools/record/events_cache.go).
+  const isFailing =
+    place &&
+    current &&
+    (symptom
+      ? signsOf(place)?.(current)?.symptom === symptom
+      : listAt(current, 'status', 'conditions').some(each => textAt(each, 'reason') === reason));
+  return !isFailing && (!isRecent || current === null || (symptom !== undefined && !/Job$/.test(object.kind)));
+}
+
+function createHarm({ warning, key, object, root, symptom }: ResolvedWarning, isOver: boolean): Harm {
+  const { registry, revision, first, last } = warning;
+  const state = { count: 1, open: Number(!isOver), end: isOver ? last : undefined, messages: [] };
+  return { root, registry, object, symptom: symptom ?? 'warning', sample: { key, revision }, start: first, ...state };
+}
+
+function addToHarm({ warning, key, symptom }: ResolvedWarning, harm: Harm): void {
+  if (harm.symptom === symptom && isOfEarlierIncident(warning, key, harm)) {
+    return;
+  }
+  const { registry, reason, message, related, revision, first } = warning;
+  harm.symptom = harm.symptom === 'notReady' && symptom === 'configuration' ? symptom : harm.symptom;
+  harm.reason ??= reason;
+  if (harm.symptom === symptom && harm.start.revision === undefined && !canPrecede(harm.start, first)) {
+    harm.start = first;
+  }
+  const preemptor = reason === 'Preempted' && related && keyOf(registry, related);
+  harm.preemptor ??= preemptor ? { key: preemptor, revision } : undefined;
+  addMessage(harm, message);
 }
 
 /** Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the harm began. Events stay for an hour. */
@@ -116,7 +160,7 @@ function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start
 
 /** Returns true if a warning can describe a harm of its workload. */
 function fits({ about, last, reason }: Warning, harm: Harm, symptom: Symptom | undefined): boolean {
-  const isOfPods = /^(image|configuration|crash|memory|notReady)$/.test(harm.symptom);
+  const isOfPods = podSymptoms.has(harm.symptom);
   // A kubelet reports a failed probe shortly before the Pod stops being ready.
   const age = elapsed(last, harm.start) ?? 0;
   return about.kind === 'Pod'

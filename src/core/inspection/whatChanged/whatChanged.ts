@@ -11,9 +11,9 @@ import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/audi
 import { objectAt, textAt } from '../../kubernetes/json';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { addBlockedDrains } from './blockedDrains';
-import type { Relation } from './causes/assignRoles';
+import { isCauseRole, type Relation } from './causes/assignRoles';
 import { type Change, canPrecede, elapsed } from './change';
-import type { ChangeStory, StoryHarm, StoryLine, StoryOptions } from './changeStory';
+import type { ChangeStory, StoryHarm, StoryLine, StoryOptions, Symptom } from './changeStory';
 import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
 import { type Dependent, readDependencies } from './dependencies';
 import { focusOf, listGoverning, nodesOf, servicesOf } from './focus';
@@ -24,7 +24,7 @@ import { checkEndedLeases, takePlain } from './plainChanges';
 import { type RankedChange, rank, weightOf } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
-import { type Harm, keyOf, maxName, placeOf, StoryFacts, type Subject } from './storyFacts';
+import { type Harm, keyOf, maxName, type Place, placeOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
 import { markTrafficRisks } from './trafficRisk';
 import { addMissingBindings } from './untracedChanges';
@@ -122,9 +122,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, hasHarm);
   await markExisting(facts, objects, lines);
   const explained = new Set(
-    ranked.flatMap(({ relations }) =>
-      relations.filter(({ role }) => /^(likely|possible)$/.test(role)).map(({ harm }) => harm),
-    ),
+    ranked.flatMap(({ relations }) => relations.filter(({ role }) => isCauseRole(role)).map(({ harm }) => harm)),
   );
   const wanted = harms.filter(isWanted).sort((a, b) => weight(b) - weight(a));
   return {
@@ -246,51 +244,52 @@ const compactionKey = 'compact_rev_key';
 
 function newSubject(facts: StoryFacts, { key, id }: Write): Subject {
   const place = placeOf(key, facts.source.etcdPrefixes);
-  const { resource = '', what } = place ?? {};
-  const isInternal = internalRecords.has(resource) || resource === 'ipaddresses' || id === compactionKey;
-  const ofObject = what === 'event' ? takeEvent : what === 'lease' ? takeLease : takeObject;
-  const take = isInternal ? takeInternal : place ? ofObject : takePlain;
-  const subject = { place, take, burst: 0, burstStart: facts.clock.rough };
+  const subject = { place, take: chooseHandler(place, id), burst: 0, burstStart: facts.clock.rough };
   // Events are not remembered: each has a new name, and they would displace the keys that matter.
-  if (what !== 'event') {
+  if (place?.what !== 'event') {
     facts.subjects.set(id, subject);
   }
   return subject;
 }
 
+function chooseHandler(place: Place | undefined, id: string): Subject['take'] {
+  const resource = place?.resource ?? '';
+  if (internalRecords.has(resource) || resource === 'ipaddresses' || id === compactionKey) {
+    return takeInternal;
+  }
+  if (!place) {
+    return takePlain;
+  }
+  switch (place.what) {
+    case 'event':
+      return takeEvent;
+    case 'lease':
+      return takeLease;
+    default:
+      return takeObject;
+  }
+}
+
 /** How long a symptom that is also part of a healthy rollout must have lasted, in milliseconds. */
 const minHarm = 15_000;
+const rolloutSymptoms: ReadonlySet<Symptom> = new Set(['notReady', 'unschedulable', 'noEndpoints']);
 
 function isHarm({ symptom, count, start, end, created }: Harm): boolean {
   // A Pod that was ready fails in no rollout.
   const minDuration = symptom === 'notReady' && !created ? minHarm / 5 : minHarm;
   const isBrief = end !== undefined && (elapsed(start, end) ?? 0) < minDuration;
-  return count > 0 && !(isBrief && /^(notReady|unschedulable|noEndpoints)$/.test(symptom));
+  return count > 0 && !(isBrief && rolloutSymptoms.has(symptom));
 }
 
-function harmOf({
-  registry,
-  object,
-  sample,
-  symptom,
-  count,
-  open,
-  missing,
-  reason,
-  message,
-  start,
-  end,
-  state,
-}: Dependent): StoryHarm {
+function harmOf(harm: Dependent): StoryHarm {
+  const { registry, object, sample, symptom, reason, message, start, end, state } = harm;
   const labels = symptom === 'noEndpoints' && !end ? Object.entries(objectAt(state, 'spec', 'selector')) : [];
   const selector = labels.map(([name, value]) => `${name}=${textAt(value)}`).join(',');
-  // The number of a harm that continues reads as the current one.
-  const pods = end || symptom === 'preempted' || symptom === 'evicted' ? count : open;
   return {
     key: keyOf(registry, object) ?? sample.key,
     object,
     symptom,
-    pods: symptom === 'notCreated' ? (missing ?? 0) : state?.kind === 'Pod' || symptom === 'preempted' ? pods : 0,
+    pods: countPods(harm),
     reason,
     message,
     selector: selector.slice(0, maxName) || undefined,
@@ -299,16 +298,33 @@ function harmOf({
   };
 }
 
+function countPods({ symptom, count, open, missing, end, state }: Dependent): number {
+  if (symptom === 'notCreated') {
+    return missing ?? 0;
+  }
+  if (state?.kind !== 'Pod' && symptom !== 'preempted') {
+    return 0;
+  }
+  // The number of a harm that continues reads as the current one.
+  return end || symptom === 'preempted' || symptom === 'evicted' ? count : open;
+}
+
+/** How many milliseconds before the time of a vague change its request is searched for. */
+const vagueMargin = 3000;
+/** Kubernetes records whole seconds. */
+const timeResolution = 1000;
+
 /** Returns a change with its time and its user. */
 function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefined): Omit<StoryLine, 'harms'> {
   const line = change.finish(facts.clock);
   const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
   const { key, action, writer, isRecorded, isVague, fields } = cause;
   // A manager records only the time of its last request, but owns the fields of all who have used that tool.
-  const margin = !isVague ? 0 : fields.length > 1 ? Number.POSITIVE_INFINITY : 3000;
+  const marginIfVague = fields.length > 1 ? Number.POSITIVE_INFINITY : vagueMargin;
+  const margin = isVague ? marginIfVague : 0;
   const span = {
     from: time === undefined ? (notBefore ?? facts.options.earlierTime) : time - margin,
-    to: time === undefined ? notAfter : time + (isTimeExact ? 1000 : maxEstimateError),
+    to: time === undefined ? notAfter : time + (isTimeExact ? timeResolution : maxEstimateError),
   };
   const write = {
     key,

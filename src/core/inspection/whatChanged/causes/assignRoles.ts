@@ -19,6 +19,10 @@ export interface Relation extends Partial<Omit<Suspect, 'change'>> {
   readonly trigger?: Change | undefined;
 }
 
+export function isCauseRole(role: Role | undefined): boolean {
+  return role === 'likely' || role === 'possible';
+}
+
 const maxPossible = 3;
 /** Milliseconds from a request to its Pods. A rollout that is stuck creates them later. */
 const [maxPodDelay, maxStuckDelay] = [15_000, 60_000];
