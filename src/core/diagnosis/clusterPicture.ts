@@ -154,7 +154,10 @@ function stateInFiles({ files, runs }: Member): MemberState | undefined {
   }
   // A dump of the metrics has no time, so a log can be newer.
   const hasLeader = runs.length === 0 ? files.find(({ metrics }) => metrics)?.metrics?.hasLeader : undefined;
-  return hasLeader === undefined ? undefined : hasLeader ? 'serving' : 'leaderless';
+  if (hasLeader === undefined) {
+    return undefined;
+  }
+  return hasLeader ? 'serving' : 'leaderless';
 }
 
 function failuresOf(from: Member, members: readonly Member[]): readonly Failure[] {
@@ -222,11 +225,10 @@ function stateInLogs(member: Member, failures: readonly Failure[]): MemberState 
   if (!run) {
     return 'unknown';
   }
-  return isLeaderless(run)
-    ? 'leaderless'
-    : lastOf(run, 'ready', 'elected') || (!run.hasStart && hasLeaderSigns(run))
-      ? 'serving'
-      : 'starting';
+  if (isLeaderless(run)) {
+    return 'leaderless';
+  }
+  return lastOf(run, 'ready', 'elected') || (!run.hasStart && hasLeaderSigns(run)) ? 'serving' : 'starting';
 }
 
 /** Without a leader, a member campaigns every few seconds. */

@@ -65,7 +65,8 @@ export function judgeReports(
 
 function isOutdated(run: Run, end: number, { kind, last }: Signal): boolean {
   const isExcerpt = run.lines < maxExcerptLines && end === run.to;
-  const maxAge = isExcerpt ? hour : kind === 'clientFailed' || kind === 'clientRefused' ? minute : maxPause;
+  const maxAgeInFullLog = kind === 'clientFailed' || kind === 'clientRefused' ? minute : maxPause;
+  const maxAge = isExcerpt ? hour : maxAgeInFullLog;
   const isOld = last.time > 0 && elapsedBetween(last.time, end) > maxAge;
   // A program in a loop of failed starts ends again within that time.
   const hasSurvived = kind === 'fatalLine' && !isExcerpt && last.time > 0 && run.to - last.time > minute;

@@ -56,7 +56,11 @@ export async function probePort(url: string, side: PortAnswer['side'], cancel?: 
     await once(socket, 'close', { signal });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    state = code === 'ECONNREFUSED' ? 'refused' : state === 'silent' && code !== 'ABORT_ERR' ? 'answers' : state;
+    if (code === 'ECONNREFUSED') {
+      state = 'refused';
+    } else if (state === 'silent' && code !== 'ABORT_ERR') {
+      state = 'answers';
+    }
   } finally {
     clearTimeout(timer);
     socket.destroy();

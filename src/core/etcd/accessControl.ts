@@ -120,7 +120,7 @@ async function byName<T>(names: readonly string[], read: (name: string) => Promi
 
 function encode(step: AccessStep): Uint8Array {
   const writer = new BinaryWriter();
-  writeText(writer, 1, 'user' in step ? step.user : 'role' in step ? step.role : '');
+  writeText(writer, 1, nameUserOrRole(step));
   const writeRange = ({ key, rangeEnd }: KeyRange) => {
     writeBytes(writer, 2, key);
     writeBytes(writer, 3, rangeEnd);
@@ -143,4 +143,11 @@ function encode(step: AccessStep): Uint8Array {
     writeText(writer, 2, step.role);
   }
   return writer.finish();
+}
+
+function nameUserOrRole(step: AccessStep): string {
+  if ('user' in step) {
+    return step.user;
+  }
+  return 'role' in step ? step.role : '';
 }

@@ -77,11 +77,12 @@ export class KineReader implements KeyspaceReader {
       const reading = { revision: request.revision || current, signal };
       const all = await (request.rangeEnd ? this.keysIn(request, reading) : this.get(request.key, reading));
       const chosen = request.countOnly ? [] : all.slice(0, request.limit || undefined);
-      const keyValues = request.keysOnly
-        ? chosen.map(withoutValue)
-        : request.rangeEnd
-          ? await this.withValues(chosen, reading)
-          : chosen;
+      let keyValues: readonly KeyValue[] = chosen;
+      if (request.keysOnly) {
+        keyValues = chosen.map(withoutValue);
+      } else if (request.rangeEnd) {
+        keyValues = await this.withValues(chosen, reading);
+      }
       const more = !request.countOnly && chosen.length < all.length;
       results.push({ keyValues: keyValues.map(asInEtcd), count: all.length, more, revision: current });
     }

@@ -6,6 +6,9 @@ import type { ReadWrites, Write, WriteSpan } from '../keyspace/history/writeHist
 import { type PastSource, readEvents } from './pastEvents';
 import type { WatchEvent } from './watch/watchUpdate';
 
+/** The number of revisions between two progress reports. */
+const progressStep = 1000n;
+
 /** Reads the history of a cluster with a watch. If the span is too long, only its end is read. */
 export async function liveWrites(
   source: PastSource,
@@ -20,23 +23,36 @@ export async function liveWrites(
   // The server reads up to its newest revision, wherever the span ends.
   const affordable = revision - maxPastRevisions;
   const since = later(readable, affordable < until ? affordable : until);
-  const takeEvent = ({ type, key, value, modRevision, createRevision, lease, previous }: WatchEvent): void => {
+  const takeEvent = (event: WatchEvent): void => {
+    const { type, key, value, modRevision, lease, previous } = event;
     take({
       key,
       id: latin1FromBytes(key),
       revision: modRevision,
-      action: type === 'delete' ? 'deleted' : createRevision === modRevision ? 'created' : 'changed',
+      action: classifyEvent(event),
       lease: () => (type === 'delete' ? previous?.lease : lease) ?? 0n,
       value: () => value,
       before: () => previous?.value,
     });
-    if (modRevision % 1000n === 0n) {
+    if (modRevision % progressStep === 0n) {
       progress?.(Number(modRevision - since) / Number(until - since));
     }
   };
   const past = { ...range, startRevision: since + 1n, previous: true };
   const isConfirmed = since >= until || (await readEvents(source, past, until, takeEvent, signal));
+  if (since > readable) {
+    return { since, until, gap: 'limit' };
+  }
   const isCompacted = oldest > 1n && (asked.since ?? oldest) < oldest;
-  const gap = since > readable ? 'limit' : isCompacted ? 'compacted' : isConfirmed ? undefined : 'unconfirmed';
-  return { since, until, gap };
+  if (isCompacted) {
+    return { since, until, gap: 'compacted' };
+  }
+  return { since, until, gap: isConfirmed ? undefined : 'unconfirmed' };
+}
+
+function classifyEvent({ type, createRevision, modRevision }: WatchEvent): Write['action'] {
+  if (type === 'delete') {
+    return 'deleted';
+  }
+  return createRevision === modRevision ? 'created' : 'changed';
 }

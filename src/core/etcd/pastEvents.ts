@@ -76,33 +76,21 @@ async function readWatch(
   const controller = new AbortController();
   const signal = outerSignal ? AbortSignal.any([outerSignal, controller.signal]) : controller.signal;
   const maxIdle = range.onlyDeletions ? maxIdleAnswersOfDeletions : maxIdleAnswers;
-  let idleAnswers = 0;
-  let busyAnswers = 0;
+  const end = new EndDetector(revision, maxIdle, maxBusyAnswers);
   let taken = 0;
   try {
     for await (const updates of source.watch({ ...range, silentMilliseconds, signal })) {
       for (const update of updates) {
-        if (update.type === 'put' || update.type === 'delete') {
-          if (update.modRevision > revision) {
-            return true;
-          }
-          idleAnswers = 0;
-          busyAnswers = 0;
-          take(update);
-          if (++taken % eventsOfTurn === 0) {
-            await yieldIfDue();
-          }
-        } else if (update.type === 'progress') {
-          if (update.revision >= revision) {
-            return true;
-          }
-          idleAnswers += update.isBusy ? 0 : 1;
-          busyAnswers += update.isBusy ? 1 : 0;
-          if (idleAnswers === maxIdle || busyAnswers === maxBusyAnswers) {
-            return false;
-          }
-        } else if (update.type === 'reconnecting' && update.attempt >= maxReconnects) {
-          throw update.error;
+        const ending = end.detect(update);
+        if (ending) {
+          return ending === 'confirmed';
+        }
+        if (update.type !== 'put' && update.type !== 'delete') {
+          continue;
+        }
+        take(update);
+        if (++taken % eventsOfTurn === 0) {
+          await yieldIfDue();
         }
       }
     }
@@ -111,4 +99,40 @@ async function readWatch(
   }
   throwIfAborted(outerSignal);
   throw new EtcdscopeError('call.failed', { reason: 'the watch ended' });
+}
+
+/** Decides when a watch has sent all events up to a revision. */
+class EndDetector {
+  private idleAnswers = 0;
+  private busyAnswers = 0;
+
+  constructor(
+    private readonly revision: bigint,
+    private readonly maxIdle: number,
+    private readonly maxBusy: number,
+  ) {}
+
+  /** Returns undefined if the watch must continue. Throws the error of a watch that has reconnected too often. */
+  detect(update: WatchUpdate): 'confirmed' | 'assumed' | undefined {
+    if (update.type === 'put' || update.type === 'delete') {
+      this.idleAnswers = 0;
+      this.busyAnswers = 0;
+      return update.modRevision > this.revision ? 'confirmed' : undefined;
+    }
+    if (update.type === 'progress') {
+      if (update.revision >= this.revision) {
+        return 'confirmed';
+      }
+      if (update.isBusy) {
+        this.busyAnswers++;
+      } else {
+        this.idleAnswers++;
+      }
+      return this.idleAnswers === this.maxIdle || this.busyAnswers === this.maxBusy ? 'assumed' : undefined;
+    }
+    if (update.type === 'reconnecting' && update.attempt >= maxReconnects) {
+      throw update.error;
+    }
+    return undefined;
+  }
 }

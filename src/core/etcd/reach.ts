@@ -67,9 +67,7 @@ async function diagnose(
   answer: Answer,
   { signal, timeoutMilliseconds }: ReachOptions,
 ): Promise<EtcdscopeError> {
-  const cause = answer.error;
-  const problem = (code: EtcdscopeError['code'], facts: ErrorFacts = {}) =>
-    new EtcdscopeError(code, { endpoint: endpoint.url, ...facts }, { cause });
+  const problem = (code: EtcdscopeError['code'], facts?: ErrorFacts) => createProblem(endpoint, answer, code, facts);
   const briefly = { signal, timeoutMilliseconds: Math.min(timeoutMilliseconds, maxSecondCheckMilliseconds) };
 
   if (answer.stage === 'tcp') {
@@ -85,41 +83,66 @@ async function diagnose(
   if (answer.isTimeout) {
     return problem('connection.timeout', { stage: answer.stage, isAccepted: true });
   }
-  if (endpoint.isSecure) {
-    const alert = alertOf(answer.error);
-    if (alert !== undefined) {
-      return alertProblem(endpoint, tls, alert, cause);
-    }
-    if (answer.stage === 'tls') {
-      const plain = await ask(endpoint, undefined, briefly);
-      throwIfAborted(signal);
-      if (plain.stage === 'tcp' && plain.error) {
-        return tcpProblem(endpoint, plain.error);
-      }
-      const reason = answer.error?.code;
-      if (asksForTls(plain)) {
-        return problem('tls.other', { reason });
-      }
-      return isHttp2(plain) || isHttp1(plain)
-        ? problem('connection.tlsToPlaintext')
-        : problem('tls.other', { reason, answer: 'closed' });
-    }
-  } else if (!answer.bytes?.length) {
+  const alert = endpoint.isSecure ? alertOf(answer.error) : undefined;
+  if (alert !== undefined) {
+    return alertProblem(endpoint, tls, alert, answer.error);
+  }
+  if (endpoint.isSecure && answer.stage === 'tls') {
+    const plain = await ask(endpoint, undefined, briefly);
+    throwIfAborted(signal);
+    return explainFailedHandshake(endpoint, answer, plain);
+  }
+  if (!endpoint.isSecure && !answer.bytes?.length) {
     const secure = await ask(endpoint, { serverName: tls.serverName }, briefly);
     throwIfAborted(signal);
-    // The server was shutting down during the first check and is down now.
-    if (secure.stage === 'tcp' && secure.error) {
-      return tcpProblem(endpoint, secure.error);
-    }
-    if (secure.stage === 'http2' || alertOf(secure.error) !== undefined) {
-      return problem('connection.plaintextToTls');
-    }
+    return explainEmptyAnswer(endpoint, answer, secure);
   }
+  return explainOtherProtocol(endpoint, answer);
+}
+
+/** @param plain The result of a second attempt, without TLS. */
+function explainFailedHandshake(endpoint: Target, answer: Answer, plain: Answer): EtcdscopeError {
+  if (plain.stage === 'tcp' && plain.error) {
+    return tcpProblem(endpoint, plain.error);
+  }
+  const reason = answer.error?.code;
+  if (asksForTls(plain)) {
+    return createProblem(endpoint, answer, 'tls.other', { reason });
+  }
+  return isHttp2(plain) || isHttp1(plain)
+    ? createProblem(endpoint, answer, 'connection.tlsToPlaintext')
+    : createProblem(endpoint, answer, 'tls.other', { reason, answer: 'closed' });
+}
+
+/** @param secure The result of a second attempt, with TLS. */
+function explainEmptyAnswer(endpoint: Target, answer: Answer, secure: Answer): EtcdscopeError {
+  // The server was shutting down during the first check and is down now.
+  if (secure.stage === 'tcp' && secure.error) {
+    return tcpProblem(endpoint, secure.error);
+  }
+  if (secure.stage === 'http2' || alertOf(secure.error) !== undefined) {
+    return createProblem(endpoint, answer, 'connection.plaintextToTls');
+  }
+  return explainOtherProtocol(endpoint, answer);
+}
+
+function explainOtherProtocol(endpoint: Target, answer: Answer): EtcdscopeError {
   if (isTlsAlert(answer) || asksForTls(answer)) {
-    return problem('connection.plaintextToTls');
+    return createProblem(endpoint, answer, 'connection.plaintextToTls');
   }
-  const said = isHttp1(answer) ? 'http1' : answer.bytes?.length ? 'unknown' : 'closed';
-  return problem('connection.notEtcd', { answer: said });
+  if (isHttp1(answer)) {
+    return createProblem(endpoint, answer, 'connection.notEtcd', { answer: 'http1' });
+  }
+  return createProblem(endpoint, answer, 'connection.notEtcd', { answer: answer.bytes?.length ? 'unknown' : 'closed' });
+}
+
+function createProblem(
+  endpoint: Target,
+  answer: Answer,
+  code: EtcdscopeError['code'],
+  facts: ErrorFacts = {},
+): EtcdscopeError {
+  return new EtcdscopeError(code, { endpoint: endpoint.url, ...facts }, { cause: answer.error });
 }
 
 function isHttp1(answer: Answer): boolean {

@@ -72,11 +72,10 @@ export function keyFromPath(path: string): Uint8Array {
  * has that of the keys that begin with a slash: those without are below {@link relativeFolder}.
  */
 export function folderFromPrefix(prefix: Uint8Array): string | undefined {
-  return prefix.length < 2 && (prefix[0] ?? slash) === slash
-    ? '/'
-    : prefix.at(-1) === slash
-      ? pathFromKey(prefix.subarray(0, -1))
-      : undefined;
+  if (prefix.length < 2 && (prefix[0] ?? slash) === slash) {
+    return '/';
+  }
+  return prefix.at(-1) === slash ? pathFromKey(prefix.subarray(0, -1)) : undefined;
 }
 
 /** Returns the prefix of the keys in a folder; undefined for a path that cannot be a folder. */
@@ -103,10 +102,15 @@ function pathOfSegments(bytes: Uint8Array): string {
     .split('/');
   return [...segments.slice(0, maxSegments - 1), segments.slice(maxSegments - 1).join('%2F')]
     .slice(0, segments.length)
-    .map(segment =>
-      segment === '' ? emptySegment : segment === '.' || segment === '..' ? segment.replaceAll('.', '%2E') : segment,
-    )
+    .map(escapeSpecialSegment)
     .join('/');
+}
+
+function escapeSpecialSegment(segment: string): string {
+  if (segment === '') {
+    return emptySegment;
+  }
+  return segment === '.' || segment === '..' ? segment.replaceAll('.', '%2E') : segment;
 }
 
 const percentEscapes = spellBytes(byte => `%${byte.toString(16).toUpperCase().padStart(2, '0')}`);

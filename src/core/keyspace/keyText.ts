@@ -97,7 +97,7 @@ export function bytesFromKeyText(text: string): Uint8Array | undefined {
     let byte = typed[at] as number;
     if (byte === backslash) {
       const next = typed[++at];
-      const spelled = next === letterX ? byteFromHex(typed, at + 1) : next === backslash ? backslash : undefined;
+      const spelled = readEscapedByte(typed, at);
       if (spelled === undefined) {
         return undefined;
       }
@@ -107,6 +107,14 @@ export function bytesFromKeyText(text: string): Uint8Array | undefined {
     key[length++] = byte;
   }
   return key.slice(0, length);
+}
+
+/** Returns undefined for an invalid escape. @param at The position after the backslash. */
+function readEscapedByte(typed: Uint8Array, at: number): number | undefined {
+  if (typed[at] === letterX) {
+    return byteFromHex(typed, at + 1);
+  }
+  return typed[at] === backslash ? backslash : undefined;
 }
 
 function isUnseen(codePoint: number): boolean {
@@ -138,8 +146,7 @@ function characterLength(bytes: Uint8Array, at: number): number {
   if (lead < 0x80) {
     return 1;
   }
-  const length =
-    lead >= 0xc2 && lead <= 0xdf ? 2 : lead >= 0xe0 && lead <= 0xef ? 3 : lead >= 0xf0 && lead <= 0xf4 ? 4 : 0;
+  const length = decodeSequenceLength(lead);
   if (at + length > bytes.length) {
     return 0;
   }
@@ -157,4 +164,15 @@ function characterLength(bytes: Uint8Array, at: number): number {
     (lead === 0xf0 && second < 0x90) ||
     (lead === 0xf4 && second > 0x8f);
   return wrong ? 0 : length;
+}
+
+/** Returns the length of the multibyte character that a byte begins; 0 if it cannot begin one. */
+function decodeSequenceLength(lead: number): number {
+  if (lead >= 0xc2 && lead <= 0xdf) {
+    return 2;
+  }
+  if (lead >= 0xe0 && lead <= 0xef) {
+    return 3;
+  }
+  return lead >= 0xf0 && lead <= 0xf4 ? 4 : 0;
 }

@@ -42,8 +42,10 @@ const alwaysSplit = 20_000;
 const sparsestRead = 32;
 
 export function levelOf(prefix: Uint8Array, delimiter: Uint8Array | string): Level {
-  const isText = typeof delimiter === 'string';
-  return { prefix, delimiters: isText ? delimitersFrom(delimiter) : delimiter.length === 0 ? [] : [delimiter] };
+  if (typeof delimiter === 'string') {
+    return { prefix, delimiters: delimitersFrom(delimiter) };
+  }
+  return { prefix, delimiters: delimiter.length === 0 ? [] : [delimiter] };
 }
 
 /** Returns the end of the range of a child: the first key after it, or `endOfKeyspace` if no key can follow. */

@@ -136,17 +136,18 @@ export function planFreeSpace(facts: HealthFacts, options: FreeSpaceOptions = {}
   if (obstacles.length > 0) {
     return { ...plan, steps: [] };
   }
+  const chooseMembersToDefragment = () => {
+    if (isAlarmOnly) {
+      return [];
+    }
+    // How much a compaction frees is an estimate at best, and the alarm needs every database below its quota.
+    return compactRevision > 0n || raised.length > 0
+      ? members.filter(({ isAbsent }) => !isAbsent).map(({ id }) => id)
+      : worthwhile(space);
+  };
   const changes: readonly PlanStep[] = [
     ...(compactRevision > 0n ? [{ kind: 'compact', revision: compactRevision } as const] : []),
-    // How much a compaction frees is an estimate at best, and the alarm needs every database below its quota.
-    ...defragmentations(
-      facts,
-      isAlarmOnly
-        ? []
-        : compactRevision > 0n || raised.length > 0
-          ? members.filter(({ isAbsent }) => !isAbsent).map(({ id }) => id)
-          : worthwhile(space),
-    ),
+    ...defragmentations(facts, chooseMembersToDefragment()),
     ...[...new Set(raised.map(({ memberId }) => memberId))].map(
       member => ({ kind: 'disarmAlarm', member, alarm: 'NOSPACE' }) as const,
     ),
@@ -286,7 +287,10 @@ function causeOf(space: readonly SpaceForecast[], liveBytes: number | undefined)
   }
   const live = Math.min(liveBytes, inUse);
   const old = inUse - live;
-  return free >= old && free >= live ? 'freePages' : old >= live ? 'oldRevisions' : 'liveData';
+  if (free >= old && free >= live) {
+    return 'freePages';
+  }
+  return old >= live ? 'oldRevisions' : 'liveData';
 }
 
 function obstaclesOf(

@@ -99,5 +99,8 @@ function judgeMarks(marks: readonly string[], isAllDone: boolean): EarlierRepair
   if (has('ended')) {
     return 'finished';
   }
-  return isAllDone ? 'verification' : has('final') ? 'final' : 'reversible';
+  if (isAllDone) {
+    return 'verification';
+  }
+  return has('final') ? 'final' : 'reversible';
 }

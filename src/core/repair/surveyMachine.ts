@@ -102,15 +102,26 @@ function readSetup(host: string, profile: NodeProfile, member: Member | undefine
   const isPod =
     distribution === 'kubeadm' &&
     [manifests, stoppedManifests].some(folder => launcher?.path === `${folder}/etcd.yaml`);
-  return assumeSetup(launcher?.kind === 'unit' ? 'systemd' : isPod ? 'kubeadm' : 'other', {
+  return assumeSetup(identifySystem(profile, isPod), {
     host,
     // Debian's unit names the member after the host.
     name: flags.get('name') ?? hostname,
     peerUrl: flags.get('initial-advertise-peer-urls') ?? 'http://localhost:2380',
     dataDirectory,
     endpoint,
-    client: isPod ? undefined : endpoint.startsWith('https:') ? localClient(profile) : {},
+    client: isPod ? undefined : chooseClient(profile),
   });
+}
+
+function identifySystem({ launcher }: NodeProfile, isPod: boolean): NodeSetup['system'] {
+  if (launcher?.kind === 'unit') {
+    return 'systemd';
+  }
+  return isPod ? 'kubeadm' : 'other';
+}
+
+function chooseClient(profile: NodeProfile): NodeSetup['client'] {
+  return profile.endpoint.startsWith('https:') ? localClient(profile) : {};
 }
 
 function findDoubt(

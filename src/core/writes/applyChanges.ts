@@ -61,8 +61,15 @@ const together: BatchLimits<PlannedChange> = {
 
 /** Returns the limits of the transactions that carry out some changes. A revision and a value are compared for each key that exists. */
 export function transactionLimits(changes: readonly PlannedChange[]): BatchLimits<PlannedChange> {
-  const comparisons = changes.some(({ movedFrom }) => movedFrom) ? 3 : changes.some(({ before }) => before) ? 2 : 1;
-  return { ...together, maxItems: Math.floor(together.maxItems / comparisons) };
+  return { ...together, maxItems: Math.floor(together.maxItems / countComparisons(changes)) };
+}
+
+/** Returns the highest number of comparisons that guard one of the changes. */
+function countComparisons(changes: readonly PlannedChange[]): number {
+  if (changes.some(({ movedFrom }) => movedFrom)) {
+    return 3;
+  }
+  return changes.some(({ before }) => before) ? 2 : 1;
 }
 
 /** The maximum number of transactions at the same time. */

@@ -74,84 +74,134 @@ export interface PageChanges {
  * Plans and writes page by page, in guarded transactions.
  * @throws {EtcdscopeError} `store.readOnly`, and errors of reading before anything was written. All others are in the report.
  */
-export async function changePages(
-  store: EtcdStore,
-  { pages, plan, didChange, isAmongSources = () => false, isUnordered = false, maxRounds }: PageChanges,
-  options: PagesOptions,
-): Promise<PagesReport> {
-  const revisions = new Set<bigint>();
-  const unknown: AppliedChange[] = [];
-  let changed = 0;
-  for (let round = 1; ; round++) {
-    const changedBefore = changed;
-    const left = new Map<LeftReason, LeftKeys>();
-    /** True if a name is taken by a key that is about to move itself: from `a/a/x` and `a/x` to `a/x` and `x`. */
-    let isWaiting = false;
-    const leave = (why: LeftReason, { key }: Pick<KeyValue, 'key'>) => {
-      const { count, first } = left.get(why) ?? { count: 0, first: key.slice() };
-      left.set(why, { why, count: count + 1, first });
-    };
-    const report = (outcome: PagesReport['outcome'], reason?: EtcdscopeError) => ({
-      outcome,
-      changed,
-      left: [...left.values()],
-      revisions,
-      unknown,
-      ...(reason && { reason }),
-    });
+export async function changePages(store: EtcdStore, changes: PageChanges, options: PagesOptions): Promise<PagesReport> {
+  const { pages, isUnordered = false, maxRounds } = changes;
+  const totals: Totals = { changed: 0, revisions: new Set(), unknown: [] };
+  for (let number = 1; ; number++) {
+    const round = new Round(changes, totals);
     try {
       for await (const keyValues of pages()) {
-        const names = new Set(keyValues.map(({ key }) => latin1FromBytes(key)));
-        const planned: { readonly source: KeyValue; readonly change: PlannedChange }[] = [];
-        for (const source of keyValues) {
-          await yieldIfDue();
-          // What was already written can be among the keys, too.
-          const change = revisions.has(source.modRevision) ? undefined : await plan(source);
-          // etcd refuses a transaction that writes a key twice.
-          const isTaken =
-            typeof change === 'object' && change.movedFrom !== undefined && names.has(latin1FromBytes(change.key));
-          isWaiting ||= isTaken;
-          if (typeof change === 'string' || isTaken) {
-            leave(typeof change === 'string' ? change : 'exists', isTaken ? change : source);
-          } else if (change) {
-            planned.push({ source, change });
-          }
-        }
-        const done = changed;
+        const planned = await round.planPage(keyValues);
+        const done = totals.changed;
         const applied = await applyChanges(
           store,
           { unchanged: 0, changes: planned.map(({ change }) => change), isUnordered },
           { ...options, onProgress: decided => options.onProgress?.(done + decided) },
         );
-        for (const [index, { outcome, change, conflict, revision }] of applied.changes.entries()) {
-          const { source } = planned[index] as (typeof planned)[number];
-          if (revision !== undefined) {
-            changed++;
-            revisions.add(revision);
-            didChange(source, change, revision);
-          } else if (outcome === 'conflict') {
-            const isTaken = change.before === undefined && conflict !== undefined && equalBytes(conflict, change.key);
-            isWaiting ||= isTaken && isAmongSources(change.key);
-            leave(isTaken ? 'exists' : 'changed', isTaken ? change : source);
-          } else if (outcome !== 'done' && outcome !== 'notReached') {
-            leave(outcome, source);
-            unknown.push(...(outcome === 'unknown' ? [{ change, outcome }] : []));
-          }
-        }
+        round.recordOutcomes(planned, applied.changes);
         if (applied.outcome !== 'done') {
-          return report(applied.outcome, applied.reason);
+          return round.report(applied.outcome, applied.reason);
         }
       }
     } catch (error) {
-      // What was written before is in the report, so that it can be undone.
-      if (!isEtcdscopeError(error) || changed === 0) {
-        throw error;
+      return round.reportOrThrow(error);
+    }
+    const needsAnotherRound = round.canHaveFreedNames || (round.hasExternalChanges && number < maxRounds);
+    if (!needsAnotherRound) {
+      return round.report('done');
+    }
+  }
+}
+
+/** The results of all rounds so far, as in `PagesReport`. */
+interface Totals {
+  changed: number;
+  readonly revisions: Set<bigint>;
+  readonly unknown: AppliedChange[];
+}
+
+interface PlannedKey {
+  readonly source: KeyValue;
+  readonly change: PlannedChange;
+}
+
+/** One pass over all pages. */
+class Round {
+  private readonly left = new Map<LeftReason, LeftKeys>();
+  private readonly changedBefore: number;
+  /** True if a name is taken by a key that is about to move itself: from `a/a/x` and `a/x` to `a/x` and `x`. */
+  private isWaiting = false;
+
+  constructor(
+    private readonly changes: PageChanges,
+    private readonly totals: Totals,
+  ) {
+    this.changedBefore = totals.changed;
+  }
+
+  get canHaveFreedNames(): boolean {
+    return this.isWaiting && this.totals.changed > this.changedBefore;
+  }
+
+  get hasExternalChanges(): boolean {
+    return this.left.has('changed');
+  }
+
+  async planPage(keyValues: readonly KeyValue[]): Promise<readonly PlannedKey[]> {
+    const names = new Set(keyValues.map(({ key }) => latin1FromBytes(key)));
+    const planned: PlannedKey[] = [];
+    for (const source of keyValues) {
+      await yieldIfDue();
+      // What was already written can be among the keys, too.
+      const change = this.totals.revisions.has(source.modRevision) ? undefined : await this.changes.plan(source);
+      if (typeof change === 'string') {
+        this.leave(change, source);
+      } else if (change?.movedFrom !== undefined && names.has(latin1FromBytes(change.key))) {
+        // etcd refuses a transaction that writes a key twice.
+        this.isWaiting = true;
+        this.leave('exists', change);
+      } else if (change) {
+        planned.push({ source, change });
       }
-      return hasCode(error, 'cancelled') ? report('cancelled') : report('stopped', error);
     }
-    if (!(isWaiting && changed > changedBefore) && !(left.has('changed') && round < maxRounds)) {
-      return report('done');
+    return planned;
+  }
+
+  recordOutcomes(planned: readonly PlannedKey[], applied: readonly AppliedChange[]): void {
+    const { totals } = this;
+    for (const [index, { outcome, change, conflict, revision }] of applied.entries()) {
+      const { source } = planned[index] as PlannedKey;
+      if (revision !== undefined) {
+        totals.changed++;
+        totals.revisions.add(revision);
+        this.changes.didChange(source, change, revision);
+      } else if (outcome === 'conflict') {
+        this.recordConflict(source, change, conflict);
+      } else if (outcome !== 'done' && outcome !== 'notReached') {
+        this.leave(outcome, source);
+        if (outcome === 'unknown') {
+          totals.unknown.push({ change, outcome });
+        }
+      }
     }
+  }
+
+  report(outcome: PagesReport['outcome'], reason?: EtcdscopeError): PagesReport {
+    const { changed, revisions, unknown } = this.totals;
+    return { outcome, changed, left: [...this.left.values()], revisions, unknown, ...(reason && { reason }) };
+  }
+
+  reportOrThrow(error: unknown): PagesReport {
+    // What was written before is in the report, so that it can be undone.
+    if (!isEtcdscopeError(error) || this.totals.changed === 0) {
+      throw error;
+    }
+    return hasCode(error, 'cancelled') ? this.report('cancelled') : this.report('stopped', error);
+  }
+
+  private recordConflict(source: KeyValue, change: PlannedChange, conflict: Uint8Array | undefined): void {
+    const isTaken = change.before === undefined && conflict !== undefined && equalBytes(conflict, change.key);
+    if (isTaken) {
+      this.isWaiting ||= this.changes.isAmongSources?.(change.key) ?? false;
+      this.leave('exists', change);
+    } else {
+      this.leave('changed', source);
+    }
+  }
+
+  private leave(why: LeftReason, { key }: Pick<KeyValue, 'key'>): void {
+    const { count, first } = this.left.get(why) ?? { count: 0, first: key.slice() };
+    this.left.set(why, { why, count: count + 1, first });
   }
 }
 

@@ -36,11 +36,21 @@ export function readCertificates(file: string, lines: ReadonlyMap<number, string
   }
   const name = file.slice(file.lastIndexOf('/') + 1);
   const chain = found.map(([, certificate]) => certificate);
-  return found.map(([line, certificate]) => {
-    const isClient = /(?<!server-)client|admin/.test(name) || !certificate.subjectAltName;
-    const role = certificate.ca ? 'ca' : /peer/.test(name) ? 'peer' : isClient ? 'client' : 'server';
-    return { ...certificateOf(certificate, role, file, line), chain };
-  });
+  return found.map(([line, certificate]) => ({
+    ...certificateOf(certificate, inferRole(certificate, name), file, line),
+    chain,
+  }));
+}
+
+function inferRole(certificate: X509Certificate, fileName: string): FoundCertificate['role'] {
+  const isClient = /(?<!server-)client|admin/.test(fileName) || !certificate.subjectAltName;
+  if (certificate.ca) {
+    return 'ca';
+  }
+  if (/peer/.test(fileName)) {
+    return 'peer';
+  }
+  return isClient ? 'client' : 'server';
 }
 
 export function certificateOf(

@@ -25,6 +25,7 @@ export interface SettingsFile {
 const [maxParts, maxSettings] = [9, 300];
 /** Characters. `--initial-cluster` is the longest setting. */
 const maxLine = 8000;
+const maxEvidenceCharacters = 300;
 
 /** Returns false for an empty value, and for one that a shell, systemd or Kubernetes expands. */
 export function isLiteral(value: string): boolean {
@@ -74,49 +75,79 @@ function readPart(file: string, lines: ReadonlyMap<number, string>): SettingsFil
   if (!hasEtcdSettings(text) && !(isUnit && /^ExecStart=\S*etcd\b/m.test(text))) {
     return undefined;
   }
+  const settings = collectSettings(file, relevant);
+  const kind = inferKind(text, isUnit, settings);
+  if (kind === 'environment' && !settings.some(({ form }) => form === 'variable')) {
+    return undefined;
+  }
+  const killed = relevant.find(([, line]) => /reason"?: +"?OOMKilled/i.test(line));
+  return {
+    file,
+    kind,
+    settings: settings.filter(({ form }) => form !== 'field' || kind === 'configuration'),
+    version: /\bimage"?: \S{0,200}etcd[\w-]{0,20}:v?(3\.\d+\.\d+)/.exec(text)?.[1],
+    user: /^User=(\w[\w-]{0,31})$/m.exec(text)?.[1],
+    environmentFile: /^EnvironmentFile=-?(\/[\w./-]{1,200})$/m.exec(text)?.[1],
+    outOfMemory: killed && quoteLine(file, ...killed),
+  };
+}
+
+type AddSetting = (form: Setting['form'], name: string, value: string) => void;
+
+function collectSettings(file: string, lines: readonly (readonly [number, string])[]): SettingsFile['settings'] {
   const settings: SettingsFile['settings'][number][] = [];
   let [section, variable] = ['', ''];
-  const evidenceAt = (line: number, shown: string) => ({ file, line, text: shown.trim().slice(0, 300), time: 0 });
-  for (const [number, line] of relevant) {
-    const add = (form: Setting['form'], name: string, value = '') =>
-      settings.length < maxSettings && settings.push({ name, value, form, evidence: evidenceAt(number, line) });
-    const [, name, value] = /(?<![\w${(])(ETCD_[A-Z_\d]+)(?:=|: )["']?([^\s"']*)/.exec(line) ?? [];
-    const [, indent, key, content] = /^( {0,4})([a-z][a-z-]{2,60}):(?: +["']?([^\s"'#]*))?/.exec(line) ?? [];
-    const listed = variable && /^[\s"]*value"?: ["']?([^\s"']*)/.exec(line)?.[1];
-    if (name !== undefined || listed) {
-      add('variable', flagName(name ?? variable), value ?? (listed || ''));
-    }
-    variable = /\bname"?: "?(ETCD_\w+)/.exec(line)?.[1] ?? '';
-    section = indent === '' ? (key ?? '') : section;
-    if (key !== undefined && content && (indent === '' || section.endsWith('-transport-security'))) {
-      add('field', section.startsWith('peer-transport') ? `peer-${key}` : key, content);
-    }
+  for (const [number, line] of lines) {
+    const add: AddSetting = (form, name, value) => {
+      if (settings.length < maxSettings) {
+        settings.push({ name, value, form, evidence: quoteLine(file, number, line) });
+      }
+    };
+    variable = readVariable(line, variable, add);
+    section = readField(line, section, add);
     for (const flag of line.includes('--') ? flagsIn(line) : []) {
       add('flag', ...flag);
     }
   }
+  return settings;
+}
+
+/** Returns the variable whose value can follow: a manifest has the name in one line and the value in the next. */
+function readVariable(line: string, variable: string, add: AddSetting): string {
+  const [, name, value] = /(?<![\w${(])(ETCD_[A-Z_\d]+)(?:=|: )["']?([^\s"']*)/.exec(line) ?? [];
+  const listed = variable && /^[\s"]*value"?: ["']?([^\s"']*)/.exec(line)?.[1];
+  if (name !== undefined || listed) {
+    add('variable', flagName(name ?? variable), value ?? (listed || ''));
+  }
+  return /\bname"?: "?(ETCD_\w+)/.exec(line)?.[1] ?? '';
+}
+
+/** Returns the top-level field to which the line belongs. */
+function readField(line: string, previousSection: string, add: AddSetting): string {
+  const [, indent, key, content] = /^( {0,4})([a-z][a-z-]{2,60}):(?: +["']?([^\s"'#]*))?/.exec(line) ?? [];
+  const section = indent === '' ? (key ?? '') : previousSection;
+  if (key !== undefined && content && (indent === '' || section.endsWith('-transport-security'))) {
+    add('field', section.startsWith('peer-transport') ? `peer-${key}` : key, content);
+  }
+  return section;
+}
+
+function inferKind(text: string, isUnit: boolean, settings: SettingsFile['settings']): SettingsFile['kind'] {
   const has = (form: Setting['form']) =>
     settings.some(each => each.form === form && /^(?:data-dir|.*-urls|initial-cluster)$/.test(each.name));
   const isManifest = /\bkind"?: "?(?:Pod|StatefulSet)\b/.test(text);
-  const kind = isManifest
-    ? 'manifest'
-    : isUnit
-      ? 'unit'
-      : has('flag')
-        ? 'command'
-        : has('field')
-          ? 'configuration'
-          : 'environment';
-  const killed = relevant.find(([, line]) => /reason"?: +"?OOMKilled/i.test(line));
-  return kind === 'environment' && !settings.some(({ form }) => form === 'variable')
-    ? undefined
-    : {
-        file,
-        kind,
-        settings: settings.filter(({ form }) => form !== 'field' || kind === 'configuration'),
-        version: /\bimage"?: \S{0,200}etcd[\w-]{0,20}:v?(3\.\d+\.\d+)/.exec(text)?.[1],
-        user: /^User=(\w[\w-]{0,31})$/m.exec(text)?.[1],
-        environmentFile: /^EnvironmentFile=-?(\/[\w./-]{1,200})$/m.exec(text)?.[1],
-        outOfMemory: killed && evidenceAt(...killed),
-      };
+  if (isManifest) {
+    return 'manifest';
+  }
+  if (isUnit) {
+    return 'unit';
+  }
+  if (has('flag')) {
+    return 'command';
+  }
+  return has('field') ? 'configuration' : 'environment';
+}
+
+function quoteLine(file: string, line: number, text: string): Evidence {
+  return { file, line, text: text.trim().slice(0, maxEvidenceCharacters), time: 0 };
 }

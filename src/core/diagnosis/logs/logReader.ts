@@ -177,7 +177,7 @@ export class LogReader {
       return false;
     }
     const isForeign = format === 'raw' && known?.jsonPrefix !== undefined && !ownPlainLine.test(message);
-    const meaning = isForeign ? undefined : format === 'json' ? this.cachedMeaningOf(message) : meaningOf(message);
+    const meaning = isForeign ? undefined : this.findMeaning(at.line);
     if (meaning) {
       this.streamOf(at, startOrder[meaning.kind] ?? pastStart)?.recorder.record(meaning, at);
       return true;
@@ -194,6 +194,10 @@ export class LogReader {
       return isGateway ? reasonOf(message) !== 'expired' : known !== undefined;
     }
     return !isForeign && this.readComplaint(at, known);
+  }
+
+  private findMeaning({ format, message }: NumberedLine['line']): Meaning | undefined {
+    return format === 'json' ? this.cachedMeaningOf(message) : meaningOf(message);
   }
 
   /** Reads a line that is no known message. Returns false if nothing shows that etcd has written it. */

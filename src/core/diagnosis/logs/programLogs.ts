@@ -29,6 +29,15 @@ const failedTransport =
 const transportOfApiServer = /addrConn\.createTransport failed to connect to \{Addr: "[\w.-]{1,253}:(?!4317)\d/;
 /** A client that closes a connection while it dials logs an error, as each API server does for its health checks. */
 const cancelled = /operation was canceled|context canceled|use of closed network connection/;
+/** The messages that quote the error of a call of etcd. The others can have the errors of a different server. */
+const callWrappers: ReadonlySet<ProgramMessageId> = new Set([
+  'operatorCutOff',
+  'patroniCutOff',
+  'apisixCutOff',
+  'memberCheckFailed',
+  'noEndpoints',
+  'serverWaits',
+]);
 
 /** What a user of Kubernetes, a webhook or a container has chosen. The total time of a trace comes after it. */
 const foreignText =
@@ -102,6 +111,25 @@ export class ProgramLogs {
       }
       return;
     }
+    this.recordMessage(program, at, isBesideEtcd);
+  }
+
+  flush(): void {
+    for (const { recorder } of this.programs.values()) {
+      recorder.flush();
+    }
+  }
+
+  /** Returns the programs that say anything about etcd, or that would. */
+  finish(): readonly Run[] {
+    return [...this.programs.values()]
+      .filter(({ recorder: { run }, isRelated }) => run.signals.size > 0 || (isRelated && run.to > 0))
+      .map(({ recorder }) => recorder.run);
+  }
+
+  private recordMessage(program: Program, at: NumberedLine, isBesideEtcd: boolean): void {
+    const { recorder } = program;
+    const { line } = at;
     const text = `${line.format === 'klog' ? line.message.replace(foreignText, '') : line.message} ${fieldOf(line.fields, ',"error":')}`;
     const message = findProgramMessage(text);
     if (message) {
@@ -114,6 +142,12 @@ export class ProgramLogs {
     if (message && programMessages[message].kind === 'hint') {
       return;
     }
+    this.recordErrors(program, at, text, message);
+  }
+
+  private recordErrors(program: Program, at: NumberedLine, text: string, message: ProgramMessageId | undefined): void {
+    const { recorder } = program;
+    const { line } = at;
     const isAboutEtcd =
       message !== undefined || mentionsEtcd.test(text) || line.message.startsWith('retrying of unary');
     if (isAboutEtcd) {
@@ -133,19 +167,6 @@ export class ProgramLogs {
     }
   }
 
-  flush(): void {
-    for (const { recorder } of this.programs.values()) {
-      recorder.flush();
-    }
-  }
-
-  /** Returns the programs that say anything about etcd, or that would. */
-  finish(): readonly Run[] {
-    return [...this.programs.values()]
-      .filter(({ recorder: { run }, isRelated }) => run.signals.size > 0 || (isRelated && run.to > 0))
-      .map(({ recorder }) => recorder.run);
-  }
-
   /** Returns true if the line is a failed call of etcd. */
   private recordFailure(
     recorder: RunRecorder,
@@ -154,8 +175,7 @@ export class ProgramLogs {
     message: ProgramMessageId | undefined,
   ): boolean {
     const isOfEtcdctl = text.startsWith('Error: ') && at.number - this.mentionedAt <= maxLinesAfterMention;
-    // The other messages can have the errors of a different server.
-    const wrapsCall = message !== undefined && /CutOff$|^(?:memberCheckFailed|noEndpoints|serverWaits)$/.test(message);
+    const wrapsCall = message !== undefined && callWrappers.has(message);
     const isOfApiServer = recorder.run.program === 'kube-apiserver' && transportOfApiServer.test(text);
     const isCall = wrapsCall || isOfApiServer || isOfEtcdctl || clientError.test(text) || failedTransport.test(text);
     const reason = isCall && !cancelled.test(text) ? reasonOf(text) : undefined;

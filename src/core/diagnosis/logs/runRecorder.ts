@@ -292,8 +292,10 @@ export class RunRecorder {
   }
 
   private stream(kind: 'connected' | 'disconnected', at: NumberedLine, peer: string, isOpenedByPeer: boolean): void {
-    if (isOpenedByPeer || kind === 'connected') {
-      this.signal(isOpenedByPeer ? (kind === 'connected' ? 'called' : 'hungUp') : kind, at, { peer });
+    if (isOpenedByPeer) {
+      this.signal(kind === 'connected' ? 'called' : 'hungUp', at, { peer });
+    } else if (kind === 'connected') {
+      this.signal(kind, at, { peer });
     } else {
       this.failure('peerFailed', at, peer, fieldOf(at.line.fields, ',"error":'));
     }

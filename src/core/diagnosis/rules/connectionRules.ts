@@ -8,7 +8,7 @@ import { type FoundCertificate, isSignedBy } from '../files/certificateFile';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
 import { certificatesOf, flagOf, type Member, peerUrlOf } from '../knownMember';
 import type { Reason } from '../logs/reasons';
-import { endOf, lastAbout, type Signal, signalsOf } from '../logs/run';
+import { endOf, lastAbout, type Run, type Signal, signalsOf } from '../logs/run';
 import { listedUrlOf } from './membershipRules';
 
 /** A handshake that fails. Each side is undefined for a client, and for a member that is unknown. */
@@ -44,7 +44,7 @@ export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): r
         !isBetweenPeers &&
         signal.reason === 'wrongUsage' &&
         (callers.includes(reporter) || /^(?:127\.0\.0\.1|\[::1\])$/.test(host));
-      const peers = other ? [...other.ids] : isBetweenPeers ? signalsOf(run, 'connected').map(({ peer }) => peer) : [];
+      const peers = listPossiblePeers(run, other, isBetweenPeers);
       const isOver = run && peers.some(peer => isAfter(lastAbout(run, peer, 'connected'), signal.last));
       return run &&
         isRecent(run, signal.last) &&
@@ -73,6 +73,18 @@ export function handshakesOf(cluster: Cluster, ...reasons: readonly Reason[]): r
   ].filter(({ signal }) => reasons.includes(signal.reason as Reason));
 }
 
+/** Returns the ids of the peers from which a rejected handshake can have come. */
+function listPossiblePeers(
+  run: Run | undefined,
+  caller: Member | undefined,
+  isBetweenPeers: boolean,
+): readonly string[] {
+  if (caller) {
+    return [...caller.ids];
+  }
+  return isBetweenPeers ? signalsOf(run, 'connected').map(({ peer }) => peer) : [];
+}
+
 function asHandshakes(failures: readonly Failure[]): readonly Handshake[] {
   return failures.map(({ from, to, signal }) => ({ reporter: from, other: to, isBetweenPeers: true, signal }));
 }
@@ -98,7 +110,10 @@ function roleIn(handshakes: readonly Handshake[]): string {
     return 'peer';
   }
   const isPortKnown = reporter ? signal?.detail.startsWith('client') : !signal?.last.text.startsWith('x509');
-  return isPortKnown ? (signal?.reason?.startsWith('own') === (reporter !== undefined) ? 'server' : 'client') : '';
+  if (!isPortKnown) {
+    return '';
+  }
+  return signal?.reason?.startsWith('own') === (reporter !== undefined) ? 'server' : 'client';
 }
 
 /** Returns the one member that takes part in all failures with two others: the same error appears on both sides. */
@@ -254,9 +269,7 @@ function ofOtherAuthority(all: readonly OwnedCertificate[]): readonly OwnedCerti
 
 function lacksName({ certificate, role, member, evidence }: OwnedCertificate): boolean {
   const probed = member?.files.find(({ name }) => name === evidence.file)?.port?.url;
-  const flagged =
-    member &&
-    (role === 'peer' ? peerUrlOf(member) : role === 'server' ? flagOf(member, 'advertise-client-urls') : undefined);
+  const flagged = member && findAdvertisedUrls(member, role);
   // The file can be the certificate of a different program.
   const flag = member && flagOf(member, role === 'peer' ? 'peer-cert-file' : 'cert-file');
   const isUsed = flag === undefined || evidence.file.endsWith(flag.slice(flag.lastIndexOf('/') + 1));
@@ -268,6 +281,13 @@ function lacksName({ certificate, role, member, evidence }: OwnedCertificate): b
   return hosts.some(
     host => !(isIP(host) ? certificate.checkIP(host) : certificate.checkHost(host, { subject: 'never' })),
   );
+}
+
+function findAdvertisedUrls(member: Member, role: FoundCertificate['role']): string | undefined {
+  if (role === 'peer') {
+    return peerUrlOf(member);
+  }
+  return role === 'server' ? flagOf(member, 'advertise-client-urls') : undefined;
 }
 
 export const unreachablePeers: Rule = (cluster, earlier) => {
@@ -282,12 +302,12 @@ export const unreachablePeers: Rule = (cluster, earlier) => {
   const unresolved = open.filter(({ signal }) => signal.reason === 'noAddress');
   const blamed = (list: readonly Failure[]) => {
     const odd = oddOneOut(asHandshakes(list));
+    if (odd?.every(member => list.some(({ to }) => to === member))) {
+      return odd;
+    }
+    const targets = list.map(({ to }) => to);
     // One log cannot show whether its member is cut off or all are.
-    return odd?.every(member => list.some(({ to }) => to === member))
-      ? odd
-      : new Set(list.map(({ to }) => to)).size > 1
-        ? []
-        : list.map(({ to }) => to);
+    return new Set(targets).size > 1 ? [] : targets;
   };
   const isProven = dropped.some(each => runsStill(each) && states.get(each.to) !== 'down');
   const subjectOf = (list: readonly Failure[]) =>

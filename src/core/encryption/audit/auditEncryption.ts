@@ -210,7 +210,17 @@ function reportOf(
 }
 
 function verdictOf(total: number, plaintext: number, findings: readonly AuditFinding[]): AuditVerdict {
-  const status = total === 0 ? 'empty' : plaintext === 0 ? 'encrypted' : plaintext === total ? 'plaintext' : 'mixed';
+  const status = judgeStatus(total, plaintext);
   const gravest = findings[0]?.severity;
   return { status, severity: gravest === undefined || gravest === 'notice' ? 'ok' : gravest };
+}
+
+function judgeStatus(total: number, plaintext: number): AuditVerdict['status'] {
+  if (total === 0) {
+    return 'empty';
+  }
+  if (plaintext === 0) {
+    return 'encrypted';
+  }
+  return plaintext === total ? 'plaintext' : 'mixed';
 }

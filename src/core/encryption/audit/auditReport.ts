@@ -322,10 +322,7 @@ export function registryOf(key: Uint8Array, registries = registryPrefixes): stri
  */
 export function wasReadWhole(text: string, { prefixes, registries, isComplete }: AuditScope): boolean {
   const { resource, group } = groupResourceFrom(text);
-  const isCore = group === '' && !otherDirectories.includes(resource);
-  // Keys contain the groups of custom resources, but not those of Kubernetes itself.
-  const isCustom = group.includes('.') && !group.endsWith('.k8s.io');
-  const directory = resource !== '*' && (isCore ? `${resource}/` : isCustom ? `${group}/${resource}/` : '');
+  const directory = resource !== '*' && deriveDirectory(resource, group);
   return (
     isComplete &&
     registries.size > 0 &&
@@ -337,4 +334,15 @@ export function wasReadWhole(text: string, { prefixes, registries, isComplete }:
       });
     })
   );
+}
+
+/** Returns the directory of a resource in the registry; empty if it does not follow from the name. */
+function deriveDirectory(resource: string, group: string): string {
+  const isCore = group === '' && !otherDirectories.includes(resource);
+  if (isCore) {
+    return `${resource}/`;
+  }
+  // Keys contain the groups of custom resources, but not those of Kubernetes itself.
+  const isCustom = group.includes('.') && !group.endsWith('.k8s.io');
+  return isCustom ? `${group}/${resource}/` : '';
 }

@@ -83,7 +83,10 @@ function rangesToCheck(
 
 /** Returns the longer of two prefixes if it begins with the other one. */
 function overlap(one: Uint8Array, other: Uint8Array): Uint8Array | undefined {
-  return startsWithBytes(one, other) ? one : startsWithBytes(other, one) ? other : undefined;
+  if (startsWithBytes(one, other)) {
+    return one;
+  }
+  return startsWithBytes(other, one) ? other : undefined;
 }
 
 function countsOf(

@@ -105,18 +105,28 @@ function policyFindings({ policy, scope }: Audited): readonly AuditFinding[] {
 
 function plaintextObjects({ tallies }: Audited): readonly AuditFinding[] {
   return tallies.flatMap(tally => {
-    const isMeantEncrypted = tally.keys !== undefined && !tally.keys.writesPlain;
-    const severity = isSecret(tally) ? 'critical' : isMeantEncrypted ? 'warning' : 'notice';
+    const severity = ratePlaintext(tally);
     const nextWrite = nextWriteOf(tally.keys);
     return findingFrom(tally, 'plaintext', { code: 'plaintextObjects', severity, facts: { nextWrite } });
   });
+}
+
+function ratePlaintext(tally: ResourceTally): AuditSeverity {
+  if (isSecret(tally)) {
+    return 'critical';
+  }
+  const isMeantEncrypted = tally.keys !== undefined && !tally.keys.writesPlain;
+  return isMeantEncrypted ? 'warning' : 'notice';
 }
 
 function nextWriteOf(keys: ResourceTally['keys']): string {
   if (keys === undefined) {
     return 'unknown';
   }
-  return keys.isCovered ? (keys.writesPlain ? 'plaintext' : 'encrypted') : 'notCovered';
+  if (!keys.isCovered) {
+    return 'notCovered';
+  }
+  return keys.writesPlain ? 'plaintext' : 'encrypted';
 }
 
 function earlierPlaintext({ earlier }: Audited): readonly AuditFinding[] {

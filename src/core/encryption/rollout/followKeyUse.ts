@@ -193,13 +193,20 @@ class Following {
     this.options.onChange(() => this.report());
   }
 
+  private get state(): KeyUseReport['state'] {
+    if (!this.isCounted) {
+      return 'counting';
+    }
+    return this.interrupted.size > 0 ? 'interrupted' : 'live';
+  }
+
   private report(): KeyUseReport {
     const { tally, revision, progress, isCounted } = this;
     const uses = tally.report();
     const isClean = isCounted && uses.every(({ isNew, isRotated }) => isNew || !isRotated);
     const { replacedAt, earlierWrite } = tally;
     return {
-      state: isCounted ? (this.interrupted.size > 0 ? 'interrupted' : 'live') : 'counting',
+      state: this.state,
       revision,
       progress,
       uses,

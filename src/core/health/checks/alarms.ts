@@ -105,7 +105,7 @@ export const hashKv: Check<'hashKv'> = ({ consistency, revisionGap, members }) =
     }
     const comparable = hashes.filter(({ compactRevision }) => compactRevision === own.compactRevision);
     const isEqual = comparable.every(({ hash }) => hash === own.hash);
-    const status: CheckStatus = comparable.length < 2 ? 'unknown' : isEqual ? 'ok' : 'critical';
+    const status = gradeHashes({ isCompared: comparable.length > 1, differs: !isEqual });
     return findingOf(member, { status, details: [own.hash.toString(), own.compactRevision.toString()] });
   });
   const compared = findings.filter(({ status }) => status !== 'unknown').length;
@@ -113,7 +113,7 @@ export const hashKv: Check<'hashKv'> = ({ consistency, revisionGap, members }) =
   return {
     id: 'hashKv',
     theme: 'consistency',
-    status: compared === 0 ? 'unknown' : differs ? 'critical' : 'ok',
+    status: gradeHashes({ isCompared: compared > 0, differs }),
     measured: {
       revision: value.revision.toString(),
       hashes: new Set(hashes.map(({ hash, compactRevision }) => `${compactRevision} ${hash}`)).size,
@@ -123,3 +123,10 @@ export const hashKv: Check<'hashKv'> = ({ consistency, revisionGap, members }) =
     ...(compared === 0 && { problem: { code: 'notAsked', facts: { reason: 'nothingToCompare' } } }),
   };
 };
+
+function gradeHashes({ isCompared, differs }: { isCompared: boolean; differs: boolean }): CheckStatus {
+  if (!isCompared) {
+    return 'unknown';
+  }
+  return differs ? 'critical' : 'ok';
+}

@@ -47,7 +47,18 @@ function graver(a: CheckStatus, b: CheckStatus): CheckStatus {
 export function grade(value: number, { bad, warning, critical }: Limit): CheckStatus {
   const isBeyond = (limit: number | undefined) =>
     limit !== undefined && (bad === 'above' ? value > limit : value < limit);
-  return isBeyond(critical) ? 'critical' : isBeyond(warning) ? 'warning' : 'ok';
+  if (isBeyond(critical)) {
+    return 'critical';
+  }
+  return isBeyond(warning) ? 'warning' : 'ok';
+}
+
+/** Grades a value that all members should have in common. */
+export function gradeAgreement(distinctValues: readonly string[]): CheckStatus {
+  if (distinctValues.length === 0) {
+    return 'unknown';
+  }
+  return distinctValues.length === 1 ? 'ok' : 'warning';
 }
 
 /** Returns the amount up to which a check is `ok` regardless of its threshold, for the report. */

@@ -1,7 +1,16 @@
 /** Checks whether the members agree on the leader and the term, and how far each has progressed. */
 import { known, type MemberFacts } from '../healthFacts';
 import { highestOf } from '../members/quorum';
-import { type Check, findingOfStatus, firstProblem, hex, mapFact, missingMetric, worstOfMembers } from './checkTools';
+import {
+  type Check,
+  findingOfStatus,
+  firstProblem,
+  gradeAgreement,
+  hex,
+  mapFact,
+  missingMetric,
+  worstOfMembers,
+} from './checkTools';
 import { perHour, readingsOf } from './latency';
 
 export const leaderAgreement: Check<'leaderAgreement'> = ({ members }) => {
@@ -51,7 +60,7 @@ export const raftTerm: Check<'raftTerm'> = ({ members }) => {
   return {
     id: 'raftTerm',
     theme: 'consensus',
-    status: terms.length === 0 ? 'unknown' : terms.length === 1 ? 'ok' : 'warning',
+    status: gradeAgreement(terms),
     ...(terms.length > 0 ? { measured: { terms } } : firstProblem(findings)),
     members: findings,
   };

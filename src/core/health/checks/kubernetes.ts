@@ -14,11 +14,12 @@ type KubernetesId = 'secretsEncryption' | 'eventsShare' | 'largestResource';
 export const secretsEncryption: Check<'secretsEncryption'> = ({ kubernetes }) =>
   check('secretsEncryption', 'security', kubernetes, undefined, ({ secrets, hasEncrypted, hasOtherRegistries }) => {
     const { count, sampled, plaintext, isCutShort } = secrets;
+    const measured = { count, sampled, plaintext, hasEncrypted, ...(hasOtherRegistries && { hasOtherRegistries }) };
+    if (plaintext > 0) {
+      return { status: 'critical', measured };
+    }
     const isUnknown = hasOtherRegistries || isCutShort || (sampled === 0 && count > 0);
-    return {
-      status: plaintext > 0 ? 'critical' : isUnknown ? 'unknown' : 'ok',
-      measured: { count, sampled, plaintext, hasEncrypted, ...(hasOtherRegistries && { hasOtherRegistries }) },
-    };
+    return { status: isUnknown ? 'unknown' : 'ok', measured };
   });
 
 /** Events are created and deleted by the thousand, which fills the history. Many clusters keep them in a separate etcd. */
@@ -157,8 +158,10 @@ function checkShare<Id extends 'eventsShare' | 'largestResource'>(
     const measured = measure(facts);
     const isNoticeable = grade(measured.estimatedBytes, thresholds.noticeableSpace) !== 'ok';
     const { share } = measured;
-    const status = share === undefined ? 'unknown' : isNoticeable ? grade(share, thresholds[id]) : 'ok';
-    return { status, measured };
+    if (share === undefined) {
+      return { status: 'unknown', measured };
+    }
+    return { status: isNoticeable ? grade(share, thresholds[id]) : 'ok', measured };
   });
   return found && { ...found, ...allowanceOf(thresholds.noticeableSpace) };
 }

@@ -1,5 +1,6 @@
 /** Checks of what the peers of a member and other clients depend on. They are omitted if nothing answers from here. */
 
+import type { CheckStatus } from '../healthReport';
 import { type Check, findingOf, grade, gravestStatus } from './checkTools';
 
 const day = 24 * 60 * 60 * 1000;
@@ -37,11 +38,11 @@ export const gateway: Check<'gateway'> = ({ members, kubernetes, otherPrefixes }
   const isNeeded =
     members.some(member => member.gateway === 'works') ||
     otherPrefixes?.value?.some(({ resource }) => gatewayClients.includes(resource));
-  const status =
-    (state === 'fails' || (state === 'off' && isNeeded)) && !kubernetes?.value
-      ? 'warning'
-      : state === 'silent'
-        ? 'unknown'
-        : 'ok';
+  let status: CheckStatus = 'ok';
+  if ((state === 'fails' || (state === 'off' && isNeeded)) && !kubernetes?.value) {
+    status = 'warning';
+  } else if (state === 'silent') {
+    status = 'unknown';
+  }
   return state && { id: 'gateway', theme: 'availability', status, measured: { state, names } };
 };

@@ -108,10 +108,11 @@ export const plainHttp: Check<'plainHttp'> = ({ members, configuredEndpoints, ha
   const used = [...configuredEndpoints, ...members.flatMap(({ clientUrls, peerUrls }) => [...clientUrls, ...peerUrls])];
   const endpoints = [...new Set(used.filter(isUnencrypted))].sort().slice(0, maxEndpoints);
   const isExposed = configuredEndpoints.some(isUnencrypted);
+  const severity = hasCredentials && isExposed ? 'critical' : 'warning';
   return {
     id: 'plainHttp',
     theme: 'security',
-    status: endpoints.length === 0 ? 'ok' : hasCredentials && isExposed ? 'critical' : 'warning',
+    status: endpoints.length === 0 ? 'ok' : severity,
     measured: { endpoints },
   };
 };

@@ -12,13 +12,13 @@ import {
   parseRelease,
   type Release,
 } from './advisories';
-import { type Check, findingOfStatus, firstProblem, worstStatus } from './checkTools';
+import { type Check, findingOfStatus, firstProblem, gradeAgreement, worstStatus } from './checkTools';
 
 /** Members run different versions only during an upgrade. */
 export const versionsEqual: Check<'versionsEqual'> = ({ members }) => {
   const findings = findingsOf(members, () => ({ status: 'ok' }));
   const versions = versionsOf(findings);
-  const status: CheckStatus = versions.length > 1 ? 'warning' : versions.length === 1 ? 'ok' : 'unknown';
+  const status = gradeAgreement(versions);
   return {
     id: 'versionsEqual',
     theme: 'versions',

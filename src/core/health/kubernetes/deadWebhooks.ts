@@ -52,23 +52,30 @@ export async function deadWebhooks(
   const reasons = new Map<string, DeadWebhook['reason'] | undefined>();
   const found: DeadWebhook[] = [];
   const byUrl: string[] = [];
+  const inspectObject = async (resource: string, object: JsonValue | undefined) => {
+    const name = textAt(object, 'metadata', 'name')?.slice(0, maxCharacters) ?? '';
+    const clients = requiredClients(object);
+    if (byUrl.length < maxFound && clients.some(client => textAt(client, 'url'))) {
+      byUrl.push(name);
+    }
+    for (const service of servicesOf(clients)) {
+      if (!reasons.has(service) && reasons.size < maxServices) {
+        reasons.set(service, await whyUnreachable(reader, registry, service, options));
+      }
+      const reason = reasons.get(service);
+      if (reason) {
+        found.push({ resource, name, service, reason });
+      }
+    }
+  };
   let bytes = 0;
   for (const directory of directories) {
+    const resource = directory.split('/').at(-1) ?? '';
     for await (const { keyValues } of walkValues(reader, [bytesFromText(`${registry}${directory}/`)], options)) {
       for (const { key, value } of keyValues) {
         await yieldIfDue();
         bytes += value.length;
-        const { object } = decodeValue(key, value);
-        const name = textAt(object, 'metadata', 'name')?.slice(0, maxCharacters) ?? '';
-        const clients = requiredClients(object);
-        byUrl.push(...(byUrl.length < maxFound && clients.some(client => textAt(client, 'url')) ? [name] : []));
-        for (const service of servicesOf(clients)) {
-          if (!reasons.has(service) && reasons.size < maxServices) {
-            reasons.set(service, await whyUnreachable(reader, registry, service, options));
-          }
-          const reason = reasons.get(service);
-          found.push(...(reason ? [{ resource: directory.split('/').at(-1) ?? '', name, service, reason }] : []));
-        }
+        await inspectObject(resource, decodeValue(key, value).object);
         if (bytes > maxBytes || found.length >= maxFound) {
           return { dead: found.slice(0, maxFound), byUrl, isWhole: false };
         }

@@ -62,7 +62,12 @@ function packed(directories: readonly Directory[]): readonly (readonly Sample[])
     // A limit of 0 would be none.
     return { directory, limit: Math.max(1, Math.min(most, directory.count)), isSpread };
   });
-  const rank = ({ directory, isSpread }: Sample) => (isSecrets(directory) ? 0 : isSpread ? 1 : 2);
+  const rank = ({ directory, isSpread }: Sample) => {
+    if (isSecrets(directory)) {
+      return 0;
+    }
+    return isSpread ? 1 : 2;
+  };
   samples.sort((a, b) => rank(a) - rank(b));
   return batchesOf(samples, { maxItems: objectsTogether, maxSize: objectsTogether, sizeOf: ({ limit }) => limit });
 }

@@ -329,7 +329,12 @@ class Survey {
     }
     const endpoints = [...byUrl.values()];
     // First the address at which the member answered, then the configured ones, then the others.
-    const rank = ({ url, isConfigured }: EndpointFacts) => (url === answer?.url ? 0 : isConfigured ? 1 : 2);
+    const rank = ({ url, isConfigured }: EndpointFacts) => {
+      if (url === answer?.url) {
+        return 0;
+      }
+      return isConfigured ? 1 : 2;
+    };
     return endpoints.sort((a, b) => rank(a) - rank(b));
   }
 

@@ -24,14 +24,20 @@ export function spaceOf({ status, metrics }: Pick<MemberFacts, 'status' | 'metri
   const inStatus = numberOf(status.value?.databaseQuota);
   // 0 means the default quota. Some versions before 3.6.6 report 0 in the status, whatever it is.
   const reported = inStatus || (metrics.value?.quota ?? inStatus);
-  const quotaSource = reported === undefined ? 'assumed' : reported === 0 ? 'default' : 'reported';
   return {
     ...(size !== undefined && { size }),
     ...(inUse !== undefined && { inUse }),
     ...(size !== undefined && inUse !== undefined && { reclaimable: Math.max(0, size - inUse) }),
     ...(size !== undefined && { quota: reported || defaultQuota }),
-    quotaSource,
+    quotaSource: classifyQuota(reported),
   };
+}
+
+function classifyQuota(reported: number | undefined): MemberSpace['quotaSource'] {
+  if (reported === undefined) {
+    return 'assumed';
+  }
+  return reported === 0 ? 'default' : 'reported';
 }
 
 /** Converts a file size to a number. File sizes are far below the limit of safe integers. */

@@ -7,6 +7,7 @@ import type { DeadlineOptions } from './deadline';
 
 /** A firewall usually drops connections to a peer port, which must not delay the whole check. */
 const maxMilliseconds = 1500;
+const [notFound, serviceUnavailable] = [404, 503];
 
 /**
  * Returns the state of the JSON gateway and the peer certificate of a member, as far as they answer from here.
@@ -66,5 +67,8 @@ function gatewayState({ status, body }: HttpAnswer): GatewayState {
   if (body.includes('CommonName of client')) {
     return 'refusesCommonName';
   }
-  return status === 404 ? 'off' : status === 503 && !body.includes('etcdserver:') ? 'fails' : 'works';
+  if (status === notFound) {
+    return 'off';
+  }
+  return status === serviceUnavailable && !body.includes('etcdserver:') ? 'fails' : 'works';
 }

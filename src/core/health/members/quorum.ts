@@ -71,9 +71,7 @@ export function leaderOf(members: readonly Pick<MemberFacts, 'status'>[]): bigin
       named.set(leader, { count: before.count + 1, term: raftTerm > before.term ? raftTerm : before.term });
     }
   }
-  const [first] = [...named].sort(
-    ([, a], [, b]) => b.count - a.count || (a.term === b.term ? 0 : a.term < b.term ? 1 : -1),
-  );
+  const [first] = [...named].sort(([, a], [, b]) => b.count - a.count || Number(b.term - a.term));
   return first?.[0];
 }
 

@@ -106,7 +106,12 @@ export class CachedPage {
     const directory = spellingsOf(this.directory).join(' ').toLowerCase();
     const missing = clues.filter(clue => directory.search(clue) < 0);
     const { content, ends } = this.displayed ?? this.rests;
-    const text = typeof content === 'string' ? content : missing.length > 0 ? content.toString('latin1') : '';
+    let text = '';
+    if (typeof content === 'string') {
+      text = content;
+    } else if (missing.length > 0) {
+      text = content.toString('latin1');
+    }
     // Finds the next key that contains all clues: the clues take turns to skip to their next match, until all match the same line.
     for (let line = 0, turn = 0, agreeing = 0; line < this.count; turn++) {
       const clue = missing[turn % missing.length];

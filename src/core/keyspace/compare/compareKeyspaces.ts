@@ -262,7 +262,7 @@ function takePairs(left: KeySequence, right: KeySequence): readonly Pair[] {
     if (!ofLeft && !ofRight) {
       break;
     }
-    const order = !ofLeft ? 1 : !ofRight ? -1 : compareBytes(ofLeft.key, ofRight.key);
+    const order = compareNextKeys(ofLeft?.key, ofRight?.key);
     if (order <= 0) {
       left.take();
     }
@@ -272,6 +272,14 @@ function takePairs(left: KeySequence, right: KeySequence): readonly Pair[] {
     pairs.push([order <= 0 ? ofLeft : undefined, order >= 0 ? ofRight : undefined]);
   }
   return pairs;
+}
+
+/** A side that has no more keys comes last. */
+function compareNextKeys(left: Uint8Array | undefined, right: Uint8Array | undefined): number {
+  if (!left) {
+    return 1;
+  }
+  return right ? compareBytes(left, right) : -1;
 }
 
 /** Without a value, only the revision can show that nothing was written. A log does not know the other numbers of such a key. */
@@ -308,7 +316,7 @@ export function differenceOf(left: KeyValue | undefined, right: KeyValue | undef
   const key = left?.key ?? right?.key;
   return (
     key && {
-      kind: left === undefined ? 'created' : right === undefined ? 'deleted' : 'changed',
+      kind: classifyDifference(left, right),
       key,
       ...(left && { left: withoutBytes(left) }),
       ...(right && { right: withoutBytes(right) }),
@@ -316,4 +324,11 @@ export function differenceOf(left: KeyValue | undefined, right: KeyValue | undef
       ...(left?.isLikely && { isLikely: true }),
     }
   );
+}
+
+function classifyDifference(left: KeyValue | undefined, right: KeyValue | undefined): KeyDifference['kind'] {
+  if (left === undefined) {
+    return 'created';
+  }
+  return right === undefined ? 'deleted' : 'changed';
 }

@@ -177,18 +177,24 @@ async function withProblems(
 }
 
 function withProblem(changed: ChangedKey, state?: ObjectState): ChangedKey {
-  const { restored, current } = changed;
-  const isSame = current?.createRevision === restored.createRevision;
-  const problem = !current
-    ? restored.revision !== undefined && 'deleted'
-    : state && restored.volume !== undefined && state.volume !== restored.volume
-      ? 'otherVolume'
-      : state?.isLostClaim
-        ? 'lostVolume'
-        : restored.revision !== undefined && !isSame
-          ? 'replaced'
-          : state?.isBeingDeleted && 'terminating';
+  const problem = findProblem(changed, state);
   return { ...changed, ...(problem && { problem }) };
+}
+
+function findProblem({ restored, current }: ChangedKey, state: ObjectState | undefined): ChangedKey['problem'] {
+  if (!current) {
+    return restored.revision === undefined ? undefined : 'deleted';
+  }
+  if (state && restored.volume !== undefined && state.volume !== restored.volume) {
+    return 'otherVolume';
+  }
+  if (state?.isLostClaim) {
+    return 'lostVolume';
+  }
+  if (restored.revision !== undefined && current.createRevision !== restored.createRevision) {
+    return 'replaced';
+  }
+  return state?.isBeingDeleted ? 'terminating' : undefined;
 }
 
 interface ObjectState {

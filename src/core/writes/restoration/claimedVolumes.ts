@@ -187,16 +187,26 @@ function judgeDeleted(
   if (!volume || (volume.isTerminating && volume.isReleased)) {
     return { state: 'gone', binding: {} };
   }
-  const { claim, deletesData, isReleased } = volume;
+  const { claim } = volume;
   const isReserved = claim !== undefined && claim.uid === undefined;
   const isNamed = claim?.namespace === described.namespace && claim?.name === described.name;
   if (claim && (isReserved ? !isNamed : claim.uid !== uid)) {
     // The volume can have the name that a new one would get. That is made of the uid.
     return { state: 'taken', holder: `${claim.namespace}/${claim.name}`, binding: { uid: randomUUID() } };
   }
-  const state = deletesData && (returns || isReleased) ? 'doubtful' : returns ? 'returns' : claim ? 'kept' : 'free';
+  const state = judgeAvailableVolume(volume, returns);
   // The controller completes a reservation only for a claim that was not bound before.
   return { state, ...(isReserved && { binding: { volumeName } }) };
+}
+
+function judgeAvailableVolume({ claim, deletesData, isReleased }: VolumeFacts, returns: boolean): Judgement['state'] {
+  if (deletesData && (returns || isReleased)) {
+    return 'doubtful';
+  }
+  if (returns) {
+    return 'returns';
+  }
+  return claim ? 'kept' : 'free';
 }
 
 /**

@@ -125,7 +125,13 @@ function explain(
     return { cause: 'definition' };
   }
   const byOwner = place && causeByOwners(object, place, surroundings);
-  return byOwner ?? { cause: hasExpired(object) ? 'finishedJob' : object.isBeingDeleted ? 'requested' : 'client' };
+  if (byOwner) {
+    return byOwner;
+  }
+  if (hasExpired(object)) {
+    return { cause: 'finishedJob' };
+  }
+  return { cause: object.isBeingDeleted ? 'requested' : 'client' };
 }
 
 /** Returns why the garbage collector deletes an object; undefined if one of its owners keeps it. */

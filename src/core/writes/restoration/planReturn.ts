@@ -168,7 +168,10 @@ function decide<T extends ReturningKey>(
   const controller = links.owners.find(({ isController }) => isController);
   const fateOfOwner = (link: OwnerLink): Fate => {
     const owner = ownerOf(link);
-    return owner ? fateOf(owner) : absent.has(link.uid) ? 'ownerless' : 'returns';
+    if (owner) {
+      return fateOf(owner);
+    }
+    return absent.has(link.uid) ? 'ownerless' : 'returns';
   };
   if (controller && replaceable.has(resource) && replaced.has(controller.uid)) {
     return 'recreated';
@@ -352,13 +355,13 @@ function stageOf<T extends ReturningKey>({ given, place }: Item<T>): Stage {
     case 'workload':
       return resource === 'podtemplates' ? 'independent' : 'workload';
     default:
-      return namespace === undefined
-        ? 'cluster'
-        : resource === 'serviceaccounts'
-          ? 'account'
-          : given.links.owners.length > 0
-            ? 'owned'
-            : 'independent';
+      if (namespace === undefined) {
+        return 'cluster';
+      }
+      if (resource === 'serviceaccounts') {
+        return 'account';
+      }
+      return given.links.owners.length > 0 ? 'owned' : 'independent';
   }
 }
 

@@ -25,5 +25,8 @@ export async function changedValue(
 ): Promise<Uint8Array> {
   const plaintext = await codec.plaintextOf(key, value);
   const changed = await change(plaintext);
-  return changed === plaintext ? value : plaintext === value ? changed : codec.stored(key, changed, value);
+  if (changed === plaintext) {
+    return value;
+  }
+  return plaintext === value ? changed : codec.stored(key, changed, value);
 }
