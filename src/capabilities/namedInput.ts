@@ -7,6 +7,7 @@ import { prefixFromInput, quoted } from '../report/keyInput';
 import { shortened } from '../report/messageText';
 import type { Capability, RunContext } from './capability';
 import { rangesOfInput } from './completeness';
+import type { Named, NameOptions } from './search/resolveName';
 import type { Source } from './source';
 
 type Input = Readonly<Record<string, unknown>>;
@@ -35,30 +36,38 @@ export async function withResolvedPrefix<Given extends Input>(
   return [resolved, { ...given, named, ...(other && { openSource: async () => other }) }];
 }
 
+/** A name as the user has given it. */
+interface GivenName {
+  /** The field of the input that contains it. */
+  readonly id: string;
+  readonly use: NonNullable<NameOptions['use']>;
+  readonly isRequired: boolean | undefined;
+  readonly typed: string;
+  /** `-A`, `-n NAMESPACE` or nothing. */
+  readonly scope: string;
+  /** The typed text with its scope. */
+  readonly text: string;
+}
+
 /**
  * Returns the input with keys in place of names, and the context to run it in.
  * @throws what `resolveName` throws; `input.notOneObject` if the capability cannot take what was named.
  */
 export async function withResolvedName(
-  { input: { fields }, effect, takesDirectory, takesNamespace }: Capability,
+  capability: Capability,
   source: Source,
   typedInput: Input,
   context: RunContext,
 ): Promise<readonly [Input, RunContext]> {
-  const { namespace, allNamespaces } = typedInput;
-  if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
-    throw new EtcdscopeError('input.notOneObject', { reason: 'scope' });
-  }
+  const { fields } = capability.input;
+  const scope = formatScope(typedInput);
   const [input, given] = fields.prefix?.isArgument
     ? [typedInput, context]
     : await withResolvedPrefix(source, typedInput, context);
   const [id = '', named] = Object.entries(fields).find(([, { naming }]) => naming) ?? [];
   const { naming: use, isRequired } = named ?? {};
-  const { namespace: _, allNamespaces: _all, ...rest } = input;
   const typed = String(input[id] ?? '');
-  const scope = namespace === undefined ? (allNamespaces ? '-A' : '') : `-n ${namespace}`;
   const text = [typed, scope].filter(Boolean).join(' ');
-  const refusal = (reason: string) => new EtcdscopeError('input.notOneObject', { name: text, reason });
   if (!use) {
     return [input, given];
   }
@@ -68,10 +77,34 @@ export async function withResolvedName(
     const { full = typed } = await meaningOfQuery(source, typed, { signal: given.signal });
     return [{ ...input, [id]: full }, given];
   }
-  const isWholeScope = takesNamespace && scope !== '' && /^(\/|$)/.test(typed);
-  if (use === 'query' || isWholeScope || (typed === '' && namespace === undefined)) {
+  const isWholeScope = capability.takesNamespace && scope !== '' && /^(\/|$)/.test(typed);
+  if (use === 'query' || isWholeScope || (typed === '' && input.namespace === undefined)) {
     return [input, given];
   }
+  return replaceName(capability, source, { id, use, isRequired, typed, scope, text }, input, given);
+}
+
+/** @throws EtcdscopeError `input.notOneObject` if the namespace is invalid or is combined with `-A`. */
+function formatScope({ namespace, allNamespaces }: Input): string {
+  if (namespace !== undefined && (allNamespaces || !/^[a-z\d-]+$/.test(String(namespace)))) {
+    throw new EtcdscopeError('input.notOneObject', { reason: 'scope' });
+  }
+  if (namespace === undefined) {
+    return allNamespaces ? '-A' : '';
+  }
+  return `-n ${namespace}`;
+}
+
+async function replaceName(
+  capability: Capability,
+  source: Source,
+  name: GivenName,
+  input: Input,
+  given: RunContext,
+): Promise<readonly [Input, RunContext]> {
+  const { id, use, typed, scope, text } = name;
+  const { namespace, allNamespaces: _, ...rest } = input;
+  const refusal = (reason: string) => new EtcdscopeError('input.notOneObject', { name: text, reason });
   if (scope !== '' && (typed === '' || typed !== typed.trim())) {
     throw refusal('syntax');
   }
@@ -88,19 +121,48 @@ export async function withResolvedName(
     namespace !== undefined &&
     describeRegistryKey(prefixFromInput(`${typed}x`), source.etcdPrefixes)?.namespace !== namespace;
   const inScope = endsInNamespace ? `${typed}/` : typed;
-  const types = fields.selector && (await resolveTypeList(source, typed, scope, options));
+  const types = capability.input.fields.selector && (await resolveTypeList(source, typed, scope, options));
   const result = types ?? (await resolveName(source, isKeyInScope ? inScope : text, options));
   const { key, kind } = result;
   if (kind === 'typed' && scope !== '' && !isKeyInScope) {
     throw refusal('syntax');
   }
+  const mismatch = findKindMismatch(capability, name, kind, input);
+  if (mismatch) {
+    throw refusal(mismatch);
+  }
+  warnAboutInterpretation(capability, name, result, given);
+  const resolved = { ...rest, [id]: keyText(key) };
+  given.completeness?.isAbout(
+    kind === 'directory' ? (result.directories ?? [key]).map(prefixRange) : rangesOfInput(resolved),
+  );
+  return [resolved, { ...given, named: result, ...(other && { openSource: async () => other }) }];
+}
+
+/** Returns why the capability cannot take what was named; undefined if it can. */
+function findKindMismatch(
+  { input: { fields }, effect, takesDirectory }: Capability,
+  { isRequired }: GivenName,
+  kind: Named['kind'],
+  input: Input,
+): string | undefined {
   if (kind === 'directory' && isRequired && !takesDirectory && input.prefix !== true) {
-    throw refusal(fields.prefix ? 'withoutPrefix' : 'directory');
+    return fields.prefix ? 'withoutPrefix' : 'directory';
   }
   // The prefix of `web` would also select `web-2`.
   if (kind === 'object' && effect === 'changes' && input.prefix === true) {
-    throw refusal('prefix');
+    return 'prefix';
   }
+  return undefined;
+}
+
+function warnAboutInterpretation(
+  { takesDirectory }: Capability,
+  { use, isRequired, typed, scope, text }: GivenName,
+  result: Named,
+  given: RunContext,
+): void {
+  const { key, kind } = result;
   if (result.hidesObjects) {
     given.warn?.(l10n.t("'{0}' is taken as a key. For objects of Kubernetes, add -n or -A.", shortened(text)));
   } else if (use === 'read' && isRequired && !takesDirectory && typed.endsWith('/')) {
@@ -108,9 +170,4 @@ export async function withResolvedName(
   } else if (result.isNamespaceGuessed || (kind !== 'typed' && scope === '' && !isRequired)) {
     given.warn?.(l10n.t("'{0}' is taken as {1}.", shortened(text), quoted(key)));
   }
-  const resolved = { ...rest, [id]: keyText(key) };
-  given.completeness?.isAbout(
-    kind === 'directory' ? (result.directories ?? [key]).map(prefixRange) : rangesOfInput(resolved),
-  );
-  return [resolved, { ...given, named: result, ...(other && { openSource: async () => other }) }];
 }

@@ -28,7 +28,10 @@ export async function relationOf(one: Source, other: Source): Promise<ClusterRel
     const equal = [...(left ?? noIds)].flatMap(([place, id]) => (right?.has(place) ? [right.get(place) === id] : []));
     if (equal.length > 0) {
       // Of several Kubernetes clusters in one etcd, some can have been set up anew.
-      return equal.every(Boolean) ? 'same' : equal.some(Boolean) ? 'unknown' : 'different';
+      if (equal.every(Boolean)) {
+        return 'same';
+      }
+      return equal.some(Boolean) ? 'unknown' : 'different';
     }
   }
   return 'unknown';

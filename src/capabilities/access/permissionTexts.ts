@@ -33,7 +33,10 @@ export function rangeText(range: KeyRange): string {
 }
 
 export function rightsText({ canRead, canWrite }: Omit<KeyPermission, 'key'>): string {
-  return canRead ? (canWrite ? l10n.t('read and write') : l10n.t('read')) : l10n.t('write');
+  if (canRead) {
+    return canWrite ? l10n.t('read and write') : l10n.t('read');
+  }
+  return l10n.t('write');
 }
 
 export function namesText(names: readonly string[]): string {

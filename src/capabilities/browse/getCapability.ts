@@ -200,63 +200,89 @@ async function* names(source: Source, input: Input, context: RunContext): AsyncG
   }
 }
 
+type KubectlFormat = 'json' | 'yaml';
+
 /** Returns the stream that prints an object, or a `List` of all objects of a type. */
-function asKubectl(format: 'json' | 'yaml') {
-  const textOf = (read: ReadValue, input: Input) => {
-    const { content, keyValue, isObject } = read;
-    // The API server adds this field when it reads an object.
-    const metadata = { ...objectAt(content.object, 'metadata'), resourceVersion: String(keyValue.modRevision) };
-    const shown =
-      isObject && isJsonObject(content.object) ? { ...content, object: { ...content.object, metadata } } : content;
-    if (format === 'yaml') {
-      return printed(read, yamlOf(shown, input));
-    }
-    const hideManagedFields = !input.showManagedFields;
-    return printed(read, content.object === undefined ? recordJson(read) : renderJson(shown, { hideManagedFields }));
-  };
-  return async function* (source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
-    const checkedText = (read: ReadValue) => {
-      if (read.content.problem && format === 'json' && !isEncryptedAtRest(read.content.value)) {
-        context.completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
+function asKubectl(format: KubectlFormat) {
+  return (source: Source, input: Input, context: RunContext): AsyncGenerator<string> =>
+    context.named?.kind === 'directory'
+      ? streamList(format, source, context.named, input, context)
+      : streamObject(format, source, input, context);
+}
+
+async function* streamObject(
+  format: KubectlFormat,
+  source: Source,
+  input: Input,
+  context: RunContext,
+): AsyncGenerator<string> {
+  yield formatObject(format, await run(source, input, context), input, context);
+}
+
+function formatObject(format: KubectlFormat, read: ReadValue, input: Input, context: RunContext): string {
+  const { content, keyValue, isObject } = read;
+  if (content.problem && format === 'json' && !isEncryptedAtRest(content.value)) {
+    context.completeness?.omit(l10n.t('A part of the value cannot be decoded.'));
+  }
+  // The API server adds this field when it reads an object.
+  const metadata = { ...objectAt(content.object, 'metadata'), resourceVersion: String(keyValue.modRevision) };
+  const shown =
+    isObject && isJsonObject(content.object) ? { ...content, object: { ...content.object, metadata } } : content;
+  if (format === 'yaml') {
+    return printed(read, yamlOf(shown, input));
+  }
+  const hideManagedFields = !input.showManagedFields;
+  return printed(read, content.object === undefined ? recordJson(read) : renderJson(shown, { hideManagedFields }));
+}
+
+async function* streamList(
+  format: KubectlFormat,
+  source: Source,
+  named: Named,
+  input: Input,
+  context: RunContext,
+): AsyncGenerator<string> {
+  const reader = await readerAt(source.reader, input.at, context);
+  const { directories, selector } = tableRequest(input, named);
+  const isJson = format === 'json';
+  let [count, omitted] = [0, 0];
+  yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
+  for await (const { keyValues, revision } of walkValues(reader, directories, { signal: context.signal })) {
+    for (const stored of keyValues) {
+      const read = await readValue(source, stored, revision, input, context);
+      if (read.content.object === undefined) {
+        omitted++;
+        continue;
       }
-      return textOf(read, input);
-    };
-    if (context.named?.kind !== 'directory') {
-      yield checkedText(await run(source, input, context));
-      return;
-    }
-    const reader = await readerAt(source.reader, input.at, context);
-    const { directories, selector } = tableRequest(input, context.named);
-    const isJson = format === 'json';
-    let [count, omitted] = [0, 0];
-    yield isJson ? '{\n  "apiVersion": "v1",\n  "kind": "List",\n  "items": [' : 'apiVersion: v1\nkind: List\nitems:';
-    for await (const { keyValues, revision } of walkValues(reader, directories, { signal: context.signal })) {
-      for (const stored of keyValues) {
-        const read = await readValue(source, stored, revision, input, context);
-        if (read.content.object === undefined) {
-          omitted++;
-          continue;
-        }
-        if (!matchesSelector(selector, objectAt(read.content.object, 'metadata', 'labels'))) {
-          continue;
-        }
-        const item = checkedText(read).slice(0, -1).replaceAll('\n', '\n    ');
-        yield isJson ? `${count > 0 ? ',' : ''}\n    ${item}` : `\n  - ${item}`;
-        count++;
+      if (!matchesSelector(selector, objectAt(read.content.object, 'metadata', 'labels'))) {
+        continue;
       }
+      yield formatListItem(format, formatObject(format, read, input, context), count);
+      count++;
     }
-    if (omitted > 0) {
-      context.completeness?.omit(
-        l10n.t(
-          'Not listed, because they are corrupted, or require --encryption-configuration: {0}.',
-          keysText(omitted),
-        ),
-      );
-    }
-    const gaps = context.completeness?.sentences ?? [];
-    const incomplete = gaps.length > 0 ? `,\n  "incomplete": ${jsonLine(gaps).trim()}` : '';
-    yield isJson ? `\n  ]${incomplete}\n}\n` : count > 0 ? '\n' : ' []\n';
-  };
+  }
+  if (omitted > 0) {
+    context.completeness?.omit(
+      l10n.t('Not listed, because they are corrupted, or require --encryption-configuration: {0}.', keysText(omitted)),
+    );
+  }
+  yield formatListEnd(format, count, context.completeness?.sentences ?? []);
+}
+
+function formatListItem(format: KubectlFormat, text: string, index: number): string {
+  const item = text.slice(0, -1).replaceAll('\n', '\n    ');
+  if (format === 'yaml') {
+    return `\n  - ${item}`;
+  }
+  return `${index > 0 ? ',' : ''}\n    ${item}`;
+}
+
+function formatListEnd(format: KubectlFormat, count: number, gaps: readonly string[]): string {
+  if (format === 'yaml') {
+    return count > 0 ? '\n' : ' []\n';
+  }
+  const incomplete = gaps.length > 0 ? `,\n  "incomplete": ${jsonLine(gaps).trim()}` : '';
+  return `\n  ]${incomplete}\n}\n`;
 }
 
 /** Returns JSON with the fields of a line of Export Keys, so that Import Keys can read it. */
@@ -283,15 +309,18 @@ function valueView({ source, keyValue, size, encryption, content, text, isObject
     verdict: {
       level: content.problem ? 'warning' : 'information',
       sentence: keyText(key),
-      detail: isLocked
-        ? l10n.t('The value cannot be decrypted with the keys of this connection.')
-        : content.problem
-          ? l10n.t('A part of the value cannot be decoded.')
-          : lineEndText(content),
+      detail: describeContent(content),
     },
     sections: [
       { title: l10n.t('Details'), table: { rows: rows.map(row => row.map(cell => [cell])) } },
       ...(isLocked ? [] : [{ title: l10n.t('Value'), commands: [text.trimEnd()] }]),
     ],
   };
+}
+
+function describeContent(content: DecodedValue): string {
+  if (isEncryptedAtRest(content.value)) {
+    return l10n.t('The value cannot be decrypted with the keys of this connection.');
+  }
+  return content.problem ? l10n.t('A part of the value cannot be decoded.') : lineEndText(content);
 }

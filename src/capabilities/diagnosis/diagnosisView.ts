@@ -38,6 +38,13 @@ import { programText } from './programTexts';
 import { refusedRequestText } from './refusalTexts';
 import { namesOfMembers, type Remedy } from './remedies';
 
+const slownessIds: ReadonlySet<CauseId | SymptomId> = new Set([
+  'slow',
+  'slow-disk',
+  'expensive-reads',
+  'process-paused',
+]);
+
 const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = {
   ...memberCauseTexts,
   ...hostCauseTexts,
@@ -50,7 +57,7 @@ const maxRows = 5;
 const maxUnread = 20;
 
 /** The id of the action that opens a line begins with this, and continues with its index in {@link evidenceOf}. */
-export const lineAction = 'line:';
+const lineAction = 'line:';
 
 export function evidenceOf({ causes, symptoms, remarks }: Diagnosis): readonly Evidence[] {
   return [...causes, ...symptoms, ...remarks].flatMap(({ evidence }) => evidence);
@@ -138,7 +145,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     };
   });
   const lanes = lanesOf(cluster, findOnlyStall(diagnosis)?.periods?.find(({ from }) => from > 0)?.from);
-  const isSlow = [...causes, ...symptoms].some(({ id }) => /slow|expensive|paused/.test(id));
+  const isSlow = [...causes, ...symptoms].some(({ id }) => slownessIds.has(id));
   const sections: readonly (ReportSection | false | undefined)[] = [
     findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
     byHand.length > 0 && { title: l10n.t('The Steps by Hand'), isFolded: true, isOptional: true, commands: byHand },

@@ -39,7 +39,7 @@ export function directorySection(cluster: Cluster): readonly ReportSection[] {
         (isEqual ? l10n.t('No other copy is newer.') : l10n.t('The copy in {0} is newer.', shortened(newest.name))),
     ];
     return {
-      level: problem === undefined ? 'information' : preventsStart(problem) ? 'bad' : 'warning',
+      level: rateProblem(problem),
       title: `${shortened(name)}: ${verdictText(problem)}`,
       items: [databaseText(directory), snapsText(directory), logText(directory)].map(text => [text]),
       paragraphs: facts.some(Boolean) ? [{ text: [facts.filter(Boolean).join(' ')] }] : [],
@@ -47,6 +47,13 @@ export function directorySection(cluster: Cluster): readonly ReportSection[] {
     };
   });
   return findings.length > 0 ? [{ title: l10n.t('Data Directories'), findings }] : [];
+}
+
+function rateProblem(problem: DirectoryProblem | undefined): ReportFinding['level'] {
+  if (problem === undefined) {
+    return 'information';
+  }
+  return preventsStart(problem) ? 'bad' : 'warning';
 }
 
 function verdictText(problem: DirectoryProblem | undefined): string {

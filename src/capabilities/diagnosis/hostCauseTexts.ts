@@ -209,17 +209,7 @@ export const hostCauseTexts = {
           ? l10n.t('The address of {0} differs from the one in the member list', names)
           : l10n.t('{0} no longer has the address {1}', names, quoted),
       meaning: isDown ? l10n.t('If only a flag has a wrong address, correct that flag.') : undefined,
-      remedy: isRancher(node.system)
-        ? l10n.t(
-            'Give the machine its old address back. Otherwise, let it join again, or reset a single server with --cluster-reset.',
-          )
-        : isDown
-          ? l10n.t(
-              'Give the machine its old address back. Otherwise, change three things: the flags, the certificates and the member list.',
-            )
-          : l10n.t(
-              'Correct its peer URL in the member list. With TLS, its certificates must name the new address too.',
-            ),
+      remedy: adviseOnChangedAddress(node, isDown),
       steps: isRancher(node.system)
         ? []
         : each((own, member) =>
@@ -264,19 +254,7 @@ export const hostCauseTexts = {
     title: words.time
       ? l10n.t('{0} expired at {1}', certificateText(words), words.time)
       : l10n.t('{0} has expired', certificateText(words)),
-    // kubeadm, k3s and RKE2 issue all of them on the same day.
-    ...(words.subject === 'client' && words.node.system !== 'kubeadm' && !isRancher(words.node.system)
-      ? { remedy: l10n.t('Renew the certificate of that client.') }
-      : words.subject?.includes('ca')
-        ? {
-            remedy: l10n.t(
-              'Renew the CA, install it on ALL members and clients, and restart etcd: it does not read the CA file again. New certificates from the expired CA do not help.',
-            ),
-          }
-        : {
-            remedy: `${l10n.t('Renew the certificates on ALL members: they usually expire together.')}${noRestart(words)}`,
-            steps: renewCertificates(words.cluster),
-          }),
+    ...adviseOnExpiredCertificate(words),
     danger:
       isRancher(words.node.system) || words.subject?.includes('ca')
         ? l10n.t('The data is intact, so do not restore a backup.')
@@ -330,3 +308,33 @@ export const hostCauseTexts = {
     steps: inspect(() => (subject ? [`namei -l ${shellWord(subject)}`] : [])),
   }),
 } satisfies Record<string, (words: Words) => CauseText>;
+
+function adviseOnChangedAddress(node: Words['node'], isDown: boolean): string {
+  if (isRancher(node.system)) {
+    return l10n.t(
+      'Give the machine its old address back. Otherwise, let it join again, or reset a single server with --cluster-reset.',
+    );
+  }
+  return isDown
+    ? l10n.t(
+        'Give the machine its old address back. Otherwise, change three things: the flags, the certificates and the member list.',
+      )
+    : l10n.t('Correct its peer URL in the member list. With TLS, its certificates must name the new address too.');
+}
+
+function adviseOnExpiredCertificate(words: Words): Pick<CauseText, 'remedy' | 'steps'> {
+  // kubeadm, k3s and RKE2 issue all of them on the same day.
+  if (words.subject === 'client' && words.node.system !== 'kubeadm' && !isRancher(words.node.system)) {
+    return { remedy: l10n.t('Renew the certificate of that client.') };
+  }
+  return words.subject?.includes('ca')
+    ? {
+        remedy: l10n.t(
+          'Renew the CA, install it on ALL members and clients, and restart etcd: it does not read the CA file again. New certificates from the expired CA do not help.',
+        ),
+      }
+    : {
+        remedy: `${l10n.t('Renew the certificates on ALL members: they usually expire together.')}${noRestart(words)}`,
+        steps: renewCertificates(words.cluster),
+      };
+}

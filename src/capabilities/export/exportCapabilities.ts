@@ -125,9 +125,7 @@ async function readManifests(source: Source, input: ManifestsInput, context: Run
   await knownRegistries(reader);
   const target =
     namespace === undefined
-      ? context.named?.kind === 'object'
-        ? { key: context.named.key }
-        : { prefix: prefixFromInput(prefix) }
+      ? selectObjectOrPrefix(prefix, context)
       : { key: await namespaceKey(reader, namespace, prefix) };
   const stored =
     target.key && (await readPast(reader, target.key, { revision: await currentRevision(reader, context) }));
@@ -145,6 +143,10 @@ async function readManifests(source: Source, input: ManifestsInput, context: Run
   const objects = await collectManifests(reader, [target], context);
   context.completeness?.omit(...lossLines(objects.list.omitted));
   return { ...objects, source: sourceFacts(source, await currentRevision(reader, context)) };
+}
+
+function selectObjectOrPrefix(prefix: string, context: RunContext) {
+  return context.named?.kind === 'object' ? { key: context.named.key } : { prefix: prefixFromInput(prefix) };
 }
 
 export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifests> = {

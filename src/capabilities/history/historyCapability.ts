@@ -146,7 +146,6 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
 
 function historyReport({ source, key, writes, statusWrites, end, notes }: History): ReportView {
   const hasCreation = writes.skip + writes.items.length === writes.total && writes.items.at(-1)?.version === 1n;
-  const names = { key: keyText(key), count: numberText(writes.total) };
   const ends: Readonly<Record<HistoryEnd, string>> = {
     beginning: '',
     compacted: hasCreation
@@ -159,12 +158,7 @@ function historyReport({ source, key, writes, statusWrites, end, notes }: Histor
     title: l10n.t('History'),
     verdict: {
       level: 'information',
-      sentence:
-        writes.total === 0
-          ? l10n.t("No revision of '{key}' was found", names)
-          : writes.total === 1
-            ? l10n.t("1 revision of '{key}'", names)
-            : l10n.t("{count} revisions of '{key}'", names),
+      sentence: describeRevisionCount(key, writes.total),
       detail: [
         ...notes,
         ...(statusWrites > 0
@@ -203,12 +197,27 @@ function historyReport({ source, key, writes, statusWrites, end, notes }: Histor
   };
 }
 
+function describeRevisionCount(key: Uint8Array, count: number): string {
+  const names = { key: keyText(key), count: numberText(count) };
+  if (count === 0) {
+    return l10n.t("No revision of '{key}' was found", names);
+  }
+  return count === 1 ? l10n.t("1 revision of '{key}'", names) : l10n.t("{count} revisions of '{key}'", names);
+}
+
 function writeText(row: RevisionRow): string {
   const { type, version } = row.written;
   if (type === 'delete') {
     return l10n.t('deleted');
   }
-  return rowWords(row) || (version === 1n ? l10n.t('created') : row.details ? unreadText() : l10n.t('not read'));
+  const words = rowWords(row);
+  if (words) {
+    return words;
+  }
+  if (version === 1n) {
+    return l10n.t('created');
+  }
+  return row.details ? unreadText() : l10n.t('not read');
 }
 
 /** Returns why the writes without a writer have none. */

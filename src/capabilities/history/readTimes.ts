@@ -72,9 +72,9 @@ export async function readUsers(
   context: AuditContext,
 ): Promise<void> {
   const writes = rows.map(row => {
-    const { type, version, modRevision: revision } = row.written;
+    const { modRevision: revision } = row.written;
     const { origin } = row.details ?? {};
-    const action = type === 'delete' ? 'deleted' : version === 1n ? 'created' : 'changed';
+    const action = classifyWrite(row.written);
     const writer = origin?.kind === 'writer' ? origin.manager.name : undefined;
     const isRequest = changedFields(row).some(
       ({ path, what }) => path === 'metadata.deletionTimestamp' && what === 'added',
@@ -92,6 +92,13 @@ export async function readUsers(
     const row = rows[index] as RevisionRow;
     row.user = row.details?.origin?.kind === 'thisWindow' || followsGap(row) ? undefined : user;
   }
+}
+
+function classifyWrite({ type, version }: RevisionRow['written']): 'deleted' | 'created' | 'changed' {
+  if (type === 'delete') {
+    return 'deleted';
+  }
+  return version === 1n ? 'created' : 'changed';
 }
 
 /** The maximum correction of an estimate, in milliseconds. It is limited because an object can claim any time. */

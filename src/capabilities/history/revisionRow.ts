@@ -136,24 +136,29 @@ export function foldStatus(rows: readonly RevisionRow[]): ReadonlyMap<RevisionRo
 
 /** Returns what a write has changed, in one line: its value, and its lease. Empty if its value is unknown. */
 export function rowWords(row: RevisionRow, change = row.details?.change, isShort = false): string {
-  const { written, previous, details } = row;
+  const { details } = row;
   if (row.lacksCreation) {
     return l10n.t('created again and changed; these writes are missing');
   }
-  const [had, has] = [previous?.lease ?? written.lease, written.lease];
-  const lease =
-    had === has || written.type === 'delete'
-      ? undefined
-      : has === 0n
-        ? l10n.t('lease {0} removed: no longer expires', leaseText(had))
-        : had === 0n
-          ? l10n.t('lease {0} added: can expire', leaseText(has))
-          : l10n.t('lease {0} → {1}', leaseText(had), leaseText(has));
+  const lease = describeLeaseChange(row);
   const shown = change && withoutCompanions(change);
   const value =
     shown && !(lease && shown.what === 'same') ? changeWords({ change: shown, kind: details?.kind }, isShort) : '';
   const words = [isRecreated(row) && l10n.t('deleted and created again'), lease, value].filter(Boolean).join(' · ');
   return words && followsGap(row) ? l10n.t('in several writes: {0}', words) : words;
+}
+
+function describeLeaseChange({ written, previous }: RevisionRow): string | undefined {
+  const [had, has] = [previous?.lease ?? written.lease, written.lease];
+  if (had === has || written.type === 'delete') {
+    return undefined;
+  }
+  if (has === 0n) {
+    return l10n.t('lease {0} removed: no longer expires', leaseText(had));
+  }
+  return had === 0n
+    ? l10n.t('lease {0} added: can expire', leaseText(has))
+    : l10n.t('lease {0} → {1}', leaseText(had), leaseText(has));
 }
 
 export function isRevisionRow(value: unknown): value is RevisionRow {

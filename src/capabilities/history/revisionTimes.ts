@@ -94,7 +94,12 @@ export async function revisionAtTime(
     const middle = (last + firstLater) / 2n;
     [last, firstLater] = ((await timeOf(middle))?.to ?? 0) > time ? [last, middle] : [middle, firstLater];
   }
-  const lastTime = last === seen?.revision ? seen.time : last === 0n ? undefined : (await timeOf(last))?.to;
+  let lastTime: number | undefined;
+  if (last === seen?.revision) {
+    lastTime = seen.time;
+  } else if (last !== 0n) {
+    lastTime = (await timeOf(last))?.to;
+  }
   if (lastTime !== undefined) {
     return lastTime <= time ? { kind: 'found', revision: last, time: lastTime } : { kind: 'unknown' };
   }
@@ -109,5 +114,8 @@ export async function revisionAtTime(
 export async function timesSince(reader: KeyspaceReader, options: CallOptions = {}): Promise<number | undefined> {
   const areKnown = await hasLeases(reader, options);
   const { since } = reader.clock ?? {};
-  return areKnown ? 0 : since !== undefined && Date.now() - since >= minKnown ? since : undefined;
+  if (areKnown) {
+    return 0;
+  }
+  return since !== undefined && Date.now() - since >= minKnown ? since : undefined;
 }

@@ -39,8 +39,14 @@ export function applyingPlan(
     const count = changes.filter(each => each.outcome === 'done').length;
     const decided = changes.filter(each => each.outcome !== 'notReached');
     const range = rangeAround(plan.changes);
+    const rateOutcome = (): ChangeOutcome['level'] => {
+      if (count === all) {
+        return 'good';
+      }
+      return reason && !writeOf(changes, range) ? 'bad' : 'warning';
+    };
     return {
-      level: count === all ? 'good' : reason && !writeOf(changes, range) ? 'bad' : 'warning',
+      level: rateOutcome(),
       sentence: withReason(cluster, outcomeSentences(changes, all, done(numberText(count), keysText(all))), reason),
       note: await recoveryNoteOf(changes, store.etcdPrefixes),
       logLine: `Wrote or deleted ${count} of ${all} keys on ${connectionId}`,

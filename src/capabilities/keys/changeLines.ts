@@ -42,9 +42,10 @@ export function kubernetesLine(keys: readonly Uint8Array[], etcdPrefixes: EtcdPr
     return undefined;
   }
   // Only a finalizer empties these two.
-  const containers = keys.filter(key =>
-    /^(namespace|definition)$/.test(describeRegistryKey(key, etcdPrefixes)?.what ?? ''),
-  );
+  const containers = keys.filter(key => {
+    const what = describeRegistryKey(key, etcdPrefixes)?.what;
+    return what === 'namespace' || what === 'definition';
+  });
   const bypass = l10n.t(
     'This is the state of a Kubernetes cluster. Deleting it here bypasses the API server: no finalizers, no admission.',
   );

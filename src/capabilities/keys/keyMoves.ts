@@ -70,14 +70,7 @@ export async function keyMove(
       : undefined,
     ...(isPrefix && conflicts.count === 0 ? firstTexts(keys, maxNamed, quoted, count) : []),
     ...(changed?.notes ?? []),
-    changed
-      ? l10n.t(
-          'Copies with changed values: {0}. The leases are the same: a copy with a lease expires with the original.',
-          keysText(changed.count),
-        )
-      : isCopy
-        ? l10n.t('The copies have the same values and leases. A copy with a lease expires with the original.')
-        : l10n.t('Values and leases stay the same.'),
+    describeValuesAndLeases(request, changed),
     undoLine(cluster, 'memory'),
   ];
   const confirmLabel = isCopy ? l10n.t('Copy') : l10n.t('Move');
@@ -98,6 +91,18 @@ export async function keyMove(
     },
   };
   return gateChange(cluster, { change, writes: writesOfMove(store, request, changed?.rewrite) }, { signal });
+}
+
+function describeValuesAndLeases({ isCopy }: MoveRequest, changed: ChangedCopies | undefined): string {
+  if (changed) {
+    return l10n.t(
+      'Copies with changed values: {0}. The leases are the same: a copy with a lease expires with the original.',
+      keysText(changed.count),
+    );
+  }
+  return isCopy
+    ? l10n.t('The copies have the same values and leases. A copy with a lease expires with the original.')
+    : l10n.t('Values and leases stay the same.');
 }
 
 /**

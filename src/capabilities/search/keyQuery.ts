@@ -30,7 +30,10 @@ export interface KeyQuery {
 }
 
 export function scopedText(typed: string, { namespace, allNamespaces }: QueryScope): string {
-  return namespace ? `${typed} -n ${namespace}` : allNamespaces ? `${typed} -A` : typed;
+  if (namespace) {
+    return `${typed} -n ${namespace}`;
+  }
+  return allNamespaces ? `${typed} -A` : typed;
 }
 
 /** @param scope The options of kubectl, if they are not in the text. */

@@ -44,14 +44,20 @@ export class RankedKeys {
     const onlyKinds = this.isFilled('text') || (hasEvents && this.isFilled('event'));
     for (const key of page.keysWith(this.query.cluesIn(page.directory, onlyKinds))) {
       this.compared++;
-      const match = this.query.matchOf(key);
-      const object = match === 'text' ? describeRegistryKey(key, this.etcdPrefixes) : undefined;
-      const group =
-        object?.what === 'event' ? 'event' : object?.name === this.text && !this.query.isForKubectl ? 'name' : match;
+      const group = this.chooseGroup(key);
       if (group && !this.isFilled(group)) {
         this.groups[group].push(key);
       }
     }
+  }
+
+  private chooseGroup(key: Uint8Array): KeyMatch | 'event' | undefined {
+    const match = this.query.matchOf(key);
+    const object = match === 'text' ? describeRegistryKey(key, this.etcdPrefixes) : undefined;
+    if (object?.what === 'event') {
+      return 'event';
+    }
+    return object?.name === this.text && !this.query.isForKubectl ? 'name' : match;
   }
 
   /**

@@ -50,6 +50,33 @@ export interface NameOptions extends CallOptions {
   readonly other?: Source | undefined;
 }
 
+/** A text that can be a key or the name of objects. */
+interface NameRequest {
+  readonly text: string;
+  /** The text, taken as a key. */
+  readonly typed: Named;
+  readonly query: ObjectQuery;
+  readonly path: ObjectPath | undefined;
+  readonly use: NameOptions['use'];
+  readonly lookup: Lookup;
+}
+
+interface ObjectPath {
+  readonly type: string;
+  readonly namespace: string | undefined;
+  readonly name: string | undefined;
+}
+
+/** Where the objects of a path can be stored. */
+interface Candidates extends ObjectPath {
+  readonly directories: readonly ResourceDirectory[];
+  /** The path of each directory, with the namespace if one applies. */
+  readonly scopes: readonly string[];
+  readonly keys: readonly string[];
+  readonly lacksNamespace: boolean;
+  readonly canBeKey: boolean;
+}
+
 const maxNamed = 5;
 const maxDeletedDefinitions = 100;
 
@@ -72,22 +99,12 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     }
     return typed;
   }
-  const refusal = (reason: string, found: string) => {
-    const escaped = `\\x${text.charCodeAt(0).toString(16)}${query.typedWords.join(' ').slice(1)}`;
-    return new EtcdscopeError('input.notOneObject', { name: text, reason, found, escaped });
-  };
-  // Whoever can write a key `ns/shop` must not be able to turn the restore of that namespace into a success.
-  const asKey = async (hidesObjects = false): Promise<Named> => {
-    const directories = use === 'restore' && path?.name ? await lookup.directoriesOf(path.type) : [];
-    const scopes = directories.map(each => each.path);
-    const hidden = scopes.length > 0 ? await lookup.named(scopes, path?.name ?? '') : [];
-    if (hidden.length > 0) {
-      throw refusal('keyOrObject', namesText(hidden));
-    }
-    return { ...typed, hidesObjects };
-  };
+  const request = { text, typed, query, path, use, lookup };
   if (!options.hasScope && (await lookup.hasPrefix(text))) {
-    return asKey(query.readings[0]?.isBuiltIn && (await usedRegistries(source.reader, { signal })).length > 0);
+    return resolveAsKey(
+      request,
+      query.readings[0]?.isBuiltIn && (await usedRegistries(source.reader, { signal })).length > 0,
+    );
   }
   const directories = path ? await lookup.directoriesOf(path.type, query.hasSyntax || use === 'restore') : [];
   if (!path || directories.length === 0) {
@@ -96,27 +113,59 @@ export async function resolveName(source: Source, text: string, options: NameOpt
     }
     return typed;
   }
+  const candidates = listCandidates(query, path, directories);
+  return use === 'read' || use === 'watch' ? resolveForRead(request, candidates) : resolveForWrite(request, candidates);
+}
+
+function listCandidates(query: ObjectQuery, path: ObjectPath, directories: readonly ResourceDirectory[]): Candidates {
   const { namespace, name } = path;
   const scopes = directories.map(each => each.path + (each.isNamespaced && namespace ? `${namespace}/` : ''));
   const lacksNamespace = namespace === undefined && directories.some(({ isNamespaced }) => isNamespaced);
   const keys = scopes.map(scope => scope + (name ?? ''));
   const canBeKey = !query.hasSyntax && query.words.length === 1;
-  // What a write hits must not depend on which objects exist: a script that deletes its own key `nodes/a` can run twice.
-  if (use !== 'read' && use !== 'watch') {
-    if (!query.hasSyntax && (await lookup.wasDeleted(text))) {
-      return asKey(true);
-    }
-    const reason = writeRefusal(use, {
-      canBeKey,
-      lacksNamespace,
-      name,
-      hasOtherScope: namespace !== undefined && directories.some(({ isNamespaced }) => !isNamespaced),
-    });
-    if (reason) {
-      throw refusal(reason, name === undefined ? namesText(keys) : nameText(`${path.type} ${name}`));
-    }
-    return { kind: name === undefined ? 'directory' : 'object', key: onlyOf(keys, text) };
+  return { ...path, directories, scopes, keys, lacksNamespace, canBeKey };
+}
+
+function createRefusal({ text, query }: NameRequest, reason: string, found: string): EtcdscopeError {
+  const escaped = `\\x${text.charCodeAt(0).toString(16)}${query.typedWords.join(' ').slice(1)}`;
+  return new EtcdscopeError('input.notOneObject', { name: text, reason, found, escaped });
+}
+
+async function resolveAsKey(request: NameRequest, hidesObjects = false): Promise<Named> {
+  const { typed, path, use, lookup } = request;
+  // Whoever can write a key `ns/shop` must not be able to turn the restore of that namespace into a success.
+  const directories = use === 'restore' && path?.name ? await lookup.directoriesOf(path.type) : [];
+  const scopes = directories.map(each => each.path);
+  const hidden = scopes.length > 0 ? await lookup.named(scopes, path?.name ?? '') : [];
+  if (hidden.length > 0) {
+    throw createRefusal(request, 'keyOrObject', namesText(hidden));
   }
+  return { ...typed, hidesObjects };
+}
+
+/** What a write hits must not depend on which objects exist: a script that deletes its own key `nodes/a` can run twice. */
+async function resolveForWrite(request: NameRequest, candidates: Candidates): Promise<Named> {
+  const { text, query, use, lookup } = request;
+  const { type, namespace, name, directories, keys, lacksNamespace, canBeKey } = candidates;
+  if (!query.hasSyntax && (await lookup.wasDeleted(text))) {
+    return resolveAsKey(request, true);
+  }
+  const reason = writeRefusal(use, {
+    canBeKey,
+    lacksNamespace,
+    name,
+    hasOtherScope: namespace !== undefined && directories.some(({ isNamespaced }) => !isNamespaced),
+  });
+  if (reason) {
+    throw createRefusal(request, reason, name === undefined ? namesText(keys) : nameText(`${type} ${name}`));
+  }
+  return { kind: name === undefined ? 'directory' : 'object', key: onlyOf(keys, text) };
+}
+
+async function resolveForRead(
+  { text, typed, use, lookup }: NameRequest,
+  { name, directories, scopes, keys, lacksNamespace, canBeKey }: Candidates,
+): Promise<Named> {
   if (name === undefined) {
     const used = scopes.length > 1 ? await lookup.those(scopes, each => lookup.hasPrefix(each)) : scopes;
     return { kind: 'directory', key: onlyOf(used.length > 0 ? used : scopes, text) };
@@ -219,7 +268,7 @@ function writeRefusal(
 }
 
 /** Reads `TYPE`, `TYPE/NAME`, `TYPE NAME` and `TYPE NAMESPACE/NAME`. Returns undefined for anything else. */
-function objectPathOf({ typedWords, namespace }: ObjectQuery) {
+function objectPathOf({ typedWords, namespace }: ObjectQuery): ObjectPath | undefined {
   const [, type, own = namespace, name] =
     /^([a-z][a-z\d.-]*)(?:(?:\/| (?:([a-z\d-]+)\/)?)([^\s/\\]+))?$/i.exec(typedWords.join(' ')) ?? [];
   const isValid = own === (namespace ?? own) && /^[a-z\d-]*$/.test(own ?? '') && !name?.startsWith('-');

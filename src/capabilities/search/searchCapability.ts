@@ -229,12 +229,7 @@ function searchView({ source, in: place, matches, unsearched, isConcealed, hint 
     title: l10n.t('Search'),
     verdict: {
       level: 'information',
-      sentence:
-        matches.total > 0
-          ? l10n.t('Found {0}', keysText(matches.total))
-          : isPartial
-            ? l10n.t('Nothing was found, but not everything was searched')
-            : l10n.t('Nothing was found'),
+      sentence: describeMatchCount(matches, isPartial),
       detail: hint ?? (matches.total > 0 ? '' : scopes[place]),
     },
     sections: [
@@ -256,4 +251,11 @@ function searchView({ source, in: place, matches, unsearched, isConcealed, hint 
         : []),
     ],
   };
+}
+
+function describeMatchCount(matches: Search['matches'], isPartial: boolean): string {
+  if (matches.total > 0) {
+    return l10n.t('Found {0}', keysText(matches.total));
+  }
+  return isPartial ? l10n.t('Nothing was found, but not everything was searched') : l10n.t('Nothing was found');
 }

@@ -40,7 +40,7 @@ import { brokenSentence } from './brokenSentence';
 import { editModeOf, isObjectKey } from './documentFormat';
 import { editProblemSentence } from './editProblemSentence';
 import { type DocumentText, encodeDocument } from './encodeDocument';
-import { objectionLines, remarkLines, reviewWrite } from './reviewWrite';
+import { objectionLines, remarkLines, reviewWrite, type WriteReview } from './reviewWrite';
 
 const input = inputOf({
   key: objectField('create'),
@@ -114,16 +114,80 @@ export async function keyWrite(...given: Parameters<typeof checkedWrite>): Promi
   }
 }
 
+/** A value that is encoded, but not yet encrypted. */
+type PreparedValue = Awaited<ReturnType<typeof prepareValue>>;
+
+type SealedValue = Awaited<ReturnType<ChangedCluster['atRest']['seal']>>;
+
+/** A write that is ready to be confirmed. */
+interface CheckedWrite extends SealedValue, Pick<PreparedValue, 'trimmed' | 'layers'> {
+  readonly key: Uint8Array;
+  readonly before: KeyValue | undefined;
+  /** The TTL of a new lease. */
+  readonly seconds: number | undefined;
+  readonly review: WriteReview;
+}
+
 async function checkedWrite(
   cluster: ChangedCluster,
   key: Uint8Array,
   content: Uint8Array,
-  { exact: isExact = false, skipValidation = false, ttl = '', before }: WriteOptions,
+  options: WriteOptions,
   context: RunContext,
 ): Promise<ClusterChange> {
+  const { skipValidation = false, ttl = '', before } = options;
   const { atRest, configuration, store } = cluster;
   const target = { connectionId: configuration.id, key };
   const seconds = parseTimeToLive(ttl);
+  const { given, stored, replaces, plaintext, trimmed, layers } = await prepareValue(cluster, target, content, options);
+  const outdated = refuseOutdatedObject(key, given.plaintext, options, store.etcdPrefixes);
+  if (outdated) {
+    return outdated;
+  }
+  const needsEncryption =
+    before && !stored?.protection && (await atRest.providerCheck?.(configuration.id))?.(key, before.value) === false;
+  if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption && !seconds) {
+    return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
+  }
+  const review = await reviewWrite(
+    { atRest, reader: store },
+    target,
+    { edited: plaintext, stored: stored?.plaintext },
+    store.etcdPrefixes,
+  );
+  const refusal = refuseOnObjection(key, review, options, store.etcdPrefixes);
+  if (refusal) {
+    return refusal;
+  }
+  // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the configuration yet.
+  const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
+  const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
+  if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
+    return refusedChange(plaintextRefusal(key));
+  }
+  if (encryption && !replaces && !skipValidation && !(await isEncryptionInUse(store, key, encryption))) {
+    return refusedChange(
+      l10n.t("Nothing was written: it would be encrypted with the key '{0}'.", shortened(encryption.keyName)),
+      unusedKeyText(),
+      l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
+    );
+  }
+  const change = await planWrite(
+    cluster,
+    { key, before, value, encryption, seconds, review, trimmed, layers },
+    context,
+  );
+  return gateChange(cluster, { change, writes: [{ key, value, before }] }, { skipValidation, signal: context.signal });
+}
+
+/** Decrypts the given and the stored value, and encodes the given one. */
+async function prepareValue(
+  { atRest, store }: ChangedCluster,
+  target: ConnectionKey,
+  content: Uint8Array,
+  { exact: isExact = false, before }: WriteOptions,
+) {
+  const { key } = target;
   const given = await decrypted(atRest, target, content);
   const opened = before && (await atRest.open(target, before.value));
   // A good value that is already encrypted repairs one that the configuration cannot decrypt.
@@ -138,14 +202,24 @@ async function checkedWrite(
     isExact,
     store.etcdPrefixes,
   );
+  const replaces = isRepair ? given.protection : stored?.protection;
+  return { given, stored, replaces, plaintext, trimmed, layers };
+}
+
+function refuseOutdatedObject(
+  key: Uint8Array,
+  plaintext: Uint8Array,
+  { before, skipValidation }: WriteOptions,
+  etcdPrefixes: EtcdPrefixes,
+): ClusterChange | undefined {
   // kubectl prints the revision of an object, and the API server refuses to replace a later one.
-  const version = textAt(decodeContent(key, given.plaintext, store.etcdPrefixes).object, 'metadata', 'resourceVersion');
+  const version = textAt(decodeContent(key, plaintext, etcdPrefixes).object, 'metadata', 'resourceVersion');
   if (
     before &&
     version &&
     version !== String(before.modRevision) &&
     !skipValidation &&
-    isObjectKey(key, store.etcdPrefixes)
+    isObjectKey(key, etcdPrefixes)
   ) {
     return refusedChange(
       l10n.t(
@@ -156,17 +230,15 @@ async function checkedWrite(
       l10n.t('To overwrite that change, remove metadata.resourceVersion from the text.'),
     );
   }
-  const needsEncryption =
-    before && !stored?.protection && (await atRest.providerCheck?.(configuration.id))?.(key, before.value) === false;
-  if (stored && equalBytes(stored.plaintext, plaintext) && !needsEncryption && !seconds) {
-    return noChange(l10n.t('{0} already has this value. Nothing was written.', quoted(key)));
-  }
-  const review = await reviewWrite(
-    { atRest, reader: store },
-    target,
-    { edited: plaintext, stored: stored?.plaintext },
-    store.etcdPrefixes,
-  );
+  return undefined;
+}
+
+function refuseOnObjection(
+  key: Uint8Array,
+  review: WriteReview,
+  { exact: isExact, skipValidation }: WriteOptions,
+  etcdPrefixes: EtcdPrefixes,
+): ClusterChange | undefined {
   if (review.objection === 'undecodable') {
     return refusedChange(
       l10n.t(
@@ -186,32 +258,27 @@ async function checkedWrite(
         l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
       ),
       consequences: [
-        { title: l10n.t('Reasons'), items: objectionLines(key, review, store.etcdPrefixes).map(line => [line]) },
+        { title: l10n.t('Reasons'), items: objectionLines(key, review, etcdPrefixes).map(line => [line]) },
       ],
     };
   }
-  // The value keeps its encryption key, which the API servers can read. They may not have loaded the first key of the configuration yet.
-  const replaces = isRepair ? given.protection : stored?.protection;
-  const { value, encryption } = await atRest.seal(target, plaintext, replaces ? { replaces, keepsKey: true } : {});
-  const isNewObject = !before && isObjectKey(key, store.etcdPrefixes);
-  if (!encryption && (replaces || given.protection || (isNewObject && (await isEncryptionInUse(store, key))))) {
-    return refusedChange(plaintextRefusal(key));
-  }
-  if (encryption && !replaces && !skipValidation && !(await isEncryptionInUse(store, key, encryption))) {
-    return refusedChange(
-      l10n.t("Nothing was written: it would be encrypted with the key '{0}'.", shortened(encryption.keyName)),
-      unusedKeyText(),
-      l10n.t('To write it anyway, use {0}.', optionName('skipValidation')),
-    );
-  }
-  const change: ClusterChange = {
+  return undefined;
+}
+
+async function planWrite(
+  cluster: ChangedCluster,
+  { key, before, value, encryption, seconds, review, trimmed, layers }: CheckedWrite,
+  context: RunContext,
+): Promise<ClusterChange> {
+  const { configuration, store } = cluster;
+  return {
     effects: [{ action: before ? 'overwrite' : 'create', key }],
     ...questionOf(configuration, {
       question: before ? l10n.t('Replace the value of {0}?', quoted(key)) : l10n.t('Create the key {0}?', quoted(key)),
       confirmLabel: before ? l10n.t('Replace') : l10n.t('Create'),
       lines: [
         connectionLine(configuration),
-        bypassLine([target], store.etcdPrefixes),
+        bypassLine([{ key }], store.etcdPrefixes),
         changeLine(await describeWrite(key, before?.value ?? emptyBytes, value, store.etcdPrefixes, context), [
           before?.value.length,
           value.length,
@@ -244,7 +311,6 @@ async function checkedWrite(
       return singleOutcome(cluster, key, { ...written, value }, sentence);
     },
   };
-  return gateChange(cluster, { change, writes: [{ key, value, before }] }, { skipValidation, signal: context.signal });
 }
 
 /** Returns a text without the line break that `get`, `echo` and most editors add, if the stored text has none. Otherwise undefined. */
@@ -301,13 +367,18 @@ function invalidValueLines(error: EtcdscopeError): Lines {
         l10n.t('Line {0}, column {1}: {2}', String(problem.line), String(problem.column), editProblemSentence(problem)),
       );
   }
-  const { reason, line, column } = error.facts;
   return [
-    reason === 'brokenText'
-      ? brokenSentence(error.facts)
-      : reason === 'badJson'
-        ? l10n.t('The value was {0} and no longer is: see line {1}, column {2}.', 'JSON', String(line), String(column))
-        : l10n.t('The new value or the current one is not text.'),
+    describeInvalidValue(error),
     l10n.t('Only if the programs that read this key accept these bytes, write them with {0}.', optionName('exact')),
   ];
+}
+
+function describeInvalidValue(error: EtcdscopeError): string {
+  const { reason, line, column } = error.facts;
+  if (reason === 'brokenText') {
+    return brokenSentence(error.facts);
+  }
+  return reason === 'badJson'
+    ? l10n.t('The value was {0} and no longer is: see line {1}, column {2}.', 'JSON', String(line), String(column))
+    : l10n.t('The new value or the current one is not text.');
 }

@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { throwIfAborted } from '../../core/base/errors';
-import { later, prefixRange } from '../../core/base/keyValue';
+import { type KeyRange, later, prefixRange } from '../../core/base/keyValue';
 import { count, type Shape, type ShapeType } from '../../core/base/shape';
+import type { WatchEvent, WatchUpdate } from '../../core/etcd';
 import { factOf } from '../../core/health/healthFacts';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes';
@@ -65,10 +66,8 @@ async function* watch(
   throwIfAborted(context.signal);
   const key = prefixFromInput(input.prefix ?? '');
   const range = context.named?.kind === 'object' ? { key } : prefixRange(key);
-  if (key.length > 0 && (await factOf(store.range({ ...range, countOnly: true }, context))).value?.count === 0) {
-    context.warn?.(
-      `${noKeysText(key)} ${l10n.t('The watch shows one once it exists. If you expected a match, check the spelling. An object has the form deploy/NAME -n NAMESPACE.')}`,
-    );
+  if (key.length > 0) {
+    await warnIfEmpty(store, key, range, context);
   }
   const since =
     input.since === undefined ? undefined : (await resolveRevision(store, input.since, context.signal)).revision;
@@ -87,18 +86,15 @@ async function* watch(
     })) {
       for (const update of updates) {
         if (update.type === 'put' || update.type === 'delete') {
-          const { type, key, value, previous, modRevision: revision, version } = update;
+          const { key, value, previous, modRevision: revision, version } = update;
           reached = later(reached, revision);
           const isKnown = previous !== undefined || version === 1n;
           const described = isKnown && (await describeWrite(key, previous?.value, value, store.etcdPrefixes, context));
-          // A restored object has the manager and the time of an earlier write.
-          const time = described && described.origin?.kind === 'writer' ? described.origin.time : undefined;
-          const isRestored = since === undefined && time !== undefined && time < Date.now() - maxCreationDelay;
-          yield { type, key, revision, ...described, ...(isRestored && { origin: { kind: 'unknown' } }) };
+          yield createWrite(update, described, since);
         } else if (update.type === 'progress') {
           reached = later(reached, update.revision);
         } else {
-          yield update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
+          yield describeConnectionState(update, configuration);
         }
       }
     }
@@ -109,6 +105,34 @@ async function* watch(
     clearTimeout(timer);
     ended.abort();
   }
+}
+
+async function warnIfEmpty(
+  store: ClusterSource['store'],
+  key: Uint8Array,
+  range: KeyRange,
+  context: RunContext,
+): Promise<void> {
+  if ((await factOf(store.range({ ...range, countOnly: true }, context))).value?.count === 0) {
+    context.warn?.(
+      `${noKeysText(key)} ${l10n.t('The watch shows one once it exists. If you expected a match, check the spelling. An object has the form deploy/NAME -n NAMESPACE.')}`,
+    );
+  }
+}
+
+function createWrite(
+  { type, key, modRevision: revision }: WatchEvent,
+  described: DescribedChange | false,
+  since: bigint | undefined,
+): Write {
+  // A restored object has the manager and the time of an earlier write.
+  const time = described && described.origin?.kind === 'writer' ? described.origin.time : undefined;
+  const isRestored = since === undefined && time !== undefined && time < Date.now() - maxCreationDelay;
+  return { type, key, revision, ...described, ...(isRestored && { origin: { kind: 'unknown' } }) };
+}
+
+function describeConnectionState(update: WatchUpdate, configuration: ClusterSource['configuration']): string {
+  return update.type === 'reconnecting' ? errorSentence(update.error, { all: [{ configuration }] }) : '';
 }
 
 function unfinishedText(): string {

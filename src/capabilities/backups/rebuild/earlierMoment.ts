@@ -8,7 +8,10 @@ import type { SourceFacts } from '../../sourceFacts';
 
 /** Returns the paths that a file is read from; none for a cluster. */
 export function filesOf({ file }: ConnectionConfiguration): readonly string[] {
-  return !file ? [] : file.kind === 'log' ? [file.path, ...file.logs, ...file.databases] : [file.path];
+  if (!file) {
+    return [];
+  }
+  return file.kind === 'log' ? [file.path, ...file.logs, ...file.databases] : [file.path];
 }
 
 export function beforeThisAction(): ReportAction {

@@ -259,16 +259,8 @@ function verdict({ cluster, isCertain, system, hasKubernetes }: ClusterRestoreGu
 function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSection {
   const { revision } = description.status;
   const lost = (cluster?.revision ?? revision) - revision;
-  const name = nameText(cluster?.name ?? '');
   const isSame = cluster !== undefined && !cluster.isOther && lost === 0n;
-  const text =
-    cluster === undefined
-      ? l10n.t('Everything that was written after revision {revision}.', { revision: numberText(revision) })
-      : lost > 0n && !cluster.isOther
-        ? l10n.t('The {count} revisions that {name} has written since.', { count: numberText(lost), name })
-        : isSame
-          ? l10n.t('Nothing: {name} is still at the revision of the snapshot.', { name })
-          : l10n.t('{name} has a different history than the snapshot.', { name });
+  const text = describeLoss(cluster, revision, lost, isSame);
   return {
     title: l10n.t('What You Lose'),
     findings: [
@@ -286,4 +278,22 @@ function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSecti
       },
     ],
   };
+}
+
+function describeLoss(
+  cluster: ClusterRestoreGuide['cluster'],
+  revision: bigint,
+  lost: bigint,
+  isSame: boolean,
+): string {
+  if (cluster === undefined) {
+    return l10n.t('Everything that was written after revision {revision}.', { revision: numberText(revision) });
+  }
+  const name = nameText(cluster.name);
+  if (lost > 0n && !cluster.isOther) {
+    return l10n.t('The {count} revisions that {name} has written since.', { count: numberText(lost), name });
+  }
+  return isSame
+    ? l10n.t('Nothing: {name} is still at the revision of the snapshot.', { name })
+    : l10n.t('{name} has a different history than the snapshot.', { name });
 }

@@ -82,11 +82,13 @@ export async function decideRepair(survey: Survey, request: RepairRequest): Prom
     return decideUndo(survey, earlier, gone);
   }
   const situation: Situation = { ...survey, gone, broken: [], run: nameRun() };
-  const decision = await (request.from !== undefined
-    ? decideRestore(survey, situation, request.from, earlier)
-    : isOpen
-      ? decideRest(survey, earlier, isHealthy(survey))
-      : decideByCause(survey, situation));
+  const decide = () => {
+    if (request.from !== undefined) {
+      return decideRestore(survey, situation, request.from, earlier);
+    }
+    return isOpen ? decideRest(survey, earlier, isHealthy(survey)) : decideByCause(survey, situation);
+  };
+  const decision = await decide();
   if ('reason' in decision || !decision.run.isNew) {
     return decision;
   }

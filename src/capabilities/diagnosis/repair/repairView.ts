@@ -21,7 +21,7 @@ import type { Machine } from '../../../core/repair/surveyMachine';
 import { plainSentence } from '../../../report/errors/plainSentence';
 import { bytesText, keysText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import { describeNodeStep } from '../../../report/nodeStepTexts';
-import type { ReportSection, ReportView } from '../../../report/reportView';
+import type { ReportSection, ReportStep, ReportView } from '../../../report/reportView';
 import type { Verdict } from '../../../report/verdict';
 import type { ChangeOutcome, Lines } from '../../clusterChange';
 import { utcTimeText } from '../../history/timeSpanTexts';
@@ -62,9 +62,7 @@ export function refusalView(
         level: 'bad',
         sentence: isOnlyKubectl
           ? l10n.t('kubectl does not work on {0}', shortened(node.host))
-          : verdict.level === 'good'
-            ? l10n.t('Not all members serve')
-            : verdict.sentence,
+          : describeSymptom(verdict),
         detail: `${unknown} ${isOnlyKubectl ? (lastLines(kubectl.output).at(-1) ?? '') : verdict.detail}`,
       },
       sections: withoutActions(sections),
@@ -86,11 +84,19 @@ export function refusalView(
       sentence: sentence || verdict.sentence,
       detail: `${l10n.t('Nothing was changed.')} ${detail}`.trim(),
     },
-    sections: [
-      ...(refusal.reason === 'competing' ? [competingSection(diagnosis)] : sentence ? causeSection(diagnosis) : []),
-      ...(hasSteps ? withoutActions(sections) : []),
-    ],
+    sections: [...explainRefusal(refusal, diagnosis, sentence), ...(hasSteps ? withoutActions(sections) : [])],
   };
+}
+
+function describeSymptom(verdict: Verdict): string {
+  return verdict.level === 'good' ? l10n.t('Not all members serve') : verdict.sentence;
+}
+
+function explainRefusal(refusal: RepairRefusal, diagnosis: Diagnosis, sentence: string): readonly ReportSection[] {
+  if (refusal.reason === 'competing') {
+    return [competingSection(diagnosis)];
+  }
+  return sentence ? causeSection(diagnosis) : [];
 }
 
 function withoutActions(sections: readonly ReportSection[]): readonly ReportSection[] {
@@ -318,16 +324,25 @@ function joinSteps(steps: readonly PlannedStep[]) {
 }
 
 export function stepsSection({ steps, plan }: RepairRun, progress?: RepairProgress): ReportSection {
-  const { index = -1, hasEnded } = progress ?? {};
-  const current = hasEnded ? 'failed' : 'running';
   return {
     title: plan.kind === 'space' ? l10n.t('Steps on the Nodes') : l10n.t('Steps'),
     steps: joinSteps(steps).map(({ title, hosts, first }) => ({
-      state: index < first ? 'planned' : index >= first + hosts.length ? 'done' : current,
+      state: decideStepState(first, hosts.length, progress),
       title: [l10n.t('{0} (on {1})', title, listed([...new Set(hosts)]))],
       detail: [],
     })),
   };
+}
+
+function decideStepState(first: number, hostCount: number, progress: RepairProgress | undefined): ReportStep['state'] {
+  const { index = -1, hasEnded } = progress ?? {};
+  if (index < first) {
+    return 'planned';
+  }
+  if (index >= first + hostCount) {
+    return 'done';
+  }
+  return hasEnded ? 'failed' : 'running';
 }
 
 export function progressText({ steps }: RepairRun, index: number): string {

@@ -128,13 +128,7 @@ function listSection(title: string, sentences: readonly (string | false | undefi
 function methodSection({ record, report }: AuditedCluster): ReportSection {
   const { decrypted, encrypted } = proofOf(report);
   return listSection(l10n.t('How It Was Audited'), [
-    record.isSnapshot
-      ? l10n.t('Every value was read from the file, without etcd and without an API server.')
-      : record.isFreshCopy
-        ? l10n.t(
-            'Every value was read from a snapshot of one member, which was saved for this audit and deleted afterwards. It includes older revisions and free pages of the database.',
-          )
-        : l10n.t('Every value was read from etcd itself, not through an API server, which would decrypt it.'),
+    describeReadMethod(record),
     l10n.t(
       'A value that an API server has encrypted begins with the name of its provider and its key. Every other value counts as plaintext.',
     ),
@@ -144,6 +138,17 @@ function methodSection({ record, report }: AuditedCluster): ReportSection {
         numberTexts({ decrypted, encrypted }),
       ),
   ]);
+}
+
+function describeReadMethod(record: AuditedCluster['record']): string {
+  if (record.isSnapshot) {
+    return l10n.t('Every value was read from the file, without etcd and without an API server.');
+  }
+  return record.isFreshCopy
+    ? l10n.t(
+        'Every value was read from a snapshot of one member, which was saved for this audit and deleted afterwards. It includes older revisions and free pages of the database.',
+      )
+    : l10n.t('Every value was read from etcd itself, not through an API server, which would decrypt it.');
 }
 
 function resultSection({ view }: AuditedCluster): ReportSection {
@@ -167,26 +172,30 @@ function policySections({ report: { policy } }: AuditedCluster): readonly Report
       [providers.length === 0 ? l10n.t('any provider') : providers.join(', ')],
       [String(total)],
       [String(violations)],
-      [
-        violations > 0
-          ? l10n.t('violated')
-          : isComplete && unproven === 0
-            ? l10n.t('met')
-            : l10n.t('not checked completely'),
-      ],
+      [describeRuleResult(violations, isComplete && unproven === 0)],
     ],
   );
   const head = [l10n.t('Resource'), l10n.t('Permitted'), l10n.t('Objects'), l10n.t('Violations'), l10n.t('Result')].map(
     text => [text],
   );
-  const text = [
-    policy.isMet
-      ? l10n.t('The policy is met.')
-      : policy.isViolated
-        ? l10n.t('The policy is not met.')
-        : l10n.t('No violation was found in the current values, but not everything could be checked.'),
-  ];
+  const text = [describePolicyResult(policy)];
   return [{ title: l10n.t('Policy'), text, table: { head, rows, numbers: [2, 3] } }];
+}
+
+function describeRuleResult(violations: number, isFullyChecked: boolean): string {
+  if (violations > 0) {
+    return l10n.t('violated');
+  }
+  return isFullyChecked ? l10n.t('met') : l10n.t('not checked completely');
+}
+
+function describePolicyResult(policy: NonNullable<AuditReport['policy']>): string {
+  if (policy.isMet) {
+    return l10n.t('The policy is met.');
+  }
+  return policy.isViolated
+    ? l10n.t('The policy is not met.')
+    : l10n.t('No violation was found in the current values, but not everything could be checked.');
 }
 
 function stateText(state: AtRestState): string {

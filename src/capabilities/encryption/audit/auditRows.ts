@@ -117,7 +117,10 @@ function compare(a: AuditRow, b: AuditRow, column: (typeof textColumns)[number] 
     return urgency[a.state] - urgency[b.state];
   }
   // Compared by code units: fast enough for a hundred thousand names, and names in Kubernetes are ASCII.
-  return a[column] < b[column] ? -1 : a[column] > b[column] ? 1 : 0;
+  if (a[column] < b[column]) {
+    return -1;
+  }
+  return a[column] > b[column] ? 1 : 0;
 }
 
 function searched({ resource, namespace, name, atRest, type }: AuditRow): string {

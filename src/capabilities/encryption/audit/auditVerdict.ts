@@ -135,13 +135,7 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
     return {
       sentence: [
         total === 0 ? l10n.t('No objects of the audited resources are left.') : current,
-        report.earlier?.includesFreePages && !report.earlier.isFreshCopy
-          ? l10n.t('{earlier} older revisions in this file are plaintext.', { earlier: numberText(earlier) })
-          : earlier === 1
-            ? l10n.t('1 older revision is still plaintext until the next compaction and defragmentation.')
-            : l10n.t('{earlier} older revisions are still plaintext until the next compaction and defragmentation.', {
-                earlier: numberText(earlier),
-              }),
+        describeEarlierPlaintext(report, earlier),
       ].join(' '),
       summary: l10n.t('older revisions in plaintext'),
     };
@@ -162,6 +156,17 @@ function headlineOf(report: AuditReport, proof: Proof, { hasConfiguration, isExp
         sentence: `${current} ${l10n.t('Not encrypted with the current key: {stale}.', { stale: numberText(stale) })}`,
         summary: l10n.t('{stale} encrypted with an old key', { stale: numberText(stale) }),
       };
+}
+
+function describeEarlierPlaintext(report: AuditReport, earlier: number): string {
+  if (report.earlier?.includesFreePages && !report.earlier.isFreshCopy) {
+    return l10n.t('{earlier} older revisions in this file are plaintext.', { earlier: numberText(earlier) });
+  }
+  return earlier === 1
+    ? l10n.t('1 older revision is still plaintext until the next compaction and defragmentation.')
+    : l10n.t('{earlier} older revisions are still plaintext until the next compaction and defragmentation.', {
+        earlier: numberText(earlier),
+      });
 }
 
 /**
@@ -229,23 +234,32 @@ function notCheckedTexts({ total, plaintext: plain, earlier }: AuditReport): rea
   }
   return [
     ...(earlier.isConfirmed ? [] : [l10n.t('This version of etcd cannot confirm that all older revisions were read.')]),
-    earlier.isFreshCopy
-      ? l10n.t('Older revisions and free pages of one member were checked.')
-      : earlier.includesFreePages
-        ? (earlier.fragments ?? 0) > 0
-          ? l10n.t('Not checked: {fragments} free pages of this file, which may contain parts of older values.', {
-              fragments: numberText(earlier.fragments ?? 0),
-            })
-          : l10n.t('Older revisions and free pages of this file were checked.')
-        : l10n.t('Not checked: free pages of the database files, write-ahead logs, backups.'),
+    describeFreePageCheck(earlier),
   ];
+}
+
+function describeFreePageCheck(earlier: NonNullable<AuditReport['earlier']>): string {
+  if (earlier.isFreshCopy) {
+    return l10n.t('Older revisions and free pages of one member were checked.');
+  }
+  if (!earlier.includesFreePages) {
+    return l10n.t('Not checked: free pages of the database files, write-ahead logs, backups.');
+  }
+  return (earlier.fragments ?? 0) > 0
+    ? l10n.t('Not checked: {fragments} free pages of this file, which may contain parts of older values.', {
+        fragments: numberText(earlier.fragments ?? 0),
+      })
+    : l10n.t('Older revisions and free pages of this file were checked.');
 }
 
 function actionsOf({ encrypted, untried }: Proof, { hasConfiguration }: VerdictContext): readonly FindingAction[] {
   if (encrypted === 0) {
     return [];
   }
-  return hasConfiguration ? (untried > 0 ? ['decryptAll'] : []) : ['chooseConfiguration'];
+  if (hasConfiguration) {
+    return untried > 0 ? ['decryptAll'] : [];
+  }
+  return ['chooseConfiguration'];
 }
 
 export function proofOf({ resources }: AuditReport): Proof {

@@ -230,23 +230,25 @@ function texts(): Texts {
               providers: shortened(fact('providers')),
             }),
     }),
-    policyNotChecked: ({ resource, fact }) =>
-      fact('isKnown') === 'false'
+    policyNotChecked: ({ resource, fact }) => {
+      if (fact('isKnown') === 'false') {
+        return {
+          title: l10n.t('The policy names an unknown resource: {resource}', { resource }),
+          explanation: l10n.t('Name it with its API group, as in an EncryptionConfiguration: deployments.apps.'),
+        };
+      }
+      return fact('isFound') === 'false'
         ? {
-            title: l10n.t('The policy names an unknown resource: {resource}', { resource }),
-            explanation: l10n.t('Name it with its API group, as in an EncryptionConfiguration: deployments.apps.'),
+            title: l10n.t('No {resource} were found to check with the policy', { resource }),
+            explanation: l10n.t(
+              'If there are some, check that the API servers use this etcd, and that the audit includes their prefix (--etcd-prefix) and all resources of the policy.',
+            ),
           }
-        : fact('isFound') === 'false'
-          ? {
-              title: l10n.t('No {resource} were found to check with the policy', { resource }),
-              explanation: l10n.t(
-                'If there are some, check that the API servers use this etcd, and that the audit includes their prefix (--etcd-prefix) and all resources of the policy.',
-              ),
-            }
-          : {
-              title: l10n.t('The policy was not checked for all {resource}', { resource }),
-              explanation: l10n.t('The audit did not include all of them. Choose all resources that the policy names.'),
-            },
+        : {
+            title: l10n.t('The policy was not checked for all {resource}', { resource }),
+            explanation: l10n.t('The audit did not include all of them. Choose all resources that the policy names.'),
+          };
+    },
     plaintextObjects: ({ objects, fact, isEncrypting, rewrite }) => {
       const isSet = fact('nextWrite') !== 'unknown' || !isEncrypting;
       const nextWrite = isSet ? fact('nextWrite') : 'notSet';
@@ -258,8 +260,7 @@ function texts(): Texts {
         ].join(' '),
         // Until the configuration encrypts the resource, a rewrite stores plaintext again.
         commands: nextWrite === 'encrypted' ? rewrite : [],
-        actions:
-          nextWrite === 'unknown' ? ['createConfiguration'] : nextWrite === 'notSet' ? ['chooseConfiguration'] : [],
+        actions: offerConfiguration(nextWrite),
       };
     },
     earlierPlaintext: ({ resource, count, fact, hasPlaintext, etcdctl, members }) => {
@@ -284,18 +285,7 @@ function texts(): Texts {
                 }),
               ]
             : []),
-          isFile && !hasPlaintext
-            ? l10n.t(
-                'A file does not change. Compact the cluster, defragment every member, save a new snapshot, and delete this file.',
-              )
-            : hasPlaintext
-              ? l10n.t(
-                  'First encrypt the objects that are plaintext now: each rewrite adds an older revision. Then audit again, to get the commands that remove all of them.',
-                )
-              : l10n.t(
-                  'Compact at revision {revision} or later, defragment every member, and replace older backups. Then audit again. Defragmenting blocks the requests of one member after the other. If the values may have been read, change them.',
-                  { revision: numberText(Number(fact('revision'))) },
-                ),
+          adviseOnEarlierPlaintext({ isFile, hasPlaintext, fact }),
         ].join(' '),
         // Without --physical, etcd deletes the old values after the command has returned, and the defragmentation would keep
         // them.
@@ -397,11 +387,7 @@ function texts(): Texts {
         fact('isProven') === 'true'
           ? l10n.t('No object of {resource} uses the key {key} of {provider}', { resource, key, provider })
           : l10n.t('No audited object of {resource} uses the key {key} of {provider}', { resource, key, provider }),
-      explanation: isFile
-        ? l10n.t('The cluster can have used the key since this file was saved. Audit the cluster before you remove it.')
-        : fact('isProven') === 'true'
-          ? l10n.t('You can remove it from the configuration, unless you need it to restore a backup.')
-          : l10n.t('Not all of these objects were audited. Audit all of them before you remove the key.'),
+      explanation: adviseOnUnusedKey({ isFile, fact }),
     }),
     missingKey: ({ provider, key, objects }) => ({
       title: l10n.t('Missing key {key} of {provider}, used by {objects}', { objects, key, provider }),
@@ -438,4 +424,42 @@ function texts(): Texts {
       ),
     }),
   };
+}
+
+function offerConfiguration(nextWrite: string): readonly FindingAction[] {
+  if (nextWrite === 'unknown') {
+    return ['createConfiguration'];
+  }
+  return nextWrite === 'notSet' ? ['chooseConfiguration'] : [];
+}
+
+function adviseOnEarlierPlaintext({
+  isFile,
+  hasPlaintext,
+  fact,
+}: Pick<Subject, 'isFile' | 'hasPlaintext' | 'fact'>): string {
+  if (hasPlaintext) {
+    return l10n.t(
+      'First encrypt the objects that are plaintext now: each rewrite adds an older revision. Then audit again, to get the commands that remove all of them.',
+    );
+  }
+  return isFile
+    ? l10n.t(
+        'A file does not change. Compact the cluster, defragment every member, save a new snapshot, and delete this file.',
+      )
+    : l10n.t(
+        'Compact at revision {revision} or later, defragment every member, and replace older backups. Then audit again. Defragmenting blocks the requests of one member after the other. If the values may have been read, change them.',
+        { revision: numberText(Number(fact('revision'))) },
+      );
+}
+
+function adviseOnUnusedKey({ isFile, fact }: Pick<Subject, 'isFile' | 'fact'>): string {
+  if (isFile) {
+    return l10n.t(
+      'The cluster can have used the key since this file was saved. Audit the cluster before you remove it.',
+    );
+  }
+  return fact('isProven') === 'true'
+    ? l10n.t('You can remove it from the configuration, unless you need it to restore a backup.')
+    : l10n.t('Not all of these objects were audited. Audit all of them before you remove the key.');
 }

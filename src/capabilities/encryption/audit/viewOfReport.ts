@@ -55,29 +55,33 @@ function severityOf({ state }: Segment): number {
   return ['stale', 'unreadable', 'plaintext'].indexOf(state);
 }
 
-/** Returns the segments of one provider and key, one for each state. */
-function segmentsOf(
+/** Returns the label of a provider, and the state of its objects that are neither stale nor unreadable. */
+function describeProvider(
   resource: string,
   count: ProviderCount,
   { isExpected, hasConfiguration }: AuditContext,
-): readonly Segment[] {
+): Pick<Segment, 'label' | 'state'> {
+  if (count.provider === plaintext) {
+    return isExpected(resource)
+      ? { label: l10n.t('plaintext'), state: 'plaintext' }
+      : { label: l10n.t('not encrypted'), state: 'plain' };
+  }
+  return {
+    label:
+      count.provider === others ? l10n.t('other keys') : shortened(atRestText(count)) || l10n.t('unreadable envelope'),
+    state: encryptedState(hasConfiguration && canDecrypt(count)),
+  };
+}
+
+const maxProviderLength = 200;
+
+/** Returns the segments of one provider and key, one for each state. */
+function segmentsOf(resource: string, count: ProviderCount, context: AuditContext): readonly Segment[] {
   const { provider, merelyStale = 0, unreadable = 0 } = count;
-  const isPlaintext = provider === plaintext;
-  const label = isPlaintext
-    ? isExpected(resource)
-      ? l10n.t('plaintext')
-      : l10n.t('not encrypted')
-    : provider === others
-      ? l10n.t('other keys')
-      : shortened(atRestText(count)) || l10n.t('unreadable envelope');
-  const rest: AtRestState = isPlaintext
-    ? isExpected(resource)
-      ? 'plaintext'
-      : 'plain'
-    : encryptedState(hasConfiguration && canDecrypt(count));
+  const { label, state: rest } = describeProvider(resource, count, context);
   const of = (state: AtRestState, some: number, note: string): Segment => ({
     label: note === '' ? label : `${label} · ${note}`,
-    provider: provider.slice(0, 200),
+    provider: provider.slice(0, maxProviderLength),
     state,
     count: some,
   });

@@ -118,7 +118,14 @@ export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
 }
 
 function stepOf(finding: ReportFinding, isDone: boolean, hasBegun: boolean): RolloutStep {
-  return { title: finding.title, detail: '', finding, state: isDone ? 'done' : hasBegun ? 'running' : 'planned' };
+  return { title: finding.title, detail: '', finding, state: decideStepState(isDone, hasBegun) };
+}
+
+function decideStepState(isDone: boolean, hasBegun: boolean): RolloutStep['state'] {
+  if (isDone) {
+    return 'done';
+  }
+  return hasBegun ? 'running' : 'planned';
 }
 
 /** Returns true if there are several API servers, which a Secret can check one by one. */

@@ -81,10 +81,14 @@ export function isComplete(facts: RolloutFacts): boolean {
 
 function stagesOf(steps: readonly RolloutStep[]): ReportView['stages'] {
   const current = steps.find(({ state }) => state !== 'done');
-  return steps.map(step => ({
-    title: step.title,
-    state: step === current ? 'current' : step.state === 'done' ? 'done' : 'planned',
-  }));
+  return steps.map(step => ({ title: step.title, state: decideStageState(step, current) }));
+}
+
+function decideStageState(step: RolloutStep, current: RolloutStep | undefined): 'current' | 'done' | 'planned' {
+  if (step === current) {
+    return 'current';
+  }
+  return step.state === 'done' ? 'done' : 'planned';
 }
 
 function verdictOf(
@@ -256,11 +260,7 @@ function serverSections(facts: RolloutFacts): readonly ReportSection[] {
   const rows = servers.map(server => {
     const name = checkName(server);
     const isOther = checks.some(each => each.server === name && !each.isNew);
-    const text = checked.includes(name)
-      ? l10n.t('encrypts with the new key')
-      : isOther
-        ? l10n.t('does not encrypt with the new key')
-        : l10n.t('not checked');
+    const text = describeServerKey(checked.includes(name), isOther);
     return [[{ code: server }], [text]];
   });
   const title = l10n.t('API Servers');
@@ -270,6 +270,13 @@ function serverSections(facts: RolloutFacts): readonly ReportSection[] {
   const words = { key: shortenedKey(earlierWrite.key), revision: String(earlierWrite.revision) };
   const sentence = l10n.t('An API server has written {key} without the new key, at revision {revision}.', words);
   return [{ title, text: [sentence], table: { rows } }];
+}
+
+function describeServerKey(usesNewKey: boolean, usesOtherKey: boolean): string {
+  if (usesNewKey) {
+    return l10n.t('encrypts with the new key');
+  }
+  return usesOtherKey ? l10n.t('does not encrypt with the new key') : l10n.t('not checked');
 }
 
 function actionsOf({ file, use }: RolloutFacts): readonly ReportAction[] {
@@ -295,5 +302,8 @@ function noteOf(use: KeyUse): string {
   if (!use.isReadable) {
     return l10n.t('cannot be read with this file');
   }
-  return use.isNew ? l10n.t('new key') : use.isRotated ? '' : l10n.t('not part of this rollout');
+  if (use.isNew) {
+    return l10n.t('new key');
+  }
+  return use.isRotated ? '' : l10n.t('not part of this rollout');
 }

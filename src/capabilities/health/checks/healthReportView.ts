@@ -274,15 +274,7 @@ function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
     sections: [
       {
         title: l10n.t('What to Do'),
-        text: [
-          isWaiting
-            ? l10n.t(
-                'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. With TLS, each needs a valid peer certificate with its own address. These endpoints were tried:',
-              )
-            : configuration.endpoints.length === 1
-              ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice()}`
-              : l10n.t('None of these endpoints is reachable from this machine:'),
-        ],
+        text: [adviseOnUnreached(configuration, Boolean(isWaiting))],
         items: configuration.endpoints.map(endpoint => [{ code: endpoint }]),
       },
       // After a restart, a member without a quorum does not even list the members.
@@ -312,4 +304,15 @@ function unreached(outcome: Unreached, { wording }: ReportOptions): Content {
       },
     ],
   };
+}
+
+function adviseOnUnreached(configuration: Unreached['configuration'], isWaiting: boolean): string {
+  if (isWaiting) {
+    return l10n.t(
+      'Check that a majority of the members is running, and that they can connect to each other on their peer port, usually 2380. With TLS, each needs a valid peer certificate with its own address. These endpoints were tried:',
+    );
+  }
+  return configuration.endpoints.length === 1
+    ? `${l10n.t('The only endpoint of this connection is not reachable.')} ${onlyEndpointAdvice()}`
+    : l10n.t('None of these endpoints is reachable from this machine:');
 }

@@ -15,11 +15,8 @@ export function countsText({ counts }: Pick<HealthReport, 'counts'>, separator =
   const { critical, warning, unknown, ok } = counts;
   return [
     ...(critical > 0 ? [l10n.t('{critical} critical', { critical: numberText(critical) })] : []),
-    ...(warning === 1
-      ? [l10n.t('1 warning')]
-      : warning > 1
-        ? [l10n.t('{warning} warnings', { warning: numberText(warning) })]
-        : []),
+    ...(warning === 1 ? [l10n.t('1 warning')] : []),
+    ...(warning > 1 ? [l10n.t('{warning} warnings', { warning: numberText(warning) })] : []),
     ...(unknown > 0 ? [l10n.t('{unknown} unknown', { unknown: numberText(unknown) })] : []),
     ...(ok > 0 ? [l10n.t('{ok} passed', { ok: numberText(ok) })] : []),
   ].join(separator);

@@ -63,23 +63,32 @@ function textOf<Id extends CheckId>({ id }: Pick<CheckOf<Id>, 'id'>, texts: Chec
   return texts[id];
 }
 
-function viewOf<Id extends CheckId>(
-  check: CheckOf<Id>,
-  text: CheckText<Id>,
-  { cluster, facts, wording }: { readonly cluster: Cluster } & MemberContext,
-): CheckView {
-  const { id, status, measured, members = [], problem, threshold, foundAt } = check;
-  const found = measured === undefined ? undefined : text.found(measured, check);
+/** Returns why a check could not read all of its facts; undefined if nothing prevented that. */
+function explainProblem(
+  { members = [], problem }: Pick<HealthCheck, 'members' | 'problem'>,
+  { facts, wording }: Pick<MemberContext, 'facts' | 'wording'>,
+): string | undefined {
   // Prefers the problem of a member that is reachable: unreachable members are reported by another check.
   const cause = members.find(finding => finding.endpoint !== undefined && finding.problem)?.problem ?? problem;
   const isAnyReachable = facts.members.some(({ endpoint }) => endpoint !== undefined);
   const isForRoot =
     cause?.code === 'auth.permissionDenied' && facts.members.some(({ status }) => status.problem?.code === cause.code);
-  const reason = isForRoot
-    ? rootOnlyText()
-    : cause || !isAnyReachable
-      ? problemText(cause ?? notAsked('memberUnreachable').problem, wording).sentence
-      : undefined;
+  if (isForRoot) {
+    return rootOnlyText();
+  }
+  return cause || !isAnyReachable
+    ? problemText(cause ?? notAsked('memberUnreachable').problem, wording).sentence
+    : undefined;
+}
+
+function viewOf<Id extends CheckId>(
+  check: CheckOf<Id>,
+  text: CheckText<Id>,
+  { cluster, facts, wording }: { readonly cluster: Cluster } & MemberContext,
+): CheckView {
+  const { id, status, measured, members = [], threshold, foundAt } = check;
+  const found = measured === undefined ? undefined : text.found(measured, check);
+  const reason = explainProblem(check, { facts, wording });
   const sentence = (status === 'unknown' ? (reason ?? found) : (found ?? reason)) ?? l10n.t('This is unknown.');
   return {
     id,

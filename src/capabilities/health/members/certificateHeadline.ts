@@ -15,16 +15,8 @@ export function certificateHeadline(
   { members, clientCertificate }: ClusterFacts,
   context: ViewContext,
 ): Pick<QuorumView, 'level' | 'sentence' | 'detail'> | undefined {
-  const { now } = context;
   const server = serverSentence(members, context);
-  const client =
-    clientCertificate && isUrgent(clientCertificate.validTo, context)
-      ? clientCertificate.validTo <= now
-        ? l10n.t('The client certificate of this connection has expired.')
-        : l10n.t('The client certificate of this connection expires in {time}.', {
-            time: timeLeft(clientCertificate.validTo, context),
-          })
-      : undefined;
+  const client = describeClientExpiry(clientCertificate, context);
   const sentence = server ?? client;
   if (sentence === undefined) {
     return undefined;
@@ -42,6 +34,20 @@ export function certificateHeadline(
     sentence,
     detail: server !== undefined && client !== undefined ? `${consequence} ${client}` : consequence,
   };
+}
+
+function describeClientExpiry(
+  clientCertificate: ClusterFacts['clientCertificate'],
+  context: ViewContext,
+): string | undefined {
+  if (!clientCertificate || !isUrgent(clientCertificate.validTo, context)) {
+    return undefined;
+  }
+  return clientCertificate.validTo <= context.now
+    ? l10n.t('The client certificate of this connection has expired.')
+    : l10n.t('The client certificate of this connection expires in {time}.', {
+        time: timeLeft(clientCertificate.validTo, context),
+      });
 }
 
 function serverSentence(members: readonly MemberFacts[], context: ViewContext): string | undefined {
@@ -73,9 +79,8 @@ function isUrgent(validTo: number, { now, thresholds }: ViewContext): boolean {
 function timeLeft(validTo: number, { now }: ViewContext): string {
   const left = validTo - now;
   const [days, hours] = [Math.floor(left / day), Math.floor(left / hour)];
-  return days > 1
-    ? l10n.t('{days} days', { days: numberText(days) })
-    : hours > 1
-      ? l10n.t('{hours} hours', { hours: numberText(hours) })
-      : l10n.t('less than 2 hours');
+  if (days > 1) {
+    return l10n.t('{days} days', { days: numberText(days) });
+  }
+  return hours > 1 ? l10n.t('{hours} hours', { hours: numberText(hours) }) : l10n.t('less than 2 hours');
 }

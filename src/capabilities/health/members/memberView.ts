@@ -102,7 +102,10 @@ function reachLevelOf(member: MemberFacts, { failed, isOnly }: MemberSurrounding
     return problem?.code === 'notAsked' ? 'information' : failed;
   }
   // A member that answers but serves no reads usually waits for those that are down.
-  return readProblemOf(member) ? (isOnly ? failed : 'warning') : problem ? 'warning' : 'good';
+  if (readProblemOf(member)) {
+    return isOnly ? failed : 'warning';
+  }
+  return problem ? 'warning' : 'good';
 }
 
 type Figures<Names extends FactName> = Readonly<Record<Names, FactView>>;

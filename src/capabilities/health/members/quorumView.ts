@@ -77,27 +77,35 @@ export function proxyView(facts: ClusterFacts): QuorumView | undefined {
 
 /** Returns the view of a cluster without any reachable member. Not even its members are known. */
 function unreachableView(facts: ClusterFacts, known: readonly MemberFacts[]): QuorumView {
+  const headline = describeUnreachable(facts, known);
+  return { level: 'bad', ...headline, remedy: 'diagnose', needed: 0, voters: [], learners: [], notes: [] };
+}
+
+function describeUnreachable(
+  facts: ClusterFacts,
+  known: readonly MemberFacts[],
+): Pick<QuorumView, 'sentence' | 'detail'> {
   const names = facts.lastMemberList?.map(({ name }) => nameText(name)) ?? known.map(memberName);
   const [only] = names.length === 1 ? names : [];
   const hasOneEndpoint = facts.configuredEndpoints.length === 1;
   const problems = facts.unmatchedEndpoints.map(({ answeredBy }) => answeredBy?.problem?.code);
-  const headline =
-    problems.length > 0 && problems.every(code => code?.startsWith('tls.'))
-      ? {
-          sentence: l10n.t('No TLS connection to a member can be established.'),
-          detail: l10n.t('The servers respond, but a certificate has expired or is not accepted.'),
-        }
-      : only
-        ? { sentence: l10n.t('{0}, the only member, is not reachable.', only), detail: onlyEndpointAdvice(true) }
-        : hasOneEndpoint
-          ? { sentence: l10n.t('The only endpoint of this connection is not reachable.'), detail: onlyEndpointAdvice() }
-          : {
-              sentence: l10n.t('No member is reachable.'),
-              detail: l10n.t(
-                'Check that the members are running, that this machine can reach them, and that they can reach each other. After its start, a member does not answer until there is a quorum.',
-              ),
-            };
-  return { level: 'bad', ...headline, remedy: 'diagnose', needed: 0, voters: [], learners: [], notes: [] };
+  if (problems.length > 0 && problems.every(code => code?.startsWith('tls.'))) {
+    return {
+      sentence: l10n.t('No TLS connection to a member can be established.'),
+      detail: l10n.t('The servers respond, but a certificate has expired or is not accepted.'),
+    };
+  }
+  if (only) {
+    return { sentence: l10n.t('{0}, the only member, is not reachable.', only), detail: onlyEndpointAdvice(true) };
+  }
+  return hasOneEndpoint
+    ? { sentence: l10n.t('The only endpoint of this connection is not reachable.'), detail: onlyEndpointAdvice() }
+    : {
+        sentence: l10n.t('No member is reachable.'),
+        detail: l10n.t(
+          'Check that the members are running, that this machine can reach them, and that they can reach each other. After its start, a member does not answer until there is a quorum.',
+        ),
+      };
 }
 
 /**
@@ -253,16 +261,24 @@ function learnerNote(learner: MemberFacts, members: readonly MemberFacts[], { th
   }
   const own = learner.status.value?.raftIndex;
   const behind = own === undefined ? undefined : highestOf(members, ({ raftIndex }) => raftIndex) - own;
-  const text =
-    behind === undefined
-      ? l10n.t('The learner {name} has no vote. Its progress is unknown.', { name })
-      : levelOf(Number(behind), thresholds.raftIndexLag) === 'good'
-        ? l10n.t('The learner {name} has caught up, and has no vote until it is promoted.', { name })
-        : l10n.t('The learner {name} is {entries} entries behind, and has no vote until it is promoted.', {
-            name,
-            entries: behind.toLocaleString(textLanguage),
-          });
+  const text = describeLearnerProgress(name, behind, thresholds);
   return { level: 'warning', text };
+}
+
+function describeLearnerProgress(
+  name: string,
+  behind: bigint | undefined,
+  thresholds: ViewContext['thresholds'],
+): string {
+  if (behind === undefined) {
+    return l10n.t('The learner {name} has no vote. Its progress is unknown.', { name });
+  }
+  return levelOf(Number(behind), thresholds.raftIndexLag) === 'good'
+    ? l10n.t('The learner {name} has caught up, and has no vote until it is promoted.', { name })
+    : l10n.t('The learner {name} is {entries} entries behind, and has no vote until it is promoted.', {
+        name,
+        entries: behind.toLocaleString(textLanguage),
+      });
 }
 
 /** Returns true if the member is reachable and serves reads, so that it can be part of a quorum. */
@@ -272,7 +288,10 @@ function isServing(member: MemberFacts): boolean {
 
 /** The order of the seats: members that serve reads, other reachable members, unreachable ones. */
 function seatRank(member: MemberFacts): number {
-  return isServing(member) ? 0 : member.endpoint !== undefined ? 1 : 2;
+  if (isServing(member)) {
+    return 0;
+  }
+  return member.endpoint !== undefined ? 1 : 2;
 }
 
 function seatOf(member: MemberFacts, context: ViewContext): QuorumView['voters'][number] {

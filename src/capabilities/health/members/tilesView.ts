@@ -25,11 +25,7 @@ export function tilesView(
 
 function leaderTile({ members, leader }: ClusterFacts, changes: number | undefined): TileView {
   const label = l10n.t('Leader');
-  const seen = !changes
-    ? l10n.t('no leader change seen')
-    : changes === 1
-      ? l10n.t('1 leader change seen')
-      : l10n.t('{changes} leader changes seen', { changes: numberText(changes) });
+  const seen = describeLeaderChanges(changes);
   const answering = members.filter(({ status }) => status.value);
   if (leader === undefined) {
     return answering.length === 0
@@ -43,6 +39,15 @@ function leaderTile({ members, leader }: ClusterFacts, changes: number | undefin
     value: member ? memberName(member) : memberIdText(leader),
     detail: `${l10n.t('term {term}', { term: term.toLocaleString(textLanguage) })}${changes === undefined ? '' : ` · ${seen}`}`,
   };
+}
+
+function describeLeaderChanges(changes: number | undefined): string {
+  if (!changes) {
+    return l10n.t('no leader change seen');
+  }
+  return changes === 1
+    ? l10n.t('1 leader change seen')
+    : l10n.t('{changes} leader changes seen', { changes: numberText(changes) });
 }
 
 function slowestTile(members: readonly MemberFacts[], { thresholds }: ViewContext): TileView {
@@ -90,7 +95,10 @@ function alarmTile(members: readonly MemberFacts[]): TileView {
   }
   const raisers = raised.map(({ memberId: id }) => {
     const member = members.find(each => each.id === id);
-    return member ? memberName(member) : id === 0n ? l10n.t('the whole cluster') : memberIdText(id);
+    if (member) {
+      return memberName(member);
+    }
+    return id === 0n ? l10n.t('the whole cluster') : memberIdText(id);
   });
   return {
     label,

@@ -43,8 +43,14 @@ const maxSummary = 30;
 
 /** Sorts results, the most severe first. */
 export function bySeverity<Result extends CheckResult>(results: readonly Result[]): readonly Result[] {
-  const severity = ({ isOutage, problems }: Result) => (isOutage ? 2 : problems.length > 0 ? 1 : 0);
-  return results.toSorted((a, b) => severity(b) - severity(a));
+  return results.toSorted((a, b) => rankSeverity(b) - rankSeverity(a));
+}
+
+function rankSeverity({ isOutage, problems }: CheckResult): number {
+  if (isOutage) {
+    return 2;
+  }
+  return problems.length > 0 ? 1 : 0;
 }
 
 export function summaryOfCluster(signs: ConnectionSigns, results: readonly CheckResult[]): ClusterSummary {

@@ -1,7 +1,7 @@
 /** The tiles that are refreshed automatically, because the members can answer them without reading keys. */
 
 import * as l10n from '@vscode/l10n';
-import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFacts';
+import type { ClusterFacts, FirstAnswers, MemberFacts } from '../../../core/health/healthFacts';
 import type { CheckId } from '../../../core/health/healthReport';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import { hasAlarm, wasNotAsked } from '../../../core/health/members/quorum';
@@ -11,6 +11,7 @@ import { shareText } from '../../../report/quantityText';
 import { quorumText } from '../../../report/quorumText';
 import type { ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
+import type { Level } from '../../../report/verdict';
 import { proxyView, quorumLevel } from '../members/quorumView';
 
 export interface JudgedTile extends ReportTile {
@@ -79,9 +80,16 @@ export function membersTile(
     dots: members
       .filter(({ isLearner }) => !isLearner)
       .slice(0, maxDots)
-      .map(member => (member.endpoint ? (isProven ? 'good' : 'warning') : wasNotAsked(member) ? 'unknown' : 'bad')),
+      .map(member => rateMember(member, isProven)),
     ...(!isFine && { problem: sentence }),
   };
+}
+
+function rateMember(member: MemberFacts, isQuorumProven: boolean): Level | 'unknown' {
+  if (member.endpoint) {
+    return isQuorumProven ? 'good' : 'warning';
+  }
+  return wasNotAsked(member) ? 'unknown' : 'bad';
 }
 
 export function spaceTile(

@@ -84,7 +84,8 @@ export function overviewView(known: ClusterKnowledge): ReportView {
   return {
     title: name,
     facts: [
-      ...(state === 'kine' ? ['kine'] : facts ? clusterText(facts) : []),
+      ...(state === 'kine' ? ['kine'] : []),
+      ...(facts ? clusterText(facts) : []),
       ...keyCount(health),
       ...(health?.kind === 'examined' ? linkText(health.facts) : []),
       ...(health ? [l10n.t('checked {0}', ageText(keysReadAt(health), now))] : []),
@@ -201,14 +202,14 @@ function newestFacts({ live, health }: ClusterKnowledge): ClusterFacts | undefin
 function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlocked: boolean): readonly JudgedTile[] {
   const { state, health, kept, thresholds, now } = known;
   const isLive = state === 'connected' && facts !== undefined && now - facts.takenAt < liveAge;
-  const age = isLive ? l10n.t('live') : facts ? ageText(facts.takenAt, now) : '';
+  const age = describeAge(facts, isLive, now);
   // A good result that is no longer live is shown as neutral.
   const aged = (tile: JudgedTile): JudgedTile =>
     isLive || tile.level !== 'good' ? tile : { ...tile, level: 'information', dots: [] };
   const dimmed = (tile: JudgedTile): JudgedTile => ({ ...tile, isDimmed: isBlocked });
   // An outage replaces the health check, which can have refuted a good result that was saved earlier.
   const unconfirmed = (tile: JudgedTile): JudgedTile =>
-    isBlocked && /^(good|information)$/.test(tile.level) && !(health && storesKubernetes(health))
+    isBlocked && (tile.level === 'good' || tile.level === 'information') && !(health && storesKubernetes(health))
       ? { ...dimmed(tile), level: 'unknown', age: '', figure: l10n.t('Unknown'), detail: '' }
       : dimmed(tile);
   const has = { kubernetes: !health || storesKubernetes(health) !== false, etcd: state !== 'kine' };
@@ -221,6 +222,13 @@ function tilesOf(known: ClusterKnowledge, facts: ClusterFacts | undefined, isBlo
     dimmed(upgradesTile(kept, has, now)),
     ...(has.kubernetes ? [unconfirmed(leftoversTile(kept, health, now))] : []),
   ];
+}
+
+function describeAge(facts: ClusterFacts | undefined, isLive: boolean, now: number): string {
+  if (isLive) {
+    return l10n.t('live');
+  }
+  return facts ? ageText(facts.takenAt, now) : '';
 }
 
 interface Problem {

@@ -55,20 +55,29 @@ export function backupTile(
 
 function ownBackupTile(tile: Pick<JudgedTile, 'title' | 'actions'>, backup: SavedCheck, now: number): JudgedTile {
   const age = now - backup.at;
-  const problem =
-    backup.level !== 'good'
-      ? l10n.t('The last backup was saved with a warning')
-      : age > maxAge
-        ? l10n.t('The last backup that was saved from here is {0} old', durationText(age))
-        : undefined;
+  const problem = describeBackupProblem(backup, age);
   return {
     ...tile,
-    level: problem ? 'warning' : age > day ? 'information' : 'good',
+    level: rateOwnBackup(problem, age),
     age: l10n.t('saved from here'),
     figure: l10n.t('Saved {0}', ageText(backup.at, now)),
     detail: backup.sentence,
     ...(problem && { problem }),
   };
+}
+
+function describeBackupProblem(backup: SavedCheck, age: number): string | undefined {
+  if (backup.level !== 'good') {
+    return l10n.t('The last backup was saved with a warning');
+  }
+  return age > maxAge ? l10n.t('The last backup that was saved from here is {0} old', durationText(age)) : undefined;
+}
+
+function rateOwnBackup(problem: string | undefined, age: number): Level {
+  if (problem) {
+    return 'warning';
+  }
+  return age > day ? 'information' : 'good';
 }
 
 /** Shows the audit, unless a later health check has found plaintext in its sample. A clean sample proves less than an audit. */

@@ -21,7 +21,7 @@ import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { unusedFileText } from '../joinFiles';
 import { utcSpanText } from '../timeSpanTexts';
 import { type FieldWrite, fieldNotes, fieldWrites, historyNotes, valueText, whenText, whoText } from './blameTexts';
-import { type KeyStates, readKeyStates } from './keyStates';
+import { type KeyStates, readKeyStates, type WrittenState } from './keyStates';
 
 const input = inputOf({
   key: objectField(),
@@ -81,7 +81,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
       await conceal?.value(key, bytesFromText(writeJson(state.fields ?? null)), false);
     }
     const [newest] = found.states;
-    const content = !newest ? 'missing' : newest.concealed() === undefined ? 'noFields' : 'fields';
+    const content = classifyContent(newest);
     if (!newest && named?.lastRevision !== undefined) {
       throw new EtcdscopeError('key.notFound', { key: input.key, lastRevision: named.lastRevision });
     }
@@ -101,6 +101,13 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   fails: ({ fields }) => fields.total === 0,
   formats: [{ ending: 'json', description: l10n.t('each field, with its managers and values'), write: blameJson }],
 };
+
+function classifyContent(newest: WrittenState | undefined): Blame['content'] {
+  if (!newest) {
+    return 'missing';
+  }
+  return newest.concealed() === undefined ? 'noFields' : 'fields';
+}
 
 /** Only a write that a source has itself names a writer. */
 function blameJson(blame: Blame): string {

@@ -134,7 +134,14 @@ export function agoText({ from, to }: TimeSpan): string {
 }
 
 export function valueText({ value, isSet }: FieldWrite, { isSecret }: Pick<BlameHistory, 'isSecret'>): string {
-  return value ?? (!isSet ? l10n.t('(not set)') : isSecret ? l10n.t('(hidden)') : l10n.t('(not shown)'));
+  return value ?? describeAbsentValue(isSet, isSecret);
+}
+
+function describeAbsentValue(isSet: boolean, isSecret: boolean): string {
+  if (!isSet) {
+    return l10n.t('(not set)');
+  }
+  return isSecret ? l10n.t('(hidden)') : l10n.t('(not shown)');
 }
 
 /** Returns a text such as "kubectl-edit, 3 hours ago · was 2". */

@@ -177,10 +177,10 @@ async function fileValues(source: Source, newest: KeyValue, signal?: AbortSignal
   return values;
 }
 
-async function statesOf(
+async function decodeStates(
   values: readonly FoundValue[],
-  { signal, isBrief, earlier = [], decrypt }: StateOptions,
-): Promise<readonly WrittenState[]> {
+  { signal, decrypt }: StateOptions,
+): Promise<readonly ObjectState[]> {
   const objects: ObjectState[] = [];
   for (const { source, keyValue } of values) {
     await yieldIfDue();
@@ -188,6 +188,12 @@ async function statesOf(
     const plaintext = isEncryptedAtRest(keyValue.value) ? await decrypt?.(source, keyValue) : undefined;
     objects.push(objectState(keyValue.key, plaintext ?? keyValue.value, plaintext !== undefined, source.etcdPrefixes));
   }
+  return objects;
+}
+
+async function statesOf(values: readonly FoundValue[], options: StateOptions): Promise<readonly WrittenState[]> {
+  const { signal, isBrief, earlier = [] } = options;
+  const objects = await decodeStates(values, options);
   const states: WrittenState[] = [];
   let searches = 0;
   for (const [index, found] of values.entries()) {
@@ -195,11 +201,7 @@ async function statesOf(
     const object = objects[index] as ObjectState;
     const replaced = replacedBy(found, values[index + 1]);
     const isOwn = source.store?.hasWritten(keyValue.modRevision) === true;
-    const recorded =
-      isOwn || replaced === 'unknown'
-        ? undefined
-        : recordedWrite(replaced === 'next' ? objects[index + 1] : undefined, object);
-    const created = replaced === 'nothing' && !isOwn ? (recorded ?? object.lastRecorded)?.time : undefined;
+    const { recorded, created } = isOwn ? {} : readRecords(object, replaced, objects[index + 1]);
     const seen = created && (await timeOfRevision(source.reader, keyValue.modRevision, { signal }));
     if (seen && created < seen.from - maxCreationDelay) {
       states.push({ ...found, ...object, replaced, isRestored: true, time: seen });
@@ -209,15 +211,29 @@ async function statesOf(
     const isStatus = replaced === 'next' && isStatusWrite(objects[index + 1], object);
     const isShown = index === 0 || (!isStatus && replaced !== 'unknown' && states.every(each => each.isStatus));
     const isSearched = !known && (isBrief ? isShown : recorded?.time === undefined && searches++ < maxTimes);
-    const time =
-      recorded?.time !== undefined
-        ? { from: recorded.time, to: recorded.time }
-        : isSearched
-          ? await timeOfRevision(source.reader, keyValue.modRevision, { signal, isExact: true })
-          : known;
+    let time = known;
+    if (recorded?.time !== undefined) {
+      time = { from: recorded.time, to: recorded.time };
+    } else if (isSearched) {
+      time = await timeOfRevision(source.reader, keyValue.modRevision, { signal, isExact: true });
+    }
     states.push({ ...found, ...object, replaced, isStatus, writer: isOwn ? 'thisWindow' : recorded?.manager, time });
   }
   return states;
+}
+
+/** Returns what an object records about its write, and the recorded time if that write has created it. */
+function readRecords(object: ObjectState, replaced: WrittenState['replaced'], next: ObjectState | undefined) {
+  switch (replaced) {
+    case 'unknown':
+      return {};
+    case 'next':
+      return { recorded: recordedWrite(next, object) };
+    case 'nothing': {
+      const recorded = recordedWrite(undefined, object);
+      return { recorded, created: (recorded ?? object.lastRecorded)?.time };
+    }
+  }
 }
 
 function isStatusWrite(earlier: ObjectState | undefined, { decoded, fields: after }: ObjectState): boolean {

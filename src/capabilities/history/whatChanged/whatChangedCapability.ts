@@ -88,21 +88,16 @@ export async function readStory(
     throw new EtcdscopeError('input.noEarlierState');
   }
   const registries = await knownRegistries(source.reader);
-  const named = async (reader: KeyspaceReader, text?: string) =>
-    text ? (await resolveRevision(reader, text, signal)).revision : undefined;
-  let isSinceUnknown = false;
-  const since = await named((earlier ?? source).reader, asked.since).catch((error: unknown) => {
-    // Kubernetes compacts every five minutes. If the time is before the compaction, the remaining history is used.
-    isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
-    return isSinceUnknown ? undefined : Promise.reject(error);
-  });
-  const sinceTime = asked.since && parseRevision(asked.since) === undefined ? parseTime(asked.since) : undefined;
-  const earlierTime =
-    earlier &&
-    auditLog &&
-    (await timeOfRevision(earlier.reader, since ?? (await currentRevision(earlier.reader, { signal })), { signal }));
+  const start = await resolveStart(source, earlier, asked.since, context);
+  const { since, sinceTime, earlierTime } = start;
   const story = await whatChanged(history, {
-    ...{ ...asked, since, until: await named(source.reader, asked.until), signal, progress, focus, auditLog },
+    ...asked,
+    since,
+    until: await resolveBound(source.reader, asked.until, signal),
+    signal,
+    progress,
+    focus,
+    auditLog,
     sinceTime,
     earlierTime: earlierTime?.from,
     prefix: prefixFromInput(prefix),
@@ -120,7 +115,7 @@ export async function readStory(
     throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
   }
   // A cluster that is younger than the span has no earlier history.
-  isSinceUnknown &&= story.since > 1n;
+  const isSinceUnknown = start.isSinceUnknown && story.since > 1n;
   const { namespace, resource, writer } = asked;
   // A silent controller manager is listed under every filter.
   const isEmpty = story.harms.length === 0 && story.lines.every(({ cause }) => isStoppedController(cause));
@@ -142,8 +137,7 @@ export async function readStory(
     omitsRecords: (startsLate && registries.some(each => prefix.startsWith(each))) || undefined,
     sinceTime,
     isUnfolded: all,
-    unknownNamespace: namespace && isEmpty && (await lacksNamespace(source, namespace)) ? namespace : undefined,
-    unknownResource: resource && isEmpty && (await lacksResource(source, resource, context)) ? resource : undefined,
+    ...(await findUnknownFilters(source, asked, isEmpty, context)),
     hasAuditLog: auditLog !== undefined,
   };
   // Without a start, the answer is about whatever can still be known.
@@ -152,4 +146,45 @@ export async function readStory(
     ...auditGaps(context),
   );
   return result;
+}
+
+async function resolveBound(
+  reader: KeyspaceReader,
+  text: string | undefined,
+  signal: AbortSignal | undefined,
+): Promise<bigint | undefined> {
+  return text ? (await resolveRevision(reader, text, signal)).revision : undefined;
+}
+
+/** Returns the revision and the time at which the span begins, as far as they are known. */
+async function resolveStart(
+  source: Source,
+  earlier: Source | undefined,
+  text: string | undefined,
+  { signal, auditLog }: RunContext,
+) {
+  let isSinceUnknown = false;
+  const since = await resolveBound((earlier ?? source).reader, text, signal).catch((error: unknown) => {
+    // Kubernetes compacts every five minutes. If the time is before the compaction, the remaining history is used.
+    isSinceUnknown = !earlier && hasCode(error, 'input.badTime') && !error.facts.reason && !error.facts.newest;
+    return isSinceUnknown ? undefined : Promise.reject(error);
+  });
+  const sinceTime = text && parseRevision(text) === undefined ? parseTime(text) : undefined;
+  const earlierTime =
+    earlier &&
+    auditLog &&
+    (await timeOfRevision(earlier.reader, since ?? (await currentRevision(earlier.reader, { signal })), { signal }));
+  return { since, isSinceUnknown, sinceTime, earlierTime };
+}
+
+async function findUnknownFilters(
+  source: Source,
+  { namespace, resource }: Pick<StoryInput, 'namespace' | 'resource'>,
+  isEmpty: boolean,
+  context: RunContext,
+): Promise<Pick<Story, 'unknownNamespace' | 'unknownResource'>> {
+  return {
+    unknownNamespace: namespace && isEmpty && (await lacksNamespace(source, namespace)) ? namespace : undefined,
+    unknownResource: resource && isEmpty && (await lacksResource(source, resource, context)) ? resource : undefined,
+  };
 }

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
 import { canBeEarlier } from '../../../core/inspection/whatChanged/change';
 import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
-import { isAlarming, isStoppedController } from '../../../core/inspection/whatChanged/concern';
+import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import type { Waiting } from '../../../core/inspection/whatChanged/focus';
 import { keyText } from '../../../core/keyspace/keyText';
 import { unrecordedReason } from '../../../report/changeWords';
@@ -19,12 +19,12 @@ import {
   pathToCauseText,
   roleText,
   routineTexts,
-  subjectText,
   trafficRiskTexts,
 } from '../../../report/whatChangedTexts';
 import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';
+import { chooseHeadline, type Headline, isLoss, isSame, levelOf } from './chooseHeadline';
 import { type JournalEntry, journalSection } from './journal';
 
 export interface Story extends ChangeStory, Waiting {
@@ -70,6 +70,8 @@ export const maxLines = 200;
 
 /** The maximum number of harms in one line. */
 const maxHarms = 3;
+const maxNamedBudgets = 5;
+const maxKeyBytes = 1000;
 
 export function whatChangedView(story: Story, look: StoryViewOptions = {}): ReportView {
   const { source, earlier, lines, harms, omittedHarms, folded, since, until, filters, focus } = story;
@@ -155,98 +157,19 @@ export function wholeStory(story: Story): ReportView {
   return { ...view, verdict, sections: view.sections.toSpliced(1, 0, ...offers) };
 }
 
-/** Returns true for a deletion that has taken other objects or keys with it, or that is one of many. */
-function isLoss({ cause: { action, object }, effects }: StoryLine): boolean {
-  return (
-    action === 'deleted' &&
-    effects.some(({ link, count }) => link !== 'alongside' || count > 1) &&
-    object?.kind !== 'Pod'
-  );
-}
-
 /** The headline is the worst harm. */
 function verdictOf(story: Story): ReportView['verdict'] {
-  const { harms, omittedHarms, lines, focus } = story;
-  const [first] = lines;
-  const isUnwell = harms.some(({ isOver }) => !isOver);
-  // A deleted namespace is worse than a warning, and leaves nothing behind that could be unwell.
-  const isFirstWorse =
-    first && !focus && !first.role && levelOf(first) === 'warning' && (harms[0]?.symptom ?? 'warning') === 'warning';
-  const stopped = lines.find(line => isStoppedController(line.cause));
-  // Running Pods do not miss it, but the next one will.
-  const lost = isUnwell ? undefined : lines.find(({ cause }) => cause.neededBy);
-  // As the answer about one object, a lost binding would read as the cause of a trouble that the object does not have.
-  const isAside =
-    isUnwell || (focus !== undefined && story.focusState !== 'rollingOut' && stopped?.cause.action !== 'silent');
-  const alarming =
-    (isAside ? undefined : stopped) ?? (isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost);
-  const causeOf = (harm: StoryHarm | undefined) =>
-    lines.find(line => /^(likely|possible)$/.test(line.role ?? '') && line.harms.some(each => isSame(each, harm)));
-  // An object is unwell because of what continues, even if what has ended was worse.
-  const current = harms.filter(({ isOver }) => !(isOver && isUnwell && focus !== undefined));
-  // Above the changes of one writer, the harm of a different one would accuse the wrong person.
-  const own =
-    alarming || (stopped && !isUnwell) ? [] : current.filter(harm => story.writer === undefined || causeOf(harm));
-  // Of equal harms, the headline takes that of the first line.
-  const equals = own.filter(each => (['symptom', 'isOver', 'pods'] as const).every(by => each[by] === own[0]?.[by]));
-  const worst = equals.find(harm => causeOf(harm) === first) ?? own[0];
-  const cause = causeOf(worst);
-  const others = harms.length + omittedHarms - (worst ? 1 : 0);
-  const user = alarming?.cause.neededBy;
-  const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
-  // The question can be about the node or the budget, while the harm is that of a workload.
-  const isDrain = worst?.symptom === 'notEvicted' && story.focusState !== undefined;
-  const isCut = story.since > 1n && (story.sinceTime !== undefined || story.recordedSince === undefined);
+  const { harms, focus } = story;
+  const headline = chooseHeadline(story);
+  const { alarming, worst, isDrain } = headline;
   const detail = [
-    ...(story.followsRestore
-      ? [
-          l10n.t(
-            'This cluster was restored, probably without raising its revision, so controllers can miss changes. Run the health check.',
-          ),
-        ]
-      : []),
-    ...(user ? [l10n.t('{0} still refers to it, and can fail without it.', objectText(user))] : []),
-    ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
-    ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
-    ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
-    ...(story.focusState && !isDrain && (alarming || worst?.isOver || (worst && story.focusState !== 'rollingOut'))
-      ? [`${sentenceOf(story)}.`]
-      : []),
-    ...(story.blockingBudgets?.length
-      ? [
-          l10n.t(
-            'At least these budgets of the cluster allow no eviction now: {0}.',
-            firstNames(story.blockingBudgets, 5, nameText),
-          ),
-        ]
-      : []),
-    ...(worst?.time && worst.time < (story.sinceTime ?? 0)
-      ? [l10n.t('The trouble began before this span: choose a longer one.')]
-      : isCut && worst && (!cause || canBeTrigger(cause))
-        ? [
-            l10n.t(
-              'The cause can be older than this span, and a restart or a rollout only its trigger: choose a longer span.',
-            ),
-          ]
-        : []),
-    ...(worst && !worst.isExplained && story.recordedSince !== undefined && story.files.length > 0 && !story.hasAuditLog
-      ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]
-      : []),
-    ...(worst && story.filters.length > 0 && lines.length + story.folded.count === 0
-      ? [`${l10n.t('No change matches the filter')}.`]
-      : []),
-    ...(story.writer !== undefined && lines.length === 0 && !story.hasAuditLog
-      ? [l10n.t('Writers are field managers. An audit log adds the users.')]
-      : []),
-    ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
-    ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
-    ...(risky ? [`${briefText(risky)}.`, ...trafficRiskTexts(risky.cause)] : []),
-    ...(stopped && stopped !== cause && stopped !== alarming ? [l10n.t('Also found: {0}.', briefText(stopped))] : []),
-    ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
+    ...explainHeadline(story, headline),
+    ...adviseOnSpan(story, headline),
+    ...explainMissingChanges(story, headline),
+    ...describeOtherFindings(story, headline),
     ...extentTexts(story),
   ].join(' ');
-  const isHarming = lines.some(line => line.harms.some(({ isOver }) => !isOver));
-  const level = isUnwell && focus !== undefined ? 'bad' : isUnwell || isHarming || stopped ? 'warning' : 'information';
+  const level = rateStory(story, headline);
   if (story.unknownNamespace !== undefined) {
     const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
     return { level: 'bad', sentence, detail };
@@ -267,6 +190,84 @@ function verdictOf(story: Story): ReportView['verdict'] {
   return { level, sentence: worst && !isDrain ? harmText(worst) : sentenceOf(story), detail };
 }
 
+function rateStory({ lines, focus }: Story, { isUnwell, stopped }: Headline): Exclude<Level, 'good'> {
+  if (isUnwell) {
+    return focus === undefined ? 'warning' : 'bad';
+  }
+  const isHarming = lines.some(line => line.harms.some(({ isOver }) => !isOver));
+  return isHarming || stopped ? 'warning' : 'information';
+}
+
+function explainHeadline(story: Story, { alarming, worst, cause, isDrain }: Headline): readonly string[] {
+  const user = alarming?.cause.neededBy;
+  return [
+    ...(story.followsRestore
+      ? [
+          l10n.t(
+            'This cluster was restored, probably without raising its revision, so controllers can miss changes. Run the health check.',
+          ),
+        ]
+      : []),
+    ...(user ? [l10n.t('{0} still refers to it, and can fail without it.', objectText(user))] : []),
+    ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
+    ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
+    ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
+    ...(story.focusState && !isDrain && (alarming || worst?.isOver || (worst && story.focusState !== 'rollingOut'))
+      ? [`${sentenceOf(story)}.`]
+      : []),
+    ...(story.blockingBudgets?.length
+      ? [
+          l10n.t(
+            'At least these budgets of the cluster allow no eviction now: {0}.',
+            firstNames(story.blockingBudgets, maxNamedBudgets, nameText),
+          ),
+        ]
+      : []),
+  ];
+}
+
+function adviseOnSpan(story: Story, { worst, cause }: Headline): readonly string[] {
+  const isCut = story.since > 1n && (story.sinceTime !== undefined || story.recordedSince === undefined);
+  if (worst?.time && worst.time < (story.sinceTime ?? 0)) {
+    return [l10n.t('The trouble began before this span: choose a longer one.')];
+  }
+  return isCut && worst && (!cause || canBeTrigger(cause))
+    ? [
+        l10n.t(
+          'The cause can be older than this span, and a restart or a rollout only its trigger: choose a longer span.',
+        ),
+      ]
+    : [];
+}
+
+function explainMissingChanges(story: Story, { worst }: Headline): readonly string[] {
+  const { lines } = story;
+  return [
+    ...(worst && !worst.isExplained && story.recordedSince !== undefined && story.files.length > 0 && !story.hasAuditLog
+      ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]
+      : []),
+    ...(worst && story.filters.length > 0 && lines.length + story.folded.count === 0
+      ? [`${l10n.t('No change matches the filter')}.`]
+      : []),
+    ...(story.writer !== undefined && lines.length === 0 && !story.hasAuditLog
+      ? [l10n.t('Writers are field managers. An audit log adds the users.')]
+      : []),
+  ];
+}
+
+function describeOtherFindings(story: Story, { stopped, alarming, worst, cause }: Headline): readonly string[] {
+  const { harms, omittedHarms, lines, focus } = story;
+  const others = harms.length + omittedHarms - (worst ? 1 : 0);
+  const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
+  return [
+    ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
+    ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
+    ...(risky ? [`${briefText(risky)}.`, ...trafficRiskTexts(risky.cause)] : []),
+    ...(stopped && stopped !== cause && stopped !== alarming ? [l10n.t('Also found: {0}.', briefText(stopped))] : []),
+    ...(stopped ? [l10n.t('A controller may have stopped, so a status can be outdated.')] : []),
+  ];
+}
+
 /** Returns true for a weak cause that is a change of the unhealthy workload itself, or only the trace of an earlier one. */
 function canBeTrigger({ evidence, path, cause }: StoryLine): boolean {
   return evidence === 'related' && (path?.at(-1)?.edge === 'belongsTo' || cause.action === 'rewritten');
@@ -274,31 +275,27 @@ function canBeTrigger({ evidence, path, cause }: StoryLine): boolean {
 
 /** Returns how much was read, and what is omitted. */
 function extentTexts(story: Story): readonly string[] {
-  const { omittedLines, earlier, writes, focus } = story;
+  const { omittedLines, focus } = story;
   return [
     ...(story.omitsEarlierHarm ? [l10n.t('Trouble that began before this span can be missing.')] : []),
     // These numbers are from before the filters.
-    ...(focus === undefined && story.filters.length === 0
-      ? [
-          earlier
-            ? l10n.t('Keys that differ: {0}.', numberText(writes))
-            : story.recordedSince === undefined
-              ? l10n.t('Writes in this span: {0}.', numberText(writes))
-              : l10n.t('Writes since the history begins: {0}.', numberText(writes)),
-          ...routineTexts(story),
-        ]
-      : []),
+    ...(focus === undefined && story.filters.length === 0 ? [describeWriteCount(story), ...routineTexts(story)] : []),
     ...(omittedLines > 0 ? [l10n.t('More lines that are not shown: {0}.', numberText(omittedLines))] : []),
   ];
+}
+
+function describeWriteCount({ earlier, writes, recordedSince }: Story): string {
+  if (earlier) {
+    return l10n.t('Keys that differ: {0}.', numberText(writes));
+  }
+  return recordedSince === undefined
+    ? l10n.t('Writes in this span: {0}.', numberText(writes))
+    : l10n.t('Writes since the history begins: {0}.', numberText(writes));
 }
 
 /** Returns what was done to which object and by whom, without the fields. */
 function briefText(line: Pick<StoryLine, 'cause'>): string {
   return causeText({ ...line, cause: { ...line.cause, fields: [], omittedFields: 0 } });
-}
-
-function isSame(a: StoryHarm, b: StoryHarm | undefined): boolean {
-  return a.symptom === b?.symptom && subjectText(a) === subjectText(b);
 }
 
 function sentenceOf(story: Story): string {
@@ -382,11 +379,12 @@ function findingOf(
   const isCause = role === 'likely' || role === 'possible';
   const when = trigger?.time === undefined ? [] : [`${trigger.isTimeExact ? '' : '~'}${timeText(trigger.time)}`];
   const labeled = (label: string, text: string) => ({ label, text: [text] });
-  const namedHarms = story.isUnfolded ? harms.length : isCause ? maxHarms : 1;
+  const maxFoldedHarms = isCause ? maxHarms : 1;
+  const namedHarms = story.isUnfolded ? harms.length : maxFoldedHarms;
   const isTooEarly = line.time !== undefined && line.isTimeExact && line.time + 1000 <= (story.sinceTime ?? 0);
   const tooEarly = l10n.t('etcd stores no times, so the span begins at an earlier revision.');
   const at = cause.isRecorded || story.isDifference ? [] : [` ${l10n.t('at revision {0}', String(revision))}`];
-  const key = { label: l10n.t('Key'), text: [{ code: keyText(cause.key.subarray(0, 1000)) }, ...at] };
+  const key = { label: l10n.t('Key'), text: [{ code: keyText(cause.key.subarray(0, maxKeyBytes)) }, ...at] };
   // The same message would be repeated for each possible cause.
   const isFirst = (harm: StoryHarm) =>
     story.lines.find(other => other.path && [...other.harms, other.through].some(each => isSame(harm, each))) === line;
@@ -429,13 +427,6 @@ function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
     paragraphs: examples ? [{ label: l10n.t('Such as'), text: [examples] }] : [],
     commands: [],
   };
-}
-
-function levelOf(line: StoryLine): Level {
-  const { role, cause } = line;
-  const isSerious =
-    isLoss(line) || (isAlarming({ cause, size: 0, times: Number.POSITIVE_INFINITY }) && !cause.existsAgain);
-  return role === 'likely' || role === 'possible' || isSerious ? 'warning' : 'information';
 }
 
 /** Returns why a story does not cover the span that was asked for. */

@@ -45,9 +45,16 @@ export function leftoverFinding(leftover: Leftover): Finding {
     paragraphs: isStuck
       ? [...blockerParagraphs(leftover), ...finalizerParagraphs([leftover.cause])]
       : [paragraph(text ?? '')],
-    // Removing the protection of a claim that is in use can lose its data.
-    commands: isStuck ? editCommands(leftover.usingPods ? [] : [leftover]) : command === undefined ? [] : [command],
+    commands: listLeftoverCommands(leftover, command),
   };
+}
+
+function listLeftoverCommands(leftover: Leftover, command: string | undefined): Finding['commands'] {
+  if (leftover.reason === 'stuckDeletion') {
+    // Removing the protection of a claim that is in use can lose its data.
+    return editCommands(leftover.usingPods ? [] : [leftover]);
+  }
+  return command === undefined ? [] : [command];
 }
 
 function blockerParagraphs({ usingPods, podsWithoutNode, cause, resource }: Leftover): Finding['paragraphs'] {
@@ -118,16 +125,26 @@ export function terminatingFinding(
         ]
       : [{ text: [l10n.t('This can take a few minutes. Search again later.')] }],
     // Until it is stuck, Kubernetes does all of this.
-    commands: !isStuck
-      ? []
-      : unconverted
-        ? unconverted.map(conversionCommand)
-        : count > 0 || !isWhole
-          ? [listCommand(keys, name), deletion, ...editCommands(waiting.filter(({ usingPods }) => !usingPods))].filter(
-              command => command !== undefined,
-            )
-          : emptyNamespaceCommands(namespace),
+    commands: isStuck ? listUnblockingCommands(namespace, isWhole, unconverted, deletion) : [],
   };
+}
+
+function listUnblockingCommands(
+  namespace: TerminatingNamespace,
+  isWhole: boolean,
+  unconverted: readonly string[] | undefined,
+  deletion: string | undefined,
+): Finding['commands'] {
+  if (unconverted) {
+    return unconverted.map(conversionCommand);
+  }
+  const { name, count, keys, waiting } = namespace;
+  if (count > 0 || !isWhole) {
+    return [listCommand(keys, name), deletion, ...editCommands(waiting.filter(({ usingPods }) => !usingPods))].filter(
+      command => command !== undefined,
+    );
+  }
+  return emptyNamespaceCommands(namespace);
 }
 
 const maxMessages = 5;

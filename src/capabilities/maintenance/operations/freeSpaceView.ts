@@ -101,16 +101,7 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
   const amount = bytesText(freed);
   const cause = causeText(plan);
   if (!isMeasured(plan)) {
-    return {
-      level: 'information',
-      sentence:
-        freed < noticeable
-          ? l10n.t('Old revisions can be freed')
-          : plan.space.length === 1
-            ? l10n.t('At least {amount} can be freed', { amount })
-            : l10n.t('At least {amount} can be freed on all members together', { amount }),
-      detail: cause,
-    };
+    return { level: 'information', sentence: describeMinimumFreed(plan, freed), detail: cause };
   }
   if (plan.steps.length === 0) {
     return goodIfSeen(
@@ -131,6 +122,16 @@ function estimateVerdict(plan: FreeSpacePlan, freed: number): ReportView['verdic
         : l10n.t('About {amount} can be freed on all members together', { amount }),
     detail: cause,
   };
+}
+
+function describeMinimumFreed(plan: FreeSpacePlan, freed: number): string {
+  const amount = bytesText(freed);
+  if (freed < noticeable) {
+    return l10n.t('Old revisions can be freed');
+  }
+  return plan.space.length === 1
+    ? l10n.t('At least {amount} can be freed', { amount })
+    : l10n.t('At least {amount} can be freed on all members together', { amount });
 }
 
 /** Bytes. */
@@ -359,12 +360,7 @@ function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
       : l10n.t('{size}, {inUse} in use, quota unknown', numbers);
     return {
       name: [memberName(forecast.member, plan)],
-      detail:
-        ended || !isFreeing
-          ? detail
-          : isMeasured(plan)
-            ? l10n.t('{detail}, about {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) })
-            : l10n.t('{detail}, at most {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) }),
+      detail: ended || !isFreeing ? detail : appendForecast(detail, forecast, plan),
       parts: [
         { look: 'kept', share: kept / whole },
         { look: 'freed', share: (size - kept) / whole },
@@ -383,6 +379,12 @@ function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
       }),
     bars: plan.space.map(bar),
   };
+}
+
+function appendForecast(detail: string, forecast: SpaceForecast, plan: FreeSpacePlan): string {
+  return isMeasured(plan)
+    ? l10n.t('{detail}, about {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) })
+    : l10n.t('{detail}, at most {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) });
 }
 
 function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection[] {

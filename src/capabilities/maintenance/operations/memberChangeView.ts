@@ -77,7 +77,6 @@ function planVerdict(plan: MemberPlan): ReportView['verdict'] {
   const { change, forecasts } = plan;
   const old = 'member' in change ? memberName(change.member, plan) : '';
   const added = 'name' in change ? nameText(change.name) : '';
-  const wasAbsent = plan.members.some(({ id, isAbsent }) => 'member' in change && id === change.member && isAbsent);
   const sentences = {
     add: l10n.t('{added} will join the cluster', { added }),
     replace: l10n.t('{added} will replace {old}', {
@@ -88,15 +87,7 @@ function planVerdict(plan: MemberPlan): ReportView['verdict'] {
     promote: l10n.t('{old} will get a vote', { old }),
     updatePeerUrls: l10n.t('{old} will get new peer URLs', { old }),
   };
-  const indexOf = (kind: PlanStep['kind']) => plan.steps.findIndex(step => step.kind === kind);
-  const isRemovedFirst = indexOf('removeMember') < indexOf('awaitMember');
-  const order = !isRemovedFirst
-    ? l10n.t('The old member stays until the new one has the data.')
-    : wasAbsent
-      ? l10n.t('The dead member is removed first, so that it no longer counts towards the quorum.')
-      : l10n.t(
-          'The old member is removed first, because the new one takes its URL. To keep it until then, use a different URL.',
-        );
+  const order = explainOrder(plan);
   const spareOf = ({ members }: MemberPlan['forecasts'][number]) => votesOf(members).present - votesOf(members).quorum;
   const spare = forecasts.map(spareOf);
   return {
@@ -104,13 +95,31 @@ function planVerdict(plan: MemberPlan): ReportView['verdict'] {
     level: Math.min(...spare) < (spare[0] ?? 0) ? 'warning' : 'information',
     sentence: sentences[change.kind],
     detail: [
-      ...('joined' in change && indexOf('promoteMember') >= 0
+      ...('joined' in change && findStepIndex(plan, 'promoteMember') >= 0
         ? [l10n.t('It was added earlier, and is still a learner.')]
         : []),
       ...(change.kind === 'replace' ? [order] : []),
       l10n.t('Afterwards: {votes}.', { votes: votesText(votesOf(forecasts.at(-1)?.members ?? [])) }),
     ].join(' '),
   };
+}
+
+function findStepIndex(plan: MemberPlan, kind: PlanStep['kind']): number {
+  return plan.steps.findIndex(step => step.kind === kind);
+}
+
+function explainOrder(plan: MemberPlan): string {
+  const { change } = plan;
+  const wasAbsent = plan.members.some(({ id, isAbsent }) => 'member' in change && id === change.member && isAbsent);
+  const isRemovedFirst = findStepIndex(plan, 'removeMember') < findStepIndex(plan, 'awaitMember');
+  if (!isRemovedFirst) {
+    return l10n.t('The old member stays until the new one has the data.');
+  }
+  return wasAbsent
+    ? l10n.t('The dead member is removed first, so that it no longer counts towards the quorum.')
+    : l10n.t(
+        'The old member is removed first, because the new one takes its URL. To keep it until then, use a different URL.',
+      );
 }
 
 function resultVerdict(plan: MemberPlan, report: PlanReport): ReportView['verdict'] {
@@ -179,7 +188,10 @@ function forecastName(step: PlanStep, plan: MemberPlan): string {
 
 /** A member without an id is yet to be added. */
 function lookOf({ id, isAbsent, isLearner }: PlanMember): ReportSeats['seats'][number]['look'] {
-  return isAbsent ? (id === 0n ? 'starting' : 'absent') : isLearner ? 'learner' : 'voter';
+  if (isAbsent) {
+    return id === 0n ? 'starting' : 'absent';
+  }
+  return isLearner ? 'learner' : 'voter';
 }
 
 export function startSection(start: NodeStep<'launch'>, runsOnNodes: boolean): ReportSection {

@@ -51,7 +51,6 @@ export interface OperationParts {
 /** Returns a plan, its progress, or its result as a report. */
 export function operationView(state: OperationState, name: string, parts: OperationParts): ReportView {
   const { phase, report, takenAt, plan, steps } = state;
-  const isUnfinished = phase === 'ended' && report?.outcome !== 'done';
   const stepsSection = {
     title: l10n.t('Steps'),
     steps: plan.steps.map((step, index) => stepView(step, steps[index], plan)),
@@ -61,15 +60,19 @@ export function operationView(state: OperationState, name: string, parts: Operat
     facts: [name, dateTimeText(report?.endedAt ?? takenAt, textLanguage)],
     ...(phase !== 'running' && { takenAt: report?.endedAt ?? takenAt }),
     ...noticeOf(state),
-    verdict:
-      phase === 'running'
-        ? progressVerdict(state)
-        : isUnfinished
-          ? unfinishedVerdict(state, parts.leftOver)
-          : parts.verdict,
+    verdict: chooseVerdict(state, parts),
     sections: [...parts.before, ...(plan.steps.length === 0 ? [] : [stepsSection]), ...parts.after],
     actions: actionsOf(state, parts),
   };
+}
+
+function chooseVerdict(state: OperationState, parts: OperationParts): ReportView['verdict'] {
+  const { phase, report } = state;
+  const isUnfinished = phase === 'ended' && report?.outcome !== 'done';
+  if (phase === 'running') {
+    return progressVerdict(state);
+  }
+  return isUnfinished ? unfinishedVerdict(state, parts.leftOver) : parts.verdict;
 }
 
 /** Returns the view for a tab of an earlier window. */

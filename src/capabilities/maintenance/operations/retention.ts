@@ -44,8 +44,14 @@ export async function retentionOf(
   }
   const { oldest, current } = await historyBounds(store, signal);
   const age = keepMinutes === undefined ? undefined : keepMinutes * 60_000;
-  const first =
-    age === undefined ? BigInt(revision ?? 0) : age === 0 ? current : await revisionToKeep(store, age, oldest, signal);
+  let first: bigint | undefined;
+  if (age === undefined) {
+    first = BigInt(revision ?? 0);
+  } else if (age === 0) {
+    first = current;
+  } else {
+    first = await revisionToKeep(store, age, oldest, signal);
+  }
   if (first === undefined || first > current) {
     throw new EtcdscopeError('operation.badInput', { reason: first ? 'futureRevision' : 'ageUnknown', current });
   }

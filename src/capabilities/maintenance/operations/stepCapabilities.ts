@@ -60,11 +60,12 @@ export function stepsQuestion(plan: Plan, cluster: string): string {
   // The first step can be a move of the leadership, so all steps are searched for a defragmentation.
   const [member, ...others] = plan.steps.flatMap(step => (step.kind === 'defragment' ? [step.member] : []));
   if (member !== undefined) {
-    return others.length === 0
-      ? l10n.t("Defragment {0} of '{1}'?", memberName(member, plan), cluster)
-      : plan.members.some(({ isAbsent }) => isAbsent)
-        ? l10n.t("Defragment the reachable members of '{0}'?", cluster)
-        : l10n.t("Defragment all members of '{0}'?", cluster);
+    if (others.length === 0) {
+      return l10n.t("Defragment {0} of '{1}'?", memberName(member, plan), cluster);
+    }
+    return plan.members.some(({ isAbsent }) => isAbsent)
+      ? l10n.t("Defragment the reachable members of '{0}'?", cluster)
+      : l10n.t("Defragment all members of '{0}'?", cluster);
   }
   const [step] = plan.steps;
   switch (step?.kind) {

@@ -13,15 +13,23 @@ const defragmentationSpeed = 200 * 1024 ** 2;
 
 /** Returns a step of the plan, or what is known of it once it has begun. */
 export function stepView(step: PlanStep, report: StepReport | undefined, plan: DescribedPlan): ReportStep {
-  const { outcome } = report ?? {};
-  const state = !report
-    ? 'planned'
-    : outcome === undefined
-      ? 'running'
-      : outcome === 'done' || outcome === 'fulfilled'
-        ? 'done'
-        : 'failed';
+  const state = decideStepState(report);
   return { state, title: [titleOf(step, plan)], detail: [detailOf(step, report, plan)] };
+}
+
+function decideStepState(report: StepReport | undefined): ReportStep['state'] {
+  if (!report) {
+    return 'planned';
+  }
+  switch (report.outcome) {
+    case undefined:
+      return 'running';
+    case 'done':
+    case 'fulfilled':
+      return 'done';
+    default:
+      return 'failed';
+  }
 }
 
 /**
@@ -150,13 +158,7 @@ function expectation(step: PlanStep, plan: DescribedPlan): string {
   switch (step.kind) {
     case 'compact':
       return [
-        plan.keptHistory === undefined
-          ? l10n.t('Earlier revisions can no longer be read.')
-          : plan.keptHistory === 0
-            ? l10n.t('No earlier revision can be read after that.')
-            : l10n.t('History then reaches back about {minutes} minutes.', {
-                minutes: numberText(Math.round(plan.keptHistory / 60_000)),
-              }),
+        describeKeptHistory(plan),
         l10n.t('Clients that continue a watch from an earlier one have to list their keys again.'),
       ].join(' ');
     case 'defragment': {
@@ -188,6 +190,17 @@ function expectation(step: PlanStep, plan: DescribedPlan): string {
     case 'updateMember':
       return l10n.t('Then restart it with the new URLs. Until then, the other members do not reach it.');
   }
+}
+
+function describeKeptHistory(plan: DescribedPlan): string {
+  if (plan.keptHistory === undefined) {
+    return l10n.t('Earlier revisions can no longer be read.');
+  }
+  return plan.keptHistory === 0
+    ? l10n.t('No earlier revision can be read after that.')
+    : l10n.t('History then reaches back about {minutes} minutes.', {
+        minutes: numberText(Math.round(plan.keptHistory / 60_000)),
+      });
 }
 
 /** Returns what to know before a plan compacts members whose data differs; nothing for any other plan. */

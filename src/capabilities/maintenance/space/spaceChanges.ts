@@ -17,7 +17,7 @@ export function changesSection({ report, before, takenAt, database }: SpaceAnaly
   }
   const changes = changesOf(before, report).slice(0, maxRows);
   const signed = (value: number, unit: 'bytes' | 'count') =>
-    `${value > 0 ? '+' : value < 0 ? '−' : ''}${quantityText(Math.abs(value), unit, textLanguage)}`;
+    `${formatSign(value)}${quantityText(Math.abs(value), unit, textLanguage)}`;
   const row = (name: Prose, { bytes, keys, writes }: Totals): readonly Prose[] => [
     name,
     [signed(bytes, 'bytes')],
@@ -54,6 +54,13 @@ export function changesSection({ report, before, takenAt, database }: SpaceAnaly
           },
         },
       ];
+}
+
+function formatSign(value: number): string {
+  if (value > 0) {
+    return '+';
+  }
+  return value < 0 ? '−' : '';
 }
 
 /** Returns the prefixes of the first levels that are larger than in the analysis before, by `keyText`. */

@@ -15,11 +15,10 @@ export interface ComparedConnection {
 export type ComparedPart = { readonly key: Uint8Array } | { readonly prefix: Uint8Array } | StoredNamespace;
 
 function isInPart(key: Uint8Array, part: ComparedPart, etcdPrefixes: EtcdPrefixes): boolean {
-  return 'key' in part
-    ? equalBytes(key, part.key)
-    : 'prefix' in part
-      ? startsWithBytes(key, part.prefix)
-      : isInNamespace(key, part, etcdPrefixes);
+  if ('key' in part) {
+    return equalBytes(key, part.key);
+  }
+  return 'prefix' in part ? startsWithBytes(key, part.prefix) : isInNamespace(key, part, etcdPrefixes);
 }
 
 /** What to compare. Differences are reported as changes from the left side to the right side. */

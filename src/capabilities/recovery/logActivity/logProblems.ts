@@ -14,12 +14,7 @@ export function unconfirmedText({ report: { unconfirmed } }: WriteAheadLog): str
     return undefined;
   }
   const { count, newest } = unconfirmed;
-  const key = quoted(newest.key);
-  const what = !newest.isDeletion
-    ? l10n.t('a new value of {0}', key)
-    : newest.isFirstOfSeveral
-      ? l10n.t('the deletion of several keys from {0} on', key)
-      : l10n.t('the deletion of {0}', key);
+  const what = describeUnconfirmedWrite(newest);
   const sentence =
     count === 1
       ? l10n.t('The last write in this log is not shown, because it may not have been committed: {0}.', what)
@@ -32,6 +27,16 @@ export function unconfirmedText({ report: { unconfirmed } }: WriteAheadLog): str
     'The log records a commit only with the next write. Check the key in the cluster, or copy the log again later.',
   );
   return `${sentence} ${advice}`;
+}
+
+function describeUnconfirmedWrite(newest: NonNullable<WriteAheadLog['report']['unconfirmed']>['newest']): string {
+  const key = quoted(newest.key);
+  if (!newest.isDeletion) {
+    return l10n.t('a new value of {0}', key);
+  }
+  return newest.isFirstOfSeveral
+    ? l10n.t('the deletion of several keys from {0} on', key)
+    : l10n.t('the deletion of {0}', key);
 }
 
 /** Returns a sentence for each reason why a log shows less than its files should have. */

@@ -10,7 +10,7 @@ import { registryOfKey } from '../../../core/kubernetes/registryPath';
 import { beforeDeletion } from '../../../core/writes/beforeDeletion';
 import { writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
 import { findObstacles } from '../../../core/writes/restoration/obstacles';
-import { planRestoration } from '../../../core/writes/restoration/restoration';
+import { planRestoration, type RestorationPlan } from '../../../core/writes/restoration/restoration';
 import { valueToWrite, withLaterGeneration } from '../../../core/writes/restoration/valueToWrite';
 import { expectedState } from '../../../core/writes/writeAttempts';
 import { quoted } from '../../../report/keyInput';
@@ -26,7 +26,7 @@ import type { Source } from '../../source';
 import type { ListedDifference } from '../compare/differenceList';
 import type { RestorationOutcome } from './keysRestoration';
 import { terminatingNamespaceRefusal } from './restoreCheckTexts';
-import { doubtLines, restoreNotes } from './restoreNotes';
+import { doubtLines, type Restoration, restoreNotes } from './restoreNotes';
 import { restoreObstacleTexts } from './restoreObstacleTexts';
 import { corruptionLines, existingLeases, isFromOtherCluster, sidesOf, sourceLine } from './restoreSource';
 
@@ -110,7 +110,7 @@ export async function keyRestoration(
     current,
     uids: plan.uids,
     keepsLease: lease !== undefined,
-    fate: plan.ownerless.length > 0 ? 'ownerless' : plan.recreated.length > 0 ? 'recreated' : undefined,
+    fate: predictFate(plan),
     isAfterEnd: difference.isAfterEnd === true,
     isKubernetes: registryOfKey(key, store.etcdPrefixes) !== undefined,
   });
@@ -155,6 +155,13 @@ export async function keyRestoration(
     },
   };
   return gateChange(cluster, { change, writes: [{ key, value, before: current }] }, options);
+}
+
+function predictFate(plan: RestorationPlan): Restoration['fate'] {
+  if (plan.ownerless.length > 0) {
+    return 'ownerless';
+  }
+  return plan.recreated.length > 0 ? 'recreated' : undefined;
 }
 
 function stateLine(current: KeyValue | undefined, isRetry: boolean): string {

@@ -58,19 +58,29 @@ export function planOf(
     compacted: [],
   };
   for (const difference of differences) {
-    const { kind, key, left, isValueMissing } = difference;
-    const hasExpired = kind === 'deleted' && left !== undefined && left.lease !== 0n && !leases.has(left.lease);
-    const reason = isInternal(key, etcdPrefixes)
-      ? 'internal'
-      : hasExpired
-        ? 'expired'
-        : isValueMissing
-          ? 'unavailable'
-          : kind;
-    const isOmitted = reason === 'changed' && isHeld(difference) && !overwriteLeased;
-    plan[kind === 'created' ? kind : isOmitted ? 'held' : reason].push(difference);
+    const part = classifyDifference(difference, leases, etcdPrefixes);
+    const isOmitted = part === 'changed' && isHeld(difference) && !overwriteLeased;
+    plan[isOmitted ? 'held' : part].push(difference);
   }
   return plan;
+}
+
+function classifyDifference(
+  { kind, key, left, isValueMissing }: ListedDifference,
+  leases: ReadonlySet<bigint>,
+  etcdPrefixes: EtcdPrefixes,
+): keyof KeyRestorePlan {
+  if (kind === 'created') {
+    return kind;
+  }
+  const hasExpired = kind === 'deleted' && left !== undefined && left.lease !== 0n && !leases.has(left.lease);
+  if (isInternal(key, etcdPrefixes)) {
+    return 'internal';
+  }
+  if (hasExpired) {
+    return 'expired';
+  }
+  return isValueMissing ? 'unavailable' : kind;
 }
 
 /** Returns the plan without the keys that Kubernetes would not keep, or that can no longer be read. */

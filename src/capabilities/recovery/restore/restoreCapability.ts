@@ -4,11 +4,12 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { ShapeType } from '../../../core/base/shape';
 import { readKey } from '../../../core/keyspace/readKey';
-import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import { namespaceOfKey, type StoredNamespace } from '../../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { linksOf } from '../../../core/writes/restoration/objectLinks';
 import { keyFromInput, namesOf, prefixFromInput } from '../../../report/keyInput';
 import { type Capability, field, inputOf, type RunContext, required } from '../../capability';
-import { type ClusterChange, changeReport, noChange, refusedChange } from '../../clusterChange';
+import { type ClusterChange, changeReport, type Lines, noChange, refusedChange } from '../../clusterChange';
 import { gapSentence } from '../../completeness';
 import { describeWrite, revisionOfKey } from '../../keyContent';
 import { type ChangedCluster, writableCluster } from '../../keys/changedCluster';
@@ -20,8 +21,8 @@ import { nameField, namespaceFields } from '../../nameFields';
 import type { Source } from '../../source';
 import { hasGap } from '../../sourceGaps';
 import { listComparison } from '../compare/compareSources';
-import { isSelected } from '../compare/comparisonRequest';
-import { maxListed } from '../compare/differenceList';
+import { type ComparisonRequest, isSelected } from '../compare/comparisonRequest';
+import { type ListedDifference, maxListed } from '../compare/differenceList';
 import { deletionGroups, readLinks } from '../deleted/deletionGroups';
 import { type FoundDeletion, findDeleted } from '../deleted/findDeleted';
 import { revisionBeforeDeletions } from '../deleted/revisionBeforeDeletions';
@@ -62,8 +63,11 @@ const input = inputOf({
     ),
   ),
 });
+type Input = ShapeType<typeof input>;
 
-export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, ClusterChange> = {
+const defaultWaitSeconds = 5;
+
+export const restoreCapability: Capability<'cluster', Input, ClusterChange> = {
   title: l10n.t('Restore Keys'),
   description: l10n.t(
     'Restores keys from an earlier revision, a snapshot or a write-ahead log. Keys that were created since then stay.',
@@ -71,121 +75,174 @@ export const restoreCapability: Capability<'cluster', ShapeType<typeof input>, C
   needs: 'cluster',
   effect: 'changes',
   input,
-  run: async (
-    target,
-    {
-      key: typed,
-      prefix: isPrefix,
-      from,
-      revision,
-      field: path,
-      onlyDeleted,
-      overwriteLeased,
-      skipValidation,
-      wait = 5,
-    },
-    context,
-  ) => {
+  run: async (target, input, context) => {
     const cluster = await writableCluster(target, context);
-    if ((isPrefix || onlyDeleted) && path !== undefined) {
+    if ((input.prefix || input.onlyDeleted) && input.field !== undefined) {
       return refusedChange(l10n.t('Nothing was written: a field can only be restored in one key that exists.'));
     }
-    const source = await sourceOf(cluster, from, context);
-    const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
-    const { etcdPrefixes } = cluster;
-    const namespace = isPrefix || path !== undefined ? undefined : namespaceOfKey(key, etcdPrefixes);
-    const onlyKey = isPrefix || namespace ? undefined : key;
-    const at =
-      revision === undefined ? undefined : await revisionOfKey(source.reader, onlyKey, BigInt(revision), context);
-    const request = {
-      left: { connectionId: source.configuration.id, revision: at },
-      right: { connectionId: cluster.configuration.id },
-      prefix: namespace ? emptyBytes : key,
-      ...(!isPrefix && { parts: [namespace ?? { key }] }),
-    };
-    const { count } = await cluster.store.range({ ...(isPrefix ? prefixRange(key) : { key }), countOnly: true });
-    const selection = {
-      prefix: request.prefix,
-      includes: (each: Uint8Array) => isSelected(each, request, etcdPrefixes),
-      signal: context.signal,
-    };
-    // Without a revision, a cluster or a log is searched for deletions, because its last state no longer has the keys.
-    const isState = revision !== undefined || (source !== cluster && source.kind !== 'wal');
-    const { from: left, to: right } = sidesOf(cluster, source);
-    const compared = isState
-      ? await listComparison({ left: { ...left, source }, right: { ...right, source: cluster } }, request, context)
-      : undefined;
-    // A snapshot can still have keys that were deleted before it was saved. They are restored only if neither side has a live key of that
-    // name.
-    const findsDeletedKeys =
-      !isState ||
-      (revision === undefined &&
-        source.kind === 'snapshot' &&
-        (count === 0 || (namespace !== undefined && !(await readKey(source.reader, key)))) &&
-        !compared?.listed.some(({ kind }) => kind === 'deleted'));
-    const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
-    const { items: found, total } = await pageOf(deleted?.keys ?? [], { limit: maxListed });
-    const { keys: missing, note } = namespace ? await deletedWith(key, found, source, context) : { keys: found };
-    const searchedHistory = isState ? undefined : deleted?.searched;
-    const differences = [...(compared?.listed ?? []), ...missing]
-      .filter(({ kind }) => !onlyDeleted || kind === 'deleted')
-      .sort((a, b) => compareBytes(a.key, b.key));
-    // A state has the namespace from before the request, and overwrites it.
-    const existing = namespace && !isState ? await readKey(cluster.store, key) : undefined;
-    if (existing && linksOf(existing.value).isTerminating) {
-      return terminatingNamespaceRefusal();
-    }
-    const notes = [
-      unlistedText((compared?.unlisted ?? 0) + total - found.length),
-      note,
-      (isPrefix || namespace) && (compared ?? deleted)?.isLimited ? limitedText() : undefined,
-      (isPrefix || namespace) && hasGap(source, 'startsLate') ? gapSentence('startsLate') : undefined,
-      searchedHistory?.isComplete === false &&
-        l10n.t('The search for deleted keys is incomplete: some can be missing.'),
-    ];
-    const first = differences.find(({ kind }) => kind !== 'created');
-    const isEdited = !first && !isState && !isPrefix && !namespace && !onlyDeleted && count > 0;
-    const choice = isEdited && (await revisionChoice(source, key, context));
-    if (choice) {
-      return choice;
-    }
-    if (!first) {
-      const reason = nothingText(searchedHistory?.since, count, from !== undefined);
-      const gaps = [...notes, ...(await corruptionLines(source))];
-      // If the cluster does not have the keys either, or the source can lack them, the request has failed.
-      const hasFailed = count === 0 || gaps.some(Boolean);
-      return (hasFailed ? refusedChange : noChange)(l10n.t('There is nothing to restore.'), reason, ...gaps);
-    }
-    if (isPrefix || namespace) {
-      const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased, skipValidation };
-      return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
-    }
-    const state = await readFormerState(source, first);
-    if (path !== undefined) {
-      return fieldRestoration(cluster, source, state, path, context);
-    }
-    const content = await definitionContent(cluster, source, state, context);
-    if (content) {
-      return withCheck(
-        cluster,
-        await keysRestoration(cluster, source, { ...content, skipValidation }, context),
-        wait * 1000,
-      );
-    }
-    const current = await readKey(cluster.store, key);
-    const change = await keyRestoration(cluster, source, state, current, {
-      overwriteLeased,
-      skipValidation,
-      valueLine: async after =>
-        changeLine(await describeWrite(key, current?.value ?? emptyBytes, after, etcdPrefixes, context), [
-          current?.value.length,
-          after.length,
-        ]),
-    });
-    return withCheck(cluster, change, wait * 1000);
+    const source = await sourceOf(cluster, input.from, context);
+    return planRestore(await resolveScope(cluster, source, input, context), input, context);
   },
   report: change => changeReport(restoreCapability.title, change),
 };
+
+/** What to restore, and from where. */
+interface RestoreScope {
+  readonly cluster: ChangedCluster;
+  readonly source: Source;
+  readonly etcdPrefixes: EtcdPrefixes;
+  readonly key: Uint8Array;
+  readonly namespace: StoredNamespace | undefined;
+  /** False for a prefix or a namespace. */
+  readonly isOneKey: boolean;
+  readonly request: ComparisonRequest;
+  /** The number of keys in the cluster that match the key or the prefix. */
+  readonly count: number;
+  /** True if a state of the source is compared with the cluster. */
+  readonly isState: boolean;
+}
+
+type FoundDifferences = Awaited<ReturnType<typeof findDifferences>>;
+
+async function resolveScope(
+  cluster: ChangedCluster,
+  source: Source,
+  { key: typed, prefix: isPrefix, revision, field: path }: Input,
+  context: RunContext,
+): Promise<RestoreScope> {
+  const key = isPrefix ? prefixFromInput(typed) : keyFromInput(typed);
+  const { etcdPrefixes } = cluster;
+  const namespace = isPrefix || path !== undefined ? undefined : namespaceOfKey(key, etcdPrefixes);
+  const isOneKey = !isPrefix && !namespace;
+  const onlyKey = isOneKey ? key : undefined;
+  const at =
+    revision === undefined ? undefined : await revisionOfKey(source.reader, onlyKey, BigInt(revision), context);
+  const request = {
+    left: { connectionId: source.configuration.id, revision: at },
+    right: { connectionId: cluster.configuration.id },
+    prefix: namespace ? emptyBytes : key,
+    ...(!isPrefix && { parts: [namespace ?? { key }] }),
+  };
+  const { count } = await cluster.store.range({ ...(isPrefix ? prefixRange(key) : { key }), countOnly: true });
+  // Without a revision, a cluster or a log is searched for deletions, because its last state no longer has the keys.
+  const isState = revision !== undefined || (source !== cluster && source.kind !== 'wal');
+  return { cluster, source, key, namespace, isOneKey, request, count, isState, etcdPrefixes };
+}
+
+async function planRestore(scope: RestoreScope, input: Input, context: RunContext): Promise<ClusterChange> {
+  const { cluster, source, key, namespace, isOneKey, request, count, isState } = scope;
+  const { from, onlyDeleted, overwriteLeased, skipValidation, wait = defaultWaitSeconds } = input;
+  const found = await findDifferences(scope, input, context);
+  const { differences, findsDeletedKeys, searchedHistory } = found;
+  // A state has the namespace from before the request, and overwrites it.
+  const existing = namespace && !isState ? await readKey(cluster.store, key) : undefined;
+  if (existing && linksOf(existing.value).isTerminating) {
+    return terminatingNamespaceRefusal();
+  }
+  const notes = describeOmissions(scope, found);
+  const first = differences.find(({ kind }) => kind !== 'created');
+  const isEdited = !first && !isState && isOneKey && !onlyDeleted && count > 0;
+  const choice = isEdited && (await revisionChoice(source, key, context));
+  if (choice) {
+    return choice;
+  }
+  if (!first) {
+    const reason = nothingText(searchedHistory?.since, count, from !== undefined);
+    const gaps = [...notes, ...(await corruptionLines(source))];
+    // If the cluster does not have the keys either, or the source can lack them, the request has failed.
+    const hasFailed = count === 0 || gaps.some(Boolean);
+    return (hasFailed ? refusedChange : noChange)(l10n.t('There is nothing to restore.'), reason, ...gaps);
+  }
+  if (isOneKey) {
+    return planOneKey(scope, first, input, context);
+  }
+  const keys = { prefix: request.prefix, findsDeletedKeys, differences, notes, overwriteLeased, skipValidation };
+  return withCheck(cluster, await keysRestoration(cluster, source, keys, context), wait * 1000);
+}
+
+async function findDifferences(
+  { cluster, source, key, namespace, request, count, isState, etcdPrefixes }: RestoreScope,
+  { revision, onlyDeleted }: Input,
+  context: RunContext,
+) {
+  const selection = {
+    prefix: request.prefix,
+    includes: (each: Uint8Array) => isSelected(each, request, etcdPrefixes),
+    signal: context.signal,
+  };
+  const { from: left, to: right } = sidesOf(cluster, source);
+  const compared = isState
+    ? await listComparison({ left: { ...left, source }, right: { ...right, source: cluster } }, request, context)
+    : undefined;
+  // A snapshot can still have keys that were deleted before it was saved. They are restored only if neither side has a live key of that
+  // name.
+  const findsDeletedKeys =
+    !isState ||
+    (revision === undefined &&
+      source.kind === 'snapshot' &&
+      (count === 0 || (namespace !== undefined && !(await readKey(source.reader, key)))) &&
+      !compared?.listed.some(({ kind }) => kind === 'deleted'));
+  const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
+  const { items: found, total } = await pageOf(deleted?.keys ?? [], { limit: maxListed });
+  const { keys: missing, note } = namespace ? await deletedWith(key, found, source, context) : { keys: found };
+  const searchedHistory = isState ? undefined : deleted?.searched;
+  const differences = [...(compared?.listed ?? []), ...missing]
+    .filter(({ kind }) => !onlyDeleted || kind === 'deleted')
+    .sort((a, b) => compareBytes(a.key, b.key));
+  const unlisted = (compared?.unlisted ?? 0) + total - found.length;
+  return {
+    differences,
+    findsDeletedKeys,
+    searchedHistory,
+    note,
+    unlisted,
+    isLimited: (compared ?? deleted)?.isLimited,
+  };
+}
+
+function describeOmissions(
+  { source, isOneKey }: RestoreScope,
+  { unlisted, note, isLimited, searchedHistory }: FoundDifferences,
+): Lines {
+  return [
+    unlistedText(unlisted),
+    note,
+    !isOneKey && isLimited ? limitedText() : undefined,
+    !isOneKey && hasGap(source, 'startsLate') ? gapSentence('startsLate') : undefined,
+    searchedHistory?.isComplete === false && l10n.t('The search for deleted keys is incomplete: some can be missing.'),
+  ];
+}
+
+async function planOneKey(
+  { cluster, source, key, etcdPrefixes }: RestoreScope,
+  difference: ListedDifference,
+  { field: path, overwriteLeased, skipValidation, wait = defaultWaitSeconds }: Input,
+  context: RunContext,
+): Promise<ClusterChange> {
+  const state = await readFormerState(source, difference);
+  if (path !== undefined) {
+    return fieldRestoration(cluster, source, state, path, context);
+  }
+  const content = await definitionContent(cluster, source, state, context);
+  if (content) {
+    return withCheck(
+      cluster,
+      await keysRestoration(cluster, source, { ...content, skipValidation }, context),
+      wait * 1000,
+    );
+  }
+  const current = await readKey(cluster.store, key);
+  const change = await keyRestoration(cluster, source, state, current, {
+    overwriteLeased,
+    skipValidation,
+    valueLine: async after =>
+      changeLine(await describeWrite(key, current?.value ?? emptyBytes, after, etcdPrefixes, context), [
+        current?.value.length,
+        after.length,
+      ]),
+  });
+  return withCheck(cluster, change, wait * 1000);
+}
 
 /** Returns the keys that the deletion of a namespace has taken along, as in its row of the page Deleted. */
 async function deletedWith(

@@ -5,7 +5,7 @@ import { proxyReadsText } from '../../../../report/intermediaryText';
 import { firstNames, nameText, numberText, numberTexts } from '../../../../report/messageText';
 import { forceNewClusterAdvice, onlyEndpointAdvice, quorumText } from '../../../../report/quorumText';
 import { withoutPeriod } from '../../../../report/sentences';
-import type { TextsOf } from './checkText';
+import type { Cluster, TextsOf } from './checkText';
 import { failing, inspectMembers } from './operatorCommands';
 
 /** Texts about the availability of the members and of the cluster. */
@@ -26,68 +26,13 @@ export const availabilityTexts: TextsOf<
 > = () => ({
   endpointHealth: {
     name: l10n.t('Member health'),
-    found: ({ healthy, members, isThroughProxy, onlyMember }, check) => {
-      if (isThroughProxy) {
-        return proxyReadsText(healthy > 0);
-      }
-      const unknown = (check.members ?? []).filter(({ status }) => status === 'unknown');
-      const unhealthy = members - healthy - unknown.length;
-      if (members === 0) {
-        return l10n.t('No member is reachable');
-      }
-      if (isNobodyReached(check) && onlyMember) {
-        return withoutPeriod(l10n.t('{0}, the only member, is not reachable.', nameText(onlyMember)));
-      }
-      if (isNobodyReached(check)) {
-        return members === 1
-          ? l10n.t('The only endpoint of this connection is not reachable')
-          : l10n.t('None of the {members} endpoints of this connection is reachable', { members: numberText(members) });
-      }
-      if (unhealthy === 0 && unknown.length > 0) {
-        return unknownHealth(unknown, members);
-      }
-      if (members === 1) {
-        return unhealthy === 0
-          ? l10n.t('The only member is healthy')
-          : check.members?.some(({ endpoint }) => endpoint !== undefined)
-            ? l10n.t('The only started member serves no linearizable reads')
-            : l10n.t('The only member is unhealthy');
-      }
-      switch (unhealthy) {
-        case 0:
-          return members === 2
-            ? l10n.t('Both members are healthy')
-            : l10n.t('All {members} members are healthy', { members: numberText(members) });
-        case 1:
-          return l10n.t('1 of {members} members is unhealthy', { members: numberText(members) });
-        case members:
-          return members === 2
-            ? l10n.t('Both members are unhealthy')
-            : l10n.t('All {members} members are unhealthy', { members: numberText(members) });
-        default:
-          return l10n.t('{count} of {members} members are unhealthy', numberTexts({ count: unhealthy, members }));
-      }
-    },
+    found: describeMemberHealth,
     said: ({ status, problem, details = [] }) =>
       status !== 'unknown' && problem?.code === 'notAsked'
         ? l10n.t('no other member is connected to it')
         : details.join(', '),
     why: l10n.t('A member is healthy if it answers a linearizable read, which requires a quorum.'),
-    advice: (check, cluster) => ({
-      text:
-        check.measured?.members === 1 && isNobodyReached(check)
-          ? onlyEndpointAdvice(check.measured.onlyMember !== undefined)
-          : !cluster.hasQuorum && failing(check).every(({ endpoint }) => endpoint !== undefined)
-            ? l10n.t(
-                'These members answer, and only wait for a quorum. Leave them running, and solve that problem first.',
-              )
-            : cluster.hasInvalidCertificate
-              ? certificateAdvice()
-              : l10n.t(
-                  'Check the process, the log, the disk and the network of the members listed here. Bring them back before you touch the healthy members. Replace a member only if its machine or disk is lost.',
-                ),
-      commands: inspectMembers(cluster),
-    }),
+    advice: (check, cluster) => ({ text: adviseOnUnhealthyMembers(check, cluster), commands: inspectMembers(cluster) }),
   },
   livez: {
     name: l10n.t('Liveness'),
@@ -143,14 +88,16 @@ export const availabilityTexts: TextsOf<
   },
   peerUrls: {
     name: l10n.t('Peer URLs'),
-    found: ({ unreached, moved }) =>
-      moved !== undefined
-        ? l10n.t('The peer URL of the only member is on a different address than its client URL')
-        : unreached === 1
-          ? l10n.t('1 member works, but the others cannot connect to its peer URL')
-          : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
-              unreached: numberText(unreached),
-            }),
+    found: ({ unreached, moved }) => {
+      if (moved !== undefined) {
+        return l10n.t('The peer URL of the only member is on a different address than its client URL');
+      }
+      return unreached === 1
+        ? l10n.t('1 member works, but the others cannot connect to its peer URL')
+        : l10n.t('{unreached} members work, but the others cannot connect to their peer URLs', {
+            unreached: numberText(unreached),
+          });
+    },
     said: ({ details = [] }) => l10n.t('peer URL {urls}', { urls: details.join(', ') }),
     why: l10n.t(
       'Such a member gets the writes over connections that it has opened itself. If it falls far behind, it cannot catch up: the leader sends snapshots to its peer URL.',
@@ -204,45 +151,20 @@ export const availabilityTexts: TextsOf<
           ? ['diagnose', 'saveSnapshot']
           : ['diagnose', 'saveSnapshot', 'planRestore'],
       }),
-      text:
-        status !== 'critical'
-          ? measured?.unstarted !== undefined &&
-            measured.unstarted === measured.voters - measured.reachable - measured.notAsked
-            ? l10n.t(
-                'All members that have started are reachable. What is missing was added and has never started: start it, or remove it. Until then, do not restart, upgrade or defragment the others.',
-              )
-            : cluster.hasInvalidCertificate
-              ? `${certificateAdvice()} ${l10n.t('Until then, do not restart, upgrade or defragment the others.')}`
-              : l10n.t(
-                  'Bring the missing members back now. Until then, do not restart, upgrade or defragment the others.',
-                )
-          : measured !== undefined && measured.reachable + measured.notAsked >= measured.quorum
-            ? measured.notAsked > 0
-              ? l10n.t(
-                  'The members that were not asked may still have a quorum. Add their endpoints to this connection, then run the health check again.',
-                )
-              : l10n.t(
-                  'Run the health check again in a few seconds: an election is over by then. If the result is the same, check the connections between the members on their peer ports.',
-                )
-            : measured?.unstarted !== undefined &&
-                measured.reachable + measured.notAsked + measured.unstarted >= measured.quorum
-              ? unstartedAdvice(measured.voters - measured.unstarted)
-              : cluster.hasInvalidCertificate
-                ? certificateAdvice()
-                : l10n.t(
-                    'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
-                  ),
+      text: status === 'critical' ? adviseOnLostQuorum(measured, cluster) : adviseOnMissingMembers(measured, cluster),
       commands: inspectMembers(cluster),
     }),
   },
   memberCount: {
     name: l10n.t('Number of members'),
-    found: ({ voters }) =>
-      voters === 1
-        ? l10n.t('Single voting member')
-        : voters % 2 === 0
-          ? l10n.t('An even number of voting members: {voters}', { voters: numberText(voters) })
-          : l10n.t('{voters} voting members', { voters: numberText(voters) }),
+    found: ({ voters }) => {
+      if (voters === 1) {
+        return l10n.t('Single voting member');
+      }
+      return voters % 2 === 0
+        ? l10n.t('An even number of voting members: {voters}', { voters: numberText(voters) })
+        : l10n.t('{voters} voting members', { voters: numberText(voters) });
+    },
     why: l10n.t(
       'One member tolerates no failures; three tolerate one, five tolerate two. Four members tolerate no more failures than three. With more than seven members, every write waits for more of them.',
     ),
@@ -257,14 +179,17 @@ export const availabilityTexts: TextsOf<
   },
   unstartedMembers: {
     name: l10n.t('Unstarted members'),
-    found: ({ unstarted, learners }) =>
-      unstarted === 0
-        ? l10n.t('No member is waiting for its first start')
-        : unstarted > 1
-          ? l10n.t('{unstarted} members were added but have never started', { unstarted: numberText(unstarted) })
-          : learners === 1
-            ? l10n.t('A learner was added but has never started')
-            : l10n.t('1 member was added but has never started'),
+    found: ({ unstarted, learners }) => {
+      if (unstarted === 0) {
+        return l10n.t('No member is waiting for its first start');
+      }
+      if (unstarted > 1) {
+        return l10n.t('{unstarted} members were added but have never started', { unstarted: numberText(unstarted) });
+      }
+      return learners === 1
+        ? l10n.t('A learner was added but has never started')
+        : l10n.t('1 member was added but has never started');
+    },
     why: l10n.t(
       'Even if it never starts, a voting member counts towards the quorum. A learner does not, but it prevents other members from joining as learners, as kubeadm, k3s and RKE2 do.',
     ),
@@ -316,12 +241,14 @@ export const availabilityTexts: TextsOf<
   },
   learners: {
     name: l10n.t('Learners'),
-    found: ({ learners, voters }) =>
-      learners === 0
-        ? l10n.t('No learners')
-        : learners === 1
-          ? l10n.t('1 learner in addition to {voters} voting members', { voters: numberText(voters) })
-          : l10n.t('{learners} learners in addition to {voters} voting members', numberTexts({ learners, voters })),
+    found: ({ learners, voters }) => {
+      if (learners === 0) {
+        return l10n.t('No learners');
+      }
+      return learners === 1
+        ? l10n.t('1 learner in addition to {voters} voting members', { voters: numberText(voters) })
+        : l10n.t('{learners} learners in addition to {voters} voting members', numberTexts({ learners, voters }));
+    },
     why: l10n.t(
       'A learner receives all data but has no vote. Until it is promoted, it adds load but no fault tolerance.',
     ),
@@ -331,6 +258,59 @@ export const availabilityTexts: TextsOf<
     }),
   },
 });
+
+function adviseOnUnhealthyMembers(check: CheckOf<'endpointHealth'>, cluster: Cluster): string {
+  if (check.measured?.members === 1 && isNobodyReached(check)) {
+    return onlyEndpointAdvice(check.measured.onlyMember !== undefined);
+  }
+  if (!cluster.hasQuorum && failing(check).every(({ endpoint }) => endpoint !== undefined)) {
+    return l10n.t(
+      'These members answer, and only wait for a quorum. Leave them running, and solve that problem first.',
+    );
+  }
+  return cluster.hasInvalidCertificate
+    ? certificateAdvice()
+    : l10n.t(
+        'Check the process, the log, the disk and the network of the members listed here. Bring them back before you touch the healthy members. Replace a member only if its machine or disk is lost.',
+      );
+}
+
+function adviseOnLostQuorum(measured: CheckMeasures['quorum'] | undefined, cluster: Cluster): string {
+  if (measured !== undefined && measured.reachable + measured.notAsked >= measured.quorum) {
+    return measured.notAsked > 0
+      ? l10n.t(
+          'The members that were not asked may still have a quorum. Add their endpoints to this connection, then run the health check again.',
+        )
+      : l10n.t(
+          'Run the health check again in a few seconds: an election is over by then. If the result is the same, check the connections between the members on their peer ports.',
+        );
+  }
+  if (
+    measured?.unstarted !== undefined &&
+    measured.reachable + measured.notAsked + measured.unstarted >= measured.quorum
+  ) {
+    return unstartedAdvice(measured.voters - measured.unstarted);
+  }
+  return cluster.hasInvalidCertificate
+    ? certificateAdvice()
+    : l10n.t(
+        'Bring back members whose disks are intact: that restores the quorum without data loss. Copy their data directories first. Only if a majority is lost for good: save a snapshot from a member that is left, open the file, and follow its restore plan.',
+      );
+}
+
+function adviseOnMissingMembers(measured: CheckMeasures['quorum'] | undefined, cluster: Cluster): string {
+  if (
+    measured?.unstarted !== undefined &&
+    measured.unstarted === measured.voters - measured.reachable - measured.notAsked
+  ) {
+    return l10n.t(
+      'All members that have started are reachable. What is missing was added and has never started: start it, or remove it. Until then, do not restart, upgrade or defragment the others.',
+    );
+  }
+  return cluster.hasInvalidCertificate
+    ? `${certificateAdvice()} ${l10n.t('Until then, do not restart, upgrade or defragment the others.')}`
+    : l10n.t('Bring the missing members back now. Until then, do not restart, upgrade or defragment the others.');
+}
 
 /** The reasons why an advertised address is not used that do not depend on the network of this machine. */
 const wrongEverywhere: ReadonlySet<unknown> = new Set<UnusableAddress>(['unspecifiedAddress', 'loopbackAddress']);
@@ -376,4 +356,56 @@ function unknownHealth(unknown: readonly MemberFinding[], members: number): stri
         '{count} of {members} members were not asked, so their health is unknown. Add their endpoints to this connection.',
         numberTexts({ count, members }),
       );
+}
+
+function describeMemberHealth(
+  { healthy, members, isThroughProxy, onlyMember }: CheckMeasures['endpointHealth'],
+  check: CheckOf<'endpointHealth'>,
+): string {
+  if (isThroughProxy) {
+    return proxyReadsText(healthy > 0);
+  }
+  const unknown = (check.members ?? []).filter(({ status }) => status === 'unknown');
+  const unhealthy = members - healthy - unknown.length;
+  if (members === 0) {
+    return l10n.t('No member is reachable');
+  }
+  if (isNobodyReached(check) && onlyMember) {
+    return withoutPeriod(l10n.t('{0}, the only member, is not reachable.', nameText(onlyMember)));
+  }
+  if (isNobodyReached(check)) {
+    return members === 1
+      ? l10n.t('The only endpoint of this connection is not reachable')
+      : l10n.t('None of the {members} endpoints of this connection is reachable', { members: numberText(members) });
+  }
+  if (unhealthy === 0 && unknown.length > 0) {
+    return unknownHealth(unknown, members);
+  }
+  return members === 1 ? describeOnlyMember(unhealthy, check) : describeUnhealthyCount(unhealthy, members);
+}
+
+function describeOnlyMember(unhealthy: number, check: CheckOf<'endpointHealth'>): string {
+  if (unhealthy === 0) {
+    return l10n.t('The only member is healthy');
+  }
+  return check.members?.some(({ endpoint }) => endpoint !== undefined)
+    ? l10n.t('The only started member serves no linearizable reads')
+    : l10n.t('The only member is unhealthy');
+}
+
+function describeUnhealthyCount(unhealthy: number, members: number): string {
+  switch (unhealthy) {
+    case 0:
+      return members === 2
+        ? l10n.t('Both members are healthy')
+        : l10n.t('All {members} members are healthy', { members: numberText(members) });
+    case 1:
+      return l10n.t('1 of {members} members is unhealthy', { members: numberText(members) });
+    case members:
+      return members === 2
+        ? l10n.t('Both members are unhealthy')
+        : l10n.t('All {members} members are unhealthy', { members: numberText(members) });
+    default:
+      return l10n.t('{count} of {members} members are unhealthy', numberTexts({ count: unhealthy, members }));
+  }
 }

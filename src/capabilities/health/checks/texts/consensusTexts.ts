@@ -10,18 +10,21 @@ export const consensusTexts: TextsOf<
 > = () => ({
   leaderAgreement: {
     name: l10n.t('Leader'),
-    found: ({ leaders, withoutLeader, isSplit }) =>
-      isSplit
-        ? l10n.t('{count} members lead a quorum of their own: clients can write to separate clusters', {
-            count: numberText(leaders.length),
-          })
-        : withoutLeader > 0
-          ? withoutLeader === 1
-            ? l10n.t('1 member has no leader')
-            : l10n.t('{withoutLeader} members have no leader', { withoutLeader: numberText(withoutLeader) })
-          : leaders.length === 1
-            ? l10n.t('All reachable members follow the same leader')
-            : l10n.t('The members follow {count} different leaders', { count: numberText(leaders.length) }),
+    found: ({ leaders, withoutLeader, isSplit }) => {
+      if (isSplit) {
+        return l10n.t('{count} members lead a quorum of their own: clients can write to separate clusters', {
+          count: numberText(leaders.length),
+        });
+      }
+      if (withoutLeader > 0) {
+        return withoutLeader === 1
+          ? l10n.t('1 member has no leader')
+          : l10n.t('{withoutLeader} members have no leader', { withoutLeader: numberText(withoutLeader) });
+      }
+      return leaders.length === 1
+        ? l10n.t('All reachable members follow the same leader')
+        : l10n.t('The members follow {count} different leaders', { count: numberText(leaders.length) });
+    },
     why: l10n.t(
       'All writes go through the leader. Without a leader that all members follow, writes fail or are delayed.',
     ),

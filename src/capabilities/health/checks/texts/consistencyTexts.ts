@@ -17,15 +17,17 @@ export const consistencyTexts: TextsOf<
   return {
     alarmCorrupt: {
       name: l10n.t('CORRUPT alarm'),
-      found: ({ raised, equalAt }) =>
-        raised === 0
-          ? l10n.t('No CORRUPT alarm is active')
-          : equalAt === undefined
-            ? l10n.t('CORRUPT alarm: the members disagree about the data')
-            : l10n.t(
-                'The CORRUPT alarm is active, although all members now hold equal data at revision {revision}: the cluster rejects writes until the alarm is disarmed',
-                { revision: equalAt },
-              ),
+      found: ({ raised, equalAt }) => {
+        if (raised === 0) {
+          return l10n.t('No CORRUPT alarm is active');
+        }
+        return equalAt === undefined
+          ? l10n.t('CORRUPT alarm: the members disagree about the data')
+          : l10n.t(
+              'The CORRUPT alarm is active, although all members now hold equal data at revision {revision}: the cluster rejects writes until the alarm is disarmed',
+              { revision: equalAt },
+            );
+      },
       why: l10n.t(
         'etcd found that its members store different data. The whole cluster refuses writes until the alarm is disarmed, and what a client reads depends on the member that answers.',
       ),
@@ -42,12 +44,14 @@ export const consistencyTexts: TextsOf<
     },
     alarmOther: {
       name: l10n.t('Other alarms'),
-      found: ({ raised }) =>
-        raised === 0
-          ? l10n.t('No other alarm is active')
-          : raised === 1
-            ? l10n.t('An unknown alarm is active')
-            : l10n.t('{raised} unknown alarms are active', { raised: numberText(raised) }),
+      found: ({ raised }) => {
+        if (raised === 0) {
+          return l10n.t('No other alarm is active');
+        }
+        return raised === 1
+          ? l10n.t('An unknown alarm is active')
+          : l10n.t('{raised} unknown alarms are active', { raised: numberText(raised) });
+      },
       why: l10n.t('It was raised by a newer etcd, whose documentation describes its effect.'),
       advice: (_check, { etcdctl }) => ({
         text: l10n.t('Run an etcdctl of the same version as the cluster:'),
@@ -56,27 +60,34 @@ export const consistencyTexts: TextsOf<
     },
     hashKv: {
       name: l10n.t('Data consistency'),
-      found: ({ revision, hashes, compared, hasGap }) =>
-        hasGap
-          ? l10n.t('The members hold different data: they have applied the same writes, but are at different revisions')
-          : hashes <= 1
-            ? l10n.t('{compared} members hold the same data at revision {revision}', {
-                compared: numberText(compared),
-                revision,
-              })
-            : l10n.t('{compared} members hold {hashes} different versions of the data at revision {revision}', {
-                compared: numberText(compared),
-                hashes: numberText(hashes),
-                revision,
-              }),
-      said: ({ details: [first, compactRevision] = [] }) =>
-        first === undefined
-          ? ''
-          : compactRevision === undefined
-            ? l10n.t('revision {revision}', { revision: first })
-            : Number(compactRevision) > 0
-              ? l10n.t('hash {hash}, compacted at {revision}', { hash: first, revision: compactRevision })
-              : l10n.t('hash {hash}, never compacted', { hash: first }),
+      found: ({ revision, hashes, compared, hasGap }) => {
+        if (hasGap) {
+          return l10n.t(
+            'The members hold different data: they have applied the same writes, but are at different revisions',
+          );
+        }
+        return hashes <= 1
+          ? l10n.t('{compared} members hold the same data at revision {revision}', {
+              compared: numberText(compared),
+              revision,
+            })
+          : l10n.t('{compared} members hold {hashes} different versions of the data at revision {revision}', {
+              compared: numberText(compared),
+              hashes: numberText(hashes),
+              revision,
+            });
+      },
+      said: ({ details: [first, compactRevision] = [] }) => {
+        if (first === undefined) {
+          return '';
+        }
+        if (compactRevision === undefined) {
+          return l10n.t('revision {revision}', { revision: first });
+        }
+        return Number(compactRevision) > 0
+          ? l10n.t('hash {hash}, compacted at {revision}', { hash: first, revision: compactRevision })
+          : l10n.t('hash {hash}, never compacted', { hash: first });
+      },
       why: l10n.t(
         'What a client reads depends on the member that answers. Members whose data differs do not recover automatically, and every write can make it worse.',
       ),

@@ -15,6 +15,8 @@ import { undecryptableAdvice, undecryptableText } from '../../../maintenance/lef
 import type { Advice, CheckItem, TextsOf } from './checkText';
 import { quantityText, shareText } from './measureText';
 
+const maxNamedWebhooks = 3;
+
 /** Texts about the objects of Kubernetes. */
 export const kubernetesTexts: TextsOf<
   | 'secretsEncryption'
@@ -46,12 +48,14 @@ export const kubernetesTexts: TextsOf<
   },
   memberNodes: {
     name: l10n.t('Members and nodes'),
-    found: ({ missing }) =>
-      missing === 0
-        ? l10n.t('Every member runs on a node of the cluster')
-        : missing === 1
-          ? l10n.t('1 member has no Kubernetes node of its name')
-          : l10n.t('{missing} members have no Kubernetes nodes of their names', { missing: numberText(missing) }),
+    found: ({ missing }) => {
+      if (missing === 0) {
+        return l10n.t('Every member runs on a node of the cluster');
+      }
+      return missing === 1
+        ? l10n.t('1 member has no Kubernetes node of its name')
+        : l10n.t('{missing} members have no Kubernetes nodes of their names', { missing: numberText(missing) });
+    },
     why: l10n.t(
       'The other members have the names of nodes, so this node was probably deleted. That does not remove its etcd member, which still counts towards the quorum. While it is down, `kubeadm join` fails.',
     ),
@@ -70,17 +74,19 @@ export const kubernetesTexts: TextsOf<
   },
   webhooks: {
     name: l10n.t('Webhooks'),
-    found: ({ dead: [first, ...others], byUrl }) =>
-      !first
-        ? byUrl.length > 0
+    found: ({ dead: [first, ...others], byUrl }) => {
+      if (!first) {
+        return byUrl.length > 0
           ? l10n.t(
               'Only the API server can try the webhook URLs of {0}. If one is down, kubectl reports "failed calling webhook".',
-              firstNames(byUrl, 3, nameText),
+              firstNames(byUrl, maxNamedWebhooks, nameText),
             )
-          : l10n.t('There are too many webhooks and definitions to check them all.')
-        : others.length === 0
-          ? l10n.t('The API server cannot call the webhook of {name}', { name: nameText(first.name) })
-          : l10n.t('The API server cannot call {count} webhooks', { count: numberText(others.length + 1) }),
+          : l10n.t('There are too many webhooks and definitions to check them all.');
+      }
+      return others.length === 0
+        ? l10n.t('The API server cannot call the webhook of {name}', { name: nameText(first.name) })
+        : l10n.t('The API server cannot call {count} webhooks', { count: numberText(others.length + 1) });
+    },
     items: ({ dead }) => dead.map(hook => ({ name: `${hook.resource}/${hook.name}`, text: unavailableApiText(hook) })),
     why: l10n.t(
       'Every request that requires such a webhook fails: the writes that an admission webhook selects, and the lists of a custom resource that must be converted.',
@@ -192,17 +198,19 @@ export const kubernetesTexts: TextsOf<
   },
   largestResource: {
     name: l10n.t('Largest resource or prefix'),
-    found: ({ resource, count, estimatedBytes, share }) =>
-      count === 0
-        ? l10n.t('There are no objects')
-        : share === undefined
-          ? l10n.t('Unknown: the sizes of the checked values differ too much to estimate the rest')
-          : l10n.t('{resource}: about {size}, {share} of the data ({count} in total)', {
-              resource: resource === '' ? l10n.t('keys without a prefix') : nameText(resource),
-              count: quantityText(count, 'count'),
-              size: bytesText(estimatedBytes),
-              share: shareText(share),
-            }),
+    found: ({ resource, count, estimatedBytes, share }) => {
+      if (count === 0) {
+        return l10n.t('There are no objects');
+      }
+      return share === undefined
+        ? l10n.t('Unknown: the sizes of the checked values differ too much to estimate the rest')
+        : l10n.t('{resource}: about {size}, {share} of the data ({count} in total)', {
+            resource: resource === '' ? l10n.t('keys without a prefix') : nameText(resource),
+            count: quantityText(count, 'count'),
+            size: bytesText(estimatedBytes),
+            share: shareText(share),
+          });
+    },
     why: l10n.t(
       'If one resource uses most of the space, a controller may be creating objects without ever deleting them.',
     ),

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { CheckMeasures } from '../../../../core/health/healthReport';
 import type { TextsOf } from './checkText';
 import { quantityText } from './measureText';
 
@@ -6,12 +7,14 @@ import { quantityText } from './measureText';
 export const portTexts: TextsOf<'peerCertificates' | 'gateway'> = () => ({
   peerCertificates: {
     name: l10n.t('Peer certificates'),
-    found: ({ worst, wrongHosts }) =>
-      worst < 0
-        ? l10n.t('A peer certificate has expired')
-        : wrongHosts > 0
-          ? l10n.t('A peer certificate is not valid for the peer URL of its member')
-          : l10n.t('The first peer certificate expires in {0}', quantityText(worst, 'days')),
+    found: ({ worst, wrongHosts }) => {
+      if (worst < 0) {
+        return l10n.t('A peer certificate has expired');
+      }
+      return wrongHosts > 0
+        ? l10n.t('A peer certificate is not valid for the peer URL of its member')
+        : l10n.t('The first peer certificate expires in {0}', quantityText(worst, 'days'));
+    },
     said: ({ value = 0, details: [url, ...names] = [] }) =>
       url === undefined
         ? quantityText(value, 'days')
@@ -39,23 +42,26 @@ export const portTexts: TextsOf<'peerCertificates' | 'gateway'> = () => ({
       })[state],
     items: ({ state, names }) => (state === 'works' ? [] : names.map(name => ({ name }))),
     why: l10n.t('Clients without gRPC, such as Patroni and APISIX, depend on it. Kubernetes and etcdctl do not.'),
-    advice: ({ measured }, { hasTls }) => ({
-      text:
-        measured?.state === 'off'
-          ? l10n.t(
-              'If a client such as Patroni or APISIX requires it, set `enable-grpc-gateway: true`. With `--config-file`, older releases turn it off unless the file has that line.',
-            )
-          : measured?.state === 'refusesCommonName'
-            ? l10n.t(
-                'With authentication, its clients need a certificate without a common name, and a user with a password.',
-              )
-            : hasTls
-              ? l10n.t(
-                  'The gateway connects to its member with the server certificate. That fails if the certificate lacks the usage `clientAuth` or an authority in `--trusted-ca-file`, and can fail with `--client-cert-allowed-hostname`. The body of the 503 has the reason.',
-                )
-              : l10n.t(
-                  'Check whether the member can connect to its own `--listen-client-urls`, and whether it has `HTTPS_PROXY` without `NO_PROXY`.',
-                ),
-    }),
+    advice: ({ measured }, { hasTls }) => ({ text: adviseOnGateway(measured, hasTls) }),
   },
 });
+
+function adviseOnGateway(measured: CheckMeasures['gateway'] | undefined, hasTls: boolean): string {
+  if (measured?.state === 'off') {
+    return l10n.t(
+      'If a client such as Patroni or APISIX requires it, set `enable-grpc-gateway: true`. With `--config-file`, older releases turn it off unless the file has that line.',
+    );
+  }
+  if (measured?.state === 'refusesCommonName') {
+    return l10n.t(
+      'With authentication, its clients need a certificate without a common name, and a user with a password.',
+    );
+  }
+  return hasTls
+    ? l10n.t(
+        'The gateway connects to its member with the server certificate. That fails if the certificate lacks the usage `clientAuth` or an authority in `--trusted-ca-file`, and can fail with `--client-cert-allowed-hostname`. The body of the 503 has the reason.',
+      )
+    : l10n.t(
+        'Check whether the member can connect to its own `--listen-client-urls`, and whether it has `HTTPS_PROXY` without `NO_PROXY`.',
+      );
+}

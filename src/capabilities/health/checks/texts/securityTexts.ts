@@ -11,11 +11,12 @@ export const securityTexts: TextsOf<
     name: l10n.t('Server certificates'),
     found: ({ worst }) => {
       const days = Math.floor(worst);
-      return days < 0
-        ? l10n.t('A server certificate has expired')
-        : days <= 1
-          ? l10n.t('A server certificate expires in less than 2 days')
-          : l10n.t('The first server certificate expires in {days} days', { days: numberText(days) });
+      if (days < 0) {
+        return l10n.t('A server certificate has expired');
+      }
+      return days <= 1
+        ? l10n.t('A server certificate expires in less than 2 days')
+        : l10n.t('The first server certificate expires in {days} days', { days: numberText(days) });
     },
     why: l10n.t(
       'Clients reject a member with an expired certificate. Connections that are already open still work, so the failure shows only when a client or a member restarts.',
@@ -37,11 +38,12 @@ export const securityTexts: TextsOf<
     name: l10n.t('Client certificate'),
     found: ({ days: exactDays }) => {
       const days = Math.floor(exactDays);
-      return days < 0
-        ? l10n.t('The client certificate of this connection has expired')
-        : days <= 1
-          ? l10n.t('The client certificate of this connection expires in less than 2 days')
-          : l10n.t('The client certificate of this connection expires in {days} days', { days: numberText(days) });
+      if (days < 0) {
+        return l10n.t('The client certificate of this connection has expired');
+      }
+      return days <= 1
+        ? l10n.t('The client certificate of this connection expires in less than 2 days')
+        : l10n.t('The client certificate of this connection expires in {days} days', { days: numberText(days) });
     },
     why: l10n.t(
       'The members reject new connections with an expired certificate. Certificates that were issued together, such as those of the API server, often expire together.',
@@ -75,14 +77,16 @@ export const securityTexts: TextsOf<
   },
   authentication: {
     name: l10n.t('Access control'),
-    found: ({ isEnabled, acceptsNoCertificate }) =>
-      isEnabled
-        ? acceptsNoCertificate
+    found: ({ isEnabled, acceptsNoCertificate }) => {
+      if (isEnabled) {
+        return acceptsNoCertificate
           ? l10n.t('Clients must sign in')
-          : l10n.t('Clients must sign in and present a certificate')
-        : acceptsNoCertificate
-          ? l10n.t('Anyone who can reach the client port can read and write everything')
-          : l10n.t('Clients must present a certificate'),
+          : l10n.t('Clients must sign in and present a certificate');
+      }
+      return acceptsNoCertificate
+        ? l10n.t('Anyone who can reach the client port can read and write everything')
+        : l10n.t('Clients must present a certificate');
+    },
     why: l10n.t('Anyone who can write to the etcd of a Kubernetes cluster controls the cluster.'),
     advice: (_check, { hasTls }) => ({
       text: !hasTls
@@ -96,12 +100,14 @@ export const securityTexts: TextsOf<
   },
   plainHttp: {
     name: l10n.t('Encryption in transit'),
-    found: ({ endpoints }) =>
-      endpoints.length === 0
-        ? l10n.t('No unencrypted endpoints on the network')
-        : endpoints.length === 1
-          ? l10n.t('1 endpoint is unencrypted')
-          : l10n.t('{count} endpoints are unencrypted', { count: numberText(endpoints.length) }),
+    found: ({ endpoints }) => {
+      if (endpoints.length === 0) {
+        return l10n.t('No unencrypted endpoints on the network');
+      }
+      return endpoints.length === 1
+        ? l10n.t('1 endpoint is unencrypted')
+        : l10n.t('{count} endpoints are unencrypted', { count: numberText(endpoints.length) });
+    },
     items: ({ endpoints }) => endpoints.map(name => ({ name })),
     why: l10n.t('Anyone on the network path can read keys, values and passwords.'),
     advice: () => ({

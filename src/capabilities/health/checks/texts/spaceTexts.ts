@@ -85,13 +85,15 @@ export const spaceTexts: TextsOf<
           revisions === 1
             ? l10n.t('1 revision is kept')
             : l10n.t('{count} revisions are kept', { count: quantityText(revisions, 'count') });
-        return oldestAge !== undefined
-          ? l10n.t('{kept}, the oldest is {age} old', { kept, age: durationText(oldestAge * 1000) })
-          : lastCompactionAge !== undefined
-            ? l10n.t('{kept}, last compaction {age} ago', { kept, age: durationText(lastCompactionAge * 1000) })
-            : status !== 'ok' && compactRevision === '0'
-              ? l10n.t('The history has never been compacted: {kept}', { kept })
-              : kept;
+        if (oldestAge !== undefined) {
+          return l10n.t('{kept}, the oldest is {age} old', { kept, age: durationText(oldestAge * 1000) });
+        }
+        if (lastCompactionAge !== undefined) {
+          return l10n.t('{kept}, last compaction {age} ago', { kept, age: durationText(lastCompactionAge * 1000) });
+        }
+        return status !== 'ok' && compactRevision === '0'
+          ? l10n.t('The history has never been compacted: {kept}', { kept })
+          : kept;
       },
       allowance: count => l10n.t('{count} revisions', { count }),
       why: l10n.t(
@@ -113,18 +115,21 @@ export const spaceTexts: TextsOf<
     },
     alarmNoSpace: {
       name: l10n.t('NOSPACE alarm'),
-      found: ({ raised, hasSpace }) =>
-        raised === 0
-          ? l10n.t('No NOSPACE alarm is active')
-          : hasSpace
-            ? l10n.t(
-                'The NOSPACE alarm is active, although all databases have space again: keys cannot be created or updated until it is disarmed',
-              )
-            : raised === 1
-              ? l10n.t('1 member is out of space: keys cannot be created or updated')
-              : l10n.t('{raised} members are out of space: keys cannot be created or updated', {
-                  raised: numberText(raised),
-                }),
+      found: ({ raised, hasSpace }) => {
+        if (raised === 0) {
+          return l10n.t('No NOSPACE alarm is active');
+        }
+        if (hasSpace) {
+          return l10n.t(
+            'The NOSPACE alarm is active, although all databases have space again: keys cannot be created or updated until it is disarmed',
+          );
+        }
+        return raised === 1
+          ? l10n.t('1 member is out of space: keys cannot be created or updated')
+          : l10n.t('{raised} members are out of space: keys cannot be created or updated', {
+              raised: numberText(raised),
+            });
+      },
       items: causes,
       why: l10n.t(
         'The whole cluster is affected. Deletions still work. The alarm stays active until it is disarmed, even if space has been freed.',
@@ -225,16 +230,20 @@ function largestText({ count, sampled, largest, objects }: CheckMeasures['largeO
     return l10n.t('The values could not be read in time');
   }
   const size = bytesText(largest);
-  const found =
-    objects.length === 0
-      ? l10n.t('The largest value is {size}', { size })
-      : objects.length === 1
-        ? l10n.t('1 large value: {size}', { size })
-        : l10n.t('{count} large values, up to {size}', { count: numberText(objects.length), size });
+  const found = describeLargeValues(objects.length, size);
   const counts = { sampled: quantityText(sampled, 'count'), count: quantityText(count, 'count') };
   const read =
     sampled >= count
       ? l10n.t('all {count} values checked', counts)
       : l10n.t('{sampled} of {count} values checked', counts);
   return `${found} (${read})`;
+}
+
+function describeLargeValues(count: number, size: string): string {
+  if (count === 0) {
+    return l10n.t('The largest value is {size}', { size });
+  }
+  return count === 1
+    ? l10n.t('1 large value: {size}', { size })
+    : l10n.t('{count} large values, up to {size}', { count: numberText(count), size });
 }
