@@ -1,6 +1,6 @@
 import { quantityText, type Unit } from '../../src/report/quantityText';
 import { timeText } from '../../src/report/timeText';
-import { type ChartData, type ChartLine, LineChart } from '../ui/chart';
+import { type ChartData, type ChartLine, LineChart, type LineChartOptions } from '../ui/chart';
 import { element, setAttributes, setText } from '../ui/element';
 import { l10n, language } from '../ui/l10n';
 import { lineSwatch } from '../ui/lineStyle';
@@ -40,7 +40,7 @@ export class ChartCard {
     this.chart = new LineChart({
       group: 'dashboard',
       format: value => this.format(value),
-      steps: unit === 'bytes' ? 'binary' : unit === 'count' ? 'whole' : 'any',
+      steps: chooseAxisSteps(unit),
       onPoint: index => {
         this.pointed = index;
         this.updateReadouts();
@@ -174,6 +174,13 @@ export class ChartCard {
   private format(value: number): string {
     return quantityText(value, this.options.unit, language);
   }
+}
+
+function chooseAxisSteps(unit: Unit): LineChartOptions['steps'] {
+  if (unit === 'bytes') {
+    return 'binary';
+  }
+  return unit === 'count' ? 'whole' : 'any';
 }
 
 function drawReadout({ label, look }: ChartLine, value: HTMLElement | undefined): HTMLElement {

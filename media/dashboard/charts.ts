@@ -126,11 +126,7 @@ export class Charts {
     const start = times.findIndex(time => time >= from);
     const shown = times.slice(start);
     const isAnyKnown = members.some(({ series }) => Object.values(series).some(hasValue));
-    const emptyText = !isAnyKnown
-      ? l10n.t('No data: no member is reachable')
-      : shown.length < 2
-        ? l10n.t('Waiting for a second sample…')
-        : l10n.t('No data for this period');
+    const emptyText = explainEmptyChart(isAnyKnown, shown.length);
     this.drawLegend(members.map(({ name }) => name));
     for (const [number, definition] of chartDefinitions.entries()) {
       const series = seriesOf(definition, this.layout.percentile);
@@ -194,4 +190,11 @@ export class Charts {
     this.options.keep(this.layout);
     this.drawAnew();
   }
+}
+
+function explainEmptyChart(isAnyKnown: boolean, samples: number): string {
+  if (!isAnyKnown) {
+    return l10n.t('No data: no member is reachable');
+  }
+  return samples < 2 ? l10n.t('Waiting for a second sample…') : l10n.t('No data for this period');
 }

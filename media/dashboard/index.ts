@@ -42,9 +42,16 @@ class Heading {
     // The last fact is the time of the figures.
     setText(this.facts, [name, ...known.slice(-1)].join(' · '));
     this.facts.title = [name, ...known].join(' · ');
-    const level = phase === 'failed' ? 'bad' : phase === 'closed' ? 'information' : 'warning';
+    const level = rateProblem(phase);
     this.notes.show(problem === undefined ? [] : [{ level, text: problem }]);
   }
+}
+
+function rateProblem(phase: DashboardView['phase']): 'bad' | 'information' | 'warning' {
+  if (phase === 'failed') {
+    return 'bad';
+  }
+  return phase === 'closed' ? 'information' : 'warning';
 }
 
 /** The latest view, until it is shown. */

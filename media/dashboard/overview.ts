@@ -94,15 +94,24 @@ const seatIcons = {
   unknown: 'check',
 } as const;
 
-function drawSeat({ name, role, isUp, isReachable, stateText }: SeatView): HTMLElement {
-  const picture = isUp ? icons[seatIcons[role]] : isReachable ? icons.warning : icons.close;
+function drawSeat(seat: SeatView): HTMLElement {
+  const { name, role, stateText } = seat;
+  const state = classifySeat(seat);
+  const picture = { up: icons[seatIcons[role]], blocked: icons.warning, down: icons.close }[state];
   return element(
     'div',
-    { class: `seat ${isUp ? 'up' : isReachable ? 'blocked' : 'down'} ${role}`, title: `${name}: ${stateText}` },
+    { class: `seat ${state} ${role}`, title: `${name}: ${stateText}` },
     element('div', { class: 'seat-disc' }, icon(picture)),
     element('div', { class: 'seat-name ellipsis', text: name }),
     element('div', { class: 'seat-state muted', text: stateText }),
   );
+}
+
+function classifySeat({ isUp, isReachable }: SeatView): 'up' | 'blocked' | 'down' {
+  if (isUp) {
+    return 'up';
+  }
+  return isReachable ? 'blocked' : 'down';
 }
 
 /** The most important figures at a glance. */

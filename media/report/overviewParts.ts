@@ -87,12 +87,7 @@ function tileContent({
   share,
   dots = [],
 }: Omit<ReportTile, 'actions'>): HTMLElement {
-  const mark =
-    level === 'none'
-      ? []
-      : level === 'unknown'
-        ? [icon(icons.notChecked)]
-        : [icon(icons[level]), element('span', { class: 'announcement', text: levelNames[level] })];
+  const mark = drawLevelMark(level);
   return element(
     'div',
     {},
@@ -112,4 +107,14 @@ function tileContent({
     element('p', { class: 'glance-detail', text: headline(detail) }),
     share !== undefined && meter(share),
   );
+}
+
+function drawLevelMark(level: ReportTile['level']): readonly Element[] {
+  if (level === 'none') {
+    return [];
+  }
+  if (level === 'unknown') {
+    return [icon(icons.notChecked)];
+  }
+  return [icon(icons[level]), element('span', { class: 'announcement', text: levelNames[level] })];
 }

@@ -32,12 +32,14 @@ function show(view: SecretView): void {
     problem.show(new Error(view.problem));
   }
   list.replaceChildren(...view.entries.map(drawEntry));
-  rest.textContent =
-    view.omitted > 0
-      ? l10n.t('and {0} more values', view.omitted)
-      : view.entries.length === 0 && view.problem === undefined
-        ? l10n.t('This Secret has no data.')
-        : '';
+  rest.textContent = describeRest(view);
+}
+
+function describeRest(view: SecretView): string {
+  if (view.omitted > 0) {
+    return l10n.t('and {0} more values', view.omitted);
+  }
+  return view.entries.length === 0 && view.problem === undefined ? l10n.t('This Secret has no data.') : '';
 }
 
 function drawEntry(entry: SecretEntryView): HTMLElement {

@@ -17,7 +17,10 @@ export const l10n = {
   t(message: string, ...values: readonly (string | number)[]): string {
     return (start.translations?.[message] ?? message).replace(/\{(\d)\}/g, (place, index: string) => {
       const value = values[Number(index)];
-      return value === undefined ? place : typeof value === 'number' ? formatNumber(value) : value;
+      if (value === undefined) {
+        return place;
+      }
+      return typeof value === 'number' ? formatNumber(value) : value;
     });
   },
 };

@@ -20,17 +20,18 @@ const ofEvent =
 /** Pixels. In a narrower page, what changed is on a second line. The style sheet has the same value. */
 const maxTwoLines = 560;
 
+/** Pixels. The widths of the page up to which the time has a narrow column, and a medium one. */
+const maxNarrowTime = 480;
+const maxMediumTime = 680;
+
 /** The columns from left to right. To add a column to the list, add it here. */
 const columns: readonly Column<RowView>[] = [
   {
     id: 'time',
     label: l10n.t('Time'),
-    // In a side bar, without the fraction of a second.
-    width: window => (window > 680 ? '128px' : window > 480 ? '108px' : '62px'),
+    width: chooseTimeWidth,
     // A mark has only this cell, across the full width.
-    fill: (cell, { time, event, mark }) => {
-      setText(cell, mark ? mark.text : event?.isEarlier ? earlierText(event) : eventTimeText(time));
-    },
+    fill: (cell, row) => setText(cell, formatTimeCell(row)),
     hint: ({ time, event, mark }) =>
       event?.isEarlier
         ? `${earlierText(event)}  ${l10n.t('Read from history. etcd does not store the time of a change')}`
@@ -71,6 +72,21 @@ const columns: readonly Column<RowView>[] = [
   },
 ];
 
+function chooseTimeWidth(window: number): string {
+  if (window > maxMediumTime) {
+    return '128px';
+  }
+  // In a side bar, without the fraction of a second.
+  return window > maxNarrowTime ? '108px' : '62px';
+}
+
+function formatTimeCell({ time, event, mark }: RowView): string {
+  if (mark) {
+    return mark.text;
+  }
+  return event?.isEarlier ? earlierText(event) : eventTimeText(time);
+}
+
 function earlierText({ estimate }: EventView): string {
   return estimate === undefined ? l10n.t('earlier') : `≈ ${estimate}`;
 }
@@ -82,7 +98,7 @@ export function createEvents({ act, ...listeners }: EventsOptions): Grid<RowView
     columns,
     hasTwoLines: window => window <= maxTwoLines,
     isNote: ({ event }) => event === undefined,
-    appearanceOf: ({ event, mark }) => (event ? `change-${event.change}` : mark?.isGap ? 'is-mark is-gap' : 'is-mark'),
+    appearanceOf: chooseRowClasses,
     actions: (['compare', 'pin'] as const).map(action => ({
       label: actionLabels[action],
       icon: icons[action],
@@ -96,6 +112,13 @@ export function createEvents({ act, ...listeners }: EventsOptions): Grid<RowView
       }
     },
   });
+}
+
+function chooseRowClasses({ event, mark }: RowView): string {
+  if (event) {
+    return `change-${event.change}`;
+  }
+  return mark?.isGap ? 'is-mark is-gap' : 'is-mark';
 }
 
 /** Fills the key cell. The resource precedes the key. */

@@ -29,7 +29,7 @@ export async function applyChange(
   session: Session,
 ): Promise<number> {
   const { terminal, options, isJson } = session;
-  const { question, consequences, effects = [], mustType, apply } = change;
+  const { mustType, apply } = change;
   const report = capability.report(change);
   const isRefused = !apply && report.verdict.level === 'bad';
   if (!isJson) {
@@ -45,35 +45,11 @@ export async function applyChange(
     session.isChanging = true;
     outcome = await apply(context);
   }
-  const { level = 'information', sentence, note } = outcome ?? {};
   if (isJson) {
-    const notes = consequences
-      .flatMap(section => textOfSection({ ...section, title: '' }))
-      .flatMap(line => line.replace(/^\s*(- )?/, '') || []);
-    await terminal.write(
-      jsonText({
-        question,
-        consequences: effects,
-        notes,
-        mustType,
-        isRefused,
-        outcome: outcome ? { level, sentence, note } : null,
-      }),
-    );
-  } else if (outcome) {
-    await terminal.print(terminalText(`\n${levelSymbols[level]} ${[sentence, note].join(' ').trim()}\n`));
-  }
-  if (outcome && terminal.failure) {
-    terminal.warn([sentence, note].join(' ').trim());
-  }
-  if (outcome?.resume) {
-    terminal.warn(repeatAdvice);
-  }
-  if (outcome && level !== 'good' && session.signal.aborted) {
-    return exitCodes.interrupted;
+    await terminal.write(formatChangeAsJson(change, isRefused, outcome));
   }
   if (outcome) {
-    return level === 'good' ? exitCodes.good : level === 'bad' ? exitCodes.error : exitCodes.failed;
+    return reportOutcome(outcome, session);
   }
   if (!apply) {
     return isRefused ? exitCodes.error : exitCodes.good;
@@ -82,6 +58,50 @@ export async function applyChange(
   const how = options.dryRun ? 'without --dry-run, and with' : 'with';
   terminal.warn(`\nNothing was changed. To make this change, run the command ${how}: --yes${confirmation}`);
   return options.dryRun ? exitCodes.good : exitCodes.error;
+}
+
+function formatChangeAsJson(
+  { question, consequences, effects = [], mustType }: ClusterChange,
+  isRefused: boolean,
+  outcome: ChangeOutcome | undefined,
+): string {
+  const { level = 'information', sentence, note } = outcome ?? {};
+  const notes = consequences
+    .flatMap(section => textOfSection({ ...section, title: '' }))
+    .flatMap(line => line.replace(/^\s*(- )?/, '') || []);
+  return jsonText({
+    question,
+    consequences: effects,
+    notes,
+    mustType,
+    isRefused,
+    outcome: outcome ? { level, sentence, note } : null,
+  });
+}
+
+/** Returns the exit code. */
+async function reportOutcome(
+  { level = 'information', sentence, note, resume }: ChangeOutcome,
+  session: Session,
+): Promise<number> {
+  const { terminal, isJson } = session;
+  const message = [sentence, note].join(' ').trim();
+  if (!isJson) {
+    await terminal.print(terminalText(`\n${levelSymbols[level]} ${message}\n`));
+  }
+  if (terminal.failure) {
+    terminal.warn(message);
+  }
+  if (resume) {
+    terminal.warn(repeatAdvice);
+  }
+  if (level === 'good') {
+    return exitCodes.good;
+  }
+  if (session.signal.aborted) {
+    return exitCodes.interrupted;
+  }
+  return level === 'bad' ? exitCodes.error : exitCodes.failed;
 }
 
 /**

@@ -17,6 +17,7 @@ import type { ClusterChange } from '../capabilities/clusterChange';
 import { optionName } from '../capabilities/commandText';
 import { withGaps } from '../capabilities/completeness';
 import { withResolvedName } from '../capabilities/namedInput';
+import type { Source } from '../capabilities/source';
 import { corruptionSentence } from '../capabilities/sourceFacts';
 import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
@@ -253,10 +254,9 @@ async function run(
   invocation: Invocation,
 ): Promise<number> {
   const { command, options, files, session } = invocation;
-  const { terminal, sources, signal } = session;
+  const { terminal, signal } = session;
   const input = inputFrom(capability, values);
-  const mayBeStale = session.options.consistency === 's';
-  if (mayBeStale && (capability.needs !== 'keyspace' || capability.effect !== 'reads')) {
+  if (permitsStaleReads(session) && (capability.needs !== 'keyspace' || capability.effect !== 'reads')) {
     throw new UsageError('--consistency s is only for commands that read keys, such as get, list and export.');
   }
   if (capability.needs === 'remains') {
@@ -270,11 +270,7 @@ async function run(
   await checkOutputs(capability, { options: session.options, values, files, out: options.out });
   await session.cleanUp();
   if (capability.needs === 'nodes') {
-    const from = typeof values.from === 'string' ? await sources.localPath(values.from) : undefined;
-    const nodes = await openNamedNodes(session);
-    return answer(capability, nodes, { ...input, from }, { signal, warn: terminal.warn }, invocation).finally(
-      nodes.close,
-    );
+    return runOnNodes(capability, values, input, invocation);
   }
   if (capability.needs === 'backups') {
     return answer(capability, await openNamedBackups(files, session), input, { signal }, invocation);
@@ -289,24 +285,46 @@ async function run(
     const material = await materialOf(files, session);
     return answer(await capabilities.diagnose(), material, input, { signal }, invocation);
   }
+  return runOnSource(capability, values, input, invocation);
+}
+
+async function runOnNodes(
+  capability: Capability,
+  values: Readonly<Record<string, unknown>>,
+  input: Readonly<Record<string, unknown>>,
+  invocation: Invocation,
+): Promise<number> {
+  const { session } = invocation;
+  const { terminal, sources, signal } = session;
+  const from = typeof values.from === 'string' ? await sources.localPath(values.from) : undefined;
+  const nodes = await openNamedNodes(session);
+  return answer(capability, nodes, { ...input, from }, { signal, warn: terminal.warn }, invocation).finally(
+    nodes.close,
+  );
+}
+
+/** Runs a capability on a cluster, a snapshot or a write-ahead log. */
+async function runOnSource(
+  capability: Capability,
+  values: Readonly<Record<string, unknown>>,
+  input: Readonly<Record<string, unknown>>,
+  invocation: Invocation,
+): Promise<number> {
+  const { command, options, files, session } = invocation;
+  const { terminal, sources, signal } = session;
   // The JSON or YAML of an object has no field that could say that the digest was not checked.
   const isBareObject = command === 'get' && ['json', 'yaml', 'record'].includes(options.output ?? '');
   const opened = await (files.length > 0
     ? sources.files(files)
     : sources.main(capability.effect !== 'changes', capability.skipsDigest && !isBareObject));
   const source = neededSource(capability.needs, opened);
-  if (mayBeStale && opened.store?.isKine === false) {
+  if (permitsStaleReads(session) && opened.store?.isKine === false) {
     opened.store.permitStaleReads();
     terminal.warn('Possibly stale: this is read from one member, without a quorum.');
   }
   opened.store?.onWillReplay(revisions => terminal.warn(longReplaySentence(revisions)));
   const completeness = completenessOf(capability, opened, input);
-  if (opened.kind === 'snapshot' && opened.integrity.isDigestSkipped) {
-    terminal.warn('The digest of the snapshot was not checked. To check it, run: etcdscope snapshot status FILE');
-  }
-  if (!completeness && isCorruptedSnapshot(opened)) {
-    terminal.warn(corruptionSentence());
-  }
+  warnAboutIntegrity(opened, completeness, terminal);
   if (capability.effect === 'changes' && opened.store) {
     // If the cluster cannot be read, the capability reports that.
     await reportInterrupted(opened.store, session, !options.yes || session.options.dryRun === true).catch(
@@ -341,6 +359,19 @@ async function run(
     gaps.forEach(terminal.warn);
   }
   return gaps.length > 0 && code === exitCodes.good ? exitCodes.failed : code;
+}
+
+function permitsStaleReads({ options }: Session): boolean {
+  return options.consistency === 's';
+}
+
+function warnAboutIntegrity(opened: Source, completeness: RunContext['completeness'], terminal: Terminal): void {
+  if (opened.kind === 'snapshot' && opened.integrity.isDigestSkipped) {
+    terminal.warn('The digest of the snapshot was not checked. To check it, run: etcdscope snapshot status FILE');
+  }
+  if (!completeness && isCorruptedSnapshot(opened)) {
+    terminal.warn(corruptionSentence());
+  }
 }
 
 /** With `--dry-run`, it runs without its file, and says what it would write. */

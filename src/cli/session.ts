@@ -103,7 +103,7 @@ export class Session {
     if (hasCode(error, 'cancelled') && this.terminal.isClosed) {
       return;
     }
-    const code = isEtcdscopeError(error) ? error.code : error instanceof UsageError ? 'usage' : 'internal';
+    const code = classifyError(error);
     const all = this.opened?.all ?? [];
     // These errors have no endpoint by which they could name their source.
     const connectionId =
@@ -113,8 +113,7 @@ export class Session {
     const sentence = error instanceof UsageError ? error.message : plainSentence(named, { all });
     const message = [sentence, hints[code as ErrorCode]].join(' ').trim();
     this.terminal.warn(this.isJson ? JSON.stringify({ error: { code, message } }) : message);
-    this.exitCode =
-      code === 'key.notFound' ? exitCodes.failed : code === 'cancelled' ? exitCodes.interrupted : exitCodes.error;
+    this.exitCode = chooseExitCode(code);
   }
 
   /** Closes everything, and sets the exit code of the process. */
@@ -141,4 +140,18 @@ export class Session {
     this.isInterrupted = true;
     this.controller.abort();
   }
+}
+
+function classifyError(error: unknown): ErrorCode | 'usage' | 'internal' {
+  if (isEtcdscopeError(error)) {
+    return error.code;
+  }
+  return error instanceof UsageError ? 'usage' : 'internal';
+}
+
+function chooseExitCode(code: ErrorCode | 'usage' | 'internal'): number {
+  if (code === 'key.notFound') {
+    return exitCodes.failed;
+  }
+  return code === 'cancelled' ? exitCodes.interrupted : exitCodes.error;
 }

@@ -45,7 +45,7 @@ function divide(steps: readonly NodeStep[], run: string): readonly Block[] {
   const blocks: Block[] = [];
   for (const step of steps) {
     const commands = writeCommands(step, run);
-    const type = !commands ? 'manual' : step.kind === 'inspect' ? 'inspection' : isLocalStep(step) ? 'local' : 'node';
+    const type = commands ? chooseBlockType(step) : 'manual';
     const title = comment(describeNodeStep(step));
     // The title shows the reader what follows, and how far the script has come.
     const hasTitle = type === 'node' && commands?.length !== 0 && steps.some(({ kind }) => kind !== step.kind);
@@ -58,6 +58,13 @@ function divide(steps: readonly NodeStep[], run: string): readonly Block[] {
     }
   }
   return blocks;
+}
+
+function chooseBlockType(step: NodeStep): Block['type'] {
+  if (step.kind === 'inspect') {
+    return 'inspection';
+  }
+  return isLocalStep(step) ? 'local' : 'node';
 }
 
 function enforceOrder(blocks: readonly Block[]): void {

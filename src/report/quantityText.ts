@@ -40,9 +40,19 @@ function bytesText(bytes: number, language: string): string {
 
 /** Formats a number with more decimals the smaller it is, and large numbers without any. */
 function rounded(value: number, language: string): string {
-  const size = Math.abs(value);
-  const decimals = Number.isInteger(value) || size >= 100 ? 0 : size >= 10 ? 1 : size >= 0.1 ? 2 : 3;
+  const decimals = chooseDecimals(value);
   return formatOf(language, { maximumFractionDigits: decimals }).format(value);
+}
+
+function chooseDecimals(value: number): number {
+  const size = Math.abs(value);
+  if (Number.isInteger(value) || size >= 100) {
+    return 0;
+  }
+  if (size >= 10) {
+    return 1;
+  }
+  return size >= 0.1 ? 2 : 3;
 }
 
 type Options = Pick<Intl.NumberFormatOptions, 'style'> & { readonly maximumFractionDigits: number };

@@ -180,11 +180,23 @@ async function findCondition(store: EtcdStore, signal: AbortSignal): Promise<Clu
 /** Adds the path of the file to a TLS error. `core` knows the purpose of the file, but not its path. */
 function withPath(error: unknown, { tls }: ConnectionConfiguration): unknown {
   const field = hasCode(error, 'tls.badCertificateFile') ? error.facts.field : undefined;
-  const path =
-    field === 'ca' ? tls?.caFile : field === 'certificate' ? tls?.certificateFile : field === 'key' ? tls?.keyFile : '';
+  const path = findTlsFile(tls, field);
   return hasCode(error, 'tls.badCertificateFile') && path
     ? new EtcdscopeError(error.code, { ...error.facts, path }, { cause: error.cause })
     : error;
+}
+
+function findTlsFile(tls: ConnectionConfiguration['tls'], field: unknown): string | undefined {
+  switch (field) {
+    case 'ca':
+      return tls?.caFile;
+    case 'certificate':
+      return tls?.certificateFile;
+    case 'key':
+      return tls?.keyFile;
+    default:
+      return undefined;
+  }
 }
 
 /**

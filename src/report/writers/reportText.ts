@@ -206,11 +206,14 @@ function wrapWords(words: readonly string[], columns: number): readonly string[]
 }
 
 function plain(prose: Prose): string {
-  return prose
-    .map(part =>
-      oneLine(typeof part === 'string' ? terminalAdvice(part) : 'code' in part ? part.code : terminalName(part.strong)),
-    )
-    .join('');
+  return prose.map(part => oneLine(formatProsePart(part))).join('');
+}
+
+function formatProsePart(part: Prose[number]): string {
+  if (typeof part === 'string') {
+    return terminalAdvice(part);
+  }
+  return 'code' in part ? part.code : terminalName(part.strong);
 }
 
 function oneLine(text: string): string {

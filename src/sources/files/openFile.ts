@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, isEtcdscopeError } from '../../core/base/errors';
 import { removeLeftFolders } from '../../core/base/ownNames';
 import type { SnapshotStore } from '../../core/snapshot';
-import { isCompressed, readFormat } from '../../core/snapshot/archive/unpacking';
+import { isCompressed, type PackedFormat, readFormat } from '../../core/snapshot/archive/unpacking';
 import { openSnapshot } from '../../core/snapshot/openSnapshot';
 import { unpackKine } from './unpackKine';
 import { unpackArchivedSnapshot } from './unpackLog';
@@ -49,20 +49,23 @@ export async function openSnapshotFile(path: string, opening: FileOpening): Prom
  */
 export async function unpackDatabase(path: string, opening: FileOpening): Promise<UnpackedSnapshot | undefined> {
   const { unpackingDirectory } = opening;
-  const { format, content } = await readFormat(path);
-  const isPacked = isCompressed(format);
-  const unpack =
-    content === 'zip' || content === 'tar'
-      ? unpackArchivedSnapshot
-      : format === 'sqlite'
-        ? unpackKine
-        : isPacked && unpackSnapshot;
+  const unpack = chooseUnpacker(await readFormat(path));
   if (!unpack) {
     return undefined;
   }
   await removeLeftFolders(unpackingDirectory);
   const onProgress = stepProgress(opening, l10n.t('Unpacking…'), 0, unpackingShare);
   return unpack(path, unpackingDirectory, { ...opening, onProgress });
+}
+
+function chooseUnpacker({ format, content }: PackedFormat) {
+  if (content === 'zip' || content === 'tar') {
+    return unpackArchivedSnapshot;
+  }
+  if (format === 'sqlite') {
+    return unpackKine;
+  }
+  return isCompressed(format) ? unpackSnapshot : undefined;
 }
 
 /** Returns the listener for a step that is the part of the whole between `from` and `to`. */

@@ -16,7 +16,10 @@ export async function findCorruption(store: SnapshotStore, signal: AbortSignal):
     return 'cutOff';
   }
   const { digest, extraBytes } = await limiter.run(() => store.checkDigest({ signal }), signal);
+  const isCorrupted = digest === 'wrong' || extraBytes > 0;
   // A separate warning reports files that are written to while they are open.
-  const corruption = digest === 'wrong' ? 'wrongDigest' : extraBytes > 0 ? 'extended' : undefined;
-  return corruption && !(await store.hasChanged()) ? corruption : undefined;
+  if (!isCorrupted || (await store.hasChanged())) {
+    return undefined;
+  }
+  return digest === 'wrong' ? 'wrongDigest' : 'extended';
 }

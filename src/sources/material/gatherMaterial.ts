@@ -33,11 +33,10 @@ export function sourcesOfConnection({ ssh, kubectl, endpoints, file, tls }: Conn
   if (file) {
     return { paths: [file.path] };
   }
-  return ssh === undefined
-    ? kubectl
-      ? { pods: kubectl }
-      : { endpoints, login: { tls } }
-    : { hosts: [ssh], login: { tls } };
+  if (ssh !== undefined) {
+    return { hosts: [ssh], login: { tls } };
+  }
+  return kubectl ? { pods: kubectl } : { endpoints, login: { tls } };
 }
 
 /**

@@ -235,8 +235,12 @@ function parseEndpoints(
   path: string,
   report: Report,
 ): readonly string[] {
-  if (!Array.isArray(value) || value.length === 0) {
-    report(path, value === undefined ? 'missing' : Array.isArray(value) ? 'empty' : 'notAList', true);
+  if (!Array.isArray(value)) {
+    report(path, value === undefined ? 'missing' : 'notAList', true);
+    return [];
+  }
+  if (value.length === 0) {
+    report(path, 'empty', true);
     return [];
   }
   const items: readonly unknown[] = value;

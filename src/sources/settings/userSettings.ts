@@ -40,13 +40,7 @@ const servers = ['vscode', 'vscodium', 'cursor', 'windsurf']
  * scope `machine` are stored by the server.
  */
 async function usualFiles(): Promise<readonly string[]> {
-  const { env, platform } = process;
-  const folder =
-    platform === 'win32'
-      ? (env.APPDATA ?? homedir())
-      : platform === 'darwin'
-        ? join(homedir(), 'Library/Application Support')
-        : env.XDG_CONFIG_HOME || join(homedir(), '.config');
+  const folder = findConfigurationFolder();
   const users = [
     ...editors.map(editor => join(folder, editor, 'User')),
     join(homedir(), '.local/share/code-server/User'),
@@ -59,6 +53,17 @@ async function usualFiles(): Promise<readonly string[]> {
   );
   const remote = servers.map(server => join(homedir(), server, 'data/Machine'));
   return [...users, ...remote, ...profiles.flat()].map(each => join(each, 'settings.json'));
+}
+
+function findConfigurationFolder(): string {
+  const { env, platform } = process;
+  if (platform === 'win32') {
+    return env.APPDATA ?? homedir();
+  }
+  if (platform === 'darwin') {
+    return join(homedir(), 'Library/Application Support');
+  }
+  return env.XDG_CONFIG_HOME || join(homedir(), '.config');
 }
 
 /**

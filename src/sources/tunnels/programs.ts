@@ -102,8 +102,11 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
     const reasonOf = listen(child, call, tools);
     const code = await untilEnd(child, [signal, declined.signal]);
     throwIfAborted(signal);
-    if (code !== 0 || declined.signal.aborted) {
-      throw programError(call, declined.signal.aborted ? 'declined' : code === 'missing' ? code : reasonOf());
+    if (declined.signal.aborted) {
+      throw programError(call, 'declined');
+    }
+    if (code !== 0) {
+      throw programError(call, code === 'missing' ? code : reasonOf());
     }
   } finally {
     questions?.close();

@@ -22,10 +22,18 @@ import { keyFromInput, prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { connectedCluster } from '../shared/connections/connectedSource';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
+import { defineActionIds, type PageAction } from '../shared/panels/actionIds';
 import { capabilityReport } from '../shared/panels/capabilityReport';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
 import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
+
+/** The buttons of the report of `accessCapability`. */
+const accessActions = defineActionIds({
+  plain: ['key', 'enable', 'addUser', 'grant', 'deleteRole'],
+  indexed: ['revoke', 'user'],
+});
+type AccessAction = PageAction<typeof accessActions>;
 
 /** Shows users, roles and permissions, with the buttons that change them. */
 export function accessPage(services: Services): ReportKind<AccessReport> {
@@ -37,8 +45,12 @@ export function accessPage(services: Services): ReportKind<AccessReport> {
     tabTitle: name => l10n.t('Access: {0}', name),
     exported: { title: l10n.t('Export the Users and Roles'), suffix: 'access' },
     inspect: ({ configuration }) => read(configuration.id),
-    act: async (action, { connectionId, content }, show) => {
-      if (action === 'key') {
+    act: async (id, { connectionId, content }, show) => {
+      const action = accessActions.parse(id);
+      if (!action) {
+        return;
+      }
+      if (action.kind === 'key') {
         const key = await ask(l10n.t('Check a Key'), l10n.t('The key whose permissions to list'), prefixProblem);
         show({ ...(await read(connectionId)), key: keyFromInput(key) });
         return;
@@ -75,9 +87,11 @@ function chosen<Input extends ChosenChange['input']>(
   return { capability, input };
 }
 
-async function askChange(action: string, { access }: AccessReport): Promise<ChosenChange> {
-  const [kind, row] = action.split(' ');
-  switch (kind) {
+async function askChange(
+  action: Exclude<AccessAction, { kind: 'key' }>,
+  { access }: AccessReport,
+): Promise<ChosenChange> {
+  switch (action.kind) {
     case 'enable':
       return chosen(enableCapability, {});
     case 'addUser': {
@@ -114,11 +128,11 @@ async function askChange(action: string, { access }: AccessReport): Promise<Chos
       return chosen(deleteRoleCapability, { role: await choose(deleteRoleCapability.title, roles) });
     }
     case 'revoke': {
-      const { role, key, rangeEnd } = answered(grantsOf(access)[Number(row)]);
+      const { role, key, rangeEnd } = answered(grantsOf(access)[action.index]);
       return chosen(revokeCapability, { role, key: keyText(key), rangeEnd: rangeEnd && keyText(rangeEnd) });
     }
-    default: {
-      const [name, own] = answered([...access.users][Number(row)]);
+    case 'user': {
+      const [name, own] = answered([...access.users][action.index]);
       const roles = [...new Set([...own, ...access.roles.keys(), root])].map(role =>
         own.includes(role)
           ? ([l10n.t('Revoke Role {0}', shortened(role)), chosen(revokeRoleCapability, { name, role })] as const)
@@ -130,6 +144,8 @@ async function askChange(action: string, { access }: AccessReport): Promise<Chos
         [deleteUserCapability.title, chosen(deleteUserCapability, { name })],
       ]);
     }
+    default:
+      return action satisfies never;
   }
 }
 

@@ -29,7 +29,10 @@ export function shellOf(path: string): Shell {
   if (/^(?:pwsh|powershell)/.test(name)) {
     return 'powershell';
   }
-  return /^(?:bash|zsh)$/.test(name) ? 'bash' : /^(?:sh|dash|ash|ksh|fish)$/.test(name) ? 'posix' : 'other';
+  if (/^(?:bash|zsh)$/.test(name)) {
+    return 'bash';
+  }
+  return /^(?:sh|dash|ash|ksh|fish)$/.test(name) ? 'posix' : 'other';
 }
 
 /** Returns a command for a shell. Undefined if none is certain to do exactly this. */

@@ -78,7 +78,8 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
     run: async target => {
       const { connectionId, revision, paths: given } = isRecord(target) ? target : {};
       const { configuration } = services.connections.find(String(connectionId)) ?? {};
-      const known = configuration ? filesOf(configuration) : Array.isArray(given) ? given.map(String) : [];
+      const givenPaths: readonly unknown[] = Array.isArray(given) ? given : [];
+      const known = configuration ? filesOf(configuration) : givenPaths.map(String);
       const paths = known.length > 0 ? known : await askSources(services, []);
       const input = { at: revision === undefined ? undefined : String(revision) };
       // No connection can have this id.

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { allClustersText } from '../../capabilities/health/overview/clusterSummary';
+import { allClustersText, type Urgency } from '../../capabilities/health/overview/clusterSummary';
 import type { Disposable } from '../../core/base/disposable';
 import { commands } from '../../manifest/commands';
 import type { ClusterStatus } from '../shared/connections/clusterStatus';
@@ -23,12 +23,7 @@ export class AllClustersRow implements Disposable {
     this.shown = JSON.stringify(content);
     const { description, urgency } = content;
     const title = l10n.t('All Clusters');
-    const iconPath =
-      urgency === 'outage'
-        ? new vscode.ThemeIcon('error', new vscode.ThemeColor('list.errorForeground'))
-        : urgency === 'threat'
-          ? new vscode.ThemeIcon('warning', new vscode.ThemeColor('editorWarning.foreground'))
-          : new vscode.ThemeIcon('pulse');
+    const iconPath = chooseIcon(urgency);
     return {
       id: ' all clusters',
       label: title,
@@ -47,4 +42,14 @@ export class AllClustersRow implements Disposable {
     const { clusters } = this.status;
     return { description: allClustersText(clusters), urgency: clusters[0]?.urgency };
   }
+}
+
+function chooseIcon(urgency: Urgency | undefined): vscode.ThemeIcon {
+  if (urgency === 'outage') {
+    return new vscode.ThemeIcon('error', new vscode.ThemeColor('list.errorForeground'));
+  }
+  if (urgency === 'threat') {
+    return new vscode.ThemeIcon('warning', new vscode.ThemeColor('editorWarning.foreground'));
+  }
+  return new vscode.ThemeIcon('pulse');
 }

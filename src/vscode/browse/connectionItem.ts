@@ -14,7 +14,7 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
   const { configuration, state, browsedRevision } = connection;
   const item = new vscode.TreeItem(configuration.name, vscode.TreeItemCollapsibleState.Collapsed);
   item.id = nodeId(node);
-  item.iconPath = iconOf(configuration, problem ? 'outage' : browsedRevision === undefined ? state.kind : 'past');
+  item.iconPath = iconOf(configuration, chooseIconState(connection, problem));
   const marks = [...marksOf(connection), ...pastMark(browsedRevision)];
   const text = problem ?? stateText(connection);
   marks.splice(problem || state.kind === 'failed' ? 0 : marks.length, 0, text);
@@ -34,6 +34,13 @@ export function connectionItem(node: ConnectionNode, connection: Connection, pro
   ].join(' ');
   item.accessibilityInformation = { label: [configuration.name, l10n.t('connection'), ...marks].join(', ') };
   return item;
+}
+
+function chooseIconState({ state, browsedRevision }: Connection, problem: string | undefined): keyof typeof stateIcons {
+  if (problem) {
+    return 'outage';
+  }
+  return browsedRevision === undefined ? state.kind : 'past';
 }
 
 /** Returns true if keys can be written. Earlier revisions are always read-only. */

@@ -71,7 +71,10 @@ async function moveInto({ connections }: Services, dragged: TreeNode, onto: Tree
 }
 
 function keyOf(node: TreeNode): Uint8Array | undefined {
-  return node.kind === 'key' ? node.key : node.kind === 'prefix' ? node.prefix : undefined;
+  if (node.kind === 'key') {
+    return node.key;
+  }
+  return node.kind === 'prefix' ? node.prefix : undefined;
 }
 
 async function openFiles(dropped: vscode.DataTransfer): Promise<void> {

@@ -9,7 +9,7 @@ import { numberText } from '../../report/messageText';
 import { setStatusBarMessage, showInformationMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { focusedRows } from '../shared/targets/focusedRow';
-import { isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
+import { findKeyOrPrefix } from '../shared/targets/keyTarget';
 import type { KeyChange } from '../shared/writes/keyChanges';
 import type { ConnectionTree } from './connectionTree';
 import type { KeyspaceView } from './keyspaceView';
@@ -99,9 +99,11 @@ function isSnapshot({ connectionId }: TreeNode, { connections }: Services): bool
   return connections.find(connectionId)?.configuration.file !== undefined;
 }
 
+const copiedMessageMilliseconds = 2000;
+
 /** Copies keys, or the prefixes of directories, to the clipboard, one a line. Uses escapes if one is not valid UTF-8. */
 export async function copyKeys(rows: readonly unknown[]): Promise<void> {
-  const keys = rows.flatMap(row => (isKeyTarget(row) ? [row.key] : isPrefixTarget(row) ? [row.prefix] : []));
+  const keys = rows.map(findKeyOrPrefix).filter(key => key !== undefined);
   if (keys.length === 0) {
     askForRow();
     return;
@@ -113,7 +115,7 @@ export async function copyKeys(rows: readonly unknown[]): Promise<void> {
   } else {
     setStatusBarMessage(
       keys.length === 1 ? l10n.t('Key copied') : l10n.t('{0} keys copied', numberText(keys.length)),
-      2000,
+      copiedMessageMilliseconds,
     );
   }
 }

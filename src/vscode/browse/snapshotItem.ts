@@ -149,63 +149,74 @@ function notesOf(source: Source | undefined, isLog: boolean, textOf: (revision: 
   }
   const store = source.file;
   const { change, corruption } = source.integrity;
-  const { compactRevision, revision, damage } = store;
-  const [first] = damage.firstPages;
+  const { compactRevision, revision } = store;
   return [
     compactRevision > 0n
       ? l10n.t('Revisions {0} to {1} can be read.', numberText(compactRevision), numberText(revision))
       : l10n.t('Every revision up to {0} can be read.', numberText(revision)),
     l10n.t('Read-only: nothing can be written to a snapshot.'),
-    ...(store.recoveredLeaves > 0
-      ? [
-          l10n.t(
-            'The index of this file is missing, as after an interrupted copy. Its keys were recovered from the remaining pages: keys can be missing, outdated, or deleted long ago. Use a different copy.',
-          ),
-        ]
-      : first
-        ? [
-            l10n.t(
-              'Corrupted: {0}, starting with page {1}. Only the readable keys are shown. Use a different copy.',
-              damageText(store),
-              numberText(first.page),
-            ),
-          ]
-        : []),
+    ...describeDamage(store),
     ...(corruption ? [corruptionNotes()[corruption]] : []),
     ...(change ? [changeNotes()[change]] : []),
   ];
 }
 
+function describeDamage(store: SnapshotStore): string[] {
+  const [first] = store.damage.firstPages;
+  if (store.recoveredLeaves > 0) {
+    return [
+      l10n.t(
+        'The index of this file is missing, as after an interrupted copy. Its keys were recovered from the remaining pages: keys can be missing, outdated, or deleted long ago. Use a different copy.',
+      ),
+    ];
+  }
+  if (first) {
+    return [
+      l10n.t(
+        'Corrupted: {0}, starting with page {1}. Only the readable keys are shown. Use a different copy.',
+        damageText(store),
+        numberText(first.page),
+      ),
+    ];
+  }
+  return [];
+}
+
 /** Says what the log cannot show, because that matters when something seems to be missing. */
 function logNotes(log: WriteAheadLog, textOf: (revision: bigint) => string): string[] {
-  const { isIncomplete, completeSince, report } = log;
-  const { firstRevision, lastRevision, certain, likely } = report;
+  const { firstRevision, lastRevision, certain, likely } = log.report;
   return [
     ...problemsOf(log),
     certain === 0 && likely > 0
       ? l10n.t('All revisions are estimates and can be far too low: nothing in the log says with which one it begins.')
       : l10n.t('Every revision from {0} to {1} can be read.', textOf(firstRevision), textOf(lastRevision)),
-    ...(isIncomplete
-      ? [
-          report.isFromBackups
-            ? l10n.t(
-                'Keys that were last written before these backups are missing, because there is no full backup beside them. Copy it into the same folder, without a missing file in between, then open this file again.',
-              )
-            : l10n.t(
-                'Keys that were last written before the log begins are missing, unless the log changes them. To add them, open an older snapshot or the log of another member, then open this log again.',
-              ),
-        ]
-      : completeSince > 0n
-        ? [
-            l10n.t(
-              'Before revision {0}, keys can be missing that expired or were deleted together with others.',
-              numberText(completeSince),
-            ),
-          ]
-        : []),
+    ...describeMissingKeys(log),
     ...(certain > 0 && likely > 0 ? [l10n.t('The revisions of {0} changes are estimates.', numberText(likely))] : []),
     l10n.t('Read-only: nothing can be written to a log.'),
   ];
+}
+
+function describeMissingKeys({ isIncomplete, completeSince, report }: WriteAheadLog): string[] {
+  if (isIncomplete) {
+    return [
+      report.isFromBackups
+        ? l10n.t(
+            'Keys that were last written before these backups are missing, because there is no full backup beside them. Copy it into the same folder, without a missing file in between, then open this file again.',
+          )
+        : l10n.t(
+            'Keys that were last written before the log begins are missing, unless the log changes them. To add them, open an older snapshot or the log of another member, then open this log again.',
+          ),
+    ];
+  }
+  if (completeSince > 0n) {
+    return [
+      l10n.t(
+        'Before revision {0}, keys can be missing that expired or were deleted together with others.',
+        numberText(completeSince),
+      ),
+    ];
+  }
+  return [];
 }
 
 function corruptionNotes(): Readonly<Record<Corruption, string>> {

@@ -31,11 +31,7 @@ export async function askEndpoints(place: StepPlace, current: Reach, typed = '')
   const { endpoints, ssh, kubectl, tls } = current;
   // Behind a tunnel, an address is not that of this machine, which must not dial it to detect TLS.
   const isRemote = (ssh ?? kubectl ?? tls?.source) !== undefined;
-  const assumed = !isRemote
-    ? undefined
-    : endpoints.length === 0 || tls?.source || usesTls(endpoints)
-      ? 'https'
-      : 'http';
+  const assumed = isRemote ? assumeScheme(current) : undefined;
   let pasted: FoundCluster['draft'] | undefined;
   const answer = await askText({
     ...place,
@@ -61,6 +57,10 @@ export async function askEndpoints(place: StepPlace, current: Reach, typed = '')
     ...(ssh !== undefined && pasted?.tls?.caFile && { tls: { source: 'ssh', ...pasted.tls } }),
     endpoints: splitEndpoints(text),
   }));
+}
+
+function assumeScheme({ endpoints, tls }: Reach): Scheme {
+  return endpoints.length === 0 || tls?.source || usesTls(endpoints) ? 'https' : 'http';
 }
 
 function endpointsProblem(text: string): string | undefined {
@@ -114,8 +114,11 @@ async function withScheme(
   const [written] = writtenSchemes(parts);
   let scheme: Scheme | undefined;
   try {
-    scheme =
-      written === undefined ? (assumed ?? (await detectedScheme(parts))) : written === 'https' ? 'https' : 'http';
+    if (written === undefined) {
+      scheme = assumed ?? (await detectedScheme(parts));
+    } else {
+      scheme = written === 'https' ? 'https' : 'http';
+    }
   } catch (error) {
     return { problem: errorSentence(error, { all: [] }) };
   }
@@ -146,5 +149,8 @@ async function detectedScheme(parts: readonly string[]): Promise<Scheme | undefi
   const answers = await Promise.all(
     parts.slice(0, maxProbed).map(part => detectTls(part, { timeoutMilliseconds: detectionTimeout })),
   );
-  return answers.includes(true) ? 'https' : answers.includes(false) ? 'http' : undefined;
+  if (answers.includes(true)) {
+    return 'https';
+  }
+  return answers.includes(false) ? 'http' : undefined;
 }

@@ -84,18 +84,31 @@ export async function askWhere(
       }
       continue;
     }
-    const answer = await (where.value === 'direct'
-      ? askEndpoints(inner, kept, typed)
-      : where.value === 'ssh'
-        ? askThroughSsh(inner, kept, programs)
-        : where.value === 'kubectl'
-          ? askThroughKubectl(inner, kept, programs)
-          : where.value === 'talos'
-            ? askEndpoints(inner, { ...kept, tls: { source: 'talosctl' } })
-            : askAboutFound(inner, where.value));
+    const answer = await askRoute(inner, where.value, kept, typed, programs);
     if (answer !== 'back') {
       return mapAnswer(answer, reach => ({ ...nowhere, ...reach }));
     }
+  }
+}
+
+function askRoute(
+  place: StepPlace,
+  where: Exclude<Where, 'managed'>,
+  kept: Reach,
+  typed: string,
+  programs: ProgramTools,
+): Promise<Answer<Reach>> {
+  switch (where) {
+    case 'direct':
+      return askEndpoints(place, kept, typed);
+    case 'ssh':
+      return askThroughSsh(place, kept, programs);
+    case 'kubectl':
+      return askThroughKubectl(place, kept, programs);
+    case 'talos':
+      return askEndpoints(place, { ...kept, tls: { source: 'talosctl' } });
+    default:
+      return askAboutFound(place, where);
   }
 }
 

@@ -18,18 +18,14 @@ type Action = 'done' | 'source' | Field | `clear ${Field}`;
  */
 export async function askCertificates(place: StepPlace, draft: ConnectionDraft): Promise<FormAnswer<TlsDraft>> {
   let tls = draft.tls ?? {};
-  const otherSource = tls.source ?? (draft.ssh === undefined ? draft.kubectl && 'kubectl' : 'ssh');
+  const otherSource = tls.source ?? findTunnelSource(draft);
   const isPrivate =
     place.step !== undefined && !otherSource && !tls.caFile && (await hasPrivateAuthority(draft.endpoints));
   let active: Action = isPrivate ? 'caFile' : 'done';
   for (;;) {
     const answer: Answer<Action> = await askChoice<Action>({
       ...place,
-      placeholder: isHalfPair(tls)
-        ? l10n.t('A client certificate requires its key, and the reverse')
-        : isPrivate && !tls.caFile
-          ? l10n.t('This server requires its CA certificate, and usually a client certificate')
-          : l10n.t('Choose the files that the cluster requires, or continue'),
+      placeholder: choosePlaceholder(tls, isPrivate),
       choices: choicesOf(tls, otherSource !== undefined),
       active,
     });
@@ -41,15 +37,14 @@ export async function askCertificates(place: StepPlace, draft: ConnectionDraft):
     }
     active = answer.value;
     if (active === 'source') {
-      // The paths mean nothing in the other place.
-      tls = { serverName: tls.serverName, source: tls.source ? undefined : otherSource };
+      tls = toggleSource(tls, otherSource);
       continue;
     }
+    if (active === 'done' && !isHalfPair(tls)) {
+      return { value: tls };
+    }
     if (active === 'done') {
-      if (!isHalfPair(tls)) {
-        return { value: tls };
-      }
-      active = tls.keyFile === undefined ? 'keyFile' : 'certificateFile';
+      active = findMissingHalf(tls);
     }
     const wasComplete = isComplete(tls);
     tls = await change(tls, active, place.title);
@@ -57,12 +52,38 @@ export async function askCertificates(place: StepPlace, draft: ConnectionDraft):
       // The next step shows all fields, and leads back here.
       return { value: tls };
     }
-    if (active !== 'serverName' && isComplete(tls)) {
-      active = 'done';
-    } else if (isPrivate && active === 'caFile' && tls.caFile) {
-      active = 'certificateFile';
-    }
+    active = chooseNextRow(active, tls, isPrivate);
   }
+}
+
+function choosePlaceholder(tls: TlsDraft, isPrivate: boolean): string {
+  if (isHalfPair(tls)) {
+    return l10n.t('A client certificate requires its key, and the reverse');
+  }
+  if (isPrivate && !tls.caFile) {
+    return l10n.t('This server requires its CA certificate, and usually a client certificate');
+  }
+  return l10n.t('Choose the files that the cluster requires, or continue');
+}
+
+function findTunnelSource({ ssh, kubectl }: ConnectionDraft): TlsDraft['source'] {
+  return ssh === undefined ? kubectl && 'kubectl' : 'ssh';
+}
+
+function toggleSource(tls: TlsDraft, otherSource: TlsDraft['source']): TlsDraft {
+  // The paths mean nothing in the other place.
+  return { serverName: tls.serverName, source: tls.source ? undefined : otherSource };
+}
+
+function findMissingHalf(tls: TlsDraft): FileField {
+  return tls.keyFile === undefined ? 'keyFile' : 'certificateFile';
+}
+
+function chooseNextRow(changed: Action, tls: TlsDraft, isPrivate: boolean): Action {
+  if (changed !== 'serverName' && isComplete(tls)) {
+    return 'done';
+  }
+  return isPrivate && changed === 'caFile' && tls.caFile ? 'certificateFile' : changed;
 }
 
 /** Milliseconds. The server has just answered whether it uses TLS. */

@@ -80,15 +80,17 @@ export async function askColor(
   return mapAnswer(answer, color => ({ color: color === 'none' ? undefined : color }));
 }
 
+type DelimiterKind = 'common' | 'own' | 'flat';
+
 /** Asks for a delimiter. The answer is undefined for the delimiter in the settings, and empty for a flat list. */
 export async function askDelimiter(
   place: StepPlace,
   current: string | undefined,
 ): Promise<Answer<{ readonly delimiter: string | undefined }>> {
-  const kind = await askChoice<'common' | 'own' | 'flat'>({
+  const kind = await askChoice<DelimiterKind>({
     ...place,
     placeholder: l10n.t('Choose how keys are split into levels'),
-    active: current === undefined ? 'common' : current === '' ? 'flat' : 'own',
+    active: classifyDelimiter(current),
     choices: [
       { label: l10n.t('As in the Settings'), description: 'etcdscope.delimiter', value: 'common' },
       { label: l10n.t('Custom Delimiter…'), description: current || undefined, value: 'own' },
@@ -111,4 +113,11 @@ export async function askDelimiter(
       value === '' || value.length > maxLength ? l10n.t('Use 1 to {0} characters.', numberText(maxLength)) : undefined,
   });
   return mapAnswer(answer, delimiter => ({ delimiter }));
+}
+
+function classifyDelimiter(delimiter: string | undefined): DelimiterKind {
+  if (delimiter === undefined) {
+    return 'common';
+  }
+  return delimiter === '' ? 'flat' : 'own';
 }

@@ -72,29 +72,40 @@ export async function askConnection(
     if (chosen === 'stay') {
       continue;
     }
-    // A client certificate requires its key, and the reverse.
-    const isIncomplete = usesTls(current.endpoints) && isHalfPair(current.tls ?? {});
-    const action: Action = isIncomplete && (chosen === 'done' || chosen === 'test') ? 'tls' : chosen;
-    if (action === 'done') {
-      return { value: current };
-    }
-    if (action === 'more') {
-      showsAll = true;
-      selected = 'encryptionConfigurationFile';
-      continue;
-    }
-    if (action === 'test') {
-      selected = (await options.test(current)) ? 'done' : 'test';
-      continue;
-    }
-    selected = action === 'where' ? 'endpoints' : action;
-    const changed = await askField(action, current, options);
-    // Closing the input of a field does not close the form.
-    if (changed !== undefined && changed !== 'back') {
-      current = { ...current, ...('value' in changed ? changed.value : changed.backWith) };
-      selected = 'done';
+    const action = redirectIfIncomplete(chosen, current);
+    switch (action) {
+      case 'done':
+        return { value: current };
+      case 'more':
+        showsAll = true;
+        selected = 'encryptionConfigurationFile';
+        break;
+      case 'test':
+        selected = (await options.test(current)) ? 'done' : 'test';
+        break;
+      default:
+        [current, selected] = applyFieldAnswer(current, action, await askField(action, current, options));
     }
   }
+}
+
+function redirectIfIncomplete(chosen: Action, current: ConnectionDraft): Action {
+  // A client certificate requires its key, and the reverse.
+  const isIncomplete = usesTls(current.endpoints) && isHalfPair(current.tls ?? {});
+  return isIncomplete && (chosen === 'done' || chosen === 'test') ? 'tls' : chosen;
+}
+
+/** Returns the draft with the answer, and the row to select next. */
+function applyFieldAnswer(
+  current: ConnectionDraft,
+  field: Action,
+  answer: FormAnswer<Partial<ConnectionDraft>>,
+): readonly [draft: ConnectionDraft, selected: Action] {
+  // Closing the input of a field does not close the form.
+  if (answer === undefined || answer === 'back') {
+    return [current, field === 'where' ? 'endpoints' : field];
+  }
+  return [{ ...current, ...('value' in answer ? answer.value : answer.backWith) }, 'done'];
 }
 
 /** If a closed form has changes, asks whether to keep them. */
@@ -115,7 +126,10 @@ async function askAboutChanges(
     acceptLabel,
     discard,
   );
-  return answer === acceptLabel ? 'done' : answer === discard ? 'discard' : 'stay';
+  if (answer === acceptLabel) {
+    return 'done';
+  }
+  return answer === discard ? 'discard' : 'stay';
 }
 
 function choicesOf(
@@ -129,11 +143,7 @@ function choicesOf(
     detail: meaning,
   });
   const none = l10n.t('none');
-  const changes = draft.readOnly
-    ? l10n.t('Never (read-only)')
-    : draft.askBeforeFirstChange
-      ? l10n.t('Ask first')
-      : l10n.t('Allowed');
+  const changes = describeWritePolicy(draft);
   const first: (Choice<Action> | vscode.QuickPickItem)[] = [
     row('done', acceptLabel, 'check'),
     row('test', l10n.t('Test Connection'), 'pulse'),
@@ -187,6 +197,13 @@ function choicesOf(
       l10n.t('Connects as soon as the view is first shown'),
     ),
   ];
+}
+
+function describeWritePolicy(draft: ConnectionDraft): string {
+  if (draft.readOnly) {
+    return l10n.t('Never (read-only)');
+  }
+  return draft.askBeforeFirstChange ? l10n.t('Ask first') : l10n.t('Allowed');
 }
 
 function describeDelimiter(delimiter: string | undefined): string {

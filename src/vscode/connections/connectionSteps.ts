@@ -37,13 +37,12 @@ export function stepLines(
   if (error && failed < 0) {
     return [`✗ ${l10n.t('Credentials')}: ${errorSummary(error)}`];
   }
-  return shown.map(([, name, result], index) =>
-    index < failed
-      ? `✓ ${name}: ${shortened(String(result))}`
-      : error && index === failed
-        ? `✗ ${name}: ${errorSummary(error)}`
-        : `– ${name}: ${l10n.t('not tried')}`,
-  );
+  return shown.map(([, name, result], index) => {
+    if (index < failed) {
+      return `✓ ${name}: ${shortened(String(result))}`;
+    }
+    return error && index === failed ? `✗ ${name}: ${errorSummary(error)}` : `– ${name}: ${l10n.t('not tried')}`;
+  });
 }
 
 /** Returns the step at which an error occurs; undefined if the certificates could not be read, which precedes all steps. */
@@ -53,7 +52,10 @@ function stepOf({ code, facts: { reason, path, program } }: EtcdscopeError): Ste
   }
   if (code.startsWith('connection.tunnel')) {
     const isSignedIn = ['noForwarding', 'noPod', 'portTaken', 'forbidden'].includes(String(reason));
-    return reason === 'missing' ? 'program' : isSignedIn || reason === 'silent' ? 'network' : 'signIn';
+    if (reason === 'missing') {
+      return 'program';
+    }
+    return isSignedIn || reason === 'silent' ? 'network' : 'signIn';
   }
   if (code === 'tls.wrongHost') {
     return 'names';
@@ -61,7 +63,10 @@ function stepOf({ code, facts: { reason, path, program } }: EtcdscopeError): Ste
   if (/^tls\.|^connection\.(plaintextToTls|tlsToPlaintext)/.test(code)) {
     return 'tls';
   }
-  return code.startsWith('connection.') ? 'network' : code.startsWith('auth.') ? 'user' : 'read';
+  if (code.startsWith('connection.')) {
+    return 'network';
+  }
+  return code.startsWith('auth.') ? 'user' : 'read';
 }
 
 function tlsResult({ endpoints, tls, ssh, kubectl }: Reach): string {

@@ -43,12 +43,7 @@ export function importQuestion({ added, taken, marked, problems }: ConnectionImp
       .filter(Boolean)
       .join(' · ');
   return {
-    question:
-      added.length === 0
-        ? l10n.t('Nothing was imported: the file has no new connection that can be used.')
-        : added.length === 1
-          ? l10n.t('Add 1 connection?')
-          : l10n.t('Add {0} connections?', numberText(added.length)),
+    question: phraseQuestion(added.length),
     confirmLabel: l10n.t('Add'),
     consequences: [
       ...section(l10n.t('Consequences'), [
@@ -71,4 +66,14 @@ export function importQuestion({ added, taken, marked, problems }: ConnectionImp
       ),
     ],
   };
+}
+
+function phraseQuestion(added: number): string {
+  if (added === 0) {
+    return l10n.t('Nothing was imported: the file has no new connection that can be used.');
+  }
+  if (added === 1) {
+    return l10n.t('Add 1 connection?');
+  }
+  return l10n.t('Add {0} connections?', numberText(added));
 }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { diagnoseCapability, evidenceOf, lineAction } from '../../capabilities/diagnosis';
+import { diagnoseCapability, evidenceOf } from '../../capabilities/diagnosis';
 import { isRecord } from '../../core/base/isRecord';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { commands } from '../../manifest/commands';
@@ -10,6 +10,7 @@ import { gatherMaterial, sourcesOfConnection } from '../../sources/material/gath
 import { isDataDirectory } from '../../sources/material/localMaterial';
 import { programTools } from '../shared/connections/remotePrompts';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
+import { defineActionIds } from '../shared/panels/actionIds';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
 import { askMaterial, type ChosenMaterial, materialOfFiles } from './askMaterial';
@@ -24,13 +25,13 @@ interface Diagnosed {
 
 /** The id of the one tab for material that belongs to no connection. No connection can have it. */
 const looseId = ':diagnosis';
-const addAction = 'add';
 
-const plans = {
-  members: commands.showDashboard,
-  freeSpace: commands.freeSpace,
-  restore: commands.planRestore,
-} as const;
+/** All but `add` are buttons of the report of `diagnoseCapability`. */
+const diagnosisActions = defineActionIds({
+  plain: ['add', 'repair', 'rebuild', 'restore', 'members', 'freeSpace'],
+  indexed: ['line'],
+  separator: ':',
+});
 
 export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
   /** What each open tab shows. */
@@ -74,33 +75,47 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
     },
     view: ({ content, takenAt }) => {
       const report = diagnoseCapability.report(content.diagnosis);
-      const add = { id: addAction, label: l10n.t('Add Logs or Files…'), isPrimary: report.verdict.level === 'warning' };
+      const add = {
+        id: diagnosisActions.format({ kind: 'add' }),
+        label: l10n.t('Add Logs or Files…'),
+        isPrimary: report.verdict.level === 'warning',
+      };
       return { ...report, takenAt, actions: [...report.actions, add] };
     },
     run: async (target, selected) => {
       const material = await materialOf(target, selected);
       return material && diagnose(material);
     },
-    act: async (action, { content, connectionId }, change) => {
-      if (action.startsWith(lineAction)) {
-        await openLine(content, Number(action.slice(lineAction.length)));
-      } else if (action === addAction) {
-        const more = await askMaterial(services);
-        await (more && diagnose(joined(content.material, more)).then(result => change(result.content)));
-      } else if (action === 'repair') {
-        await vscode.commands.executeCommand(commands.repair, { hosts: content.material.hosts });
-      } else if (action === 'rebuild') {
-        const paths = content.material.paths ?? [];
-        const areDirectories = await Promise.all(paths.map(isDataDirectory));
-        await vscode.commands.executeCommand(commands.rebuildSnapshot, {
-          paths: paths.filter((_, at) => areDirectories[at]),
-        });
-      } else {
-        const isAboutConnection = action !== 'restore' && connectionId !== looseId;
-        await vscode.commands.executeCommand(
-          plans[action as keyof typeof plans],
-          ...(isAboutConnection ? [{ connectionId }] : []),
-        );
+    act: async (id, { content, connectionId }, change) => {
+      const action = diagnosisActions.parse(id);
+      if (!action) {
+        return undefined;
+      }
+      const targets = connectionId === looseId ? [] : [{ connectionId }];
+      switch (action.kind) {
+        case 'line':
+          return openLine(content, action.index);
+        case 'add': {
+          const more = await askMaterial(services);
+          return more && diagnose(joined(content.material, more)).then(result => change(result.content));
+        }
+        case 'repair':
+          return vscode.commands.executeCommand(commands.repair, { hosts: content.material.hosts });
+        case 'rebuild': {
+          const paths = content.material.paths ?? [];
+          const areDirectories = await Promise.all(paths.map(isDataDirectory));
+          return vscode.commands.executeCommand(commands.rebuildSnapshot, {
+            paths: paths.filter((_, at) => areDirectories[at]),
+          });
+        }
+        case 'restore':
+          return vscode.commands.executeCommand(commands.planRestore);
+        case 'members':
+          return vscode.commands.executeCommand(commands.showDashboard, ...targets);
+        case 'freeSpace':
+          return vscode.commands.executeCommand(commands.freeSpace, ...targets);
+        default:
+          return action satisfies never;
       }
     },
     closed: ({ connectionId, content }) => {

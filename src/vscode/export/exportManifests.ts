@@ -19,6 +19,7 @@ import { askForFile, writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
 import {
   type ConnectionTarget,
+  findKeyOrPrefix,
   isConnectionTarget,
   isKeysTarget,
   isKeyTarget,
@@ -133,11 +134,14 @@ async function choiceOfSecrets({ count, secrets }: ManifestList): Promise<'inclu
   );
   const choices = secrets < count ? [leaveOut, include] : [include];
   const chosen = await showWarningMessage(message, { modal: true, detail }, ...choices);
-  return chosen === include ? 'included' : chosen === leaveOut ? 'leftOut' : undefined;
+  if (chosen === include) {
+    return 'included';
+  }
+  return chosen === leaveOut ? 'leftOut' : undefined;
 }
 
 function nameOf({ connections }: Services, target: ConnectionTarget): string {
-  const bytes = isKeyTarget(target) ? target.key : isPrefixTarget(target) ? target.prefix : emptyBytes;
+  const bytes = findKeyOrPrefix(target) ?? emptyBytes;
   const name = bytes.length === 0 ? undefined : lastSegment(bytes);
   return shortened(name || (connections.find(target.connectionId)?.configuration.name ?? 'objects'));
 }

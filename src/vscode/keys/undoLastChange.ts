@@ -38,7 +38,7 @@ import { followKeys } from './followEditors';
  * written. The key binding of the etcd view passes `focused`: then it is the last one of the connection whose row has the focus.
  */
 export async function undoLastChange(services: Services, given: unknown): Promise<void> {
-  const { connections, keyChanges, log } = services;
+  const { connections, log } = services;
   const recentWrites = await services.recentWrites();
   const isLast = given === undefined || given === 'focused';
   const chosen = isLast ? await lastWrite(services, recentWrites, given === 'focused') : (given as RecentWrite);
@@ -58,7 +58,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     }
     return;
   }
-  const { connectionId, generation, range, revision } = write;
+  const { connectionId, range, revision } = write;
   const configuration = connections.find(connectionId)?.configuration;
   if (!configuration) {
     void showInformationMessage(l10n.t('The last change cannot be undone: its connection was removed.'));
@@ -70,7 +70,18 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     recentWrites.add(write);
     return;
   }
-  let result: UndoResult;
+  const result = await runUndo(services, recentWrites, write);
+  const isWhole = result.conflicts + result.failed + result.unknown === 0 && !result.reason && !result.isCancelled;
+  if (!isWhole) {
+    keepRest(recentWrites, write, result);
+  }
+  log.info(`Undid revision ${revision} on ${connectionId}: ${result.restored} keys, ${result.conflicts} conflicts`);
+  await reportUndo(services, write, result, isWhole);
+}
+
+async function runUndo(services: Services, recentWrites: RecentWrites, write: RecentWrite): Promise<UndoResult> {
+  const { connections, keyChanges } = services;
+  const { connectionId, generation, range } = write;
   try {
     const store = await liveStore(connections, connectionId);
     // Connecting shows whether this is still the cluster that was written to.
@@ -82,7 +93,7 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     await withCancellableProgress(title, (_report, signal) =>
       confirmHazards(services, connectionId, writes, { signal }),
     );
-    result = await withCancellableProgress(title, (_report, signal) =>
+    return await withCancellableProgress(title, (_report, signal) =>
       journaled(store, journalOf(write, title), () => takeBack(services, store, write, { states, signal })),
     );
   } catch (error) {
@@ -97,9 +108,12 @@ export async function undoLastChange(services: Services, given: unknown): Promis
       keyChanges.fire({ connectionId, ...prefixRange(write.move.request.from) });
     }
   }
-  const isWhole = result.conflicts + result.failed + result.unknown === 0 && !result.reason && !result.isCancelled;
+}
+
+/** Offers what was not undone as a change that can be undone later. */
+function keepRest(recentWrites: RecentWrites, write: RecentWrite, result: UndoResult): void {
   const isToContinue = result.isCancelled || (result.reason && result.withoutOwner);
-  if (!isWhole && (result.restored > 0 || isToContinue || !write.isRest)) {
+  if (result.restored > 0 || isToContinue || !write.isRest) {
     // The former values are not lost: the user can remove what is in the way. Other changes come first, and nothing is offered for ever.
     const moved = Math.max(0, (write.move?.report.moved ?? 0) - result.restored);
     const { rewrite } = write;
@@ -113,7 +127,11 @@ export async function undoLastChange(services: Services, given: unknown): Promis
     };
     recentWrites.addRest(write, rest, isToContinue ? 'first' : 'last');
   }
-  log.info(`Undid revision ${revision} on ${connectionId}: ${result.restored} keys, ${result.conflicts} conflicts`);
+}
+
+async function reportUndo(services: Services, write: RecentWrite, result: UndoResult, isWhole: boolean): Promise<void> {
+  const { connections } = services;
+  const { connectionId } = write;
   const show = isWhole ? showInformationMessage : showWarningMessage;
   const reason = result.reason && errorSentence(result.reason, connections);
   const replaced = (write.applied ?? []).flatMap(({ change: { key, value } }) => (value ? [{ key, value }] : []));

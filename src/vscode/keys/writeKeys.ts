@@ -5,6 +5,7 @@ import { type KeyWrites, keyWrites, type LeaseTimes, leaseWords, type WritingTex
 import { emptyBytes, equalBytes } from '../../core/base/bytes';
 import { yieldIfDue } from '../../core/base/yieldIfDue';
 import { keyText } from '../../core/keyspace/keyText';
+import type { DescribedChange } from '../../core/kubernetes/diff';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { DesiredKey, PlannedChange } from '../../core/writes/changePlan';
 import { changeWords, unreadText } from '../../report/changeWords';
@@ -59,12 +60,16 @@ async function changeLines(
     await yieldIfDue();
     const { key, before, value } = change;
     const described = describeChange({ key, ...(before && { before: before.value }), after: value }, etcdPrefixes);
-    const isSameValue = before && !before.isValueMissing && value && equalBytes(before.value, value);
-    const words = [
-      before?.isValueMissing ? unreadText() : isSameValue ? undefined : changeWords(described),
-      leaseWords(change, leases),
-    ];
+    const words = [describeValueChange(change, described), leaseWords(change, leases)];
     lines.push(`${before ? '~' : '+'} ${keyText(key)}  ${words.filter(Boolean).join(' · ')}`.trimEnd());
   }
   return [...lines, ...andMore(changes.length - maxListed)];
+}
+
+function describeValueChange({ before, value }: PlannedChange, described: DescribedChange): string | undefined {
+  if (before?.isValueMissing) {
+    return unreadText();
+  }
+  const isSameValue = before && value && equalBytes(before.value, value);
+  return isSameValue ? undefined : changeWords(described);
 }

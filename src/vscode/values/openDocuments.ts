@@ -59,14 +59,16 @@ export function hasEditor(uri: string): boolean {
 export function isOpenAsNotebook(uri: string): boolean {
   const tabs = vscode.window.tabGroups.all.flatMap(group => group.tabs);
   return tabs.some(({ input }) => {
-    const shown =
-      input instanceof vscode.TabInputNotebook
-        ? [input.uri]
-        : input instanceof vscode.TabInputNotebookDiff
-          ? [input.original, input.modified]
-          : [];
+    const shown = listNotebookUris(input);
     return shown.some(each => each.toString() === uri);
   });
+}
+
+function listNotebookUris(input: unknown): readonly vscode.Uri[] {
+  if (input instanceof vscode.TabInputNotebook) {
+    return [input.uri];
+  }
+  return input instanceof vscode.TabInputNotebookDiff ? [input.original, input.modified] : [];
 }
 
 /** Returns the files that a tab shows as text. */

@@ -12,7 +12,7 @@ import { showQuickPick } from '../shared/dialogs/dialogs';
 import { pickKey } from '../shared/keyPicker/keyPicker';
 import type { Services } from '../shared/services';
 import { selectedTarget } from '../shared/targets/commandTarget';
-import { isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
+import { findKeyOrPrefix, isConnectionTarget, isKeyTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 import { targetFromUri } from '../shared/targets/keyUri';
 import { rangeOfRow } from '../shared/targets/selectedRows';
 import { scopeText, type WatchScope } from './watchScope';
@@ -43,7 +43,7 @@ function suggestedPrefix(services: Services, connectionId: string): Uint8Array {
   if (target?.connectionId !== connectionId) {
     return emptyBytes;
   }
-  return isKeyTarget(target) ? target.key : isPrefixTarget(target) ? target.prefix : emptyBytes;
+  return findKeyOrPrefix(target) ?? emptyBytes;
 }
 
 /** Milliseconds to wait for the permissions of the user. During an outage, a watch can be started without them. */

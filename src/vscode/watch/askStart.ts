@@ -91,11 +91,10 @@ async function askRevision(
           ),
     validateInput: text => {
       const time = parseTime(text);
-      return time !== undefined
-        ? timeProblem(time, timed)
-        : parseRevision(text) === undefined
-          ? l10n.t('A revision is a whole number above 0.')
-          : undefined;
+      if (time !== undefined) {
+        return timeProblem(time, timed);
+      }
+      return parseRevision(text) === undefined ? l10n.t('A revision is a whole number above 0.') : undefined;
     },
   });
   const time = parseTime(typed ?? '');

@@ -28,10 +28,14 @@ export async function eventDetails(
   const described = await describeOpened(entry, tools, maxFields, etcdPrefixes);
   const { change } = described ?? {};
   const fields = change?.what === 'fields' ? change.fields : [];
+  let summary = '';
+  if (fields.length === 0) {
+    summary = whole ? summaryOf(described) : unreadText();
+  }
   return {
     key: keyText(entry.key.subarray(0, maxKeyBytes)),
     facts: [...factsOf(entry), ...writerFacts(originOf(entry, described, tools))],
-    summary: fields.length > 0 ? '' : whole ? summaryOf(described) : unreadText(),
+    summary,
     fields: fields.map(field => fieldView(field)),
     omitted: change?.what === 'fields' ? change.omitted : 0,
     isPinned,

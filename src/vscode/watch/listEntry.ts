@@ -93,15 +93,14 @@ export function entryOfEvent(
   { id, time, isEarlier }: Arrival,
   etcdPrefixes: EtcdPrefixes,
 ): EventEntry {
-  const { type, key, value, modRevision, createRevision, version, lease, previous } = event;
+  const { key, value, modRevision, createRevision, version, lease, previous } = event;
   return {
     kind: 'event',
     id,
     time,
     isEarlier,
     isRenewal: isRenewal(event, etcdPrefixes),
-    // etcd counts the writes of a key from 1. The count starts over if a key is deleted and created again.
-    change: type === 'delete' ? 'deleted' : version === 1n ? 'created' : 'updated',
+    change: classifyChange(event),
     key,
     modRevision,
     createRevision,
@@ -113,6 +112,14 @@ export function entryOfEvent(
     after: value,
     hasDroppedValues: false,
   };
+}
+
+function classifyChange({ type, version }: WatchEvent): EventEntry['change'] {
+  if (type === 'delete') {
+    return 'deleted';
+  }
+  // etcd counts the writes of a key from 1. The count starts over if a key is deleted and created again.
+  return version === 1n ? 'created' : 'updated';
 }
 
 /** The maximum length of a name in characters. A key can be larger than a megabyte. */

@@ -42,17 +42,20 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
     },
     'encryption.badKeyName': {
       summary: l10n.t('bad key name'),
-      sentence: ({ fact }) =>
-        fact('reason') === 'inUse'
-          ? l10n.t('The EncryptionConfiguration already has a key with this name. Choose a different name.')
-          : fact('reason') === 'twice'
-            ? l10n.t(
-                'The EncryptionConfiguration has two keys with the name {keyName}, so nothing shows which of them an object has. Create a new key with a different name.',
-                { keyName: fact('keyName') ?? '' },
-              )
-            : l10n.t(
-                'A key name can have up to 63 letters, digits, dots, dashes and underscores, and must begin with a letter or digit.',
-              ),
+      sentence: ({ fact }) => {
+        if (fact('reason') === 'inUse') {
+          return l10n.t('The EncryptionConfiguration already has a key with this name. Choose a different name.');
+        }
+        if (fact('reason') === 'twice') {
+          return l10n.t(
+            'The EncryptionConfiguration has two keys with the name {keyName}, so nothing shows which of them an object has. Create a new key with a different name.',
+            { keyName: fact('keyName') ?? '' },
+          );
+        }
+        return l10n.t(
+          'A key name can have up to 63 letters, digits, dots, dashes and underscores, and must begin with a letter or digit.',
+        );
+      },
     },
     'encryption.malformed': {
       summary: l10n.t('invalid encrypted value'),
@@ -117,14 +120,7 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
         const key = keyOf(fact);
         const reason = fact('reason');
         return sentences(
-          reason === 'badPadding'
-            ? l10n.t('The value cannot be decrypted with {key}: its padding is wrong.', { key })
-            : reason === 'noObject'
-              ? l10n.t(
-                  'The value cannot be decrypted with {key}: the result is not in a format that an API server stores.',
-                  { key },
-                )
-              : l10n.t('The value cannot be decrypted with {key}: its authentication tag is wrong.', { key }),
+          describeDecryptionFailure(key, reason),
           reason === 'badPadding' || reason === 'noObject'
             ? l10n.t('Either this is a different key with the same name, or the value was modified.')
             : l10n.t(
@@ -152,6 +148,19 @@ export function encryptionTexts(): ErrorTexts<'encryption'> {
       sentence: subject => kmsFailure(keyOf(subject.fact), subject),
     },
   };
+}
+
+function describeDecryptionFailure(key: string, reason: string | undefined): string {
+  if (reason === 'badPadding') {
+    return l10n.t('The value cannot be decrypted with {key}: its padding is wrong.', { key });
+  }
+  if (reason === 'noObject') {
+    return l10n.t(
+      'The value cannot be decrypted with {key}: the result is not in a format that an API server stores.',
+      { key },
+    );
+  }
+  return l10n.t('The value cannot be decrypted with {key}: its authentication tag is wrong.', { key });
 }
 
 /** Returns the text for a reason from core/etcd/kms or core/encryption. */

@@ -17,20 +17,24 @@ export function storeTexts(): ErrorTexts<
     },
     'store.readOnly': {
       summary: l10n.t('read-only'),
-      sentence: ({ cluster, fact }) =>
-        fact('reason') === 'snapshot'
-          ? l10n.t('Nothing was written: {cluster} is a snapshot file, which cannot be changed.', { cluster })
-          : fact('reason') === 'kine'
-            ? kineSentence(cluster)
-            : fact('protectedBy') !== undefined
-              ? l10n.t(
-                  "Nothing was written: the connection '{0}' leads to the same cluster, and is read-only.",
-                  fact('protectedBy') ?? '',
-                )
-              : l10n.t(
-                  'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
-                  { cluster },
-                ),
+      sentence: ({ cluster, fact }) => {
+        if (fact('reason') === 'snapshot') {
+          return l10n.t('Nothing was written: {cluster} is a snapshot file, which cannot be changed.', { cluster });
+        }
+        if (fact('reason') === 'kine') {
+          return kineSentence(cluster);
+        }
+        if (fact('protectedBy') !== undefined) {
+          return l10n.t(
+            "Nothing was written: the connection '{0}' leads to the same cluster, and is read-only.",
+            fact('protectedBy') ?? '',
+          );
+        }
+        return l10n.t(
+          'Nothing was written: the connection {cluster} is read-only. To allow writes, run Edit Connection.',
+          { cluster },
+        );
+      },
     },
     'key.notFound': {
       summary: l10n.t('key not found'),
@@ -231,24 +235,27 @@ export function storeTexts(): ErrorTexts<
     },
     'request.tooLarge': {
       summary: l10n.t('too large'),
-      sentence: ({ cluster, key, fact }) =>
-        fact('reason') === 'proxy'
-          ? l10n.t(
-              '{key} was not written: a proxy before {cluster} refused its size (HTTP 413). Raise the limit of the proxy, such as client_max_body_size of nginx, or connect to a member.',
-              { key, cluster },
-            )
-          : fact('reason') === 'operations'
-            ? l10n.t(
-                'Nothing was changed: {cluster} accepts fewer operations in a transaction than this requires. Raise its --max-txn-ops.',
-                { cluster },
-              )
-            : sentences(
-                l10n.t('{key} was not written: it is larger than {cluster} accepts.', { key, cluster }),
-                ending(fact('size'), size => l10n.t('It has {size} bytes.', { size })),
-                ending(fact('operations'), operations => l10n.t('It takes {operations} operations.', { operations })),
-                ending(fact('limit'), limit => l10n.t('The limit is {limit}.', { limit })) ??
-                  l10n.t('The limit is 1.5 MiB unless etcd runs with another --max-request-bytes.'),
-              ),
+      sentence: ({ cluster, key, fact }) => {
+        if (fact('reason') === 'proxy') {
+          return l10n.t(
+            '{key} was not written: a proxy before {cluster} refused its size (HTTP 413). Raise the limit of the proxy, such as client_max_body_size of nginx, or connect to a member.',
+            { key, cluster },
+          );
+        }
+        if (fact('reason') === 'operations') {
+          return l10n.t(
+            'Nothing was changed: {cluster} accepts fewer operations in a transaction than this requires. Raise its --max-txn-ops.',
+            { cluster },
+          );
+        }
+        return sentences(
+          l10n.t('{key} was not written: it is larger than {cluster} accepts.', { key, cluster }),
+          ending(fact('size'), size => l10n.t('It has {size} bytes.', { size })),
+          ending(fact('operations'), operations => l10n.t('It takes {operations} operations.', { operations })),
+          ending(fact('limit'), limit => l10n.t('The limit is {limit}.', { limit })) ??
+            l10n.t('The limit is 1.5 MiB unless etcd runs with another --max-request-bytes.'),
+        );
+      },
     },
     'call.timeout': {
       summary: l10n.t('no answer in time'),
@@ -267,23 +274,27 @@ export function storeTexts(): ErrorTexts<
     },
     'call.unsupported': {
       summary: l10n.t('not supported'),
-      sentence: ({ cluster, fact }) =>
-        fact('reason') === 'kine'
-          ? fact('limit') === undefined
-            ? kineSentence(cluster)
-            : l10n.t('{cluster} is kine, which lists whole directories only, and this one has too many keys.', {
-                cluster,
-              })
-          : fact('server') === 'etcdserver: rpc not supported for learner'
-            ? l10n.t(
-                'The endpoint of {cluster} belongs to a learner, which does not serve clients until it is promoted. Add the endpoint of a voting member to the connection.',
-                { cluster },
-              )
-            : sentences(
-                l10n.t('{cluster} does not support this call.', { cluster }),
-                reportedReason(fact('server')),
-                l10n.t('It requires a newer version of etcd, or is blocked by a proxy.'),
-              ),
+      sentence: ({ cluster, fact }) => {
+        if (fact('reason') === 'kine') {
+          if (fact('limit') === undefined) {
+            return kineSentence(cluster);
+          }
+          return l10n.t('{cluster} is kine, which lists whole directories only, and this one has too many keys.', {
+            cluster,
+          });
+        }
+        if (fact('server') === 'etcdserver: rpc not supported for learner') {
+          return l10n.t(
+            'The endpoint of {cluster} belongs to a learner, which does not serve clients until it is promoted. Add the endpoint of a voting member to the connection.',
+            { cluster },
+          );
+        }
+        return sentences(
+          l10n.t('{cluster} does not support this call.', { cluster }),
+          reportedReason(fact('server')),
+          l10n.t('It requires a newer version of etcd, or is blocked by a proxy.'),
+        );
+      },
     },
     'call.failed': {
       summary: l10n.t('etcd reports an error'),

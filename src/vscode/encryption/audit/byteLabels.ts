@@ -88,8 +88,18 @@ function printableText(text: string): string {
   return keyText(bytesFromText(text));
 }
 
+/** The values of `EncryptedDEKSourceType` in KMS v2. */
+const dekSourceTypes = { aesGcmKey: 0, hkdfSeed: 1 } as const;
+
 function dekSourceMeaning(type: number): string {
-  return type === 0 ? l10n.t('AES-GCM key') : type === 1 ? l10n.t('seed for HKDF-SHA256') : l10n.t('unknown');
+  switch (type) {
+    case dekSourceTypes.aesGcmKey:
+      return l10n.t('AES-GCM key');
+    case dekSourceTypes.hkdfSeed:
+      return l10n.t('seed for HKDF-SHA256');
+    default:
+      return l10n.t('unknown');
+  }
 }
 
 function partNames(): Readonly<Record<EnvelopePartName, string>> {

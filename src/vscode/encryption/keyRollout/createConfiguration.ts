@@ -149,7 +149,10 @@ async function firstDraft(connections: readonly Connection[], own?: Connection):
     rotate,
     create,
   );
-  return answer === rotate ? rotationDraft(own) : answer === create ? newDraft(own) : undefined;
+  if (answer === rotate) {
+    return rotationDraft(own);
+  }
+  return answer === create ? newDraft(own) : undefined;
 }
 
 async function newDraft(own?: Connection): Promise<Draft | undefined> {
@@ -265,8 +268,7 @@ async function askProvider(
       isAuthenticated ? l10n.t('detects modified values') : l10n.t('does not detect modified values'),
       ...(maxWrites === undefined ? [] : [l10n.t('requires a new key every {0} writes', numberText(maxWrites))]),
     ];
-    const description =
-      provider === current ? l10n.t('current provider') : index === 0 ? l10n.t('recommended') : undefined;
+    const description = describeProvider(provider, index, current);
     return { label: provider, provider, detail: facts.join('; '), ...(description && { description }) };
   });
   const kms = {
@@ -280,6 +282,13 @@ async function askProvider(
   return chosen?.provider === 'kms' ? askPlugin(taken) : chosen?.provider;
 }
 
+function describeProvider(provider: LocalProviderKind, index: number, current: string | undefined): string | undefined {
+  if (provider === current) {
+    return l10n.t('current provider');
+  }
+  return index === 0 ? l10n.t('recommended') : undefined;
+}
+
 async function askPlugin(taken: readonly string[]): Promise<KmsPlugin | undefined> {
   const name = await showInputBox({
     title: title(),
@@ -287,12 +296,15 @@ async function askPlugin(taken: readonly string[]): Promise<KmsPlugin | undefine
       'A name for the plugin. It is part of every value that is encrypted with it, and cannot be changed later.',
     ),
     placeHolder: 'my-kms',
-    validateInput: text =>
-      taken.includes(text)
-        ? l10n.t('The file already has a plugin with this name.')
-        : /^[A-Za-z0-9][A-Za-z0-9._-]{0,59}$/.test(text)
-          ? undefined
-          : l10n.t('Use letters, digits, dots and hyphens.'),
+    validateInput: text => {
+      if (taken.includes(text)) {
+        return l10n.t('The file already has a plugin with this name.');
+      }
+      if (/^[A-Za-z0-9][A-Za-z0-9._-]{0,59}$/.test(text)) {
+        return undefined;
+      }
+      return l10n.t('Use letters, digits, dots and hyphens.');
+    },
   });
   const endpoint =
     name &&

@@ -45,6 +45,7 @@ import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { askForFile } from '../../shared/dialogs/saveText';
 import { pickKey } from '../../shared/keyPicker/keyPicker';
+import { defineActionIds, type PageAction } from '../../shared/panels/actionIds';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
@@ -76,6 +77,12 @@ interface ShownOutage {
   readonly sentence: string;
   readonly journal: readonly JournalEntry[];
 }
+
+const storyActions = defineActionIds({
+  plain: ['story', 'more', 'refresh', 'filter', 'audit', 'fetch', 'wal', 'before'],
+  indexed: ['line', 'open', 'diff'],
+});
+type StoryAction = PageAction<typeof storyActions>;
 
 const { title } = whatChangedCapability;
 /** The number of lines after Show More Lines. */
@@ -150,8 +157,9 @@ function storyPage(
       })),
     },
     view: ({ content, name }) => ('story' in content ? viewOf(content) : outageView(content, name)),
-    act: async (action, { connectionId, content }, change) => {
-      const next = 'story' in content ? await act(services, action, connectionId, content) : undefined;
+    act: async (id, { connectionId, content }, change) => {
+      const action = storyActions.parse(id);
+      const next = action && 'story' in content ? await act(services, action, connectionId, content) : undefined;
       if (next) {
         change(next);
       }
@@ -162,12 +170,11 @@ function storyPage(
 /** Returns what the tab shows next, if that is different. */
 async function act(
   services: Services,
-  action: string,
+  action: StoryAction,
   connectionId: string,
   content: ShownStory,
 ): Promise<ShownStory | undefined> {
   const { story, opened, input, sourceId } = content;
-  const [name, index] = action.split(' ');
   const again = async (changed: StoryInput | undefined) => {
     const next = changed && (await read(services, connectionId, { ...content, input: changed }));
     const since = next?.story.since ?? 0n;
@@ -177,10 +184,11 @@ async function act(
     );
     return !isLoss || (await showWarningMessage(question, { modal: true }, l10n.t('Replace Page'))) ? next : undefined;
   };
-  switch (name) {
+  switch (action.kind) {
     case 'line':
+      return { ...content, opened: story.lines[action.index] };
     case 'story':
-      return { ...content, opened: story.lines[Number(index)] };
+      return { ...content, opened: undefined };
     case 'more':
       return again({ ...input, limit: moreLines, all: true });
     case 'refresh':
@@ -194,7 +202,7 @@ async function act(
     case 'wal':
       return read(services, connectionId, { ...content, sourceId: content.wal?.id ?? sourceId });
     case 'open': {
-      const { cause, revision } = story.lines[Number(index)] ?? {};
+      const { cause, revision } = story.lines[action.index] ?? {};
       await (cause &&
         vscode.commands.executeCommand(
           'vscode.open',
@@ -203,17 +211,19 @@ async function act(
       return undefined;
     }
     case 'diff': {
-      const write = opened?.firstWrites[Number(index)];
+      const write = opened?.firstWrites[action.index];
       await (write && openWrite(services, sourceId, content, write));
       return undefined;
     }
-    default:
+    case 'before':
       await (opened &&
         vscode.commands.executeCommand(commands.rebuildSnapshot, {
           connectionId: sourceId,
           revision: String(opened.revision - 1n),
         }));
       return undefined;
+    default:
+      return action satisfies never;
   }
 }
 
@@ -307,10 +317,12 @@ function outageView({ sentence, journal }: ShownOutage, name: string): ReportVie
 
 function lineAction({ writes, cause }: StoryLine, index: number): ReportAction | undefined {
   if (writes === 0) {
-    return /^(deleted|missing)$/.test(cause.action) ? undefined : { id: `open ${index}`, label: l10n.t('Open Key') };
+    return /^(deleted|missing)$/.test(cause.action)
+      ? undefined
+      : { id: storyActions.format({ kind: 'open', index }), label: l10n.t('Open Key') };
   }
   return {
-    id: `line ${index}`,
+    id: storyActions.format({ kind: 'line', index }),
     label: writes === 1 ? l10n.t('Show Write') : l10n.t('Show {0} Writes', numberText(writes)),
   };
 }
@@ -355,7 +367,7 @@ function writesView(line: StoryLine, story: Story): Pick<ReportView, 'verdict' |
       [`${actions[action]} `, { code: keyText(key) }],
     ]),
     rowActions: firstWrites.map(({ revision }, index) => ({
-      id: `diff ${index}`,
+      id: storyActions.format({ kind: 'diff', index }),
       label: l10n.t('Compare before and after revision {0}', numberText(revision)),
     })),
   };

@@ -39,19 +39,19 @@ export async function showLeases(services: Services, target: unknown): Promise<v
     title: isPartial ? l10n.t('Leases (partial): {0}', name) : `${title}: ${name}`,
     placeHolder: isPartial
       ? l10n.t('Only {0} of {1} leases were read: choose one', numberText(leases.length), numberText(count))
-      : unused > 1
-        ? l10n.t(
-            '{0} of {1} leases have no keys. Choose a lease to see its keys',
-            numberText(unused),
-            numberText(leases.length),
-          )
-        : l10n.t('Choose a lease to see its keys'),
+      : phraseLeasePrompt(unused, leases.length),
     matchOnDescription: true,
     matchOnDetail: true,
   });
   if (chosen) {
     await showKeys(services, cluster, chosen.lease);
   }
+}
+
+function phraseLeasePrompt(unused: number, total: number): string {
+  return unused > 1
+    ? l10n.t('{0} of {1} leases have no keys. Choose a lease to see its keys', numberText(unused), numberText(total))
+    : l10n.t('Choose a lease to see its keys');
 }
 
 function leaseItem({ id, remaining, granted, keys: [first, ...others] }: Lease): vscode.QuickPickItem {

@@ -140,11 +140,16 @@ async function chooseMember(
 }
 
 function stateOf({ id, isStarted, isLearner, endpoint }: MemberFacts, leader: bigint | undefined): string {
-  const role = id === leader ? l10n.t('leader') : isLearner ? l10n.t('learner') : l10n.t('follower');
   if (!isStarted) {
     return l10n.t('never started');
   }
-  return endpoint === undefined ? l10n.t('does not answer') : role;
+  if (endpoint === undefined) {
+    return l10n.t('does not answer');
+  }
+  if (id === leader) {
+    return l10n.t('leader');
+  }
+  return isLearner ? l10n.t('learner') : l10n.t('follower');
 }
 
 /** etcd accepts addresses with a scheme, a host and a port, and nothing after that (client/pkg/types/urls.go). */

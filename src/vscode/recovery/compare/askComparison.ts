@@ -56,13 +56,8 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
     label: asksRevisions
       ? l10n.t('{0} at a Revision…', shortened(connection.configuration.name))
       : shortened(connection.configuration.name),
-    description:
-      connection !== own
-        ? shortened(placeOf(connection.configuration))
-        : asksRevisions
-          ? l10n.t('its own history')
-          : l10n.t('two prefixes in it'),
-    iconPath: new vscode.ThemeIcon(asksRevisions ? 'history' : isFile(connection) ? 'archive' : 'database'),
+    description: describeOtherSide(connection, own, asksRevisions),
+    iconPath: new vscode.ThemeIcon(chooseIcon(connection, asksRevisions)),
     connection,
     asksRevisions,
   });
@@ -103,6 +98,20 @@ async function askSides(connections: Connections, own: Connection): Promise<Side
   return isOtherFirst
     ? { left: otherSide, right: ownSide, ownSide: 'right' }
     : { left: ownSide, right: otherSide, ownSide: 'left' };
+}
+
+function describeOtherSide(connection: Connection, own: Connection, asksRevisions: boolean): string {
+  if (connection !== own) {
+    return shortened(placeOf(connection.configuration));
+  }
+  return asksRevisions ? l10n.t('its own history') : l10n.t('two prefixes in it');
+}
+
+function chooseIcon(connection: Connection, asksRevisions: boolean): string {
+  if (asksRevisions) {
+    return 'history';
+  }
+  return isFile(connection) ? 'archive' : 'database';
 }
 
 /** @param revision Absent for the current revision. */

@@ -28,6 +28,8 @@ import { type Compared, compare, restoreDifferences } from './compare';
 import {
   byDirectory,
   byKind,
+  type ComparisonAction,
+  comparisonActions,
   comparisonView,
   keyActions,
   kindText,
@@ -62,8 +64,9 @@ export function comparisonPage(services: Services): ReportKind<ShownComparison> 
       const configuration = request && connections.find(request.right.connectionId)?.configuration;
       return configuration && { configuration, content: showing(await compare(services, request)) };
     },
-    act: async (action, { content }, change) => {
-      const next = await act(services, action, content);
+    act: async (id, { content }, change) => {
+      const action = comparisonActions.parse(id);
+      const next = action && (await act(services, action, content));
       if (next) {
         change(next);
       }
@@ -72,21 +75,23 @@ export function comparisonPage(services: Services): ReportKind<ShownComparison> 
 }
 
 /** Returns what the page shows next, if that is different. An action without the number of a row is about all keys that pass the filter. */
-async function act(services: Services, action: string, page: ShownComparison): Promise<ShownComparison | undefined> {
-  const { connections, keyChanges } = services;
+async function act(
+  services: Services,
+  action: ComparisonAction,
+  page: ShownComparison,
+): Promise<ShownComparison | undefined> {
+  const { connections } = services;
   const { request, shown } = page;
-  const [name = '', row] = action.split(' ');
-  const index = Number(row);
-  const keys = row === undefined ? shown.keys : shown.keys.slice(index, index + 1);
+  const keys = action.index === undefined ? shown.keys : shown.keys.slice(action.index, action.index + 1);
   const narrowed = (part: Part | undefined) =>
     part && showing(page, { ...part, name: [shown.name, part.name].filter(Boolean).join(' · ') });
-  switch (name) {
+  switch (action.kind) {
     case 'all':
       return showing(page, { name: '', keys: page.listed });
     case 'kind':
-      return narrowed(byKind(connections, page, shown.keys)[index]);
+      return narrowed(byKind(connections, page, shown.keys)[action.index]);
     case 'directory':
-      return narrowed(byDirectory(connections, page)[index]);
+      return narrowed(byDirectory(connections, page)[action.index]);
     case 'filter':
       return narrowed(await askFilter(services, page));
     case 'select':
@@ -102,11 +107,29 @@ async function act(services: Services, action: string, page: ShownComparison): P
       await (keys[0] &&
         openDifference(services, request, keys[0], { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true }));
       return undefined;
+    case 'menu': {
+      const title = keys.length === 1 && keys[0] ? shownKey(keys[0].key) : keysText(keys.length);
+      const picked = await showQuickPick(keyActions(connections, page, keys), { title });
+      return actAndRefresh(services, picked?.id, page, keys);
+    }
+    case 'restore':
+    case 'copyLeft':
+    case 'copyRight':
+      return actAndRefresh(services, action.kind, page, keys);
+    default:
+      return action satisfies never;
   }
-  const title = keys.length === 1 && keys[0] ? shownKey(keys[0].key) : keysText(keys.length);
-  const id = name === 'menu' ? (await showQuickPick(keyActions(connections, page, keys), { title }))?.id : name;
+}
+
+/** Runs one of {@link keyActions}. Returns a new comparison if keys were written. */
+async function actAndRefresh(
+  services: Services,
+  id: string | undefined,
+  page: ShownComparison,
+  keys: readonly ListedDifference[],
+): Promise<ShownComparison | undefined> {
   let writes = 0;
-  const counting = keyChanges.event(() => writes++);
+  const counting = services.keyChanges.event(() => writes++);
   await actOnKeys(services, id, page, keys).finally(() => counting.dispose());
   return writes > 0 ? comparedAgain(services, page) : undefined;
 }

@@ -14,6 +14,7 @@ import { quoted, shownKey } from '../../../report/keyInput';
 import { keysText, numberText, shortened } from '../../../report/messageText';
 import { offeredActions, type ReportAction, type ReportSection, type ReportView } from '../../../report/reportView';
 import { type Connections, isReadOnly } from '../../shared/connections/connection';
+import { defineActionIds, type PageAction } from '../../shared/panels/actionIds';
 import { delimiterOf } from '../../shared/settings';
 import type { Compared } from './compare';
 import { areTwoPlaces, placeName } from './comparedPlaces';
@@ -31,6 +32,12 @@ export interface ShownComparison extends Compared {
   /** Part of the id of each row's actions, so that a click on a former table does nothing. */
   readonly edition: number;
 }
+
+export const comparisonActions = defineActionIds({
+  plain: ['all', 'filter', 'select', 'compare', 'swap', 'menu', 'restore', 'copyLeft', 'copyRight'],
+  indexed: ['kind', 'directory', 'open', 'menu'],
+});
+export type ComparisonAction = PageAction<typeof comparisonActions>;
 
 const maxRows = 300;
 /** With fewer differences, their list is clearer than one of their directories. */
@@ -54,8 +61,8 @@ export function comparisonView(connections: Connections, content: ShownCompariso
   const directories = byDirectory(connections, content);
   const ofKinds = byKind(connections, content, shown.keys);
   const gaps = gapsOf(connections, content);
-  const numbered = (name: string, labels: readonly string[]) =>
-    labels.map((label, index) => ({ id: `${name} ${index} ${edition}`, label }));
+  const numbered = (kind: Extract<ComparisonAction, { index: number }>['kind'], labels: readonly string[]) =>
+    labels.map((label, index) => ({ id: comparisonActions.format({ kind, index }, edition), label }));
   const detail = [
     shown.name && l10n.t('Filter: {0}. The buttons act only on these keys.', shortened(shown.name)),
     unlisted > 0 && l10n.t('{0} more differences are not listed. Compare a longer prefix.', numberText(unlisted)),
@@ -143,12 +150,8 @@ export function keyActions(
   const [first] = keys;
   const isNamespace = first?.kind === 'deleted' && namespaceOfKey(first.key, etcdPrefixes);
   const several = keys.length < listed.length ? l10n.t('Restore These Keys…') : l10n.t('Restore All…');
-  const restore =
-    keys.length > 1
-      ? several
-      : isNamespace
-        ? l10n.t('Restore Namespace and Its Objects…')
-        : l10n.t('Restore This Key…');
+  const single = isNamespace ? l10n.t('Restore Namespace and Its Objects…') : l10n.t('Restore This Key…');
+  const restore = keys.length > 1 ? several : single;
   return offeredActions(
     [!arePlaces && has('left') && isWritable('right'), 'restore', restore],
     [arePlaces && has('left') && isCurrent('right'), 'copyRight', l10n.t('Copy to {0}…', nameOf('right'))],

@@ -42,7 +42,7 @@ import { heldValues } from '../../shared/values/heldValues';
 import { requireGeneration } from '../../shared/writes/clusterChanges';
 import { restoreKey } from '../restore/restoreKey';
 import { restoreKeys } from '../restore/restoreKeys';
-import { type DeletedContent, deletedView, maxRows } from './deletedView';
+import { type DeletedAction, type DeletedContent, deletedActions, deletedView, maxRows } from './deletedView';
 import { openLogFile } from './openLog';
 
 /** Which deletions the page lists. */
@@ -94,8 +94,9 @@ export function deletedPage(services: Services): ReportKind<Page> {
       open.set(configuration.id, content);
       return { configuration, content };
     },
-    act: async (action, { connectionId, content }, change) => {
-      const next = await act(services, action, content);
+    act: async (id, { connectionId, content }, change) => {
+      const action = deletedActions.parse(id);
+      const next = action && (await act(services, action, content));
       if (next && open.has(connectionId)) {
         open.set(connectionId, next);
         change(next);
@@ -212,16 +213,10 @@ async function select(
 }
 
 /** Returns what the page shows next, if that is different. An action without the number of a row is about all rows. */
-async function act(services: Services, action: string, page: Page): Promise<Page | undefined> {
+async function act(services: Services, action: DeletedAction, page: Page): Promise<Page | undefined> {
   const { connectionId, selection } = page;
-  const [name, index] = action.split(' ');
   const again = (next = selection) => search(services, connectionId, next, page);
-  const rows =
-    index === undefined
-      ? page.rows.filter(({ cause }) => name !== 'restore' || !cause?.recreatedBy)
-      : page.rows.slice(Number(index), Number(index) + 1);
-  const [row] = rows;
-  switch (name) {
+  switch (action.kind) {
     case 'search':
       return again();
     case 'all':
@@ -242,7 +237,7 @@ async function act(services: Services, action: string, page: Page): Promise<Page
     }
     case 'openLog':
     case 'openSnapshot':
-      if (!(await (name === 'openLog' ? openLogFile(undefined) : run(commands.openSnapshot)))) {
+      if (!(await (action.kind === 'openLog' ? openLogFile(undefined) : run(commands.openSnapshot)))) {
         return undefined;
       }
       // Opening the file has selected it, but the next command is about the cluster.
@@ -252,33 +247,68 @@ async function act(services: Services, action: string, page: Page): Promise<Page
       return void (await run(commands.saveSnapshot, { connectionId }));
     case 'existing':
       return void (await run(commands.openKey, { connectionId, key: page.existing?.first }));
+    case 'open': {
+      const row = page.rows[action.index];
+      return row && openRow(services, page, row);
+    }
+    case 'restore':
+      return restoreRows(services, page, findRowsToRestore(page, action));
+    case 'manifests':
+    case 'browse':
+    case 'rebuild':
+      return void (await actOnRows(services, action.kind, page, page.rows));
     default:
-      if (name === 'open' && row && row.keys.length > 1) {
-        const only = {
-          keys: new Set(row.keys.map(({ key }) => keyText(key))),
-          name: groupText(row, page.etcdPrefixes),
-        };
-        return select(services, page, {
-          prefix: selection.prefix,
-          only,
-          openedIn: row.source.connectionId,
-          hasRoutine: true,
-        });
-      }
-      if (row) {
-        const keys = rows.flatMap(each => each.keys);
-        const current = name === 'restore' && page.sources[0]?.kind === 'cluster' ? await again() : page;
-        if (isDeletedAgain(keys, page, current)) {
-          void showInformationMessage(
-            l10n.t('Nothing was restored: a key was created and deleted again. The page now has its later value.'),
-          );
-          return current;
-        }
-        await actOnKeys(services, name, page, { ...row, ...groupOf(keys, undefined) });
-      }
-      return name === 'restore'
-        ? again().catch(error => void services.log.error('Searching for deleted keys', error))
-        : undefined;
+      return action satisfies never;
+  }
+}
+
+function findRowsToRestore({ rows }: Page, { index }: DeletedAction): readonly DeletedRow[] {
+  return index === undefined ? rows.filter(({ cause }) => !cause?.recreatedBy) : rows.slice(index, index + 1);
+}
+
+/** Opens the key of a row, or lists its keys if it has several. */
+async function openRow(services: Services, page: Page, row: DeletedRow): Promise<Page | undefined> {
+  if (row.keys.length > 1) {
+    const only = { keys: new Set(row.keys.map(({ key }) => keyText(key))), name: groupText(row, page.etcdPrefixes) };
+    return select(services, page, {
+      prefix: page.selection.prefix,
+      only,
+      openedIn: row.source.connectionId,
+      hasRoutine: true,
+    });
+  }
+  await actOnRows(services, 'open', page, [row]);
+  return undefined;
+}
+
+async function restoreRows(services: Services, page: Page, rows: readonly DeletedRow[]): Promise<Page | undefined> {
+  const again = () => search(services, page.connectionId, page.selection, page);
+  if (rows.length > 0) {
+    const keys = rows.flatMap(each => each.keys);
+    const current = page.sources[0]?.kind === 'cluster' ? await again() : page;
+    if (isDeletedAgain(keys, page, current)) {
+      void showInformationMessage(
+        l10n.t('Nothing was restored: a key was created and deleted again. The page now has its later value.'),
+      );
+      return current;
+    }
+    await actOnRows(services, 'restore', page, rows);
+  }
+  return again().catch(error => void services.log.error('Searching for deleted keys', error));
+}
+
+type KeysActionKind = 'open' | 'restore' | 'manifests' | 'browse' | 'rebuild';
+
+async function actOnRows(
+  services: Services,
+  kind: KeysActionKind,
+  page: Page,
+  rows: readonly DeletedRow[],
+): Promise<void> {
+  const [row] = rows;
+  if (row) {
+    const keys = rows.flatMap(each => each.keys);
+    await actOnKeys(services, kind, page, { ...row, ...groupOf(keys, undefined) });
   }
 }
 
@@ -296,7 +326,7 @@ function run(command: string, ...args: readonly object[]): Thenable<unknown> {
 
 async function actOnKeys(
   services: Services,
-  action: string | undefined,
+  action: KeysActionKind,
   page: Page,
   { source: searched, keys }: DeletedRow,
 ): Promise<void> {

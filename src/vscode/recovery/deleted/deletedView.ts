@@ -12,6 +12,7 @@ import { shortenedKey } from '../../../report/keyInput';
 import { durationText, keysText, nameText, numberText, shortened } from '../../../report/messageText';
 import { offeredActions, type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
+import { defineActionIds, type PageAction } from '../../shared/panels/actionIds';
 
 /** What the page shows. It has no values. */
 export interface DeletedContent {
@@ -42,6 +43,25 @@ export interface DeletedContent {
 }
 
 export const maxRows = 200;
+
+export const deletedActions = defineActionIds({
+  plain: [
+    'search',
+    'all',
+    'routine',
+    'filter',
+    'openLog',
+    'openSnapshot',
+    'saveSnapshot',
+    'existing',
+    'restore',
+    'manifests',
+    'browse',
+    'rebuild',
+  ],
+  indexed: ['open', 'restore'],
+});
+export type DeletedAction = PageAction<typeof deletedActions>;
 
 export function deletedView(content: DeletedContent): ReportView {
   const { name, filter, sources, rows, copy, existing, routine = 0, isPartlyHeld } = content;
@@ -104,10 +124,13 @@ function tableSection({ rows, sources, etcdPrefixes, edition = 0 }: DeletedConte
     table: {
       head: [[l10n.t('Deleted')], [l10n.t('Time')], [l10n.t('Notes')]].slice(0, columns),
       rows: shown.map((row, index) => [[names[index] ?? ''], [whenText(row)], [notes[index] ?? '']].slice(0, columns)),
-      rowLinks: names.map((label, index) => ({ id: `open ${index} ${edition}`, label })),
+      rowLinks: names.map((label, index) => ({ id: deletedActions.format({ kind: 'open', index }, edition), label })),
       rowActions: shown.map((row, index) =>
         countOf([row]) > 0
-          ? { id: `restore ${index} ${edition}`, label: l10n.t('Restore {0}', names[index] ?? '') }
+          ? {
+              id: deletedActions.format({ kind: 'restore', index }, edition),
+              label: l10n.t('Restore {0}', names[index] ?? ''),
+            }
           : null,
       ),
       actionText: l10n.t('Restore'),
@@ -244,19 +267,19 @@ function nothingFound(
     ? l10n.t("Nothing that matches '{name}' was deleted since {since} and is still missing", { since, name })
     : l10n.t('Nothing that was deleted since {since} is still missing', { since });
   if (existing) {
-    const { count, isMore, first } = existing;
-    return {
-      level: 'information',
-      sentence:
-        count === 1
-          ? l10n.t("'{key}' exists", { key: shortenedKey(first) })
-          : isMore
-            ? l10n.t("More than {count} existing keys contain '{name}'", { count: numberText(count), name })
-            : l10n.t("{count} existing keys contain '{name}'", { count: numberText(count), name }),
-      detail: `${sentence}. ${earlier}`,
-    };
+    return { level: 'information', sentence: describeExisting(existing, name), detail: `${sentence}. ${earlier}` };
   }
   return { level: 'information', sentence, detail: reason ? `${reason} ${earlier}` : earlier };
+}
+
+function describeExisting({ count, isMore, first }: ExistingKeys, name: string): string {
+  if (count === 1) {
+    return l10n.t("'{key}' exists", { key: shortenedKey(first) });
+  }
+  if (isMore) {
+    return l10n.t("More than {count} existing keys contain '{name}'", { count: numberText(count), name });
+  }
+  return l10n.t("{count} existing keys contain '{name}'", { count: numberText(count), name });
 }
 
 /** Returns why a source may not be of this cluster; empty if it is. Only the user can know which file is the right one. */

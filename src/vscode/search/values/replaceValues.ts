@@ -138,7 +138,10 @@ async function askAndWrite(
     const { key } = keyValue;
     const result =
       isConcerned(key) && canWrite(key) ? await replacer.replace(keyValue, wantedIn(leftOut, key)) : undefined;
-    return typeof result === 'object' ? result.value : result === 'skipped' ? result : undefined;
+    if (typeof result === 'object') {
+      return result.value;
+    }
+    return result === 'skipped' ? result : undefined;
   };
   const parts = { rewrite, reader: () => readableReader(connections, connectionId), notes: skippedSentences(kept) };
   const change = await withCancellableProgress(l10n.t('Checking the new values'), (_report, signal) =>

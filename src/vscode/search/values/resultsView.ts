@@ -173,16 +173,15 @@ function hintFor(query: ValueQuery, connections: Connections): string | undefine
     : undefined;
 }
 
+/** A key with more matching lines starts collapsed. */
+const maxExpandedLines = 5;
+
 function keyItem(node: KeyNode, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
-  const { Collapsed, None, Expanded } = vscode.TreeItemCollapsibleState;
   const { key, lines, count } = node;
   // The end of a key comes first, because a narrow view cuts off the end of a row.
   const text = keyText(key);
   const nameStart = text.lastIndexOf('/', text.length - 2) + 1;
-  const item = new vscode.TreeItem(
-    shortened(text.slice(nameStart)),
-    lines.length === 0 ? None : lines.length > 5 ? Collapsed : Expanded,
-  );
+  const item = new vscode.TreeItem(shortened(text.slice(nameStart)), chooseCollapsibleState(lines.length));
   item.id = `key ${hexFromBytes(key)}`;
   item.iconPath = new vscode.ThemeIcon(appearanceOfKey(key, etcdPrefixes).icon);
   const matches = count > 1 ? l10n.t('{0} matches', numberText(count)) : undefined;
@@ -192,6 +191,14 @@ function keyItem(node: KeyNode, etcdPrefixes: EtcdPrefixes): vscode.TreeItem {
   item.contextValue = 'found key';
   item.command = openingAt(node, lines[0]);
   return item;
+}
+
+function chooseCollapsibleState(lines: number): vscode.TreeItemCollapsibleState {
+  const { Collapsed, None, Expanded } = vscode.TreeItemCollapsibleState;
+  if (lines === 0) {
+    return None;
+  }
+  return lines > maxExpandedLines ? Collapsed : Expanded;
 }
 
 /** Characters before a match, so that a narrow view shows it. */

@@ -7,6 +7,7 @@ import {
   type ClusterSummary,
   isAboutAvailability,
   summaryOfCluster,
+  type Urgency,
 } from '../../../capabilities/health/overview/clusterSummary';
 import {
   type ResultsOfCluster,
@@ -174,16 +175,30 @@ export class ClusterStatus extends DisposableOwner {
     };
     const details = isAboutAvailability(first) || verdicts.length > 1 ? overview : (worst?.command ?? overview);
     this.entry.show({
-      icon: urgency === 'outage' ? 'error' : urgency === 'threat' ? 'warning' : (worst?.icon ?? 'question'),
+      icon: chooseIcon(urgency, worst),
       text,
       tooltip: others.length > 0 ? listTooltip(standings) : tooltipOf(verdicts),
       label: l10n.t('etcd cluster {0}', text),
       command:
         more > 0 ? { command: commands.showOverview, arguments: ['all'], title: l10n.t('All Clusters') } : details,
-      // The result of a closed connection is outdated, so it has no color.
-      background: urgency === 'outage' ? 'error' : ['threat', 'findings'].includes(urgency) ? 'warning' : undefined,
+      background: chooseBackground(urgency),
     });
   }
+}
+
+function chooseIcon(urgency: Urgency, worst: ClusterVerdict | undefined): string {
+  if (urgency === 'outage') {
+    return 'error';
+  }
+  return urgency === 'threat' ? 'warning' : (worst?.icon ?? 'question');
+}
+
+function chooseBackground(urgency: Urgency): 'error' | 'warning' | undefined {
+  if (urgency === 'outage') {
+    return 'error';
+  }
+  // The result of a closed connection is outdated, so it has no color.
+  return ['threat', 'findings'].includes(urgency) ? 'warning' : undefined;
 }
 
 function listTooltip(standings: readonly RankedCluster[]): vscode.MarkdownString {

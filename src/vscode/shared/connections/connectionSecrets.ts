@@ -88,12 +88,17 @@ export class ConnectionSecrets {
 function secretName({ id, endpoints, ssh, kubectl, username, tls }: SecretOwner, kind: Kind): string {
   // Behind a different host or context, the same endpoint is a different cluster.
   const way = ssh ?? (kubectl && [kubectl.context, kubectl.namespace, kubectl.selector]);
-  const files =
-    kind === 'credentials'
-      ? [tls?.source, tls?.caFile, tls?.certificateFile, tls?.keyFile, kubectl?.passwordFrom]
-      : kind === 'passphrase'
-        ? [tls?.keyFile ?? '']
-        : [];
+  const files = listSecretSources({ tls, kubectl }, kind);
   const owner = [id, [...new Set(endpoints)].sort(), username ?? '', ...(way ? [way] : []), ...files];
   return `etcdscope.${kind} ${JSON.stringify(owner)}`;
+}
+
+function listSecretSources(
+  { tls, kubectl }: Pick<SecretOwner, 'tls' | 'kubectl'>,
+  kind: Kind,
+): readonly (string | undefined)[] {
+  if (kind === 'credentials') {
+    return [tls?.source, tls?.caFile, tls?.certificateFile, tls?.keyFile, kubectl?.passwordFrom];
+  }
+  return kind === 'passphrase' ? [tls?.keyFile ?? ''] : [];
 }

@@ -59,13 +59,8 @@ function filesOf({ tls }: ConnectionConfiguration): readonly string[] {
 }
 
 function confirmReading(configuration: ConnectionConfiguration, isRenewal: boolean): Promise<boolean> {
-  const { name, ssh = '', kubectl, tls } = configuration;
-  const message =
-    tls?.source === 'talosctl'
-      ? l10n.t("Read the admin certificate of '{0}' and its private key with talosctl?", name)
-      : kubectl
-        ? l10n.t("Read the credentials of '{0}' from Secrets in {1}?", name, shortened(kubectl.namespace))
-        : l10n.t("Read the certificates and the private key of '{0}' on {1}?", name, shortened(ssh));
+  const { kubectl, tls } = configuration;
+  const message = phraseReadingQuestion(configuration);
   const detail = [
     isRenewal && l10n.t('The saved credentials no longer work. They may have been renewed.'),
     [...filesOf(configuration), kubectl?.passwordFrom ?? ''].map(shortened).join('\n').trim(),
@@ -73,6 +68,16 @@ function confirmReading(configuration: ConnectionConfiguration, isRenewal: boole
     l10n.t('They are saved in the secret storage of VS Code, never as files, until you remove the connection.'),
   ];
   return confirmDanger({ message, detail: detail.filter(Boolean).join('\n\n'), confirmLabel: l10n.t('Read and Save') });
+}
+
+function phraseReadingQuestion({ name, ssh = '', kubectl, tls }: ConnectionConfiguration): string {
+  if (tls?.source === 'talosctl') {
+    return l10n.t("Read the admin certificate of '{0}' and its private key with talosctl?", name);
+  }
+  if (kubectl) {
+    return l10n.t("Read the credentials of '{0}' from Secrets in {1}?", name, shortened(kubectl.namespace));
+  }
+  return l10n.t("Read the certificates and the private key of '{0}' on {1}?", name, shortened(ssh));
 }
 
 async function askForCopies(configuration: ConnectionConfiguration): Promise<boolean> {

@@ -11,6 +11,7 @@ import { DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode, isOutage, throwIfAborted, throwUnless } from '../../../core/base/errors';
 import { prefixRange } from '../../../core/base/keyValue';
 import { cachedReader } from '../../../core/keyspace/cache/cachedReader';
+import type { CachedReading } from '../../../core/keyspace/cache/keyCache';
 import { readCached } from '../../../core/keyspace/cache/readCached';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -115,6 +116,10 @@ interface Found extends KeyListState {
   readonly completions?: Completions;
   readonly keys?: readonly Uint8Array[];
   readonly last?: PickerItem | undefined;
+}
+
+interface FoundKeys extends Found {
+  readonly keys: readonly Uint8Array[];
 }
 
 class KeyPicker {
@@ -290,6 +295,16 @@ class KeyPicker {
       // Tasks must not wait for a cluster that does not answer.
       yield {};
     }
+    yield* this.findInKeyspace(text, completes, signal, isFull);
+  }
+
+  /** Yields what the kept keys have, then the completions of the store, then its matches. */
+  private async *findInKeyspace(
+    text: string,
+    completes: boolean,
+    signal: AbortSignal,
+    isFull: boolean,
+  ): AsyncGenerator<Found> {
     const { reader } = await this.currentKeyspace();
     const kept = keyCacheOf(reader).keys;
     const complete = async (from: KeyspaceReader) =>
@@ -312,6 +327,19 @@ class KeyPicker {
       return;
     }
     await sleep(typingPause, undefined, { signal });
+    const result = yield* this.searchStore(reader, kept, text, earlier, { completions, readAt }, signal);
+    yield* result.keys.length === 0 ? this.afterNoMatch(text, result, signal, isFull) : [result];
+  }
+
+  /** Yields the progress of the search, and returns its result. */
+  private async *searchStore(
+    reader: KeyspaceReader,
+    kept: CachedReading,
+    text: string,
+    earlier: RankedKeys,
+    { completions, readAt }: Found,
+    signal: AbortSignal,
+  ): AsyncGenerator<Found, FoundKeys> {
     const found = new RankedKeys(text, reader.etcdPrefixes);
     const freshSince = Math.max(this.openedAt, Date.now() - kept.count * freshPerKey);
     const startedAt = Date.now();
@@ -334,13 +362,7 @@ class KeyPicker {
       }
     }
     const { keys, hasMore } = found;
-    const result = {
-      completions,
-      keys,
-      last: lastItem(keys, hasMore),
-      readAt: oldest < startedAt ? oldest : undefined,
-    };
-    yield* keys.length === 0 ? this.afterNoMatch(text, result, signal, isFull) : [result];
+    return { completions, keys, last: lastItem(keys, hasMore), readAt: oldest < startedAt ? oldest : undefined };
   }
 
   /** Tries the text as the short name of a custom type. That reads all definitions, so it is not done for each letter. */
@@ -391,7 +413,9 @@ class KeyPicker {
     const hasTyped = text !== '' && (question.use === 'past' || completions?.isPath || text.startsWith('/'));
     const items = [
       ...(question.tasksFor?.(text) ?? []),
-      ...(isTypedFirst ? [this.typedItem(), ...rows] : hasTyped ? [...rows, this.typedItem()] : rows),
+      ...(isTypedFirst ? [this.typedItem()] : []),
+      ...rows,
+      ...(hasTyped && !isTypedFirst ? [this.typedItem()] : []),
       ...(last ? [last] : []),
     ];
     const idOf = (item: PickerItem | undefined) =>
@@ -424,7 +448,10 @@ class KeyPicker {
 }
 
 function lastItem(keys: readonly Uint8Array[], hasMore: boolean): PickerItem | undefined {
-  return hasMore ? moreItem() : keys.length === 0 ? informationItem(l10n.t('No key matches')) : undefined;
+  if (hasMore) {
+    return moreItem();
+  }
+  return keys.length === 0 ? informationItem(l10n.t('No key matches')) : undefined;
 }
 
 function moreItem(): PickerItem {

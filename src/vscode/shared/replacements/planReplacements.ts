@@ -9,7 +9,13 @@ import { pagesBelow, pagesOf } from '../../../core/writes/changePages';
 import type { CopyRewrite } from '../../../core/writes/moveKeys';
 import type { RewriteRequest } from '../../../core/writes/rewriteValues';
 import { type Excerpt, excerptsOf } from './excerpts';
-import { type SkipReason, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
+import {
+  type ReplacedValue,
+  type SkipReason,
+  type TextChange,
+  type ValueReplacer,
+  valueReplacer,
+} from './replaceInValue';
 
 /** The maximum number of keys to show before they are changed. */
 export const maxListed = 5000;
@@ -84,28 +90,33 @@ export async function planReplacements(
     const named = group.first.length < maxNamed ? [...group.first, key.slice()] : group.first;
     kept.set(why, { count: group.count + 1, first: named });
   };
+  const plan = (keyValue: KeyValue, result: ReplacedValue) => {
+    if (!canWrite(keyValue.key)) {
+      keep('denied', keyValue);
+      return;
+    }
+    // The key can share the memory of its page.
+    const key = keyValue.key.slice();
+    count++;
+    bytes += keyValue.value.length + result.value.length;
+    if (result.keepsName) {
+      keep('named', keyValue);
+    }
+    if (keys.length < maxKeys) {
+      keys.push({ key, modRevision: keyValue.modRevision });
+    }
+    if (values.length < maxListed) {
+      values.push({ key, places: result.replacements.length, excerpts: excerptsOf(result) });
+    }
+  };
   for await (const page of prefix ? pagesBelow(reader, prefix, options) : pagesOf(reader, wanted, options)) {
     for (const keyValue of page) {
       await yieldIfDue();
       const result = isConcerned(keyValue.key) ? await replacer.replace(keyValue) : undefined;
       if (typeof result === 'string') {
         keep(result, keyValue);
-      } else if (result && !canWrite(keyValue.key)) {
-        keep('denied', keyValue);
       } else if (result) {
-        // The key can share the memory of its page.
-        const key = keyValue.key.slice();
-        count++;
-        bytes += keyValue.value.length + result.value.length;
-        if (result.keepsName) {
-          keep('named', keyValue);
-        }
-        if (keys.length < maxKeys) {
-          keys.push({ key, modRevision: keyValue.modRevision });
-        }
-        if (values.length < maxListed) {
-          values.push({ key, places: result.replacements.length, excerpts: excerptsOf(result) });
-        }
+        plan(keyValue, result);
       }
     }
     read += page.length;
@@ -152,7 +163,10 @@ export function chosenPlace(
   } else {
     others.add(place);
   }
-  return others.size === places ? 'all' : others.size > 0 ? others : undefined;
+  if (others.size === places) {
+    return 'all';
+  }
+  return others.size > 0 ? others : undefined;
 }
 
 /**
@@ -167,7 +181,10 @@ export function reviewedCopies(
   return async keyValue => {
     const isReviewed = keyValue.modRevision <= revision;
     const result = await replacer.replace(keyValue, isReviewed ? wantedIn(leftOut, keyValue.key) : undefined);
-    return result !== undefined && !isReviewed ? 'unreviewed' : typeof result === 'object' ? result.value : undefined;
+    if (result !== undefined && !isReviewed) {
+      return 'unreviewed';
+    }
+    return typeof result === 'object' ? result.value : undefined;
   };
 }
 

@@ -1,6 +1,11 @@
 /** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
 
-import { editModeOf, isKubernetesObject, type ObjectForm } from '../../../capabilities/values/documentFormat';
+import {
+  type EditMode,
+  editModeOf,
+  isKubernetesObject,
+  type ObjectForm,
+} from '../../../capabilities/values/documentFormat';
 import { encodeDocument } from '../../../capabilities/values/encodeDocument';
 import { bytesFromText, equalBytes, textFromBytes } from '../../../core/base/bytes';
 import { throwUnless } from '../../../core/base/errors';
@@ -13,7 +18,8 @@ import { isEditError } from '../../../core/kubernetes/encode/editError';
 import type { LayerKind } from '../../../core/kubernetes/layers/layer';
 import { unpackValue } from '../../../core/kubernetes/layers/unpackValue';
 import { unescapedYaml } from '../../../core/kubernetes/layers/valueText';
-import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
+import type { MessageText } from '../../../core/kubernetes/messages/messageDocument';
+import type { MessageType, MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { copiedNames } from '../../../core/kubernetes/search/copiedNames';
 import type { Replacement } from '../../../core/kubernetes/search/replaceText';
@@ -68,63 +74,107 @@ export function valueReplacer(
 ): ValueReplacer {
   const matchesIn = async (text: string) =>
     joined(await Promise.all(changes.map(({ query, replacement }) => replacementsInThread(text, query, replacement))));
-  return {
-    replace: async (keyValue, isWanted = () => true) => {
-      const { key, value } = keyValue;
-      if (isEncryptedAtRest(value)) {
-        return undefined;
-      }
-      const { content, layers } = unpackValue(value);
-      const decoded = decodeValue(key, content);
-      const mode = editModeOf(key, decoded, etcdPrefixes);
-      // Also finds the text in an object that cannot be edited, to report it.
-      const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
-      const messageType = messageTypeOf?.(key);
-      const message = messageType && (await textOfMessageInThread(value, messageType));
-      const form = message ? { ...yamlForm, messageType } : isObject ? yamlForm : undefined;
-      const shown = message?.text ?? (form ? await renderInThread(decoded, form.language, form) : decoded.text);
-      if (shown === undefined) {
-        return 'notText';
-      }
-      const text = shown.replace(/^\ufeff/, '');
-      const matches = await matchesIn(text);
-      // The search also finds what YAML has escaped, where a replacement could end the string.
-      if (matches && isObject && ((await matchesIn(unescapedYaml(text)))?.length ?? 0) > matches.length) {
-        return 'refused';
-      }
-      if (!matches || matches.length === 0) {
-        // The text of a message lacks the fields that its type does not have.
-        return !matches ? 'skipped' : message?.lostField === undefined ? undefined : 'notText';
-      }
-      if (
-        isSecretObject(decoded) ||
-        isSecretByName(key, etcdPrefixes, value) ||
-        containsSecretObject(message ? bytesFromText(text) : content)
-      ) {
-        return 'secret';
-      }
-      if (message ? message.lostField !== undefined || message.mayBePacked : !mode) {
-        return 'refused';
-      }
-      // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in both.
-      const copied = form ? copiedNames(text, decoded.object) : [];
-      const found = matches.filter(each => !copied.some(({ start, end }) => each.start < end && each.end > start));
-      const encode = (replacements: readonly Replacement[]) =>
-        encodeReplaced({ connectionId, keyValue, content, layers, text, replacements, form }, decoded, etcdPrefixes);
-      const all = await encode(found);
-      const replacements = found.filter(each => !all.names.includes(each));
-      const wanted = replacements.filter((_, place) => isWanted(place));
-      if (wanted.length === 0) {
-        return replacements.length === 0 ? 'named' : undefined;
-      }
-      const encoded = wanted.length === found.length ? all.value : (await encode(wanted)).value;
-      if (!encoded) {
-        return 'refused';
-      }
-      const keepsName = replacements.length < matches.length;
-      return equalBytes(encoded, value) ? undefined : { text, replacements: wanted, value: encoded, keepsName };
-    },
-  };
+  const context = { connectionId, etcdPrefixes, messageTypeOf, matchesIn };
+  return { replace: (keyValue, isWanted = () => true) => replaceInValue(context, keyValue, isWanted) };
+}
+
+interface ReplacerContext {
+  readonly connectionId: string;
+  readonly etcdPrefixes: EtcdPrefixes;
+  readonly messageTypeOf: MessageTypeOf | undefined;
+  /** Returns undefined if the search takes too long. */
+  readonly matchesIn: (text: string) => Promise<readonly Replacement[] | undefined>;
+}
+
+async function replaceInValue(
+  { connectionId, etcdPrefixes, messageTypeOf, matchesIn }: ReplacerContext,
+  keyValue: Pick<KeyValue, 'key' | 'value'>,
+  isWanted: (place: number) => boolean,
+): Promise<ReplacedValue | SkipReason | undefined> {
+  const { key, value } = keyValue;
+  if (isEncryptedAtRest(value)) {
+    return undefined;
+  }
+  const { content, layers } = unpackValue(value);
+  const decoded = decodeValue(key, content);
+  const mode = editModeOf(key, decoded, etcdPrefixes);
+  // Also finds the text in an object that cannot be edited, to report it.
+  const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
+  const messageType = messageTypeOf?.(key);
+  const message = messageType && (await textOfMessageInThread(value, messageType));
+  const form = chooseObjectForm(message && messageType, isObject);
+  const shown = message?.text ?? (form ? await renderInThread(decoded, form.language, form) : decoded.text);
+  if (shown === undefined) {
+    return 'notText';
+  }
+  const text = shown.replace(/^\ufeff/, '');
+  const matches = await matchesIn(text);
+  if (!matches) {
+    return 'skipped';
+  }
+  // The search also finds what YAML has escaped, where a replacement could end the string.
+  if (isObject && ((await matchesIn(unescapedYaml(text)))?.length ?? 0) > matches.length) {
+    return 'refused';
+  }
+  if (matches.length === 0) {
+    // The text of a message lacks the fields that its type does not have.
+    return message?.lostField === undefined ? undefined : 'notText';
+  }
+  const planned = { connectionId, keyValue, content, layers, text, replacements: matches, form };
+  if (isSecret(planned, decoded, etcdPrefixes)) {
+    return 'secret';
+  }
+  return isEditable(message, mode) ? replaceMatches(planned, decoded, etcdPrefixes, isWanted) : 'refused';
+}
+
+function chooseObjectForm(messageType: MessageType | undefined, isObject: boolean): ObjectForm | undefined {
+  if (messageType) {
+    return { ...yamlForm, messageType };
+  }
+  return isObject ? yamlForm : undefined;
+}
+
+function isSecret(
+  { keyValue: { key, value }, content, text, form }: PlannedText,
+  decoded: DecodedValue,
+  etcdPrefixes: EtcdPrefixes,
+): boolean {
+  return (
+    isSecretObject(decoded) ||
+    isSecretByName(key, etcdPrefixes, value) ||
+    containsSecretObject(form?.messageType ? bytesFromText(text) : content)
+  );
+}
+
+function isEditable(message: MessageText | undefined, mode: EditMode | undefined): boolean {
+  return message ? message.lostField === undefined && !message.mayBePacked : mode !== undefined;
+}
+
+/** Makes the planned replacements that the user wants, except those in the name of an object. */
+async function replaceMatches(
+  planned: PlannedText,
+  decoded: DecodedValue,
+  etcdPrefixes: EtcdPrefixes,
+  isWanted: (place: number) => boolean,
+): Promise<ReplacedValue | SkipReason | undefined> {
+  const { keyValue, text, form, replacements: matches } = planned;
+  // The object keeps its name, and so must the copy that `kubectl apply` compares it with. Everything else changes in both.
+  const copied = form ? copiedNames(text, decoded.object) : [];
+  const found = matches.filter(each => !copied.some(({ start, end }) => each.start < end && each.end > start));
+  const encode = (replacements: readonly Replacement[]) =>
+    encodeReplaced({ ...planned, replacements }, decoded, etcdPrefixes);
+  const all = await encode(found);
+  const replacements = found.filter(each => !all.names.includes(each));
+  const wanted = replacements.filter((_, place) => isWanted(place));
+  if (wanted.length === 0) {
+    return replacements.length === 0 ? 'named' : undefined;
+  }
+  const encoded = wanted.length === found.length ? all.value : (await encode(wanted)).value;
+  if (!encoded) {
+    return 'refused';
+  }
+  const keepsName = replacements.length < matches.length;
+  return equalBytes(encoded, keyValue.value) ? undefined : { text, replacements: wanted, value: encoded, keepsName };
 }
 
 /** Returns all places in the order of the text. Of those that overlap, the first one counts. Undefined if a search took too long. */

@@ -55,5 +55,8 @@ function differenceOf<Row>(one: readonly Row[], other: readonly Row[]): readonly
 export async function focusedRows<Row>(tree: Selection<Row>): Promise<readonly Row[]> {
   const selected = tree.selection;
   const row = await focusedRow(tree);
-  return row && selected.length > 1 && selected.includes(row) ? selected : row ? [row] : [];
+  if (!row) {
+    return [];
+  }
+  return selected.length > 1 && selected.includes(row) ? selected : [row];
 }

@@ -63,6 +63,14 @@ export function isPrefixTarget(value: unknown): value is PrefixTarget {
   return isConnectionTarget(value) && 'prefix' in value && value.prefix instanceof Uint8Array;
 }
 
+/** Returns the key or the prefix of a target; undefined if it has neither. */
+export function findKeyOrPrefix(target: unknown): Uint8Array | undefined {
+  if (isKeyTarget(target)) {
+    return target.key;
+  }
+  return isPrefixTarget(target) ? target.prefix : undefined;
+}
+
 /** VS Code passes the row that was clicked and, if that is one of several selected rows, all of them. */
 export function rowsOf(row: unknown, selected: unknown): readonly unknown[] {
   return Array.isArray(selected) && selected.length > 0 ? selected : [row];

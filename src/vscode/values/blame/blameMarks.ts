@@ -181,8 +181,9 @@ async function columnOf(
     // A write that is only known as "or earlier" gets no color, because it can have any age.
     const age = write?.isExact && write.time ? Date.now() - write.time.from : Number.POSITIVE_INFINITY;
     const [, color = 'editorIndentGuide.background1'] = ages.find(([most]) => age <= most) ?? [];
+    const placeholder = isSaved ? ' ' : l10n.t('not saved');
     const before = {
-      contentText: unbroken(write ? cellText(write) : isSaved ? ' ' : l10n.t('not saved')),
+      contentText: unbroken(write ? cellText(write) : placeholder),
       border: 'solid; border-width: 0 3px 0 0',
       borderColor: new vscode.ThemeColor(color),
     };

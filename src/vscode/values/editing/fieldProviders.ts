@@ -129,13 +129,7 @@ export async function provideQuickFixes(
   const root = await shapeOf(shown, text);
   const actions = new Map<string, vscode.CodeAction>();
   for (const diagnostic of diagnostics.slice(0, maxFixed)) {
-    const { code, range } = diagnostic;
-    const fixes =
-      code === 'removedVersion'
-        ? versionFixes(text)
-        : root
-          ? quickFixesAt(text, root, range.start.line, String(code))
-          : [];
+    const fixes = findFixes(text, root, diagnostic);
     for (const fix of fixes) {
       const action = new vscode.CodeAction(titleOf(fix), vscode.CodeActionKind.QuickFix);
       action.edit = new vscode.WorkspaceEdit();
@@ -147,6 +141,13 @@ export async function provideQuickFixes(
     }
   }
   return [...actions.values()];
+}
+
+function findFixes(text: ObjectText, root: FieldShape | undefined, { code, range }: vscode.Diagnostic) {
+  if (code === 'removedVersion') {
+    return versionFixes(text);
+  }
+  return root ? quickFixesAt(text, root, range.start.line, String(code)) : [];
 }
 
 function versionFixes(text: ObjectText): readonly QuickFix[] {

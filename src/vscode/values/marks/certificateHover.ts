@@ -58,13 +58,7 @@ function parsed(pem: string): X509Certificate | undefined {
 
 function textOf({ subject, issuer, subjectAltName, validFrom, validTo, ca }: X509Certificate, now: number) {
   const [from, to] = [Date.parse(validFrom), Date.parse(validTo)];
-  const time = (milliseconds: number) => new Date(milliseconds).toISOString().replace('.000Z', 'Z');
-  const validity =
-    to < now
-      ? l10n.t('Expired {0} ago, {1}', durationText(now - to), time(to))
-      : from > now
-        ? l10n.t('Not valid before {0}', time(from))
-        : l10n.t('Expires in {0}, {1}', durationText(to - now), time(to));
+  const validity = describeValidity(from, to, now);
   const lines = [
     validity,
     l10n.t('Subject: {0}', oneLine(subject)),
@@ -78,6 +72,17 @@ function textOf({ subject, issuer, subjectAltName, validFrom, validTo, ca }: X50
     appendPlainText(index === 0 ? text : text.appendMarkdown('\n\n'), line);
   }
   return text;
+}
+
+function describeValidity(from: number, to: number, now: number): string {
+  const time = (milliseconds: number) => new Date(milliseconds).toISOString().replace('.000Z', 'Z');
+  if (to < now) {
+    return l10n.t('Expired {0} ago, {1}', durationText(now - to), time(to));
+  }
+  if (from > now) {
+    return l10n.t('Not valid before {0}', time(from));
+  }
+  return l10n.t('Expires in {0}, {1}', durationText(to - now), time(to));
 }
 
 /** Node writes one attribute of a name a line. */

@@ -43,16 +43,18 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
     // After a reload, unsaved text can be older than the revision that was read.
     const isBaseUnknown = facts?.keyValue && document.isDirty && !bases.baseOf(document.uri.toString());
     const knownFacts = isBaseUnknown ? undefined : facts;
+    const warning = isProduction || news || isBaseUnknown ? 'warning' : undefined;
     item.show({
       icon: connection?.configuration.file ? 'archive' : 'server-environment',
       text: [
         textOf(document.uri, connection, knownFacts, isPermitted),
-        ...(news ? [newsText(news)] : isBaseUnknown ? [l10n.t('May Be Outdated')] : []),
+        ...(news ? [newsText(news)] : []),
+        ...(isBaseUnknown && !news ? [l10n.t('May Be Outdated')] : []),
         ...(outage ? [outageText(outage)] : []),
       ].join(' · '),
       tooltip: tooltipOf(connection, knownFacts, { uri: document.uri, isPermitted, news }),
       command: revealCommand(document.uri),
-      background: outage ? 'error' : isProduction || news || isBaseUnknown ? 'warning' : undefined,
+      background: outage ? 'error' : warning,
     });
   };
   disposables.add(vscode.window.onDidChangeActiveTextEditor(update));
@@ -152,11 +154,13 @@ function editingText({ isEditable, form, protection }: DocumentFacts, { uri, isP
   if (form?.messageType && !protection) {
     return l10n.t('Cannot be edited: saving could lose data, see the first line');
   }
-  return protection?.kind === 'locked'
-    ? l10n.t('Cannot be edited: the value is encrypted and could not be decrypted')
-    : protection
-      ? l10n.t('Cannot be edited: it is unknown how the API server encrypts the value')
-      : l10n.t('Cannot be edited: only text, JSON and Kubernetes objects can');
+  if (protection?.kind === 'locked') {
+    return l10n.t('Cannot be edited: the value is encrypted and could not be decrypted');
+  }
+  if (protection) {
+    return l10n.t('Cannot be edited: it is unknown how the API server encrypts the value');
+  }
+  return l10n.t('Cannot be edited: only text, JSON and Kubernetes objects can');
 }
 
 /** Returns the revision of a file whose keyspace the document is from, which is shown next to its name. */

@@ -96,12 +96,7 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
   const lens = (command: vscode.Command) => new vscode.CodeLens(range, command);
   const bytes = showRawBytes(uri);
   if (protection.kind === 'opened') {
-    const name = withoutIcons(nameText(protection.keyName));
-    const title = protection.isStale
-      ? protection.writesPlain
-        ? l10n.t('$(unlock)\u00a0Decrypted · {0} · new writes are plaintext', name)
-        : l10n.t('$(unlock)\u00a0Decrypted · {0} · old key', name)
-      : l10n.t('$(unlock)\u00a0Decrypted · {0}', name);
+    const title = describeDecryption(protection);
     const edit = {
       title: l10n.t('$(edit)\u00a0Edit Decrypted Value…'),
       command: commands.editDecryptedValue,
@@ -123,6 +118,16 @@ function lensesOf(uri: vscode.Uri, protection: Protection, needsPermission: bool
     arguments: [{ connectionId, plugin: keyName }],
   };
   return [...(needsFile ? [chooseFile] : []), ...(needsPlugin ? [setPlugin] : []), bytes].map(lens);
+}
+
+function describeDecryption(protection: Extract<Protection, { kind: 'opened' }>): string {
+  const name = withoutIcons(nameText(protection.keyName));
+  if (!protection.isStale) {
+    return l10n.t('$(unlock)\u00a0Decrypted · {0}', name);
+  }
+  return protection.writesPlain
+    ? l10n.t('$(unlock)\u00a0Decrypted · {0} · new writes are plaintext', name)
+    : l10n.t('$(unlock)\u00a0Decrypted · {0} · old key', name);
 }
 
 /** Errors that are caused by a plugin, and not by the EncryptionConfiguration file. */

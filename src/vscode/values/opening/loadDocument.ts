@@ -166,20 +166,9 @@ async function newDocument(
 }
 
 /** Renders a protobuf message whose type is known. The comment has one line, because searches count the lines of the text. */
-function renderMessage(
-  { text, lostField, mayBePacked }: MessageText,
-  messageType: MessageType,
-  form: ObjectForm,
-): RenderedValue {
-  const type = shortened(messageType.name);
-  const comment = mayBePacked
-    ? l10n.t('Read-only: these bytes are both a valid {type} and a value that is compressed with Snappy.', { type })
-    : lostField === undefined
-      ? type
-      : l10n.t(
-          'Read-only: saving as {type} would lose the field {field}. Is the type right, and its file up to date?',
-          { type, field: shortened(lostField) },
-        );
+function renderMessage(message: MessageText, messageType: MessageType, form: ObjectForm): RenderedValue {
+  const { text, lostField, mayBePacked } = message;
+  const comment = describeMessage(message, messageType);
   return {
     content: bytesFromText(`# ${comment}${text}`),
     language: 'yaml',
@@ -187,4 +176,20 @@ function renderMessage(
     isEditable: lostField === undefined && !mayBePacked,
     form: { ...form, messageType },
   };
+}
+
+function describeMessage({ lostField, mayBePacked }: MessageText, messageType: MessageType): string {
+  const type = shortened(messageType.name);
+  if (mayBePacked) {
+    return l10n.t('Read-only: these bytes are both a valid {type} and a value that is compressed with Snappy.', {
+      type,
+    });
+  }
+  if (lostField === undefined) {
+    return type;
+  }
+  return l10n.t(
+    'Read-only: saving as {type} would lose the field {field}. Is the type right, and its file up to date?',
+    { type, field: shortened(lostField) },
+  );
 }

@@ -1,10 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
-import { editModeOf, hasEncodedData, isEditableAsBytes } from '../../../capabilities/values/documentFormat';
+import {
+  type EditMode,
+  editModeOf,
+  hasEncodedData,
+  isEditableAsBytes,
+} from '../../../capabilities/values/documentFormat';
+import type { DecodedValue } from '../../../core/kubernetes/decodedValue';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { layersText } from '../../../core/kubernetes/layers/layer';
-import { describeRegistryKey } from '../../../core/kubernetes/registryPath';
+import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { textOfMessageInThread } from '../../../core/kubernetes/thread';
 import { commands } from '../../../manifest/commands';
 import { shortened } from '../../../report/messageText';
@@ -13,6 +19,7 @@ import { showInformationMessage, showQuickPick } from '../../shared/dialogs/dial
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { titleOfDocument } from '../../shared/targets/documentTitle';
+import type { KeyTarget } from '../../shared/targets/keyTarget';
 import { type DocumentFormat, uriFromKey } from '../../shared/targets/keyUri';
 import { loadMessageType } from '../../shared/values/messageTypes';
 import { fromEncoding } from '../../shared/values/textEncoding';
@@ -41,50 +48,87 @@ export async function openAs(services: Services, parts: FormParts, given: unknow
     void showInformationMessage(l10n.t('Open a key or select one in the etcd view first.'));
     return;
   }
-  const { key, revision } = target;
   try {
-    const { decoded: content, plaintext } = await readDecoded(services, target);
-    const uri = uriFromKey(target);
-    const { language, isStored } = parts.forms.formOf(uri);
-    const decoded = isStored ? decodeValue(key, plaintext) : content;
-    const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
-    const mode = editModeOf(key, decoded, etcdPrefixes);
-    const type = isStored ? undefined : await loadMessageType(key, etcdPrefixes);
-    const message = type && (await textOfMessageInThread(plaintext, type));
-    const own = message ? undefined : mode === 'text' ? 'text' : decoded.object === undefined ? 'hex' : language;
-    const isBinary = revision === undefined && isEditableAsBytes(decoded);
-    const items = [
-      ...(message ? [{ label: type.name, description: l10n.t('the key itself'), form: {} }] : []),
-      ...itemsFor(formatsOf(decoded), own, decoded.layers !== undefined),
-      ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key, etcdPrefixes)) ? [messageItem()] : []),
-      ...(isBinary ? binaryItems() : []),
-      ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
-      ...(hasEncodedData(decoded) ? [decodedDataItem()] : []),
-    ];
-    const picked = await showQuickPick(items, {
+    const offer = await listFormats(services, parts, target);
+    const picked = await showQuickPick(offer.items, {
       title: l10n.t('Open As'),
       placeHolder: l10n.t('Choose how to show the value'),
     });
-    if (picked?.isDecodedData) {
-      await vscode.commands.executeCommand(commands.showDecodedData, target);
-      return;
-    }
-    if (picked?.needsType && !(await pickMessageType(key, decoded.value, etcdPrefixes))) {
-      return;
-    }
-    const form = picked?.needsEncoding ? await pickEncoding(decoded.value) : picked?.form;
-    if (!picked || (picked.needsEncoding && !form)) {
-      return;
-    }
-    // The document itself returns to its usual form.
-    const isReplaced = form !== undefined || (isBinary && !picked.format);
-    if (!isReplaced || chooseForm(parts, uri, { ...(isStored && { isStored }), ...form })) {
-      const shown = { ...target, format: picked.format, entry: undefined };
-      const options = { viewColumn: vscode.ViewColumn.Active, preview: true };
-      await vscode.commands.executeCommand('vscode.open', uriFromKey(shown, shown), options, titleOfDocument(shown));
+    if (picked) {
+      await openPicked(parts, target, picked, offer);
     }
   } catch (error) {
     throw errorAbout(error, target);
+  }
+}
+
+/** The formats of a value, and what is needed to open one. */
+interface FormatOffer {
+  readonly items: readonly FormatItem[];
+  readonly uri: vscode.Uri;
+  readonly decoded: DecodedValue;
+  readonly etcdPrefixes: EtcdPrefixes;
+  readonly isStored: boolean | undefined;
+  readonly isBinary: boolean;
+}
+
+async function listFormats(services: Services, parts: FormParts, target: KeyTarget): Promise<FormatOffer> {
+  const { key, revision } = target;
+  const { decoded: content, plaintext } = await readDecoded(services, target);
+  const uri = uriFromKey(target);
+  const { language, isStored } = parts.forms.formOf(uri);
+  const decoded = isStored ? decodeValue(key, plaintext) : content;
+  const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
+  const mode = editModeOf(key, decoded, etcdPrefixes);
+  const type = isStored ? undefined : await loadMessageType(key, etcdPrefixes);
+  const message = type && (await textOfMessageInThread(plaintext, type));
+  const own = message ? undefined : chooseOwnFormat(mode, decoded, language);
+  const isBinary = revision === undefined && isEditableAsBytes(decoded);
+  const items = [
+    ...(message ? [{ label: type.name, description: l10n.t('the key itself'), form: {} }] : []),
+    ...itemsFor(formatsOf(decoded), own, decoded.layers !== undefined),
+    ...(message || (isEditableAsBytes(decoded) && !describeRegistryKey(key, etcdPrefixes)) ? [messageItem()] : []),
+    ...(isBinary ? binaryItems() : []),
+    ...(content.layers && revision === undefined ? [layersItem(layersText(content.layers), isStored === true)] : []),
+    ...(hasEncodedData(decoded) ? [decodedDataItem()] : []),
+  ];
+  return { items, uri, decoded, etcdPrefixes, isStored, isBinary };
+}
+
+function chooseOwnFormat(
+  mode: EditMode | undefined,
+  decoded: DecodedValue,
+  language: DocumentFormat,
+): DocumentFormat | 'text' {
+  if (mode === 'text') {
+    return 'text';
+  }
+  return decoded.object === undefined ? 'hex' : language;
+}
+
+async function openPicked(
+  parts: FormParts,
+  target: KeyTarget,
+  picked: FormatItem,
+  { uri, decoded, etcdPrefixes, isStored, isBinary }: FormatOffer,
+): Promise<void> {
+  if (picked.isDecodedData) {
+    await vscode.commands.executeCommand(commands.showDecodedData, target);
+    return;
+  }
+  if (picked.needsType && !(await pickMessageType(target.key, decoded.value, etcdPrefixes))) {
+    return;
+  }
+  const form = picked.needsEncoding ? await pickEncoding(decoded.value) : picked.form;
+  if (picked.needsEncoding && !form) {
+    return;
+  }
+  // The document itself returns to its usual form.
+  const isReplaced = form !== undefined || (isBinary && !picked.format);
+  if (!isReplaced || chooseForm(parts, uri, { ...(isStored && { isStored }), ...form })) {
+    const shown = { ...target, format: picked.format, entry: undefined };
+    const options = { viewColumn: vscode.ViewColumn.Active, preview: true };
+    await vscode.commands.executeCommand('vscode.open', uriFromKey(shown, shown), options, titleOfDocument(shown));
   }
 }
 

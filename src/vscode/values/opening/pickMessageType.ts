@@ -117,11 +117,14 @@ function askPrefix(
       'The prefix of the keys whose values are {0}, on all connections. A * between slashes matches any name.',
       message,
     ),
-    validateInput: prefix =>
-      !matchesPrefix(key, prefix)
-        ? l10n.t('The key must begin with the prefix.')
-        : current !== undefined && prefix.length < current.length
-          ? l10n.t("The longer prefix '{0}' has a type already. Keep it, or make it longer.", shortened(current))
-          : undefined,
+    validateInput: prefix => {
+      if (!matchesPrefix(key, prefix)) {
+        return l10n.t('The key must begin with the prefix.');
+      }
+      if (current !== undefined && prefix.length < current.length) {
+        return l10n.t("The longer prefix '{0}' has a type already. Keep it, or make it longer.", shortened(current));
+      }
+      return undefined;
+    },
   });
 }

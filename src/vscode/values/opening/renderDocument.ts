@@ -239,19 +239,24 @@ function corruptionNotice(key: Uint8Array, decoded: DecodedValue, etcdPrefixes: 
   if (described === undefined || offset === undefined) {
     return undefined;
   }
-  const { kind, apiVersion } = decoded;
   const names = { resource: shortened(described.resource), offset: String(offset) };
   return [
-    decoded.format === 'encrypted'
-      ? l10n.t('Labeled as encrypted, but not encrypted: the value is readable below.')
-      : kind === undefined
-        ? l10n.t('This value cannot be decoded as a Kubernetes object.')
-        : l10n.t('{kind} {apiVersion}, cannot be decoded from byte {offset}.', {
-            ...names,
-            kind: shortened(kind),
-            apiVersion: shortened(apiVersion ?? ''),
-          }),
+    describeCorruption(decoded, names),
     l10n.t('Check with `kubectl get`: if the API server cannot read it either, it cannot list {resource}.', names),
     l10n.t('In that case, restore an earlier revision (etcd: Show History). Delete the key only if there is none.'),
   ].join(' ');
+}
+
+function describeCorruption({ format, kind, apiVersion }: DecodedValue, names: { readonly offset: string }): string {
+  if (format === 'encrypted') {
+    return l10n.t('Labeled as encrypted, but not encrypted: the value is readable below.');
+  }
+  if (kind === undefined) {
+    return l10n.t('This value cannot be decoded as a Kubernetes object.');
+  }
+  return l10n.t('{kind} {apiVersion}, cannot be decoded from byte {offset}.', {
+    ...names,
+    kind: shortened(kind),
+    apiVersion: shortened(apiVersion ?? ''),
+  });
 }
