@@ -172,7 +172,10 @@ function markOf(name, type) {
   if (alternatives.includes(name)) {
     return ' oneOf';
   }
-  return type.isKind ? ' kind' : type.isList ? ' list' : '';
+  if (type.isKind) {
+    return ' kind';
+  }
+  return type.isList ? ' list' : '';
 }
 
 function typeOf(field, isPointer, packageName) {

@@ -86,7 +86,12 @@ for (const [minor, commit] of releases) {
 function findSuccessor(name, last) {
   const [apiVersion, kind] = name.split(' ');
   const group = apiVersion.slice(0, apiVersion.lastIndexOf('/') + 1);
-  const stability = version => (/alpha/.test(version) ? 0 : /beta/.test(version) ? 1 : 2);
+  const stability = version => {
+    if (/alpha/.test(version)) {
+      return 0;
+    }
+    return /beta/.test(version) ? 1 : 2;
+  };
   const successors = [...kinds.get(last)]
     .filter(other => other !== name && other.startsWith(group) && other.endsWith(` ${kind}`))
     .map(other => other.split(' ')[0])

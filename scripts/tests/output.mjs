@@ -50,9 +50,9 @@ export function createOutput({ verbose, hasStatusLine = process.stdout.isTTY && 
     endSuite: ({ name, kind }, result) => {
       const milliseconds = Date.now() - (running.get(name) ?? Date.now());
       running.delete(name);
-      const mark = result.failures.length > 0 ? '✗' : result.unavailable ? '–' : '✓';
+      const mark = chooseMark(result);
       if (kind !== 'preparation' || mark === '✗' || milliseconds >= minPreparationMilliseconds) {
-        const text = result.unavailable ? 'not run' : kind === 'tests' ? countsText(result) : '';
+        const text = describeResult(kind, result);
         showStatus('');
         console.log(
           `${mark} ${name.padEnd(nameWidth)}${text.padEnd(countsWidth)}${durationText(milliseconds).padStart(6)}`,
@@ -79,6 +79,20 @@ export function createOutput({ verbose, hasStatusLine = process.stdout.isTTY && 
       console.log(`${passed} passed, ${failures.length} failed, ${skipped.length} skipped`);
     },
   };
+}
+
+function chooseMark({ failures, unavailable }) {
+  if (failures.length > 0) {
+    return '✗';
+  }
+  return unavailable ? '–' : '✓';
+}
+
+function describeResult(kind, result) {
+  if (result.unavailable) {
+    return 'not run';
+  }
+  return kind === 'tests' ? countsText(result) : '';
 }
 
 function countsText({ passed, failures, skipped }) {

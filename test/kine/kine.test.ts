@@ -118,8 +118,12 @@ for (const series of ['0.17', '0.13'] as const) {
       for (const prefix of ['', '/', '/registry/', '/registry/pods/', '/x/', '/many/'].map(bytes)) {
         const { children } = await listLevel(store, prefix, { revision });
         assert.ok(children.length > 0);
-        const names = (_: string, value: unknown) =>
-          typeof value === 'bigint' ? undefined : value instanceof Uint8Array ? text(value) : value;
+        const names = (_: string, value: unknown) => {
+          if (typeof value === 'bigint') {
+            return undefined;
+          }
+          return value instanceof Uint8Array ? text(value) : value;
+        };
         assert.equal(
           JSON.stringify(children, names),
           JSON.stringify((await listLevel(expected, prefix)).children, names),

@@ -100,7 +100,7 @@ export class MemoryReader implements KeyspaceReader {
   }
 
   private answerOne(request: RangeRequest): RangeResult {
-    const { key, rangeEnd, limit, revision, keysOnly, countOnly, minModRevision } = request;
+    const { key, limit, revision, keysOnly, countOnly, minModRevision } = request;
     const wanted = revision === undefined || revision === 0n ? this.revision : revision;
     if (wanted > this.revision) {
       throw new EtcdscopeError('revision.future', { revision: wanted });
@@ -110,14 +110,10 @@ export class MemoryReader implements KeyspaceReader {
     }
     const state = this.states.get(wanted) ?? [];
     const from = firstNotBelow(state, key);
-    const to =
-      rangeEnd === undefined
-        ? from + (from < state.length && equalBytes((state[from] as KeyValue).key, key) ? 1 : 0)
-        : equalBytes(rangeEnd, endOfKeyspace)
-          ? state.length
-          : Math.max(from, firstNotBelow(state, rangeEnd));
+    const to = findEnd(state, from, request);
     const count = to - from;
-    const sent = countOnly ? 0 : limit ? Math.min(limit, count) : count;
+    const limited = limit ? Math.min(limit, count) : count;
+    const sent = countOnly ? 0 : limited;
     this.work.operations++;
     const keyValues = minModRevision
       ? state
@@ -145,6 +141,15 @@ export class MemoryReader implements KeyspaceReader {
     this.states.set(this.revision, state);
     return this.revision;
   }
+}
+
+/** Returns the index after the last key of a range that starts at `from`. */
+function findEnd(state: readonly KeyValue[], from: number, { key, rangeEnd }: RangeRequest): number {
+  if (rangeEnd === undefined) {
+    const first = state[from];
+    return first && equalBytes(first.key, key) ? from + 1 : from;
+  }
+  return equalBytes(rangeEnd, endOfKeyspace) ? state.length : Math.max(from, firstNotBelow(state, rangeEnd));
 }
 
 function textOf(key: Uint8Array): string {

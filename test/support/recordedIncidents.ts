@@ -57,11 +57,12 @@ export class WrittenHistory implements WriteHistory {
   /** Deletes the key if there is no value. */
   write(id: string, given?: Uint8Array | string, lease = 0n): void {
     const [before, value] = [this.current.get(id), given === undefined ? undefined : Buffer.from(given)];
+    const putAction = before ? 'changed' : 'created';
     this.writes.push({
       id,
       key: Buffer.from(id),
       revision: BigInt(this.writes.length + 2),
-      action: value ? (before ? 'changed' : 'created') : 'deleted',
+      action: value ? putAction : 'deleted',
       lease: () => (value ? lease : (before?.lease ?? 0n)),
       value: () => value,
       before: () => before?.value,

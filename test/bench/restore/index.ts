@@ -106,18 +106,21 @@ async function deletedObjects(store: EtcdStore, count: number): Promise<readonly
 
 function objectAt(index: number) {
   const place = index % 10;
-  const [directory, kind, owner] =
-    place === 7
-      ? (['deployments', 'Deployment'] as const)
-      : place > 7
-        ? (['replicasets', 'ReplicaSet', place - 7] as const)
-        : place > 4
-          ? (['secrets', 'Secret'] as const)
-          : (['configmaps', 'ConfigMap'] as const);
+  const [directory, kind, owner] = chooseKind(place);
   const apiVersion = place > 6 ? 'apps/v1' : 'v1';
   const metadata = { name: `object-${index}`, namespace: 'shop', uid: randomUUID() };
   const data = { text: 'x'.repeat(2000) };
   return { key: `/registry/${directory}/shop/object-${index}`, object: { apiVersion, kind, metadata, data }, owner };
+}
+
+function chooseKind(place: number): readonly [directory: string, kind: string, owner?: number] {
+  if (place === 7) {
+    return ['deployments', 'Deployment'];
+  }
+  if (place > 7) {
+    return ['replicasets', 'ReplicaSet', place - 7];
+  }
+  return place > 4 ? ['secrets', 'Secret'] : ['configmaps', 'ConfigMap'];
 }
 
 function median(values: readonly number[]): number {

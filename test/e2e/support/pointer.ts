@@ -93,7 +93,12 @@ function locate(
     const list = element.closest('.monaco-list').getBoundingClientRect();
     const hit = document.elementFromPoint(x, y);
     const isAtEdge = y < list.top || y > list.bottom - 4 || hit?.closest('.monaco-tree-sticky-container, .monaco-sash');
-    const cover = isAtEdge ? 'edge' : rowOf(hit) === element ? undefined : String(hit?.className);
+    let cover: string | undefined;
+    if (isAtEdge) {
+      cover = 'edge';
+    } else if (rowOf(hit) !== element) {
+      cover = String(hit?.className);
+    }
     return { label: labelOf(element), x, y, middle: list.top + list.height / 2, cover };
   }, part);
 }

@@ -18,7 +18,10 @@ describe('the requests of a tree for its levels', () => {
       if (parent === 'connection' && asked.filter(each => each === parent).length === 1) {
         void setImmediate().then(() => changes.fire(parent));
       }
-      return parent === undefined ? ['connection'] : parent === 'connection' ? ['directory'] : [];
+      if (parent === undefined) {
+        return ['connection'];
+      }
+      return parent === 'connection' ? ['directory'] : [];
     };
     const view = vscode.window.createTreeView<string>(views.replacements, {
       treeDataProvider: {

@@ -36,11 +36,10 @@ const proofs: Readonly<Record<string, string>> = {
 function isShown(when: string, view: string, viewItem: string): boolean {
   return when.split(' && ').every(condition => {
     const [, negation, pattern] = /^(!?)\(?viewItem =~ \/(.*)\/\)?$/.exec(condition) ?? [];
-    return pattern !== undefined
-      ? new RegExp(pattern).test(viewItem) !== (negation === '!')
-      : condition.startsWith('view == ')
-        ? condition === `view == ${view}`
-        : condition !== '!listMultiSelection';
+    if (pattern !== undefined) {
+      return new RegExp(pattern).test(viewItem) !== (negation === '!');
+    }
+    return condition.startsWith('view == ') ? condition === `view == ${view}` : condition !== '!listMultiSelection';
   });
 }
 

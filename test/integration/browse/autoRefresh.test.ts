@@ -79,7 +79,10 @@ class ShownTree {
 }
 
 function markedText(row: TreeNode): string {
-  const mark = row.kind === 'key' || row.kind === 'prefix' ? (row.deletedAt ? 'deleted' : row.mark) : undefined;
+  if (row.kind !== 'key' && row.kind !== 'prefix') {
+    return rowText(row);
+  }
+  const mark = row.deletedAt ? 'deleted' : row.mark;
   return mark ? `${rowText(row)} (${mark})` : rowText(row);
 }
 

@@ -22,8 +22,12 @@ describe('the tree by namespace', function () {
   let connections: FakeConnections;
 
   const put = (key: string) => store.put(bytes(key), bytes(''));
-  const childrenOf = async (row: TreeNode): Promise<readonly TreeNode[]> =>
-    row.kind === 'group' ? ((await row.scope?.children()) ?? []) : isParentNode(row) ? model.children(row) : [];
+  const childrenOf = async (row: TreeNode): Promise<readonly TreeNode[]> => {
+    if (row.kind === 'group') {
+      return (await row.scope?.children()) ?? [];
+    }
+    return isParentNode(row) ? model.children(row) : [];
+  };
   const textsBelow = async (row: TreeNode) => (await childrenOf(row)).map(rowText);
   const root = () => model.connectionNode('a');
   const group = async (name: string) => (await childrenOf(root())).find(row => rowText(row) === name) as GroupNode;

@@ -97,7 +97,8 @@ describe('the commands in the documentation', () => {
           ([word, quoted]) => quoted ?? placeholders[word] ?? word,
         ).slice(1);
         const isChange = /^etcdscope (put|import|delete|restore|access|snapshot save) /.test(line);
-        const added = isChange ? ['--dry-run'] : words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];
+        const timeLimit = words[0] === 'watch' || words[0] === 'load' ? ['--seconds=1'] : [];
+        const added = isChange ? ['--dry-run'] : timeLimit;
         const { code, stdout, stderr } = await runCommandLine(
           [...words, ...added, '--settings=settings.json'],
           { ETCDCTL_ENDPOINTS: etcd.endpoints.join() },

@@ -54,11 +54,8 @@ describe('the help of the command line', () => {
         const capability = capabilityNames.find(each => each === name);
         const hasJson = capability && (await capabilities[capability]()).effect === 'reads';
         // The addresses of new members lead nowhere, and a watch has no end.
-        const added = /^member (add|update|remove)/.test(name)
-          ? ['--dry-run']
-          : name === 'watch'
-            ? ['--seconds=1']
-            : [];
+        const timeLimit = name === 'watch' ? ['--seconds=1'] : [];
+        const added = /^member (add|update|remove)/.test(name) ? ['--dry-run'] : timeLimit;
         for (const line of [...lines, ...(hasJson ? [`${lines[0]} -o json`] : [])]) {
           const words = Array.from(line.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word).slice(1);
           const { code, stdout, stderr } = await (line === lines[0] ? runInNewProcess : run)(...words, ...added);

@@ -287,7 +287,8 @@ describe('restoring Kubernetes objects', function () {
     const uidOf = (index: number) => `99999999-1111-4111-8111-${String(index).padStart(12, '0')}`;
     const chain = (length: number, isCircle: boolean) =>
       Array.from({ length }, (_, index) => {
-        const owner = index + 1 < length ? index + 1 : isCircle ? 0 : undefined;
+        const ownerOfLast = isCircle ? 0 : undefined;
+        const owner = index + 1 < length ? index + 1 : ownerOfLast;
         const links =
           owner === undefined
             ? []

@@ -292,12 +292,12 @@ describe('the rows of a watch', () => {
       const name = Buffer.from(key).toString();
       const before = latest.get(name);
       const made = { ...entry(key, undefined, undefined, id), before, after: value };
-      if (value) {
-        latest.set(name, value);
-      } else {
+      if (!value) {
         latest.delete(name);
+        return { ...made, change: 'deleted' };
       }
-      return { ...made, change: value ? (before ? 'updated' : 'created') : 'deleted' };
+      latest.set(name, value);
+      return { ...made, change: before ? 'updated' : 'created' };
     });
     const long = 'x'.repeat(100_000);
     const manager = '\u{1f600}'.repeat(1000);

@@ -150,13 +150,12 @@ describe('the run of a watch', () => {
 
   it('resumes when its connection is open again, and marks what was compacted in the meantime', async () => {
     let runs = 0;
-    const { run, asked, texts } = watching(({ startRevision }) =>
-      runs++ === 0
-        ? [live(10n), event(14n), new EtcdscopeError('connection.closed', {})]
-        : startRevision === 15n
-          ? [compacted(15n, 20n)]
-          : [live(30n), event(31n)],
-    );
+    const { run, asked, texts } = watching(({ startRevision }) => {
+      if (runs++ === 0) {
+        return [live(10n), event(14n), new EtcdscopeError('connection.closed', {})];
+      }
+      return startRevision === 15n ? [compacted(15n, 20n)] : [live(30n), event(31n)];
+    });
     await run.start({ from: 'now' });
     await run.resume();
     assert.deepEqual(asked, [undefined, 15n, 21n]);
@@ -193,13 +192,12 @@ describe('the run of a watch', () => {
 
   it('continues the watch of an earlier window, also after it could not connect', async () => {
     let runs = 0;
-    const { run, asked, texts } = watching(({ startRevision }) =>
-      runs++ === 0
-        ? [new EtcdscopeError('connection.lost', {})]
-        : startRevision === 8n
-          ? [compacted(8n, 9n)]
-          : [live(20n)],
-    );
+    const { run, asked, texts } = watching(({ startRevision }) => {
+      if (runs++ === 0) {
+        return [new EtcdscopeError('connection.lost', {})];
+      }
+      return startRevision === 8n ? [compacted(8n, 9n)] : [live(20n)];
+    });
     const start = { from: 'last', revision: 7n, history: known } as const;
     await run.start(start);
     assert.deepEqual(run.next, { ...start, revision: 7n });

@@ -170,9 +170,12 @@ describe('the audit of encryption at rest', () => {
         onObjects: some => void objects.push(...some),
       });
       assert.equal(objects.length, report.total);
-      const told = JSON.stringify([report, objects], (_, item: unknown) =>
-        typeof item === 'bigint' ? String(item) : item instanceof Uint8Array ? textFromBytes(item) : item,
-      );
+      const told = JSON.stringify([report, objects], (_, item: unknown) => {
+        if (typeof item === 'bigint') {
+          return String(item);
+        }
+        return item instanceof Uint8Array ? textFromBytes(item) : item;
+      });
       for (const [, secret = ''] of realText.matchAll(/secret: "([^"]+)"/g)) {
         assert.ok(!told.includes(secret));
         assert.ok(!told.includes(Buffer.from(secret, 'base64').toString('hex')));

@@ -103,7 +103,8 @@ describe('SnapshotStore', () => {
             continue;
           }
           const state = stateAt(all, revision).filter(({ key }) => inRange(request, key));
-          const sent = request.countOnly ? [] : request.limit ? state.slice(0, request.limit) : state;
+          const limited = request.limit ? state.slice(0, request.limit) : state;
+          const sent = request.countOnly ? [] : limited;
           assert.deepEqual(await store.range(request), {
             keyValues: request.keysOnly ? sent.map(keyValue => ({ ...keyValue, value: bytes('') })) : sent,
             count: state.length,

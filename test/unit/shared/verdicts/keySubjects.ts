@@ -194,7 +194,10 @@ export const restoration: Subject = {
     };
     // A message has no level: it is good if it speaks of all keys.
     const sentence = restoreVerdict(check, '60 seconds');
-    return { level: /^All /.test(sentence) ? 'good' : isDeleted ? 'warning' : 'information', sentence };
+    if (/^All /.test(sentence)) {
+      return { level: 'good', sentence };
+    }
+    return { level: isDeleted ? 'warning' : 'information', sentence };
   },
 };
 

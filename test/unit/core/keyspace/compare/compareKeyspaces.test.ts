@@ -43,7 +43,13 @@ async function difference(left: KeyspaceReader, right: KeyspaceReader, request: 
   const keys = [...new Set([...before.keys(), ...after.keys()])].sort();
   return keys.flatMap(key => {
     const [a, b] = [before.get(key), after.get(key)];
-    return a === b ? [] : [`${a === undefined ? 'A' : b === undefined ? 'D' : 'M'} ${key}`];
+    if (a === b) {
+      return [];
+    }
+    if (a === undefined) {
+      return [`A ${key}`];
+    }
+    return [`${b === undefined ? 'D' : 'M'} ${key}`];
   });
 }
 
@@ -170,9 +176,7 @@ describe('comparing two keyspaces', () => {
         revisions[0].push(write(left, replay()));
         // After the common part they go their own ways, or on the same keys with values of their own.
         const own = random.below(2) === 0;
-        revisions[1].push(
-          step < common ? write(right, replay()) : own ? write(right, () => random.below(5)) : write(right, replay()),
-        );
+        revisions[1].push(write(right, step >= common && own ? () => random.below(5) : replay()));
       }
       const asked = [revisions[0], revisions[1]].map(all => all[random.below(Math.max(1, all.length))] ?? 1n);
       const [leftRevision = 1n, rightRevision = 1n] = asked;
