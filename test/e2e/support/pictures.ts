@@ -22,7 +22,7 @@ export async function renewTour(frames: readonly string[], steps: readonly strin
   if (!isRenewingPictures) {
     return;
   }
-  const tour = join(repositoryRoot, 'docs/tour.gif');
+  const tour = join(repositoryRoot, 'docs/pictures/tour.gif');
   await convert('-delay', frameTime, '-loop', '0', ...frames.map(screenshotOf), '+dither', '-layers', 'Optimize', tour);
   for (const step of steps) {
     await writePicture(screenshotOf(step), `media/walkthrough/${step}.png`, 64);

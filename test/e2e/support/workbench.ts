@@ -140,7 +140,7 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
         await inThemes(picturedThemes, async theme => {
           const file = await screenshot(page, `${name} ${theme}`);
           if (theme === 'dark') {
-            await writePicture(file, `docs/${name.replaceAll(' ', '-')}.png`, 256);
+            await writePicture(file, `docs/pictures/${name.replaceAll(' ', '-')}.png`, 256);
           }
         });
       }
