@@ -103,9 +103,12 @@ describe('health checks', function () {
     assert.equal((await run(connectionId)).verdict.level, 'warning');
     await vscode.commands.executeCommand(commands.showOverview, { connectionId });
     await run(connectionId);
-    assert.deepEqual(
-      reports().map(({ label }) => label),
-      ['Health: Examined'],
+    // The tab is already open, and VS Code reports its new label a moment later.
+    await eventually('the new label', () =>
+      assert.deepEqual(
+        reports().map(({ label }) => label),
+        ['Health: Examined'],
+      ),
     );
   });
 

@@ -136,6 +136,15 @@ describe('the cause of a recorded incident @slow', function () {
     assert.deepEqual(keysOf(story, 'likely'), ['leases/kube-system/kube-controller-manager']);
   });
 
+  it('is neither a rollout that has worked, nor the creation of a Pod that the scheduler has not seen', async () => {
+    const findLikely = (name: string, key: string) =>
+      withSource(pathOf(name), async source => keysOf(await whyCapability.run(source, { key }, {}), 'likely'));
+    assert.deepEqual(await findLikely('priority-deleted.db.gz', '/registry/deployments/a/web'), [
+      'priorityclasses/gold',
+    ]);
+    assert.deepEqual(await findLikely('restored-unraised.db.gz', '/registry/pods/default/after'), []);
+  });
+
   it('estimates no time before that of an earlier revision', async () => {
     const { lines } = await storyOf('several.db.gz', { since: '500', all: true, limit: 100 });
     for (const { revision, time = Number.NaN } of lines.filter(

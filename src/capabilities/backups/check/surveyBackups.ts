@@ -52,6 +52,10 @@ export function isUsable({ checks }: CheckedBackup): boolean {
   return !checks.some(({ id, level }) => level === 'bad' && id !== 'age');
 }
 
+function isTooOld({ checks }: CheckedBackup): boolean {
+  return checks.some(({ id, level }) => id === 'age' && level === 'bad');
+}
+
 /** Returns true if it is known whether a backup is intact. */
 export function isExamined({ checks }: CheckedBackup): boolean {
   return checks.some(({ id, level }) => id === 'integrity' && level !== 'unknown');
@@ -79,7 +83,10 @@ export async function surveyBackups(
     const examined = opened.filter(({ isBackup }) => isBackup);
     // The content of a usable one can be much older than its file. Then this one can be the newest.
     const isSettled = rows.some(
-      each => each.isBackup && isUsable(each) && (each.time ?? takenAt) + clockTolerance >= (row.time ?? 0),
+      each =>
+        each.isBackup &&
+        isUsable(each) &&
+        (each.time ?? takenAt) + (isTooOld(each) ? 0 : clockTolerance) >= (row.time ?? 0),
     );
     if (!row.isBackup || isSettled || examined.length >= maxExamined || opened.length >= maxOpened) {
       rows.push({ ...row, checks: [] });

@@ -75,10 +75,15 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
   formats: whatChangedCapability.formats,
 };
 
-/** No write shows a restore. The members are asked only if no change explains the trouble. */
+/** No write shows a restore. The members are asked only if no message points to a change. */
 async function followsRestore(source: Source, { harms, lines }: Story, { signal }: RunContext): Promise<boolean> {
   const store = currentStore(source);
-  if (!store || store.isKine || harms.every(({ isOver }) => isOver) || lines.some(({ role }) => role === 'likely')) {
+  if (
+    !store ||
+    store.isKine ||
+    harms.every(({ isOver }) => isOver) ||
+    lines.some(({ evidence }) => evidence === 'named')
+  ) {
     return false;
   }
   return restoredRevision(await collectFacts(store, { signal, isLight: true })) !== undefined;

@@ -215,7 +215,9 @@ function judgeChange(
         change.isUndone ||
         (change.cause.existsAgain && !harm.end && !isNamed)) &&
         'replaced',
-      !isNamed && hasWorked(findings, change, harm) && 'worked',
+      (!isNamed || (change.id === harm.root && harm.symptom !== 'memory')) &&
+        hasWorked(findings, change, harm) &&
+        'worked',
       isOld(change, harm) && 'old',
       !isNamed && change.cause.action === 'changed' && !change.origin && riskOf(change) === minorRisk && 'minor',
     ] as const
