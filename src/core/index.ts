@@ -26,7 +26,7 @@ export { findLeftovers } from './inspection/leftovers/findLeftovers';
 export { searchValues } from './inspection/search/searchValues';
 export { measureSpace } from './inspection/space/measureSpace';
 export { storedVersions } from './inspection/versions/storedVersions';
-export type { ChangeStory } from './inspection/whatChanged/changeStory';
+export type { ChangeTimeline } from './inspection/whatChanged/changeTimeline';
 export { differenceHistory } from './inspection/whatChanged/differenceHistory';
 export { whatChanged } from './inspection/whatChanged/whatChanged';
 export { KeyCache } from './keyspace/cache/keyCache';

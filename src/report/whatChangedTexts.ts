@@ -2,15 +2,15 @@
 import * as l10n from '@vscode/l10n';
 import { leaseText } from '../core/base/keyValue';
 import type {
-  ChangeStory,
+  ChangeTimeline,
   PathStep,
   Role,
-  StoryCause,
-  StoryEffect,
-  StoryHarm,
-  StoryLine,
-  StoryObject,
-} from '../core/inspection/whatChanged/changeStory';
+  TimelineCause,
+  TimelineEffect,
+  TimelineLine,
+  TimelineObject,
+  TimelineProblem,
+} from '../core/inspection/whatChanged/changeTimeline';
 import { keyText } from '../core/keyspace/keyText';
 import { changeWords, userWords } from './changeWords';
 import { kindText } from './kindText';
@@ -19,13 +19,13 @@ import { durationText, firstNames, keysText, nameText, numberText } from './mess
 /** The maximum number of effects in one sentence. */
 const maxEffects = 6;
 
-type Described = Pick<StoryLine, 'cause'> & Partial<Pick<StoryLine, 'times' | 'duration'>>;
+type Described = Pick<TimelineLine, 'cause'> & Partial<Pick<TimelineLine, 'times' | 'duration'>>;
 
-export function objectText({ kind, namespace, name }: StoryObject): string {
+export function objectText({ kind, namespace, name }: TimelineObject): string {
   return `${nameText(kind)} ${nameText([namespace, name].filter(Boolean).join('/'))}`;
 }
 
-export function subjectText({ object, key }: Pick<StoryCause, 'object' | 'key'>): string {
+export function subjectText({ object, key }: Pick<TimelineCause, 'object' | 'key'>): string {
   return object ? objectText(object) : nameText(keyText(key.subarray(0, 1000)));
 }
 
@@ -44,7 +44,7 @@ export function causeText(line: Described): string {
 }
 
 /** Returns true for a change of an object that nothing names a writer of. */
-export function isUnrecorded({ object, action, fields, writer, managers, user }: StoryCause): boolean {
+export function isUnrecorded({ object, action, fields, writer, managers, user }: TimelineCause): boolean {
   return object !== undefined && action === 'changed' && fields.length > 0 && !(writer ?? managers ?? user);
 }
 
@@ -124,9 +124,9 @@ export function actionText({ cause, times = 1, duration }: Described): string {
 }
 
 /** Returns what is or was wrong, such as `Deployment shop/web: 2 Pods not ready (ImagePullBackOff)`. */
-export function harmText({ object, symptom, pods: count, reason, isOver }: StoryHarm): string {
+export function objectProblemText({ object, symptom, pods: count, reason, isOver }: TimelineProblem): string {
   const pods = count > 0 ? `${numberText(count)} ${kindText('Pod', count)}` : kindText('Pod', 2);
-  const texts: Partial<Record<StoryHarm['symptom'], () => string>> = {
+  const texts: Partial<Record<TimelineProblem['symptom'], () => string>> = {
     // Between two crashes, a Pod can be ready.
     crash: () => l10n.t('{0} crashing', pods),
     memory: () => l10n.t('{0} crashing', pods),
@@ -164,7 +164,7 @@ export function roleText(role: Role): string {
 }
 
 /** Returns why a change is a cause, such as `Pod shop/web-1 mounts ConfigMap shop/settings, whose key url was removed.` */
-export function pathToCauseText({ path = [], field, cause }: StoryLine): string {
+export function pathToCauseText({ path = [], field, cause }: TimelineLine): string {
   const steps = path.filter(({ from, to }) => objectText(from) !== objectText(to));
   if (steps.length === 0) {
     return l10n.t('It is a change of the unhealthy object itself.');
@@ -221,7 +221,7 @@ function stepText({ from, edge, to }: PathStep): string {
 }
 
 /** Returns a sentence if a change can make requests fail without a sign in etcd. */
-export function trafficRiskTexts({ trafficRisk: risk }: StoryCause): readonly string[] {
+export function trafficRiskTexts({ trafficRisk: risk }: TimelineCause): readonly string[] {
   if (risk && 'denies' in risk) {
     return [
       l10n.t(
@@ -240,7 +240,7 @@ export function trafficRiskTexts({ trafficRisk: risk }: StoryCause): readonly st
     : [];
 }
 
-function effectText({ kind, action, count, names }: StoryEffect): string {
+function effectText({ kind, action, count, names }: TimelineEffect): string {
   const name = kind === '*' ? l10n.t('other objects') : kindText(kind, count);
   const objects = kind === '' ? keysText(count) : `${numberText(count)} ${name}`;
   const text = {
@@ -254,8 +254,8 @@ function effectText({ kind, action, count, names }: StoryEffect): string {
 
 /** Returns what followed from a change, and what was done together with it. */
 export function effectTexts(
-  { effects }: StoryLine,
-  { isDifference }: ChangeStory,
+  { effects }: TimelineLine,
+  { isDifference }: ChangeTimeline,
 ): readonly { readonly label: string; readonly text: string }[] {
   // Two states do not show when anything was deleted.
   const labels = { alongside: isDifference ? l10n.t('Also') : l10n.t('Around the same time'), follows: l10n.t('Then') };
@@ -266,7 +266,7 @@ export function effectTexts(
 }
 
 /** Returns a sentence that counts the routine writes; none if there are no such writes. */
-export function routineTexts({ routine, routineKinds: { unread }, isDifference }: ChangeStory): readonly string[] {
+export function routineTexts({ routine, routineKinds: { unread }, isDifference }: ChangeTimeline): readonly string[] {
   return [
     ...(routine > 0 ? [l10n.t('Routine, such as Leases, Events and status: {0}.', numberText(routine - unread))] : []),
     ...(routine > 0 && isDifference

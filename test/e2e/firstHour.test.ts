@@ -77,7 +77,7 @@ describe('the first hour, without a cluster', () => {
       .getByText(/Deployment shop\/web: .*web:1\.9\.0-rc1/)
       .first()
       .waitFor();
-    await screenshot('tour story');
-    await renewTour(['sample', 'history', 'story', 'connect'], ['sample', 'history', 'connect']);
+    await screenshot('tour timeline');
+    await renewTour(['sample', 'history', 'timeline', 'connect'], ['sample', 'history', 'connect']);
   });
 });

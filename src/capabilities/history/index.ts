@@ -18,6 +18,6 @@ export {
   rowWords,
   type SourcedRevision,
 } from './revisionRow';
-export { type StoryInput, whatChangedCapability } from './whatChanged/whatChangedCapability';
-export { hasMomentBefore, type Story, whatChangedView } from './whatChanged/whatChangedView';
+export { type TimelineInput, whatChangedCapability } from './whatChanged/whatChangedCapability';
+export { hasMomentBefore, type Timeline, whatChangedView } from './whatChanged/whatChangedView';
 export { whyCapability } from './whatChanged/whyCapability';

@@ -36,7 +36,7 @@ export function register(services: Services): Disposable {
         : (await load()).browseNow(services),
     ),
     vscode.window.registerFileDecorationProvider({ provideFileDecoration: decorationOfPast }),
-    registerReport(services, 'whatChanged', 'story', async () => (await load()).whatChangedPage(services)),
+    registerReport(services, 'whatChanged', 'timeline', async () => (await load()).whatChangedPage(services)),
     registerReport(services, 'whyUnhealthy', 'why', async () => (await load()).whyPage(services)),
     registerCommand(services, commands.openAuditLog, async target => (await load()).openAuditLog(services, target)),
   );

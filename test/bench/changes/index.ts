@@ -1,5 +1,5 @@
 /**
- * Tells the story of a write-ahead log, beside replaying it alone. The log has the values of a recorded cluster, for 1,000 nodes: of each
+ * Tells the timeline of a write-ahead log, beside replaying it alone. The log has the values of a recorded cluster, for 1,000 nodes: of each
  * 1,000 writes, 35 are a rollout, 100 are Events and the status of Pods and nodes, and the others renew Leases.
  *
  *   npm run bench -- changes [WRITES]
@@ -80,9 +80,9 @@ export async function run([size = '1000000']: readonly string[]): Promise<void> 
   try {
     await mkdir(join(folder, 'wal'));
     await writeLog(join(folder, 'wal'), Number(size));
-    const measured: Record<'replay' | 'story' | 'replayMegabytes' | 'megabytes' | 'writes', number>[] = [];
+    const measured: Record<'replay' | 'timeline' | 'replayMegabytes' | 'megabytes' | 'writes', number>[] = [];
     for (let round = 0; round < rounds; round++) {
-      const { stdout } = await promisify(execFile)(process.execPath, [join(__dirname, 'storyOnce.js'), folder]);
+      const { stdout } = await promisify(execFile)(process.execPath, [join(__dirname, 'timelineOnce.js'), folder]);
       measured.push(JSON.parse(stdout));
     }
     const best = (name: keyof (typeof measured)[number]) => Math.round(Math.min(...measured.map(each => each[name])));
@@ -91,8 +91,8 @@ export async function run([size = '1000000']: readonly string[]): Promise<void> 
         bench: 'changes',
         writes: best('writes'),
         replayMilliseconds: best('replay'),
-        storyMilliseconds: best('story'),
-        bothToReplay: Number((1 + best('story') / best('replay')).toFixed(2)),
+        timelineMilliseconds: best('timeline'),
+        bothToReplay: Number((1 + best('timeline') / best('replay')).toFixed(2)),
         replayMegabytes: best('replayMegabytes'),
         bothMegabytes: best('megabytes'),
         aim: { bothToReplay: 1.5, bothMegabytes: 200 },

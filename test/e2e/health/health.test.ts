@@ -98,7 +98,7 @@ describe('checking the health of a cluster', () => {
   });
 });
 
-/** Without a leader no member is healthy for a while, which is another story. */
+/** Without a leader no member is healthy for a while, which is another timeline. */
 async function haveThirdFollow(etcd: RunningEtcd): Promise<void> {
   const status = await etcd.etcdctl(['endpoint', 'status', '-w', 'json']);
   const answers = [...status.matchAll(/"Endpoint":"([^"]+)".*?"member_id":(\d+).*?"leader":(\d+)/g)];

@@ -130,7 +130,7 @@ describe('facts of members @newEtcd', function () {
     withEtcd({ members: 3 }, async ({ etcd, open }) => {
       const store = await open();
       const first = await collectMembers(store);
-      // Not the leader: without it nothing is decided for a while, which is another story.
+      // Not the leader: without it nothing is decided for a while, which is another timeline.
       const [stopped, killed] = etcd.members.filter(member => factsAt(first, member).role === 'follower');
       stopped?.pause();
       const order: bigint[] = [];

@@ -2,18 +2,18 @@ import assert from 'node:assert/strict';
 import { blameCapability, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
 import { hasCode } from '../../../src/core/base/errors';
 import type { AuditEntry } from '../../../src/core/kubernetes/audit/auditLog';
-import { audited, keysOf, pathOf, storyOf, textOf, withSource } from './incidentStories';
+import { audited, keysOf, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
 
 describe('the cause of a recorded incident, after a compaction,', function () {
   this.timeout(60_000);
 
   it('has the deletions of an audit log where the history is compacted', async () => {
     const input = { since: '2026-12-27T12:47:50Z', writer: 'dmitri' };
-    const story = await storyOf('quota-late.db.gz', input, audited('quota-late.audit.log.gz'));
-    assert.match(textOf(story), /ConfigMap analytics\/release-notes-2025 was deleted \(probably user dmitri/);
+    const timeline = await readRecording('quota-late.db.gz', input, audited('quota-late.audit.log.gz'));
+    assert.match(textOf(timeline), /ConfigMap analytics\/release-notes-2025 was deleted \(probably user dmitri/);
     // The outage is the work of somebody else.
-    assert.match(textOf(story), /▲ \d+ changes? w\w+ found\n +Other signs of harm/);
-    await assert.rejects(storyOf('quota-late.db.gz', input, audited('README.md')), error =>
+    assert.match(textOf(timeline), /▲ \d+ changes? w\w+ found\n +Other problems/);
+    await assert.rejects(readRecording('quota-late.db.gz', input, audited('README.md')), error =>
       hasCode(error, 'file.unreadable'),
     );
   });
@@ -27,31 +27,31 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     }));
 
   it('has the first rollout of a ReplicaSet that was used again, and takes none of its steps for a scaling', async () => {
-    const text = textOf(await storyOf('reused-late.db.gz', { all: true, namespace: 'shop' }));
+    const text = textOf(await readRecording('reused-late.db.gz', { all: true, namespace: 'shop' }));
     assert.match(text, /calm:2 → calm:3.*calm:3 → calm:2.*03:31:54 · [^\n]*calm:1 → calm:2/s);
     assert.doesNotMatch(text, /spec\.replicas/);
   });
 
   it('says that a ConfigMap was written after its last audited edit', async () => {
     const text = textOf(
-      await storyOf('restored-audited.db.gz', { all: true }, audited('restored-audited.audit.log.gz')),
+      await readRecording('restored-audited.db.gz', { all: true }, audited('restored-audited.audit.log.gz')),
     );
     assert.match(text, /Likely cause: ConfigMap shop\/cart was changed.*shop\/cart may have had different values/s);
   });
 
   it('has the rollout that a rollback has undone, and does not fold it', async () => {
-    const story = await storyOf('restored-audited.db.gz', { limit: 20 });
-    assert.match(textOf(story), /04:13:20 · Deployment shop\/api: .*api:1 → reg\/api:broken/);
+    const timeline = await readRecording('restored-audited.db.gz', { limit: 20 });
+    assert.match(textOf(timeline), /04:13:20 · Deployment shop\/api: .*api:1 → reg\/api:broken/);
   });
 
   it('shows the rollback of a listed rollout, whatever the limit is', async () => {
-    const text = textOf(await storyOf('reused-late.db.gz', { limit: 1 }));
+    const text = textOf(await readRecording('reused-late.db.gz', { limit: 1 }));
     assert.match(text, /calm:2 → calm:3.*calm:3 → calm:2/s);
     assert.doesNotMatch(text, /calm:1/);
   });
 
   it('has no trigger if the time at which Pods were lost is unknown', async () => {
-    const text = textOf(await storyOf('pods-deleted-late.db.gz', { all: true }));
+    const text = textOf(await readRecording('pods-deleted-late.db.gz', { all: true }));
     assert.match(text, /Likely cause of: Deployment shop\/fine: 2 Pods not created.*fine:3 → fine:2/s);
     assert.doesNotMatch(text, /Trigger/);
   });
@@ -59,7 +59,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
   it('can be older than a span that begins with its trigger', async () => {
     const since = async (time: string) =>
       textOf(
-        await storyOf(
+        await readRecording(
           'restored-audited.db.gz',
           { since: `2027-01-01T${time}Z` },
           audited('restored-audited.audit.log.gz'),
@@ -74,14 +74,17 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();
     log.read = async () => [{ ...deletion, resource: 'namespaces', namespace: '', name: 'gone' }];
     const input = { since: '2026-12-27T12:47:50Z', resource: 'namespaces' };
-    assert.match(textOf(await storyOf('quota-late.db.gz', input, { auditLog: log })), /▲ Namespace gone was deleted/);
+    assert.match(
+      textOf(await readRecording('quota-late.db.gz', input, { auditLog: log })),
+      /▲ Namespace gone was deleted/,
+    );
   });
 
   it('names everybody who has used the tool of a compacted change, and says that a deleted object is back', async () => {
     const input = { since: '2026-12-27T12:00:00Z', all: true, limit: 200 };
     const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
     const entries = await log.read(() => true);
-    const { lines } = await storyOf('quota-late.db.gz', input, { auditLog: log });
+    const { lines } = await readRecording('quota-late.db.gz', input, { auditLog: log });
     const { cause } =
       lines.find(({ cause }) => cause.isVague && cause.fields.length > 1 && cause.user) ?? assert.fail();
     const last =
@@ -97,7 +100,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     const added = [earlier('dave', 'deleted', 9000), earlier('bob', 'changed', 1500), overwritten];
     log.read = async () => [...entries, ...added].sort((a, b) => a.from - b.from);
     const textBy = async (writer: string) =>
-      textOf(await storyOf('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
+      textOf(await readRecording('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
     assert.match(await textBy('bob'), new RegExp(`or earlier · .*at least one of .*bob or ${last.user}`));
     assert.match(await textBy('kubectl-other'), /probably user ana, by kubectl-other/);
     assert.match(await textBy('dave'), /it is back, or that was a dry run \(probably user dave/);
@@ -105,15 +108,15 @@ describe('the cause of a recorded incident, after a compaction,', function () {
 
   it('has the time and the user of a compacted release, and no revision that is not its own', async () => {
     const input = { since: '2026-12-28T03:47:22Z', writer: 'gitlab-deployer', namespace: 'payments' };
-    const story = await storyOf('memory-late.db.gz', input, audited('memory-late.audit.log.gz'));
-    assert.match(textOf(story), /03:47:28 · Deployment payments\/ledger: .*probably user gitlab-deployer/);
-    const [line] = JSON.parse(String(whatChangedCapability.formats?.[0]?.write(story))).lines;
-    assert.deepEqual([line.revision, line.readableAt], [undefined, String(story.until)]);
+    const timeline = await readRecording('memory-late.db.gz', input, audited('memory-late.audit.log.gz'));
+    assert.match(textOf(timeline), /03:47:28 · Deployment payments\/ledger: .*probably user gitlab-deployer/);
+    const [line] = JSON.parse(String(whatChangedCapability.formats?.[0]?.write(timeline))).lines;
+    assert.deepEqual([line.revision, line.readableAt], [undefined, String(timeline.until)]);
   });
 
   it('blames neither a restored namespace, nor an Event of its restore, nor a removed taint', async () => {
-    const story = await storyOf('repaired-late.db.gz', {}, audited('repaired-late.audit.log.gz'));
-    const causes = story.lines.filter(
+    const timeline = await readRecording('repaired-late.db.gz', {}, audited('repaired-late.audit.log.gz'));
+    const causes = timeline.lines.filter(
       ({ role, cause }) => role === 'likely' || (role && cause.object?.kind === 'Node'),
     );
     // The audit log does not say which label of the node was changed.
@@ -121,20 +124,20 @@ describe('the cause of a recorded incident, after a compaction,', function () {
       causes.map(({ role, cause }) => `${role} ${cause.user?.names}`),
       ['likely ivan', 'possible mallory'],
     );
-    assert.doesNotMatch(textOf(story), /not ?allocated/i);
+    assert.doesNotMatch(textOf(timeline), /not ?allocated/i);
   });
 
   it('includes an earlier rollout that has not worked either, to which a rollback would return', async () => {
-    const text = textOf(await storyOf('two-images-late.db.gz', { namespace: 'shop' }));
+    const text = textOf(await readRecording('two-images-late.db.gz', { namespace: 'shop' }));
     assert.match(text, /nginx:broken → nginx:broken2 .*\n *Likely cause/);
     assert.match(text, /nginx:1\.25 → nginx:broken .*\n *Possible cause/);
   });
 
   it('is not a label of a node with which the Pods have run, nor a new variable', async () => {
     for (const context of [{}, audited('node-pools.audit.log.gz')]) {
-      const tainted = await storyOf('node-pools-late.db.gz', { namespace: 'taint' }, context);
+      const tainted = await readRecording('node-pools-late.db.gz', { namespace: 'taint' }, context);
       assert.match(textOf(tainted), /First\n.*worker-2: spec\.taints changed.*\n *Likely cause/);
-      const unlabeled = await storyOf('node-pools-late.db.gz', { namespace: 'pvc' }, context);
+      const unlabeled = await readRecording('node-pools-late.db.gz', { namespace: 'pvc' }, context);
       assert.deepEqual(keysOf(unlabeled, 'likely'), []);
       assert.deepEqual(keysOf(unlabeled, 'possible'), [
         ...('auditLog' in context ? ['minions/worker-1'] : []),
@@ -145,26 +148,26 @@ describe('the cause of a recorded incident, after a compaction,', function () {
   });
 
   it('can be older than the time that its manager has recorded', async () => {
-    const text = textOf(await storyOf('quota-labeled-late.db.gz', {}));
+    const text = textOf(await readRecording('quota-labeled-late.db.gz', {}));
     assert.match(text, /First\n.*17:03:59 or earlier · ResourceQuota .*spec\.hard.*\n *Possible cause/);
   });
 
   it('is a binding whose deletion is compacted, but only for the Pods that nothing else explains', async () => {
-    const story = await storyOf('binding-late.db.gz', {});
-    const line = story.lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding');
-    assert.deepEqual([line?.role, line?.harms.map(({ object }) => object.name)], ['likely', ['late']]);
-    assert.ok(keysOf(story, 'likely').includes('serviceaccounts/shop/mailer'));
-    assert.match(textOf(story), /Possible cause: ConfigMap shop\/cfg .* Also found: ClusterRoleBinding/);
+    const timeline = await readRecording('binding-late.db.gz', {});
+    const line = timeline.lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding');
+    assert.deepEqual([line?.role, line?.problems.map(({ object }) => object.name)], ['likely', ['late']]);
+    assert.ok(keysOf(timeline, 'likely').includes('serviceaccounts/shop/mailer'));
+    assert.match(textOf(timeline), /Possible cause: ConfigMap shop\/cfg .* Also found: ClusterRoleBinding/);
   });
 
   it('is found between two states if the later one is compacted, without a claim about the order', () =>
     withSource(pathOf('binding-before.db.gz'), async earlier => {
-      const story = await storyOf('binding-late.db.gz', { from: 'file' }, { openSource: async () => earlier });
+      const timeline = await readRecording('binding-late.db.gz', { from: 'file' }, { openSource: async () => earlier });
       assert.match(
-        textOf(story),
+        textOf(timeline),
         /replicaset-controller was deleted\n *Likely cause of: Deployment shop\/late: [^,]+\n/,
       );
-      assert.deepEqual(keysOf(story, 'before'), []);
+      assert.deepEqual(keysOf(timeline, 'before'), []);
     }));
 
   it('is not ruled out by blame after a restore and a compaction', () =>
@@ -174,43 +177,46 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     }));
 
   it('can be a ConfigMap that was edited again with the same tool, but no policy of unrelated Pods', async () => {
-    const causes = keysOf(await storyOf('edited-again-late.db.gz', {}), 'possible');
+    const causes = keysOf(await readRecording('edited-again-late.db.gz', {}), 'possible');
     assert.equal(causes[0], 'configmaps/shop/cart');
     assert.doesNotMatch(causes.join(), /networkpolicies/);
   });
 
   it('keeps the manager of a compacted scaling after a later rollout', async () => {
-    assert.match(textOf(await storyOf('scaled-late.db.gz', { all: true })), /replicas 2 → 3 \(managed by kubectl\)/);
+    assert.match(
+      textOf(await readRecording('scaled-late.db.gz', { all: true })),
+      /replicas 2 → 3 \(managed by kubectl\)/,
+    );
   });
 
   it('can be a Service that was created again with a wrong selector', async () => {
-    const text = textOf(await storyOf('recreated-late.db.gz', {}));
+    const text = textOf(await readRecording('recreated-late.db.gz', {}));
     assert.match(text, /Service shop\/web: no ready endpoint\n *Possible cause: Service shop\/web was created/);
   });
 
   it('does not give a Deployment the numbers of one ReplicaSet of its stuck rollout', async () => {
-    const text = textOf(await storyOf('recreated-late.db.gz', { all: true, limit: 200 }));
+    const text = textOf(await readRecording('recreated-late.db.gz', { all: true, limit: 200 }));
     assert.match(text, /20:29:30 · Deployment shop\/web: spec.replicas changed/);
     assert.match(text, /20:30:54 · Deployment shop\/web: spec.replicas changed/);
     assert.doesNotMatch(text, /spec.replicas \d/);
   });
 
   it('does not date a compacted rollback by a later annotation', async () => {
-    const text = textOf(await storyOf('annotated-late.db.gz', { all: true }));
+    const text = textOf(await readRecording('annotated-late.db.gz', { all: true }));
     assert.match(text, /21:13:19 · Deployment shop\/r1: \S+ nginx:2 → nginx:1 \(by kubectl\)/);
   });
 
   it('is still found after a restore has replaced its record, and is no key that Kubernetes does not read', async () => {
-    const restored = textOf(await storyOf('restored-late.db.gz', { namespace: 'cfg' }));
+    const restored = textOf(await readRecording('restored-late.db.gz', { namespace: 'cfg' }));
     assert.match(restored, /17:20:27 · ConfigMap cfg\/conf: data\.DB_HOST changed.*\n *Likely cause/);
     assert.doesNotMatch(
-      textOf(await storyOf('restored-late.db.gz', { namespace: 'port' })),
+      textOf(await readRecording('restored-late.db.gz', { namespace: 'port' })),
       /Service port\/web was deleted/,
     );
   });
 
   it('is unknown for a Pod that is gone although the status of its ReplicaSet still counts it', async () => {
-    const text = textOf(await storyOf('pod-lost-late.db.gz', {}));
+    const text = textOf(await readRecording('pod-lost-late.db.gz', {}));
     assert.match(text, /Deployment port\/web: 1 Pod not created\n *No change that was found explains it/);
   });
 
@@ -227,34 +233,40 @@ describe('the cause of a recorded incident, after a compaction,', function () {
       assert.match(await why('cfg'), /Likely cause: ConfigMap.* ClusterRoleBinding \S+ was deleted/);
     }));
 
-  it('is no write at the very start of the span, for a harm that is minutes older', async () => {
-    const { lines } = await storyOf('restored-late.db.gz', {});
+  it('is no write at the very start of the span, for a problem that is minutes older', async () => {
+    const { lines } = await readRecording('restored-late.db.gz', {});
     const deletion = lines.find(({ cause }) => cause.object?.kind === 'ClusterRoleBinding') ?? assert.fail();
-    const story = await storyOf('restored-late.db.gz', { since: String(deletion.revision - 1n), namespace: 'quota' });
-    assert.deepEqual([story.harms[0]?.symptom, keysOf(story, 'likely')], ['notCreated', []]);
+    const timeline = await readRecording('restored-late.db.gz', {
+      since: String(deletion.revision - 1n),
+      namespace: 'quota',
+    });
+    assert.deepEqual([timeline.problems[0]?.symptom, keysOf(timeline, 'likely')], ['notCreated', []]);
   });
 
   it('does not fold a compacted rollback, which is all that is left of its incident', async () => {
-    assert.match(textOf(await storyOf('drained-twice.db.gz', { limit: 200 })), /· Deployment img\/web: .*broken\S* → /);
+    assert.match(
+      textOf(await readRecording('drained-twice.db.gz', { limit: 200 })),
+      /· Deployment img\/web: .*broken\S* → /,
+    );
   });
 
   it('can be a ConfigMap whose edit and restore are both compacted, but not nodes on which the Pods do not run', async () => {
-    const text = textOf(await storyOf('restored-later.db.gz', { namespace: 'cm' }));
+    const text = textOf(await readRecording('restored-later.db.gz', { namespace: 'cm' }));
     assert.match(text, /First\n.*ConfigMap cm\/cfg may have had different values.*\n *Possible cause/);
     assert.doesNotMatch(text, /spec\.(unschedulable|taints)/);
   });
 
-  it('does not date a harm by the warnings of Pods that have long been ready', async () => {
-    const story = await storyOf('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
+  it('does not date a problem by the warnings of Pods that have long been ready', async () => {
+    const timeline = await readRecording('claim-late.db.gz', { since: '2026-12-28T07:36:36Z' });
     assert.match(
-      textOf(story),
+      textOf(timeline),
       /wiki\/data was deleted.*\n.*Likely cause of: .*Deployment wiki\/app: 1 Pod not scheduled/,
     );
   });
 
   it('does not give a scaling to the writer of an annotation in the same second', async () => {
-    const story = await storyOf('runtime-late.db.gz', { since: '2026-12-28T07:41:02Z' });
-    assert.match(textOf(story), /Trigger: .*sandbox\/app: spec.replicas 2 → 4 \(managed by kubectl\)/);
-    assert.doesNotMatch(textOf(story), /2 → 4.*kubectl-annotate/);
+    const timeline = await readRecording('runtime-late.db.gz', { since: '2026-12-28T07:41:02Z' });
+    assert.match(textOf(timeline), /Trigger: .*sandbox\/app: spec.replicas 2 → 4 \(managed by kubectl\)/);
+    assert.doesNotMatch(textOf(timeline), /2 → 4.*kubectl-annotate/);
   });
 });

@@ -11,7 +11,7 @@ import { hasCode } from '../../../src/core/base/errors';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { repositoryRoot } from '../../support/repositoryRoot';
-import { audited, keysOf, pathOf, storyOf, textOf, withSource } from './incidentStories';
+import { audited, keysOf, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
 
 /** The start of the span, the key of the cause, and what the report says about it. */
 const incidents: Readonly<Record<string, readonly [string, string, RegExp]>> = {
@@ -62,10 +62,14 @@ describe('the cause of a recorded incident @slow', function () {
 
   for (const [name, [since, key, expected]] of Object.entries(incidents)) {
     it(`is the first line of ${name}, and its only cause`, async () => {
-      const story = await storyOf(name, { since: `2026-12-${since}Z` }, name.endsWith('.tar.gz') ? audited(name) : {});
-      const text = textOf(story);
+      const timeline = await readRecording(
+        name,
+        { since: `2026-12-${since}Z` },
+        name.endsWith('.tar.gz') ? audited(name) : {},
+      );
+      const text = textOf(timeline);
       assert.deepEqual(
-        [story.lines[0]?.role, keysOf(story, 'likely'), keysOf(story, 'possible')],
+        [timeline.lines[0]?.role, keysOf(timeline, 'likely'), keysOf(timeline, 'possible')],
         ['likely', [key], []],
         text,
       );
@@ -77,52 +81,52 @@ describe('the cause of a recorded incident @slow', function () {
   it('has the users of an audit log if two states are compared', () =>
     withSource(pathOf('preemption.tar.gz'), async source => {
       const context = { ...audited('preemption.tar.gz'), openSource: async () => source };
-      const story = await whatChangedCapability.run(
+      const timeline = await whatChangedCapability.run(
         source,
         { from: 'earlier', since: '2026-12-26T12:14:01Z', all: true, limit: 50 },
         context,
       );
-      const changes = story.lines.filter(
+      const changes = timeline.lines.filter(
         ({ cause }) => cause.action === 'changed' && cause.object?.kind === 'ConfigMap',
       );
-      assert.ok(changes.length > 0 && changes.every(({ cause }) => cause.user), textOf(story));
+      assert.ok(changes.length > 0 && changes.every(({ cause }) => cause.user), textOf(timeline));
     }));
 
   it('is the change after which no Pod has started, while the other one that fits remains possible', async () => {
-    const story = await storyOf('egress-busy.db.gz', { since: '41959' });
+    const timeline = await readRecording('egress-busy.db.gz', { since: '41959' });
     assert.deepEqual(
-      [keysOf(story, 'likely'), keysOf(story, 'possible')],
+      [keysOf(timeline, 'likely'), keysOf(timeline, 'possible')],
       [['networkpolicies/card-vault/restrict-egress'], ['deployments/card-vault/tokenizer']],
     );
   });
 
   it('is not dated by a failure that the same ReplicaSet had at its creation', async () => {
-    const story = await storyOf('quota-young.db.gz', { namespace: 'billing' });
+    const timeline = await readRecording('quota-young.db.gz', { namespace: 'billing' });
     assert.match(
-      textOf(story),
+      textOf(timeline),
       /ResourceQuota billing\/q was created.*\n *Likely cause of[\s\S]*Trigger: .*replicas 2 → 4/,
     );
     assert.deepEqual(
-      keysOf(story, 'likely').filter(key => key.startsWith('deployments')),
+      keysOf(timeline, 'likely').filter(key => key.startsWith('deployments')),
       [],
     );
   });
 
   it('has not ended only because it began before the span', async () => {
     assert.match(
-      textOf(await storyOf('several.db.gz', { since: '1612', namespace: 'sa' })),
+      textOf(await readRecording('several.db.gz', { since: '1612', namespace: 'sa' })),
       /▲ Deployment sa\/web: 1 Pod not created \(FailedCreate\)/,
     );
     assert.match(
-      textOf(await storyOf('several.db.gz', { since: '1754', namespace: 'sa' })),
+      textOf(await readRecording('several.db.gz', { since: '1754', namespace: 'sa' })),
       /▲ Deployment sa\/web: 1 Pod not created/,
     );
   });
 
   it('counts preempted Pods once, and does not credit an annotation with their replacements', async () => {
-    const { harms, lines } = await storyOf('several.db.gz', { since: '1287', namespace: 'pre', all: true });
+    const { problems, lines } = await readRecording('several.db.gz', { since: '1287', namespace: 'pre', all: true });
     assert.deepEqual(
-      harms.filter(({ symptom }) => symptom === 'preempted').map(({ pods }) => pods),
+      problems.filter(({ symptom }) => symptom === 'preempted').map(({ pods }) => pods),
       [2],
     );
     assert.deepEqual(
@@ -132,8 +136,8 @@ describe('the cause of a recorded incident @slow', function () {
   });
 
   it('is the controller manager that still waits for its Lease after a restore', async () => {
-    const story = await storyOf('after-restore.db.gz', { namespace: 'calm' });
-    assert.deepEqual(keysOf(story, 'likely'), ['leases/kube-system/kube-controller-manager']);
+    const timeline = await readRecording('after-restore.db.gz', { namespace: 'calm' });
+    assert.deepEqual(keysOf(timeline, 'likely'), ['leases/kube-system/kube-controller-manager']);
   });
 
   it('is neither a rollout that has worked, nor the creation of a Pod that the scheduler has not seen', async () => {
@@ -146,7 +150,7 @@ describe('the cause of a recorded incident @slow', function () {
   });
 
   it('estimates no time before that of an earlier revision', async () => {
-    const { lines } = await storyOf('several.db.gz', { since: '500', all: true, limit: 100 });
+    const { lines } = await readRecording('several.db.gz', { since: '500', all: true, limit: 100 });
     for (const { revision, time = Number.NaN } of lines.filter(
       line => !line.isTimeExact && line.cause.action !== 'missing',
     )) {
@@ -157,19 +161,19 @@ describe('the cause of a recorded incident @slow', function () {
     }
   });
 
-  it('is kept by a filter for the namespace that it has harmed', async () => {
-    const story = await storyOf('binding-removed.tar.gz', { since: '497', namespace: 'shop' });
-    assert.match(keysOf(story, 'likely').join(), /^clusterrolebindings/);
-    assert.doesNotMatch(textOf(story), /grafana|wordpress/);
+  it('is kept by a filter for the namespace that it has affected', async () => {
+    const timeline = await readRecording('binding-removed.tar.gz', { since: '497', namespace: 'shop' });
+    assert.match(keysOf(timeline, 'likely').join(), /^clusterrolebindings/);
+    assert.doesNotMatch(textOf(timeline), /grafana|wordpress/);
   });
 
-  it('is found for one object, through the harm of others', () =>
+  it('is found for one object, through the problem of others', () =>
     withSource(pathOf('dns-busy.db.gz'), async source => {
       const why = async (name: string) =>
         whyCapability.run(source, { key: keyText((await resolveName(source, name)).key) }, {});
-      const story = await why('svc/login -n accounts');
+      const timeline = await why('svc/login -n accounts');
       assert.deepEqual(
-        [keysOf(story, 'likely'), whyCapability.fails?.(story)],
+        [keysOf(timeline, 'likely'), whyCapability.fails?.(timeline)],
         [['configmaps/kube-system/coredns'], true],
       );
       const healthy = await why('/registry/deployments/monitoring/grafana');
@@ -223,30 +227,34 @@ describe('the cause of a recorded incident @slow', function () {
         writes.items.slice(0, 2).map(({ user }) => user?.names),
         [undefined, ['alice']],
       );
-      const story = await whatChangedCapability.run(source, { namespace: 'port' }, context);
-      assert.match(textOf(story), /data\.db alice → pg \(writer not recorded\)/);
+      const timeline = await whatChangedCapability.run(source, { namespace: 'port' }, context);
+      assert.match(textOf(timeline), /data\.db alice → pg \(writer not recorded\)/);
       const blame = await blameCapability.run(source, { key: '/registry/configmaps/img/cfg' }, context);
       assert.match(textOfReport(blameCapability.report(blame)), /unknown writer .* 14:38:22 UTC\n.*data\.db/);
     }));
 
   it('is listed once, with its user, if it comes before the first Lease of the span', async () => {
     for (const [namespace, user] of Object.entries({ zero: 'dave', sa: 'carol' })) {
-      const story = await storyOf('node-pools.db.gz', { since: '839', namespace }, audited('node-pools.audit.log.gz'));
-      const [first] = story.lines;
-      assert.deepEqual([first?.role, first?.cause.user?.names, keysOf(story, 'possible')], ['likely', [user], []]);
+      const timeline = await readRecording(
+        'node-pools.db.gz',
+        { since: '839', namespace },
+        audited('node-pools.audit.log.gz'),
+      );
+      const [first] = timeline.lines;
+      assert.deepEqual([first?.role, first?.cause.user?.names, keysOf(timeline, 'possible')], ['likely', [user], []]);
     }
   });
 
   it('lists other changes before it repeats the triggers of many causes', async () => {
-    const { lines } = await storyOf('node-pools.db.gz', { limit: 200 });
+    const { lines } = await readRecording('node-pools.db.gz', { limit: 200 });
     const roles = lines.map(({ role }) => role);
     assert.ok(roles.indexOf(undefined) < roles.indexOf('trigger'), roles.join());
   });
 
   it('is not the ReplicaSet of a Deployment whose creation is just before the span', async () => {
-    const story = await storyOf('scaled-preemptor.db.gz', { since: '2026-12-31T20:14:03Z' });
-    assert.ok(keysOf(story, 'likely').includes('deployments/shop/urgent'));
-    assert.doesNotMatch(keysOf(story, 'possible').join(), /replicasets/);
+    const timeline = await readRecording('scaled-preemptor.db.gz', { since: '2026-12-31T20:14:03Z' });
+    assert.ok(keysOf(timeline, 'likely').includes('deployments/shop/urgent'));
+    assert.doesNotMatch(keysOf(timeline, 'possible').join(), /replicasets/);
   });
 
   it('is no eviction of Pods that cannot have taken the room of the preempted ones', () =>
@@ -256,47 +264,47 @@ describe('the cause of a recorded incident @slow', function () {
       assert.doesNotMatch(text, /Possible cause/);
     }));
 
-  it('is not in a red headline once it has ended, and a restored Service is no harm', () =>
+  it('is not in a red headline once it has ended, and a restored Service is no problem', () =>
     withSource(pathOf('service-restored.db.gz'), async source => {
-      const story = await whyCapability.run(source, { key: '/registry/deployments/shop/web' }, {});
-      assert.match(whyCapability.report(story).verdict.sentence, /shows no trouble now, but the control plane/);
-      const [ended = assert.fail()] = story.harms;
-      const harms = [ended, { ...ended, symptom: 'warning', reason: 'Continues', isOver: false } as const];
-      assert.match(whyCapability.report({ ...story, harms }).verdict.sentence, /warnings \(Continues\)$/);
+      const timeline = await whyCapability.run(source, { key: '/registry/deployments/shop/web' }, {});
+      assert.match(whyCapability.report(timeline).verdict.sentence, /shows no trouble now, but the control plane/);
+      const [ended = assert.fail()] = timeline.problems;
+      const problems = [ended, { ...ended, symptom: 'warning', reason: 'Continues', isOver: false } as const];
+      assert.match(whyCapability.report({ ...timeline, problems }).verdict.sentence, /warnings \(Continues\)$/);
     }));
 
-  it('is unknown for every harm from before the span, and the report lists or counts all of them', async () => {
-    const story = await storyOf('node-pools.db.gz', { since: '1245' });
-    const unexplained = story.harms.filter(({ isExplained }) => !isExplained);
-    const [, listed = ''] = textOf({ ...story, omittedHarms: 3 }).split('Without a Known Cause');
+  it('is unknown for every problem from before the span, and the report lists or counts all of them', async () => {
+    const timeline = await readRecording('node-pools.db.gz', { since: '1245' });
+    const unexplained = timeline.problems.filter(({ isExplained }) => !isExplained);
+    const [, listed = ''] = textOf({ ...timeline, omittedProblems: 3 }).split('Without a Known Cause');
     assert.ok(unexplained.length > 5);
     assert.equal(listed.match(/[▲•]/g)?.length, unexplained.length);
     assert.match(listed, /not listed: 3\./);
   });
 
-  it('gets no all-clear although it is well itself', () =>
+  it('gets no all-clear although it is healthy itself', () =>
     withSource(pathOf('node-pools.db.gz'), async source => {
       for (const key of ['/registry/minions/worker-2', '/registry/configmaps/cfg/app']) {
         const text = textOf(await whyCapability.run(source, { key }, {}));
-        assert.match(text, /has probably harmed other objects.*Likely cause of: Deployment (taint|cfg)\/web/s);
+        assert.match(text, /has probably affected other objects.*Likely cause of: Deployment (taint|cfg)\/web/s);
       }
     }));
 
   it('is no change from before a span that begins at a revision', async () => {
-    const story = await storyOf(
+    const timeline = await readRecording(
       'node-pools.db.gz',
       { since: '900', all: true, limit: 200 },
       audited('node-pools.audit.log.gz'),
     );
     assert.deepEqual(
-      story.lines.filter(({ cause }) => cause.isRecorded && cause.action !== 'missing'),
+      timeline.lines.filter(({ cause }) => cause.isRecorded && cause.action !== 'missing'),
       [],
     );
   });
 
   it('includes a later cordon that keeps Pods waiting, and no cordon that was lifted', async () => {
     const causesIn = async (namespace: string, until?: string) =>
-      (await storyOf('drained-twice.db.gz', { namespace, until })).lines
+      (await readRecording('drained-twice.db.gz', { namespace, until })).lines
         .filter(({ role, cause }) => /^(likely|possible)$/.test(role ?? '') && cause.object?.kind !== 'PriorityClass')
         .map(({ role, cause }) => [role, cause.object?.name, ...cause.fields.map(({ what }) => what)].join(' '));
     assert.equal((await causesIn('pre', '1669'))[0], 'possible worker-3 changed');
@@ -304,21 +312,24 @@ describe('the cause of a recorded incident @slow', function () {
     assert.deepEqual(await causesIn('drain'), ['likely worker-3 added']);
   });
 
-  it('begins with what is unwell now, and offers no way back to before a repair', async () => {
-    const story = await storyOf('one-after-another.db.gz', {});
-    assert.match(whatChangedCapability.report(story).verdict.sentence, /^Deployment \S+: its controller has not acted/);
-    const preemption = textOf(await storyOf('one-after-another.db.gz', { until: '654' }));
+  it('begins with what is unhealthy now, and offers no way back to before a repair', async () => {
+    const timeline = await readRecording('one-after-another.db.gz', {});
+    assert.match(
+      whatChangedCapability.report(timeline).verdict.sentence,
+      /^Deployment \S+: its controller has not acted/,
+    );
+    const preemption = textOf(await readRecording('one-after-another.db.gz', { until: '654' }));
     assert.match(preemption, /hog\/hog was deleted.*\n.*Has probably ended/);
     assert.doesNotMatch(preemption, /snapshot rebuild/);
   });
 
   it('is listed beside many other incidents if it blocks requests', async () => {
-    const text = textOf(await storyOf('drained-twice.db.gz', {}));
+    const text = textOf(await readRecording('drained-twice.db.gz', {}));
     assert.match(text, /Service port\/web: .*\n *Note: None of its Pods[\s\S]*NetworkPolicy np\/deny .*\n *Note: /);
   });
 
   it('is no new port of a Service, which cannot block the requests to the others', async () => {
-    const { lines } = await storyOf('autoscaler.db.gz', {});
+    const { lines } = await readRecording('autoscaler.db.gz', {});
     assert.deepEqual(
       lines.flatMap(({ cause }) => cause.trafficRisk ?? []),
       [],
@@ -327,22 +338,24 @@ describe('the cause of a recorded incident @slow', function () {
 
   it('gives no object as an example of no trouble if its edit is beyond the limit', async () => {
     const examplesOf = async (limit: number) =>
-      (await storyOf('pinned.db.gz', { limit })).folded.first.map(({ object }) => object?.kind).join();
+      (await readRecording('pinned.db.gz', { limit })).folded.first.map(({ object }) => object?.kind).join();
     assert.match(await examplesOf(200), /CronJob/);
     assert.doesNotMatch(await examplesOf(10), /CronJob/);
   });
 
-  it('does not call it harmless to scale up a workload that is unwell', async () => {
-    const text = textOf(await storyOf('quota-young.db.gz', { limit: 200 }));
+  it('does not call it harmless to scale up a workload that is unhealthy', async () => {
+    const text = textOf(await readRecording('quota-young.db.gz', { limit: 200 }));
     assert.match(text, /· Deployment maps\/tiles: spec\.replicas 2 → 3/);
     assert.match(
-      textOf(await storyOf('scaled-stuck-late.db.gz', {})),
+      textOf(await readRecording('scaled-stuck-late.db.gz', {})),
       /· Deployment shop\/web: spec\.replicas changed/,
     );
   });
 
   it('is no all-clear for a namespace that does not exist', async () => {
-    const { verdict } = whatChangedCapability.report(await storyOf('webhook-drain.db.gz', { namespace: 'paymnets' }));
+    const { verdict } = whatChangedCapability.report(
+      await readRecording('webhook-drain.db.gz', { namespace: 'paymnets' }),
+    );
     assert.deepEqual([verdict.level, verdict.sentence], ['bad', 'There is no namespace paymnets']);
   });
 

@@ -57,7 +57,7 @@ describe('the test runner', () => {
     const suites = runner.chooseSuites([], { subject: ['watch'] });
     assert.ok(filesIn(suites).has('integration/watch/million.test.js'));
     assert.ok(filesIn(suites).has('e2e/history/watch.test.js'));
-    assert.ok(!filesIn(suites).has('e2e/history/storyJourney.test.js'));
+    assert.ok(!filesIn(suites).has('e2e/history/timelineJourney.test.js'));
     assert.ok(suites.every(({ selection }) => !selection?.except));
     assert.ok(!namesIn(suites).has('kubernetes'));
   });

@@ -386,7 +386,7 @@ function discardedSection({ keys, revision, lastRevision, discardedUserChanges }
         'warning',
         l10n.t('Later writes in the revisions {from} to {to}: {writes}, to {keys}', names),
         l10n.t(
-          'Restoring the cluster undoes all of them. If only some objects were harmed, restore those with `etcdscope restore` instead: the cluster keeps running, and all other writes stay.',
+          'Restoring the cluster undoes all of them. If only some objects were affected, restore those with `etcdscope restore` instead: the cluster keeps running, and all other writes stay.',
         ),
         keys.discarded,
       ),

@@ -148,12 +148,12 @@ async function blamedFields(
   for (const path of page.items) {
     await yieldIfDue();
     throwIfAborted(signal);
-    const story = fieldHistory(states, path);
-    if (story) {
-      const { name, isSecret, owners } = story;
+    const timeline = fieldHistory(states, path);
+    if (timeline) {
+      const { name, isSecret, owners } = timeline;
       const managers = owners.filter(({ isLikely }) => !isLikely).map(({ manager }) => shortened(manager.name));
       const isRoutine = states[0]?.decoded?.kind !== undefined && (isCompanion(name) || identityField.test(name));
-      items.push({ name, isSecret, isRoutine, managers, writes: fieldWrites(story), notes: fieldNotes(story) });
+      items.push({ name, isSecret, isRoutine, managers, writes: fieldWrites(timeline), notes: fieldNotes(timeline) });
     }
   }
   return isOrdered ? pageOf(items.sort(byImportance), asked) : { ...page, items };
@@ -178,7 +178,7 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
   const cells = (write: FieldWrite, of: BlamedField) =>
     [valueText(write, of), whoText(write), whenText(write, utcSpanText)].map(text => [text]);
   const head = [l10n.t('Value'), l10n.t('Written by'), l10n.t('Time')].map(text => [text]);
-  const stories = fields.items.map(each => ({
+  const timelines = fields.items.map(each => ({
     title: each.name,
     text: [each.notes.join(' ')],
     table: {
@@ -221,7 +221,7 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
     verdict: { level: 'information', sentence: sentences[content], detail: [...notes, ...pageText(fields)].join(' ') },
     sections:
       isChosen || fields.total === 0
-        ? stories
+        ? timelines
         : [...groups, ...(routine.length > 0 ? [others] : []), ...(isInexact ? [reading] : [])],
   };
 }

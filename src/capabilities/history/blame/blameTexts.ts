@@ -177,9 +177,9 @@ export function lastWriteText(state: WrittenState): string {
 }
 
 /** Returns notes on what managedFields and the history say about the current value, and on where they disagree. */
-export function fieldNotes(story: BlameHistory): readonly string[] {
-  const { owners, periods, isLeaf } = story;
-  const [write] = fieldWrites(story);
+export function fieldNotes(timeline: BlameHistory): readonly string[] {
+  const { owners, periods, isLeaf } = timeline;
+  const [write] = fieldWrites(timeline);
   const [{ first }] = periods;
   const managers = namesOf(owners).join(' + ');
   const { writer } = first;

@@ -22,13 +22,13 @@ import { sourceGaps } from '../../sourceGaps';
 import { auditGaps } from '../auditUsers';
 import { parseRevision, parseTime, resolveRevision } from '../resolveRevision';
 import { timeOfRevision } from '../revisionTimes';
-import { gapTexts, maxLines, type Story, wholeStory } from './whatChangedView';
+import { gapTexts, maxLines, type Timeline, wholeTimeline } from './whatChangedView';
 
 const input = inputOf({
   ...earlierStateFields(),
   until: field.text(l10n.t('The last revision or time to include.')),
   prefix: prefixOption(),
-  namespace: field.text(l10n.t('Only what has changed or harmed this Kubernetes namespace.')),
+  namespace: field.text(l10n.t('Only what has changed or affected this Kubernetes namespace.')),
   allNamespaces: namespaceFields().allNamespaces,
   resource: field.text(l10n.t('Only lines with writes of this resource, such as deployments.')),
   writer: field.text(l10n.t('Only changes whose field manager or user contains this text, such as kubectl.')),
@@ -36,32 +36,32 @@ const input = inputOf({
   limit: field.count(l10n.t('The number of lines. Related ones can be added. Default: up to about 10.')),
 });
 
-export type StoryInput = ShapeType<typeof input>;
+export type TimelineInput = ShapeType<typeof input>;
 
-export const whatChangedCapability: Capability<'keyspace', StoryInput, Story> = {
+export const whatChangedCapability: Capability<'keyspace', TimelineInput, Timeline> = {
   title: l10n.t('What Changed'),
   description: l10n.t(
-    'Finds what is or was unwell in a span of time, and the changes that can have caused it, each with its writer and its key.',
+    'Finds what is or was unhealthy in a span of time, and the changes that can have caused it, each with its writer and its key.',
   ),
   needs: 'keyspace',
   effect: 'reads',
   usesAuditLog: true,
   input,
-  run: (source, given, context) => readStory(source, given, context),
-  report: wholeStory,
-  formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: storyJson }],
+  run: (source, given, context) => readTimeline(source, given, context),
+  report: wholeTimeline,
+  formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: timelineJson }],
 };
 
-/** Returns a story as JSON. A line has a `revision` only if that is the revision of its write. */
-function storyJson(story: Story): string {
-  const lines = story.lines.map(({ revision, ...line }) =>
-    line.cause.isRecorded || story.isDifference ? { ...line, readableAt: revision } : { ...line, revision },
+/** Returns a timeline as JSON. A line has a `revision` only if that is the revision of its write. */
+function timelineJson(timeline: Timeline): string {
+  const lines = timeline.lines.map(({ revision, ...line }) =>
+    line.cause.isRecorded || timeline.isDifference ? { ...line, readableAt: revision } : { ...line, revision },
   );
-  return jsonText({ ...story, lines });
+  return jsonText({ ...timeline, lines });
 }
 
 /** Returns the input with the full name of a type in place of a short one. */
-async function withFullResource(source: Source, input: StoryInput, { signal }: RunContext): Promise<StoryInput> {
+async function withFullResource(source: Source, input: TimelineInput, { signal }: RunContext): Promise<TimelineInput> {
   const { resource } = input;
   const meaning = resource ? await (await import('../../search')).meaningOfQuery(source, resource, { signal }) : {};
   return { ...input, resource: meaning.full ?? resource };
@@ -72,13 +72,13 @@ async function lacksResource(source: Source, type: string, { signal }: RunContex
   return sourceGaps(source).length === 0 && (await resourceDirectories(source.reader, type, { signal })).length === 0;
 }
 
-/** @param focus See `StoryOptions.focus`. */
-export async function readStory(
+/** @param focus See `TimelineOptions.focus`. */
+export async function readTimeline(
   source: Source,
-  { limit, all, ...given }: StoryInput,
+  { limit, all, ...given }: TimelineInput,
   context: RunContext,
   focus?: Uint8Array,
-): Promise<Story> {
+): Promise<Timeline> {
   const { signal, progress, conceal, openSource, auditLog } = context;
   const { from, prefix = '', ...asked } = await withFullResource(source, given, context);
   const earlier = from === undefined ? undefined : await openSource?.(from);
@@ -90,7 +90,7 @@ export async function readStory(
   const registries = await knownRegistries(source.reader);
   const start = await resolveStart(source, earlier, asked.since, context);
   const { since, sinceTime, earlierTime } = start;
-  const story = await whatChanged(history, {
+  const timeline = await whatChanged(history, {
     ...asked,
     since,
     until: await resolveBound(source.reader, asked.until, signal),
@@ -109,28 +109,31 @@ export async function readStory(
     lacksKeys: sourceGaps(source).length > 0,
     conceal: conceal?.compared,
   });
-  if (!earlier && story.since > story.until) {
-    // An empty story would be an all-clear. A read says which of the revisions is compacted or not reached.
-    await Promise.all([story.since, story.until].map(revision => countKeys(source.reader, emptyBytes, { revision })));
+  if (!earlier && timeline.since > timeline.until) {
+    // An empty timeline would be an all-clear. A read says which of the revisions is compacted or not reached.
+    await Promise.all(
+      [timeline.since, timeline.until].map(revision => countKeys(source.reader, emptyBytes, { revision })),
+    );
     throw new EtcdscopeError('input.badTime', { reason: 'reversed' });
   }
   // A cluster that is younger than the span has no earlier history.
-  const isSinceUnknown = start.isSinceUnknown && story.since > 1n;
+  const isSinceUnknown = start.isSinceUnknown && timeline.since > 1n;
   const { namespace, resource, writer } = asked;
   // A silent controller manager is listed under every filter.
-  const isEmpty = story.harms.length === 0 && story.lines.every(({ cause }) => isStoppedController(cause));
+  const isEmpty = timeline.problems.length === 0 && timeline.lines.every(({ cause }) => isStoppedController(cause));
   const { ssh } = source.configuration;
-  const startsLate = since === undefined && !earlier && story.since > 1n;
-  const lacksHistory = startsLate || isSinceUnknown || story.gap !== undefined || story.recordedSince !== undefined;
+  const startsLate = since === undefined && !earlier && timeline.since > 1n;
+  const lacksHistory =
+    startsLate || isSinceUnknown || timeline.gap !== undefined || timeline.recordedSince !== undefined;
   const result = {
     logCopy:
       ssh && source.store && lacksHistory ? (await describeLogCopy(source.store, { signal }, ssh)).command : undefined,
-    ...story,
+    ...timeline,
     // With a prefix, the times that objects record are not searched.
-    gap: story.gap ?? (prefix !== '' && startsLate && !isSinceUnknown ? ('compacted' as const) : undefined),
-    source: sourceFacts(source, story.until),
+    gap: timeline.gap ?? (prefix !== '' && startsLate && !isSinceUnknown ? ('compacted' as const) : undefined),
+    source: sourceFacts(source, timeline.until),
     files: filesOf(source.configuration),
-    earlier: earlier && sourceFacts(earlier, story.since),
+    earlier: earlier && sourceFacts(earlier, timeline.since),
     filters: [prefix, namespace, resource, writer].flatMap(text => text || []),
     writer,
     isSinceUnknown,
@@ -142,7 +145,9 @@ export async function readStory(
   };
   // Without a start, the answer is about whatever can still be known.
   context.completeness?.omit(
-    ...gapTexts(asked.since ? result : { ...result, recordedSince: undefined, gap: isEmpty ? result.gap : story.gap }),
+    ...gapTexts(
+      asked.since ? result : { ...result, recordedSince: undefined, gap: isEmpty ? result.gap : timeline.gap },
+    ),
     ...auditGaps(context),
   );
   return result;
@@ -179,10 +184,10 @@ async function resolveStart(
 
 async function findUnknownFilters(
   source: Source,
-  { namespace, resource }: Pick<StoryInput, 'namespace' | 'resource'>,
+  { namespace, resource }: Pick<TimelineInput, 'namespace' | 'resource'>,
   isEmpty: boolean,
   context: RunContext,
-): Promise<Pick<Story, 'unknownNamespace' | 'unknownResource'>> {
+): Promise<Pick<Timeline, 'unknownNamespace' | 'unknownResource'>> {
   return {
     unknownNamespace: namespace && isEmpty && (await lacksNamespace(source, namespace)) ? namespace : undefined,
     unknownResource: resource && isEmpty && (await lacksResource(source, resource, context)) ? resource : undefined,

@@ -1,7 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
 import { canBeEarlier } from '../../../core/inspection/whatChanged/change';
-import type { ChangeStory, StoryHarm, StoryLine } from '../../../core/inspection/whatChanged/changeStory';
+import type {
+  ChangeTimeline,
+  TimelineLine,
+  TimelineProblem,
+} from '../../../core/inspection/whatChanged/changeTimeline';
 import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import type { Waiting } from '../../../core/inspection/whatChanged/focus';
 import { keyText } from '../../../core/keyspace/keyText';
@@ -13,8 +17,8 @@ import {
   actionText,
   causeText,
   effectTexts,
-  harmText,
   isUnrecorded,
+  objectProblemText,
   objectText,
   pathToCauseText,
   roleText,
@@ -27,7 +31,7 @@ import { utcTimeText } from '../timeSpanTexts';
 import { chooseHeadline, type Headline, isLoss, isSame, levelOf } from './chooseHeadline';
 import { type JournalEntry, journalSection } from './journal';
 
-export interface Story extends ChangeStory, Waiting {
+export interface Timeline extends ChangeTimeline, Waiting {
   readonly source: SourceFacts;
   /** The earlier source, if two states are compared. */
   readonly earlier?: SourceFacts | undefined;
@@ -59,53 +63,57 @@ export interface Story extends ChangeStory, Waiting {
   readonly journal?: readonly JournalEntry[];
 }
 
-interface StoryViewOptions {
+interface TimelineViewOptions {
   readonly timeText?: (time: number) => string;
   /** A line with a button does not name its key. */
-  readonly actionOf?: (line: StoryLine, index: number) => ReportAction | undefined;
+  readonly actionOf?: (line: TimelineLine, index: number) => ReportAction | undefined;
 }
 
 /** The maximum number of lines that can be asked for. */
 export const maxLines = 200;
 
-/** The maximum number of harms in one line. */
-const maxHarms = 3;
+/** The maximum number of problems in one line. */
+const maxProblems = 3;
 const maxNamedBudgets = 5;
 const maxKeyBytes = 1000;
 
-export function whatChangedView(story: Story, look: StoryViewOptions = {}): ReportView {
-  const { source, earlier, lines, harms, omittedHarms, folded, since, until, filters, focus } = story;
+export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = {}): ReportView {
+  const { source, earlier, lines, problems, omittedProblems, folded, since, until, filters, focus } = timeline;
   const header = sourceHeader({ ...earlier, ...source });
   const advice = l10n.t(
     'With a prefix, only the history is read. Filter by namespace or resource to also search what objects record.',
   );
-  const notice = [...(header.notice ?? []), ...gapTexts(story), ...(story.omitsRecords ? [advice] : [])].join(' ');
-  const times = [...lines, ...harms].flatMap(({ time }) => time ?? []).map(utcTimeText);
+  const notice = [...(header.notice ?? []), ...gapTexts(timeline), ...(timeline.omitsRecords ? [advice] : [])].join(
+    ' ',
+  );
+  const times = [...lines, ...problems].flatMap(({ time }) => time ?? []).map(utcTimeText);
   const [day, ...otherDays] = look.timeText ? [] : new Set(times.map(text => text.slice(0, 10)));
   const timeText = (time: number) => {
     const text = look.timeText?.(time) ?? utcTimeText(time);
     return otherDays.length === 0 && text.startsWith(`${day} `) ? text.slice(11, 19) : text;
   };
   const findings = [
-    ...lines.map((line, index) => findingOf(story, line, timeText, look.actionOf?.(line, index))),
-    ...(folded.count > 0 ? [foldedFinding(story)] : []),
+    ...lines.map((line, index) => findingOf(timeline, line, timeText, look.actionOf?.(line, index))),
+    ...(folded.count > 0 ? [foldedFinding(timeline)] : []),
   ];
-  const unexplained = harms.filter(({ isExplained }) => !isExplained);
+  const unexplained = problems.filter(({ isExplained }) => !isExplained);
   const sections: readonly (ReportSection | false)[] = [
     findings.length > 0 && { title: l10n.t('Most Important First'), findings },
     unexplained.length > 0 && {
-      title: l10n.t('Unwell, Without a Known Cause'),
-      ...(omittedHarms > 0 && { text: [l10n.t('Signs of harm that are not listed: {0}.', numberText(omittedHarms))] }),
-      findings: unexplained.map(harm => ({
-        level: harm.isOver ? 'information' : 'warning',
-        title: [...(harm.time === undefined ? [] : [timeText(harm.time)]), harmText(harm)].join(' · '),
+      title: l10n.t('Unhealthy, Without a Known Cause'),
+      ...(omittedProblems > 0 && { text: [l10n.t('Problems that are not listed: {0}.', numberText(omittedProblems))] }),
+      findings: unexplained.map(problem => ({
+        level: problem.isOver ? 'information' : 'warning',
+        title: [...(problem.time === undefined ? [] : [timeText(problem.time)]), objectProblemText(problem)].join(
+          ' · ',
+        ),
         items: [],
-        paragraphs: [...messageOf([harm]), ...selectorOf(harm)],
+        paragraphs: [...messageOf([problem]), ...selectorOf(problem)],
         commands: [],
       })),
     },
-    (story.journal?.length ?? 0) > 0 && journalSection(story.journal ?? [], timeText),
-    lines.length > 0 && { title: l10n.t('How to Read This'), isFolded: true, text: [readingTexts(story).join(' ')] },
+    (timeline.journal?.length ?? 0) > 0 && journalSection(timeline.journal ?? [], timeText),
+    lines.length > 0 && { title: l10n.t('How to Read This'), isFolded: true, text: [readingTexts(timeline).join(' ')] },
   ];
   return {
     title: focus === undefined ? l10n.t('What Changed') : l10n.t('Why Is This Unhealthy?'),
@@ -114,14 +122,14 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
         ? [`${atRevision(earlier.name, since)} → ${atRevision(source.name, until)}`]
         : [
             source.name,
-            ...(story.sinceTime ? [l10n.t('since {0}', timeText(story.sinceTime))] : []),
+            ...(timeline.sinceTime ? [l10n.t('since {0}', timeText(timeline.sinceTime))] : []),
             l10n.t('from revision {0} to {1}', numberText(since), numberText(until)),
           ]),
       ...filters.map(filter => l10n.t('only {0}', nameText(filter))),
       ...(day !== undefined && otherDays.length === 0 ? [`${day} UTC`] : []),
     ],
     ...(notice !== '' && { notice: [notice] }),
-    verdict: verdictOf(story),
+    verdict: verdictOf(timeline),
     sections: sections.filter(section => section !== false),
     actions: [],
   };
@@ -131,53 +139,56 @@ export function whatChangedView(story: Story, look: StoryViewOptions = {}): Repo
 const maxMoments = 3;
 
 /** Returns true if the revision before a line is known. A flood is noticed only some time after it has begun. */
-export function hasMomentBefore({ isDifference, source }: Story, { cause }: StoryLine): boolean {
+export function hasMomentBefore({ isDifference, source }: Timeline, { cause }: TimelineLine): boolean {
   return !isDifference && !source.isKine && !cause.isRecorded && cause.action !== 'flood';
 }
 
 /** Returns the report for a terminal or an agent. A tab has a button in each line instead of the commands. */
-export function wholeStory(story: Story): ReportView {
-  const view = whatChangedView(story);
+export function wholeTimeline(timeline: Timeline): ReportView {
+  const view = whatChangedView(timeline);
   // Anything else is undone by restoring one object.
-  const losses = story.lines.filter(
-    line => isLoss(line) && !line.cause.existsAgain && line.role !== 'repair' && hasMomentBefore(story, line),
+  const losses = timeline.lines.filter(
+    line => isLoss(line) && !line.cause.existsAgain && line.role !== 'repair' && hasMomentBefore(timeline, line),
   );
   const moments = losses.slice(0, maxMoments).map(line => ({ name: causeText(line), revision: line.revision - 1n }));
   const fetching = {
     title: l10n.t('For the Whole History'),
     text: [l10n.t('This copies the write-ahead log of a member, which contains every Secret, and reads it.')],
-    commands: [`(umask 077; ${story.logCopy}); etcdscope changes --wal member.tgz`],
+    commands: [`(umask 077; ${timeline.logCopy}); etcdscope changes --wal member.tgz`],
   };
-  const offers = [...beforeThisSections(story.source, story.files, moments), ...(story.logCopy ? [fetching] : [])];
+  const offers = [
+    ...beforeThisSections(timeline.source, timeline.files, moments),
+    ...(timeline.logCopy ? [fetching] : []),
+  ];
   const more =
-    story.omittedLines > 0 && story.lines.length < maxLines
-      ? ` ${l10n.t('To list more, add {0}.', `--limit ${Math.min(maxLines, story.lines.length + story.omittedLines)}`)}`
+    timeline.omittedLines > 0 && timeline.lines.length < maxLines
+      ? ` ${l10n.t('To list more, add {0}.', `--limit ${Math.min(maxLines, timeline.lines.length + timeline.omittedLines)}`)}`
       : '';
   const verdict = { ...view.verdict, detail: `${view.verdict.detail}${more}` };
   return { ...view, verdict, sections: view.sections.toSpliced(1, 0, ...offers) };
 }
 
-/** The headline is the worst harm. */
-function verdictOf(story: Story): ReportView['verdict'] {
-  const { harms, focus } = story;
-  const headline = chooseHeadline(story);
+/** The headline is the worst problem. */
+function verdictOf(timeline: Timeline): ReportView['verdict'] {
+  const { problems, focus } = timeline;
+  const headline = chooseHeadline(timeline);
   const { alarming, worst, isDrain } = headline;
   const detail = [
-    ...explainHeadline(story, headline),
-    ...adviseOnSpan(story, headline),
-    ...explainMissingChanges(story, headline),
-    ...describeOtherFindings(story, headline),
-    ...extentTexts(story),
+    ...explainHeadline(timeline, headline),
+    ...adviseOnSpan(timeline, headline),
+    ...explainMissingChanges(timeline, headline),
+    ...describeOtherFindings(timeline, headline),
+    ...extentTexts(timeline),
   ].join(' ');
-  const level = rateStory(story, headline);
-  if (story.unknownNamespace !== undefined) {
-    const sentence = l10n.t('There is no namespace {0}', nameText(story.unknownNamespace));
+  const level = rateTimeline(timeline, headline);
+  if (timeline.unknownNamespace !== undefined) {
+    const sentence = l10n.t('There is no namespace {0}', nameText(timeline.unknownNamespace));
     return { level: 'bad', sentence, detail };
   }
-  if (story.unknownResource !== undefined) {
-    return { level: 'bad', sentence: l10n.t('There is no resource {0}', nameText(story.unknownResource)), detail };
+  if (timeline.unknownResource !== undefined) {
+    return { level: 'bad', sentence: l10n.t('There is no resource {0}', nameText(timeline.unknownResource)), detail };
   }
-  if (story.isFocusUnread && harms.length === 0) {
+  if (timeline.isFocusUnread && problems.length === 0) {
     return {
       level: 'warning',
       sentence: l10n.t('{0} cannot be checked: its value is encrypted or corrupted', focus ?? ''),
@@ -187,21 +198,21 @@ function verdictOf(story: Story): ReportView['verdict'] {
   if (alarming) {
     return { level: 'warning', sentence: briefText(alarming), detail };
   }
-  return { level, sentence: worst && !isDrain ? harmText(worst) : sentenceOf(story), detail };
+  return { level, sentence: worst && !isDrain ? objectProblemText(worst) : sentenceOf(timeline), detail };
 }
 
-function rateStory({ lines, focus }: Story, { isUnwell, stopped }: Headline): Exclude<Level, 'good'> {
-  if (isUnwell) {
+function rateTimeline({ lines, focus }: Timeline, { isUnhealthy, stopped }: Headline): Exclude<Level, 'good'> {
+  if (isUnhealthy) {
     return focus === undefined ? 'warning' : 'bad';
   }
-  const isHarming = lines.some(line => line.harms.some(({ isOver }) => !isOver));
-  return isHarming || stopped ? 'warning' : 'information';
+  const isCausingProblem = lines.some(line => line.problems.some(({ isOver }) => !isOver));
+  return isCausingProblem || stopped ? 'warning' : 'information';
 }
 
-function explainHeadline(story: Story, { alarming, worst, cause, isDrain }: Headline): readonly string[] {
+function explainHeadline(timeline: Timeline, { alarming, worst, cause, isDrain }: Headline): readonly string[] {
   const user = alarming?.cause.neededBy;
   return [
-    ...(story.followsRestore
+    ...(timeline.followsRestore
       ? [
           l10n.t(
             'This cluster was restored, probably without raising its revision, so controllers can miss changes. Run the health check.',
@@ -212,23 +223,25 @@ function explainHeadline(story: Story, { alarming, worst, cause, isDrain }: Head
     ...(cause?.role === 'likely' ? [l10n.t('Likely cause: {0}.', briefText(cause))] : []),
     ...(cause?.role === 'possible' ? [l10n.t('Possible cause: {0}.', briefText(cause))] : []),
     ...(worst && !worst.isExplained ? [l10n.t('No change that was found explains it.')] : []),
-    ...(story.focusState && !isDrain && (alarming || worst?.isOver || (worst && story.focusState !== 'rollingOut'))
-      ? [`${sentenceOf(story)}.`]
+    ...(timeline.focusState &&
+    !isDrain &&
+    (alarming || worst?.isOver || (worst && timeline.focusState !== 'rollingOut'))
+      ? [`${sentenceOf(timeline)}.`]
       : []),
-    ...(story.blockingBudgets?.length
+    ...(timeline.blockingBudgets?.length
       ? [
           l10n.t(
             'At least these budgets of the cluster allow no eviction now: {0}.',
-            firstNames(story.blockingBudgets, maxNamedBudgets, nameText),
+            firstNames(timeline.blockingBudgets, maxNamedBudgets, nameText),
           ),
         ]
       : []),
   ];
 }
 
-function adviseOnSpan(story: Story, { worst, cause }: Headline): readonly string[] {
-  const isCut = story.since > 1n && (story.sinceTime !== undefined || story.recordedSince === undefined);
-  if (worst?.time && worst.time < (story.sinceTime ?? 0)) {
+function adviseOnSpan(timeline: Timeline, { worst, cause }: Headline): readonly string[] {
+  const isCut = timeline.since > 1n && (timeline.sinceTime !== undefined || timeline.recordedSince === undefined);
+  if (worst?.time && worst.time < (timeline.sinceTime ?? 0)) {
     return [l10n.t('The trouble began before this span: choose a longer one.')];
   }
   return isCut && worst && (!cause || canBeTrigger(cause))
@@ -240,27 +253,31 @@ function adviseOnSpan(story: Story, { worst, cause }: Headline): readonly string
     : [];
 }
 
-function explainMissingChanges(story: Story, { worst }: Headline): readonly string[] {
-  const { lines } = story;
+function explainMissingChanges(timeline: Timeline, { worst }: Headline): readonly string[] {
+  const { lines } = timeline;
   return [
-    ...(worst && !worst.isExplained && story.recordedSince !== undefined && story.files.length > 0 && !story.hasAuditLog
+    ...(worst &&
+    !worst.isExplained &&
+    timeline.recordedSince !== undefined &&
+    timeline.files.length > 0 &&
+    !timeline.hasAuditLog
       ? [l10n.t('The list of deleted keys can still have some from unused parts of the file.')]
       : []),
-    ...(worst && story.filters.length > 0 && lines.length + story.folded.count === 0
+    ...(worst && timeline.filters.length > 0 && lines.length + timeline.folded.count === 0
       ? [`${l10n.t('No change matches the filter')}.`]
       : []),
-    ...(story.writer !== undefined && lines.length === 0 && !story.hasAuditLog
+    ...(timeline.writer !== undefined && lines.length === 0 && !timeline.hasAuditLog
       ? [l10n.t('Writers are field managers. An audit log adds the users.')]
       : []),
   ];
 }
 
-function describeOtherFindings(story: Story, { stopped, alarming, worst, cause }: Headline): readonly string[] {
-  const { harms, omittedHarms, lines, focus } = story;
-  const others = harms.length + omittedHarms - (worst ? 1 : 0);
+function describeOtherFindings(timeline: Timeline, { stopped, alarming, worst, cause }: Headline): readonly string[] {
+  const { problems, omittedProblems, lines, focus } = timeline;
+  const others = problems.length + omittedProblems - (worst ? 1 : 0);
   const risky = worst && !worst.isOver ? undefined : lines.find(({ cause }) => cause.trafficRisk);
   return [
-    ...(others > 0 ? [l10n.t('Other signs of harm: {0}.', numberText(others))] : []),
+    ...(others > 0 ? [l10n.t('Other problems: {0}.', numberText(others))] : []),
     ...(focus !== undefined && !worst ? [l10n.t('etcd does not record failed requests or slow responses.')] : []),
     ...(risky ? [`${briefText(risky)}.`, ...trafficRiskTexts(risky.cause)] : []),
     ...(stopped && stopped !== cause && stopped !== alarming ? [l10n.t('Also found: {0}.', briefText(stopped))] : []),
@@ -269,22 +286,24 @@ function describeOtherFindings(story: Story, { stopped, alarming, worst, cause }
 }
 
 /** Returns true for a weak cause that is a change of the unhealthy workload itself, or only the trace of an earlier one. */
-function canBeTrigger({ evidence, path, cause }: StoryLine): boolean {
+function canBeTrigger({ evidence, path, cause }: TimelineLine): boolean {
   return evidence === 'related' && (path?.at(-1)?.edge === 'belongsTo' || cause.action === 'rewritten');
 }
 
 /** Returns how much was read, and what is omitted. */
-function extentTexts(story: Story): readonly string[] {
-  const { omittedLines, focus } = story;
+function extentTexts(timeline: Timeline): readonly string[] {
+  const { omittedLines, focus } = timeline;
   return [
-    ...(story.omitsEarlierHarm ? [l10n.t('Trouble that began before this span can be missing.')] : []),
+    ...(timeline.omitsEarlierProblem ? [l10n.t('Trouble that began before this span can be missing.')] : []),
     // These numbers are from before the filters.
-    ...(focus === undefined && story.filters.length === 0 ? [describeWriteCount(story), ...routineTexts(story)] : []),
+    ...(focus === undefined && timeline.filters.length === 0
+      ? [describeWriteCount(timeline), ...routineTexts(timeline)]
+      : []),
     ...(omittedLines > 0 ? [l10n.t('More lines that are not shown: {0}.', numberText(omittedLines))] : []),
   ];
 }
 
-function describeWriteCount({ earlier, writes, recordedSince }: Story): string {
+function describeWriteCount({ earlier, writes, recordedSince }: Timeline): string {
   if (earlier) {
     return l10n.t('Keys that differ: {0}.', numberText(writes));
   }
@@ -294,14 +313,14 @@ function describeWriteCount({ earlier, writes, recordedSince }: Story): string {
 }
 
 /** Returns what was done to which object and by whom, without the fields. */
-function briefText(line: Pick<StoryLine, 'cause'>): string {
+function briefText(line: Pick<TimelineLine, 'cause'>): string {
   return causeText({ ...line, cause: { ...line.cause, fields: [], omittedFields: 0 } });
 }
 
-function sentenceOf(story: Story): string {
-  const { lines, omittedLines, folded, filters, focus, gap, isSinceUnknown, routineKinds, writes } = story;
+function sentenceOf(timeline: Timeline): string {
+  const { lines, omittedLines, folded, filters, focus, gap, isSinceUnknown, routineKinds, writes } = timeline;
   const count = lines.length + omittedLines + folded.count;
-  if (focus !== undefined && story.focusState) {
+  if (focus !== undefined && timeline.focusState) {
     return {
       blocking: l10n.t('{0} allows no eviction now, so a drain would wait for it', focus),
       cordoned: l10n.t('{0} is cordoned. If a drain waits, check the PodDisruptionBudgets', focus),
@@ -310,10 +329,10 @@ function sentenceOf(story: Story): string {
         focus,
       ),
       rollingOut: l10n.t('{0} has not finished its rollout', focus),
-    }[story.focusState];
+    }[timeline.focusState];
   }
-  if (focus !== undefined && story.harms.length === 0 && lines.some(({ role }) => role === 'likely')) {
-    return l10n.t('A change of {0} has probably harmed other objects', focus);
+  if (focus !== undefined && timeline.problems.length === 0 && lines.some(({ role }) => role === 'likely')) {
+    return l10n.t('A change of {0} has probably affected other objects', focus);
   }
   if (focus !== undefined && lines.some(({ cause }) => cause.trafficRisk)) {
     return l10n.t('Kubernetes reports no trouble with {0}, but a change can block requests', focus);
@@ -322,7 +341,7 @@ function sentenceOf(story: Story): string {
     return l10n.t('{0} shows no trouble now, but the control plane has a problem', focus);
   }
   if (focus !== undefined) {
-    return story.recordedSince === undefined
+    return timeline.recordedSince === undefined
       ? l10n.t('Kubernetes has recorded no trouble with {0}', focus)
       : l10n.t('Kubernetes reports no trouble with {0} now', focus);
   }
@@ -338,7 +357,7 @@ function sentenceOf(story: Story): string {
   return writes > 0 ? l10n.t('Only routine writes were found') : l10n.t('No writes were found in this span');
 }
 
-function whenText({ isDifference, since }: Story, line: StoryLine, timeText: (time: number) => string): string {
+function whenText({ isDifference, since }: Timeline, line: TimelineLine, timeText: (time: number) => string): string {
   const { time, isTimeExact, notBefore, notAfter, revision, cause } = line;
   if (time !== undefined) {
     const text = `${isTimeExact ? '' : '~'}${timeText(time)}`;
@@ -358,53 +377,57 @@ function whenText({ isDifference, since }: Story, line: StoryLine, timeText: (ti
     : l10n.t('Between {0} and {1}', timeText(notBefore), timeText(notAfter));
 }
 
-function messageOf(harms: readonly StoryHarm[]): ReportFinding['paragraphs'] {
-  const { message, symptom } = harms.find(each => each.message) ?? {};
+function messageOf(problems: readonly TimelineProblem[]): ReportFinding['paragraphs'] {
+  const { message, symptom } = problems.find(each => each.message) ?? {};
   // A container writes its own termination message.
   const label = symptom === 'crash' || symptom === 'memory' ? l10n.t('The Pod reports') : l10n.t('Kubernetes reports');
   return message === undefined ? [] : [{ label, text: [message] }];
 }
 
-function selectorOf(harm: StoryHarm | undefined): ReportFinding['paragraphs'] {
-  return harm?.selector ? [{ label: l10n.t('It needs ready Pods with these labels'), text: [harm.selector] }] : [];
+function selectorOf(problem: TimelineProblem | undefined): ReportFinding['paragraphs'] {
+  return problem?.selector
+    ? [{ label: l10n.t('It needs ready Pods with these labels'), text: [problem.selector] }]
+    : [];
 }
 
 function findingOf(
-  story: Story,
-  line: StoryLine,
+  timeline: Timeline,
+  line: TimelineLine,
   timeText: (time: number) => string,
   action: ReportAction | undefined,
 ): ReportFinding {
-  const { role, through, harms, trigger, cause, revision } = line;
+  const { role, through, problems, trigger, cause, revision } = line;
   const isCause = role === 'likely' || role === 'possible';
   const when = trigger?.time === undefined ? [] : [`${trigger.isTimeExact ? '' : '~'}${timeText(trigger.time)}`];
   const labeled = (label: string, text: string) => ({ label, text: [text] });
-  const maxFoldedHarms = isCause ? maxHarms : 1;
-  const namedHarms = story.isUnfolded ? harms.length : maxFoldedHarms;
-  const isTooEarly = line.time !== undefined && line.isTimeExact && line.time + 1000 <= (story.sinceTime ?? 0);
+  const maxFoldedProblems = isCause ? maxProblems : 1;
+  const namedProblems = timeline.isUnfolded ? problems.length : maxFoldedProblems;
+  const isTooEarly = line.time !== undefined && line.isTimeExact && line.time + 1000 <= (timeline.sinceTime ?? 0);
   const tooEarly = l10n.t('etcd stores no times, so the span begins at an earlier revision.');
-  const at = cause.isRecorded || story.isDifference ? [] : [` ${l10n.t('at revision {0}', String(revision))}`];
+  const at = cause.isRecorded || timeline.isDifference ? [] : [` ${l10n.t('at revision {0}', String(revision))}`];
   const key = { label: l10n.t('Key'), text: [{ code: keyText(cause.key.subarray(0, maxKeyBytes)) }, ...at] };
   // The same message would be repeated for each possible cause.
-  const isFirst = (harm: StoryHarm) =>
-    story.lines.find(other => other.path && [...other.harms, other.through].some(each => isSame(harm, each))) === line;
+  const isFirst = (problem: TimelineProblem) =>
+    timeline.lines.find(
+      other => other.path && [...other.problems, other.through].some(each => isSame(problem, each)),
+    ) === line;
   const reasons = [
-    ...groupBy([...harms, ...(through ? [through] : [])].filter(isFirst), ({ symptom }) => symptom).values(),
+    ...groupBy([...problems, ...(through ? [through] : [])].filter(isFirst), ({ symptom }) => symptom).values(),
   ];
   return {
     level: levelOf(line),
-    title: `${whenText(story, line, timeText)} · ${causeText(line)}`,
+    title: `${whenText(timeline, line, timeText)} · ${causeText(line)}`,
     items: [],
     paragraphs: [
-      ...(role ? [labeled(roleText(role), firstNames(harms, namedHarms, harmText))] : []),
-      ...(isCause && through ? [labeled(l10n.t('Through'), harmText(through))] : []),
+      ...(role ? [labeled(roleText(role), firstNames(problems, namedProblems, objectProblemText))] : []),
+      ...(isCause && through ? [labeled(l10n.t('Through'), objectProblemText(through))] : []),
       ...(isCause ? [labeled(l10n.t('Why'), pathToCauseText(line))] : []),
       ...(isCause ? reasons.flatMap(messageOf) : []),
-      ...(isCause && cause.object?.kind === 'Service' && !through ? selectorOf(harms[0]) : []),
+      ...(isCause && cause.object?.kind === 'Service' && !through ? selectorOf(problems[0]) : []),
       ...(isCause && trigger ? [labeled(l10n.t('Trigger'), [...when, causeText(trigger)].join(' · '))] : []),
       ...(cause.neededBy ? [labeled(l10n.t('Still used by'), objectText(cause.neededBy))] : []),
       ...trafficRiskTexts(cause).map(text => labeled(l10n.t('Note'), text)),
-      ...effectTexts(line, story).map(({ label, text }) => labeled(label, text)),
+      ...effectTexts(line, timeline).map(({ label, text }) => labeled(label, text)),
       ...(isTooEarly ? [labeled(l10n.t('Before the requested time'), tooEarly)] : []),
       ...(isCause && isUnrecorded(cause) && !cause.isRecorded
         ? [labeled(l10n.t('Writer'), unrecordedReason(cause.fields))]
@@ -416,10 +439,10 @@ function findingOf(
   };
 }
 
-function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
+function foldedFinding({ folded: { count, first } }: Timeline): ReportFinding {
   // What is gone matters more than what was restarted.
   const names = [...first.filter(({ action }) => action === 'deleted'), ...first].map(cause => actionText({ cause }));
-  const examples = [...new Set(names)].slice(0, maxHarms).join('; ');
+  const examples = [...new Set(names)].slice(0, maxProblems).join('; ');
   return {
     level: 'information',
     title: l10n.t('{0} changes left no recorded trouble', numberText(count)),
@@ -429,9 +452,9 @@ function foldedFinding({ folded: { count, first } }: Story): ReportFinding {
   };
 }
 
-/** Returns why a story does not cover the span that was asked for. */
-export function gapTexts(story: Story): readonly string[] {
-  const { gap, since, isSinceUnknown, recordedSince, hasAuditLog, source, isDifference } = story;
+/** Returns why a timeline does not cover the span that was asked for. */
+export function gapTexts(timeline: Timeline): readonly string[] {
+  const { gap, since, isSinceUnknown, recordedSince, hasAuditLog, source, isDifference } = timeline;
   const revision = numberText(since);
   const others = {
     limit:
@@ -469,7 +492,7 @@ export function gapTexts(story: Story): readonly string[] {
   return [...(isSinceUnknown ? [unknown] : []), ...(gap === 'compacted' ? [compacted] : other)];
 }
 
-function readingTexts({ isDifference, hasAuditLog, lines }: Story): readonly string[] {
+function readingTexts({ isDifference, hasAuditLog, lines }: Timeline): readonly string[] {
   return [
     l10n.t('Causes are inferred: etcd records none.'),
     ...(!hasAuditLog && lines.some(({ cause }) => cause.object)

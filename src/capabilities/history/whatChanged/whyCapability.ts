@@ -18,8 +18,8 @@ import { type Capability, field, inputOf, type RunContext } from '../../capabili
 import { knownRegistries } from '../../knownRegistries';
 import { namespaceFields, objectField } from '../../nameFields';
 import { currentStore, type Source } from '../../source';
-import { readStory, whatChangedCapability } from './whatChangedCapability';
-import { type Story, wholeStory } from './whatChangedView';
+import { readTimeline, whatChangedCapability } from './whatChangedCapability';
+import { type Timeline, wholeTimeline } from './whatChangedView';
 
 const { since, until, all, limit } = whatChangedCapability.input.fields;
 
@@ -32,7 +32,7 @@ const input = inputOf({
   limit: field.count(limit?.description ?? ''),
 });
 
-export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Story> = {
+export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Timeline> = {
   title: l10n.t('Why Is This Unhealthy?'),
   description: l10n.t(
     'Says what is wrong with one Kubernetes object, and which change of what it depends on came before that.',
@@ -52,36 +52,36 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Stor
     if (!stored) {
       throw new EtcdscopeError('key.notFound', { key, reason: 'name', lastRevision: context.named?.lastRevision });
     }
-    // A namespace is as well as its objects.
+    // A namespace is as healthy as its objects.
     const namespace = object.what === 'namespace' ? object.name : undefined;
     const state = wholeObject(decodeValue(focus, stored.value));
-    const story = await readStory(source, { since, until, all, limit, namespace }, context, focus);
+    const timeline = await readTimeline(source, { since, until, all, limit, namespace }, context, focus);
     const objects = new ObjectReader(source.reader, context.signal);
     const registry = registryOfKey(focus, source.etcdPrefixes) ?? '';
     return {
       isFocusUnread: !state,
-      followsRestore: (until === undefined && (await followsRestore(source, story, context))) || undefined,
-      ...(state && until === undefined && (await waitingOf(objects, registry, state, story.until))),
-      ...story,
+      followsRestore: (until === undefined && (await followsRestore(source, timeline, context))) || undefined,
+      ...(state && until === undefined && (await waitingOf(objects, registry, state, timeline.until))),
+      ...timeline,
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };
   },
-  report: wholeStory,
+  report: wholeTimeline,
   // What is missing of the history is named, and is no failure of the object.
-  fails: ({ harms, lines, isFocusUnread }) =>
+  fails: ({ problems, lines, isFocusUnread }) =>
     isFocusUnread === true ||
-    harms.some(({ isOver }) => !isOver) ||
+    problems.some(({ isOver }) => !isOver) ||
     lines.some(({ cause }) => cause.neededBy || isStoppedController(cause)),
   formats: whatChangedCapability.formats,
 };
 
 /** No write shows a restore. The members are asked only if no message points to a change. */
-async function followsRestore(source: Source, { harms, lines }: Story, { signal }: RunContext): Promise<boolean> {
+async function followsRestore(source: Source, { problems, lines }: Timeline, { signal }: RunContext): Promise<boolean> {
   const store = currentStore(source);
   if (
     !store ||
     store.isKine ||
-    harms.every(({ isOver }) => isOver) ||
+    problems.every(({ isOver }) => isOver) ||
     lines.some(({ evidence }) => evidence === 'named')
   ) {
     return false;

@@ -4,7 +4,7 @@ import { isBeingDeleted, type JsonObject, numberAt, objectAt, textAt } from '../
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { type Change, inOrder } from './change';
 import type { ObjectReader } from './objectReader';
-import { idOf, keyOf, nameObject, ownerOf, placeOf, rootOf, type StoryFacts } from './storyFacts';
+import { idOf, keyOf, nameObject, ownerOf, placeOf, rootOf, type TimelineFacts } from './timelineFacts';
 import { conditionOf, podLabelsOf } from './writtenObject';
 
 const maxBudgets = 20;
@@ -13,8 +13,8 @@ export function allowsNoEviction(budget: JsonObject): boolean {
   return Boolean(numberAt(budget, 'status', 'expectedPods')) && !numberAt(budget, 'status', 'disruptionsAllowed');
 }
 
-/** Adds a harm for each budget that keeps Pods on a node which was cordoned in the span. */
-export async function addBlockedDrains(facts: StoryFacts, objects: ObjectReader, registry: string): Promise<void> {
+/** Adds a problem for each budget that keeps Pods on a node which was cordoned in the span. */
+export async function addBlockedDrains(facts: TimelineFacts, objects: ObjectReader, registry: string): Promise<void> {
   const cordons = findCordons(facts.changes.filter(({ id }) => id.startsWith(`${registry} Node `)));
   const budgets = cordons.size > 0 ? await objects.list(`${registry}/poddisruptionbudgets/`, facts.until) : [];
   const identify = (budget: JsonObject) => idOf(registry, nameObject(budget));
@@ -40,11 +40,11 @@ export async function addBlockedDrains(facts: StoryFacts, objects: ObjectReader,
       key &&
       object &&
       root &&
-      !facts.harms.some(each => each.root === root && each.symptom === 'notEvicted')
+      !facts.problems.some(each => each.root === root && each.symptom === 'notEvicted')
     ) {
       const counts = { count: kept.length, open: kept.length };
       const sample = { key, revision: facts.until };
-      facts.harms.push({
+      facts.problems.push({
         root,
         registry,
         object,

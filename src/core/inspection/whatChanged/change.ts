@@ -1,9 +1,9 @@
 /** A change that somebody made, with the writes that followed from it. Each can become a line of What Changed. */
 
 import type { Write } from '../../keyspace/history/writeHistory';
-import type { CauseAction, StoryCause, StoryEffect, StoryLine, StoryWrite } from './changeStory';
+import type { CauseAction, TimelineCause, TimelineEffect, TimelineLine, TimelineWrite } from './changeTimeline';
 import type { Traits } from './objectTraits';
-import type { RenewalsAround, StoryClock } from './storyClock';
+import type { RenewalsAround, TimelineClock } from './timelineClock';
 
 /** When something happened. What is known only from the state of an object has no revision, and a plain etcd has no times. */
 export interface Moment {
@@ -24,7 +24,7 @@ export function canPrecede(a: Moment, b: Moment): boolean {
 }
 
 /** Returns true if some fields can have been set before the time of a change: a manager records only its last write. */
-export function canBeEarlier({ isVague, fields }: StoryCause): boolean {
+export function canBeEarlier({ isVague, fields }: TimelineCause): boolean {
   return isVague === true && fields.length > 1;
 }
 
@@ -77,14 +77,14 @@ export class Change {
   /** Set for the write of a controller, which has no line: the change that it has carried out. */
   origin: Change | undefined;
   last: Moment;
-  private readonly firstWrites: StoryWrite[] = [];
-  private readonly effects = new Map<string, StoryEffect>();
+  private readonly firstWrites: TimelineWrite[] = [];
+  private readonly effects = new Map<string, TimelineEffect>();
 
   /** @param number The position of the change: later ones have higher numbers. */
   constructor(
     readonly number: number,
-    public cause: StoryCause,
-    private start: Pick<StoryLine, 'time' | 'isTimeExact' | 'revision'> & {
+    public cause: TimelineCause,
+    private start: Pick<TimelineLine, 'time' | 'isTimeExact' | 'revision'> & {
       readonly around?: RenewalsAround | undefined;
     },
     private readonly isOrdered: boolean,
@@ -152,8 +152,8 @@ export class Change {
 
   count(
     kind: string,
-    action: StoryEffect['action'],
-    link: StoryEffect['link'] = 'follows',
+    action: TimelineEffect['action'],
+    link: TimelineEffect['link'] = 'follows',
     count = 1,
     added: readonly string[] = [],
   ): void {
@@ -168,7 +168,7 @@ export class Change {
     this.effects.set(id, names.length === effect.count && effect.count <= maxNames ? { ...effect, names } : effect);
   }
 
-  finish(clock: StoryClock): Omit<StoryLine, 'harms'> {
+  finish(clock: TimelineClock): Omit<TimelineLine, 'problems'> {
     const { last, cause, times, writes, firstWrites } = this;
     const { around, ...start } = this.start;
     const when = around ? clock.timeOf(start.revision, around, start.time) : start;
@@ -187,7 +187,7 @@ export class Change {
   }
 }
 
-function toEffectAction(action: CauseAction): StoryEffect['action'] {
+function toEffectAction(action: CauseAction): TimelineEffect['action'] {
   if (action === 'created') {
     return action;
   }
@@ -195,7 +195,10 @@ function toEffectAction(action: CauseAction): StoryEffect['action'] {
 }
 
 /** Returns the fields of a later change, each with the value that it had before an earlier one. */
-export function spanning(first: Pick<StoryCause, 'fields'>, last: Pick<StoryCause, 'fields'>): StoryCause['fields'] {
+export function spanning(
+  first: Pick<TimelineCause, 'fields'>,
+  last: Pick<TimelineCause, 'fields'>,
+): TimelineCause['fields'] {
   return last.fields.map(({ before: _, ...field }) => {
     const { before } = first.fields.find(({ path, line }) => path === field.path && line === field.line) ?? {};
     return { ...field, ...(before !== undefined && { before }) };

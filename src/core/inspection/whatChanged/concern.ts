@@ -1,6 +1,6 @@
-/** Ranks the changes that no harm points to: by what they can break, and by how rare they are. */
+/** Ranks the changes that no problem points to: by what they can break, and by how rare they are. */
 import { type Change, periodicTimes } from './change';
-import type { CauseAction, StoryCause } from './changeStory';
+import type { CauseAction, TimelineCause } from './changeTimeline';
 
 /** The field managers of Kubernetes itself. An API server writes as `kube` if its binary has that name. */
 export const systemWriter =
@@ -121,7 +121,7 @@ function rateEdit(change: Change, kind: string, writer: string): number {
   return fields.length === 0 ? risks.edit.unknownFields : Math.max(...fields.map(rateField));
 }
 
-function rateField({ path, what }: StoryCause['fields'][number]): number {
+function rateField({ path, what }: TimelineCause['fields'][number]): number {
   const name = path.replace(/^.*(?:\.env|^data|ontainers\[[^\]]*\])/, '');
   if (what === 'added' && /^(data|binaryData)\b|\.env(\[[^\]]*\])?$/.test(path)) {
     // A new entry replaces nothing, except for a default address.

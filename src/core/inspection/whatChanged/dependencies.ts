@@ -1,15 +1,15 @@
-/** Reads the objects around each harm, from which `ObjectGraph` is built. */
+/** Reads the objects around each problem, from which `ObjectGraph` is built. */
 
 import { mapAtOnce } from '../../base/limiter';
 import { fieldAt, type JsonObject, type JsonValue, objectAt, objectsAt, textAt } from '../../kubernetes/json';
 import { isExpected, type Reference, referencesOf } from '../../kubernetes/references/referencesOf';
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { shownMessage } from '../../kubernetes/secrets/shownValue';
-import type { StoryObject } from './changeStory';
+import type { TimelineObject } from './changeTimeline';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { findPodSpec, includesAccount, listAliases, subjectsOf, type Traits, traitsOf } from './objectTraits';
 import { hasEndpoints } from './signs';
-import { type Harm, idOf, keyOf, nameObject, placeOf, type StoryFacts } from './storyFacts';
+import { idOf, keyOf, nameObject, type ObjectProblem, placeOf, type TimelineFacts } from './timelineFacts';
 import { addRewritten } from './untracedChanges';
 import { rootAt } from './warningEvents';
 import { jsonOf, podLabelsOf } from './writtenObject';
@@ -20,7 +20,7 @@ export type Use = 'variable' | 'volume' | 'pull' | 'account' | 'node' | 'owner' 
 /** What the graph needs of an object that was read. */
 export interface ReadObject {
   readonly id: string;
-  readonly object: StoryObject;
+  readonly object: TimelineObject;
   readonly traits: Traits;
   /** By the ids of the objects that its fields name. */
   readonly references: ReadonlyMap<string, Use>;
@@ -28,8 +28,8 @@ export interface ReadObject {
   readonly constraints: string;
 }
 
-/** A harm, with what its object depends on. All ids are those of `idOf`. */
-export interface Dependent extends Harm {
+/** A problem, with what its object depends on. All ids are those of `idOf`. */
+export interface Dependent extends ObjectProblem {
   /** Its Pod, or the object itself. */
   readonly state: JsonObject | undefined;
   /** Its reason and its messages, and the names in them. */
@@ -51,22 +51,22 @@ export interface Dependent extends Harm {
   readonly preemptedBy: string | undefined;
 }
 
-/** The number of used objects that are read for one harm. */
+/** The number of used objects that are read for one problem. */
 const maxUsed = 30;
 const maxSearched = 256 * 1024;
 
 /** Adds a change to the facts. */
 type Addition = () => void | Promise<void>;
 
-/** Returns the harms with what they depend on, except those that turn out to be none. Adds missing and rewritten objects to the facts. */
+/** Returns the problems with what they depend on, except those that turn out to be none. Adds missing and rewritten objects to the facts. */
 export async function readDependencies(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   objects: ObjectReader,
-  harms: readonly Harm[],
+  problems: readonly ObjectProblem[],
 ): Promise<Dependent[]> {
-  const results = await mapAtOnce(harms, objectsAtOnce, async harm => {
+  const results = await mapAtOnce(problems, objectsAtOnce, async problem => {
     const additions: Addition[] = [];
-    return { dependent: await readDependent(facts, objects, harm, additions), additions };
+    return { dependent: await readDependent(facts, objects, problem, additions), additions };
   });
   // The report must not depend on the order in which the responses arrive.
   for (const add of results.flatMap(({ additions }) => additions)) {
@@ -76,35 +76,36 @@ export async function readDependencies(
 }
 
 async function readDependent(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   objects: ObjectReader,
-  harm: Harm,
+  problem: ObjectProblem,
   additions: Addition[],
 ): Promise<Dependent | undefined> {
-  const { registry, object, sample, symptom } = harm;
+  const { registry, object, sample, symptom } = problem;
   const { namespace } = object;
   const rootKey = keyOf(registry, object);
   const ofRoot = rootKey && { key: rootKey, revision: symptom === 'noEndpoints' ? facts.until : sample.revision };
   const state =
     (symptom === 'noEndpoints' ? undefined : await objects.read(sample)) ?? (ofRoot && (await objects.read(ofRoot)));
-  if (symptom === 'noEndpoints' && (state === null || !(await settleService(facts, objects, harm)))) {
+  if (symptom === 'noEndpoints' && (state === null || !(await settleService(facts, objects, problem)))) {
     return undefined;
   }
-  const text = [harm.reason ?? '', ...harm.messages].join('\n');
+  const text = [problem.reason ?? '', ...problem.messages].join('\n');
   const words = new Set(text.split(/[^\w.-]+/).map(word => word.replace(/\.$/, '')));
-  const reading = { facts, objects, harm, words, additions };
+  const reading = { facts, objects, problem, words, additions };
   const used = state ? await readUsed(reading, { key: sample.key, state }) : [];
   const selector = object.kind === 'Service' ? fieldAt(state ?? undefined, ['spec', 'selector']) : undefined;
-  const selected = selector === undefined ? [] : await selectedBy(objects, harm, selector);
+  const selected = selector === undefined ? [] : await selectedBy(objects, problem, selector);
   const waitsForPod =
     symptom === 'waiting' &&
-    harm.messages.length === 0 &&
+    problem.messages.length === 0 &&
     used.some(each => each.volumeBindingMode === 'WaitForFirstConsumer');
-  // If its selector is right, the harm of its workload says more, or that is stopped on purpose.
-  if (waitsForPod || (harm.hasNeverWorked && selected.length > 0 && !facts.options.focus)) {
+  // If its selector is right, the problem of its workload says more, or that is stopped on purpose.
+  if (waitsForPod || (problem.hasNeverWorked && selected.length > 0 && !facts.options.focus)) {
     return undefined;
   }
-  const preemptor = harm.preemptor && (await rootAt(facts, objects, harm.preemptor.key, harm.preemptor.revision));
+  const preemptor =
+    problem.preemptor && (await rootAt(facts, objects, problem.preemptor.key, problem.preemptor.revision));
   const spec = findPodSpec(state ?? undefined);
   const account = {
     kind: 'ServiceAccount',
@@ -112,13 +113,13 @@ async function readDependent(
   };
   const others = [account, ...used, ...selected, ...(await readGoverning(reading, text, account.metadata.name))];
   return {
-    ...harm,
+    ...problem,
     text,
     words,
-    message: shownOf(harm, used.filter(each => each.kind === 'Secret').flatMap(listSecretValues)),
+    message: shownOf(problem, used.filter(each => each.kind === 'Secret').flatMap(listSecretValues)),
     state: state ?? undefined,
     labels: podLabelsOf(state ?? undefined),
-    own: { ...describeObject(reading, state ?? {}, others, sample.key), id: harm.root, object },
+    own: { ...describeObject(reading, state ?? {}, others, sample.key), id: problem.root, object },
     surroundings: others.map(each => describeObject(reading, each, others)),
     selectsWorkload: selected.length > 0,
     isStopped: selected.length > 0 && selected.every(each => fieldAt(each, ['spec', 'replicas']) === 0),
@@ -128,15 +129,15 @@ async function readDependent(
 }
 
 interface Reading {
-  readonly facts: StoryFacts;
+  readonly facts: TimelineFacts;
   readonly objects: ObjectReader;
-  readonly harm: Harm;
+  readonly problem: ObjectProblem;
   /** Those of its messages. */
   readonly words: ReadonlySet<string>;
   readonly additions: Addition[];
 }
 
-function listReferences({ facts, harm }: Reading, state: JsonObject, key: Uint8Array) {
+function listReferences({ facts, problem }: Reading, state: JsonObject, key: Uint8Array) {
   const { etcdPrefixes } = facts.source;
   return referencesOf(state, etcdPrefixes, { key })
     .filter(
@@ -152,7 +153,7 @@ function listReferences({ facts, harm }: Reading, state: JsonObject, key: Uint8A
         key: first,
         place,
         use: classifyUse(reference),
-        id: idOf(harm.registry, { ...reference, namespace: place?.namespace }),
+        id: idOf(problem.registry, { ...reference, namespace: place?.namespace }),
       };
     });
 }
@@ -176,7 +177,7 @@ async function readUsed(
   reading: Reading,
   first: { key: Uint8Array; state: JsonObject },
 ): Promise<readonly JsonObject[]> {
-  const { facts, objects, harm, words, additions } = reading;
+  const { facts, objects, problem, words, additions } = reading;
   const found = new Map<string, JsonObject | null | undefined>();
   const visits = [first];
   // The loop also visits the claims that it adds.
@@ -184,25 +185,25 @@ async function readUsed(
     for (const reference of listReferences(reading, visit.state, visit.key)) {
       const { id, kind, name, key, use, path, isGuess } = reference;
       // Only the object that was asked about has no count. Its running Pods do not miss anything, but the next one will.
-      const isNeeded = harm.count === 0 && needs(visit.state, reference);
+      const isNeeded = problem.count === 0 && needs(visit.state, reference);
       const isMissed = words.has(name) || isNeeded;
       if (found.has(id) || path[0] === 'metadata' || use === 'node' || !(readKinds.test(kind) || isMissed)) {
         continue;
       }
-      const state = await objects.read({ key, revision: harm.sample.revision });
+      const state = await objects.read({ key, revision: problem.sample.revision });
       found.set(id, state);
       if (state === null && !isGuess && isMissed) {
-        additions.push(() => addMissing(reading, reference, isNeeded ? harm.object : undefined));
+        additions.push(() => addMissing(reading, reference, isNeeded ? problem.object : undefined));
       } else if (state && kind === 'PersistentVolumeClaim' && visits.length < maxUsed) {
         visits.push({ key, state });
       } else if (
         state &&
         settingKinds.test(kind) &&
         use !== 'pull' &&
-        harm.symptom === 'crash' &&
+        problem.symptom === 'crash' &&
         first.state.kind === 'Pod'
       ) {
-        additions.push(() => addRewritten(facts, objects, harm, key));
+        additions.push(() => addRewritten(facts, objects, problem, key));
       }
     }
   }
@@ -210,15 +211,15 @@ async function readUsed(
 }
 
 function addMissing(
-  { facts, harm, words }: Reading,
+  { facts, problem, words }: Reading,
   { id, key, kind, name, place }: ReturnType<typeof listReferences>[number],
-  neededBy: StoryObject | undefined,
+  neededBy: TimelineObject | undefined,
 ): void {
   const known = facts.changes.findLast(each => each.id === id) ?? facts.reached.get(id)?.at(-1);
   if (!known && (words.has(name) || !facts.options.lacksKeys)) {
     facts.record(
       place,
-      { key, revision: harm.sample.revision },
+      { key, revision: problem.sample.revision },
       { action: 'missing', kind, isRecorded: true, neededBy },
     );
   } else if (known?.cause.action === 'deleted' && neededBy) {
@@ -228,21 +229,21 @@ function addMissing(
 
 /** Returns the objects that apply to an unhealthy one without being named in it, as far as its messages or the changes point to them. */
 async function readGoverning(
-  { facts, objects, harm, words }: Reading,
+  { facts, objects, problem, words }: Reading,
   text: string,
   account: string,
 ): Promise<readonly JsonObject[]> {
-  const { namespace } = harm.object;
+  const { namespace } = problem.object;
   const list = async (isRelevant: boolean, revision: bigint, ...directories: readonly string[]) =>
     (
       await Promise.all(
-        (isRelevant ? directories : []).map(each => objects.list(`${harm.registry}/${each}/`, revision)),
+        (isRelevant ? directories : []).map(each => objects.list(`${problem.registry}/${each}/`, revision)),
       )
     ).flat();
-  const { revision } = harm.sample;
+  const { revision } = problem.sample;
   const hasRole = facts.changes.some(({ cause }) => cause.object?.kind.endsWith('Role') && cause.action !== 'created');
   const [budgets, bindings, ...others] = await Promise.all([
-    list(harm.symptom === 'notEvicted', revision, `poddisruptionbudgets/${namespace}`),
+    list(problem.symptom === 'notEvicted', revision, `poddisruptionbudgets/${namespace}`),
     list(hasRole, facts.until, `rolebindings/${namespace}`, 'clusterrolebindings'),
     list(text.includes('webhook'), revision, 'validatingwebhookconfigurations', 'mutatingwebhookconfigurations'),
     list(
@@ -268,7 +269,7 @@ function describeObject(
   others: readonly JsonObject[],
   knownKey?: Uint8Array,
 ): ReadObject {
-  const { registry, object: unhealthy } = reading.harm;
+  const { registry, object: unhealthy } = reading.problem;
   const object = nameObject(state);
   const key = knownKey ?? keyOf(registry, object);
   const references = new Map<string, Use>();
@@ -312,7 +313,7 @@ function listParameters(
   binding: JsonObject,
   others: readonly JsonObject[],
   ofRequest: string | undefined,
-): readonly StoryObject[] {
+): readonly TimelineObject[] {
   const [name, given] = ['name', 'namespace'].map(field => textAt(binding, 'spec', 'paramRef', field));
   const kind = name && others.map(policy => textAt(policy, 'spec', 'paramKind', 'kind')).find(Boolean);
   const namespaces = given ? [given] : [ofRequest, undefined];
@@ -353,7 +354,7 @@ export function needs(object: JsonObject, reference: Reference): boolean {
 }
 
 /** A program that crashes can print the Secrets that it uses, and its last output becomes the message. */
-function shownOf({ messages, object }: Harm, secrets: readonly string[]): string | undefined {
+function shownOf({ messages, object }: ObjectProblem, secrets: readonly string[]): string | undefined {
   // The first message is often only that of the next restart.
   const message = messages.find(each => !/^back-off|^containers with unready/i.test(each)) ?? messages[0];
   const values = secrets.flatMap(each => [
@@ -377,22 +378,22 @@ function spellingsOf(value: string): readonly string[] {
 }
 
 /** A Service has several slices if it is large, has two address families, or its ports change. Returns false if one was still ready. */
-async function settleService(facts: StoryFacts, objects: ObjectReader, harm: Harm): Promise<boolean> {
-  const { registry, object, start, end } = harm;
+async function settleService(facts: TimelineFacts, objects: ObjectReader, problem: ObjectProblem): Promise<boolean> {
+  const { registry, object, start, end } = problem;
   const isReadyAt = async (revision: bigint) =>
     (await objects.list(`${registry}/endpointslices/${object.namespace}/${object.name}-`, revision)).some(
       slice => textAt(slice, 'metadata', 'labels', 'kubernetes.io/service-name') === object.name && hasEndpoints(slice),
     );
   const isReady = await isReadyAt(facts.until);
-  // The harm of a deleted slice ends at once, and that of a replaced one never.
+  // The problem of a deleted slice ends at once, and that of a replaced one never.
   const isSliceGone = end?.revision !== undefined && end.revision === start.revision;
-  harm.end = isReady ? (end ?? start) : undefined;
+  problem.end = isReady ? (end ?? start) : undefined;
   return !(isReady && isSliceGone) && !(await isReadyAt(start.revision ?? facts.until));
 }
 
 async function selectedBy(
   objects: ObjectReader,
-  { registry, object: { namespace }, sample }: Harm,
+  { registry, object: { namespace }, sample }: ObjectProblem,
   matchLabels: JsonValue,
 ): Promise<readonly JsonObject[]> {
   const lists = ['deployments', 'statefulsets'].map(resource =>

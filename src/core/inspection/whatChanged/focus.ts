@@ -1,4 +1,4 @@
-/** Finds what belongs to the answer about one object, also if that object shows no harm. */
+/** Finds what belongs to the answer about one object, also if that object shows no problem. */
 
 import { equalBytes } from '../../base/bytes';
 import { fieldAt, type JsonObject, type JsonValue, numberAt, textAt } from '../../kubernetes/json';
@@ -8,12 +8,12 @@ import { ObjectGraph, type Route } from './causes/objectGraph';
 import type { Change } from './change';
 import { type Dependent, readDependencies } from './dependencies';
 import type { ObjectReader } from './objectReader';
-import { idOf, kindOf, placeOf, rootOf, type StoryFacts } from './storyFacts';
+import { idOf, kindOf, placeOf, rootOf, type TimelineFacts } from './timelineFacts';
 import { podLabelsOf, serviceSelectors, without } from './writtenObject';
 
 /** Returns the workload of the object that was asked about, and what it uses. */
 export async function focusOf(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   objects: ObjectReader,
   key: Uint8Array,
 ): Promise<Dependent | undefined> {
@@ -39,7 +39,7 @@ export async function focusOf(
 }
 
 /** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */
-export async function nodesOf({ options, until }: StoryFacts, objects: ObjectReader, focus: Dependent | undefined) {
+export async function nodesOf({ options, until }: TimelineFacts, objects: ObjectReader, focus: Dependent | undefined) {
   const namespace = focus?.labels ? focus.object.namespace : options.namespace;
   const ofRegistry = async (registry: string) => {
     const workload = { registry, namespace, name: focus?.object.name };
@@ -52,7 +52,7 @@ export async function nodesOf({ options, until }: StoryFacts, objects: ObjectRea
 
 /** Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are ready. */
 export async function servicesOf(
-  { changes, until }: StoryFacts,
+  { changes, until }: TimelineFacts,
   objects: ObjectReader,
   { registry, object: { namespace, name }, labels }: Dependent,
 ): Promise<readonly string[]> {
@@ -84,7 +84,7 @@ const governingRoutes: readonly Route[] = [
   ['mounts', 'refersTo'],
 ];
 
-/** Returns the changes that concern the object that was asked about, even if that shows no harm. */
+/** Returns the changes that concern the object that was asked about, even if that shows no problem. */
 export function listGoverning(changes: readonly Change[], focus: Dependent): ReadonlySet<Change> {
   const follow = new ObjectGraph(changes, [focus]).from(focus);
   const ofPods: readonly Route[] = focus.selectsWorkload ? [['selects'], ['selects', 'isolatedBy']] : [['isolatedBy']];
@@ -133,7 +133,7 @@ export async function waitingOf(
     : {};
 }
 
-/** Returns a state that is no harm, but can be what somebody is waiting for. */
+/** Returns a state that is no problem, but can be what somebody is waiting for. */
 function waitingState(object: JsonObject | undefined): Waiting['focusState'] {
   const count = (...path: string[]) => numberAt(object, ...path) ?? 0;
   switch (object?.kind) {

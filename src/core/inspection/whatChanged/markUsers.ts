@@ -1,10 +1,10 @@
 import { groupBy } from '../../base/collections';
 import { textAt } from '../../kubernetes/json';
 import { referencesOf } from '../../kubernetes/references/referencesOf';
-import type { StoryObject } from './changeStory';
+import type { TimelineObject } from './changeTimeline';
 import { neededKinds, needs, settingKinds } from './dependencies';
 import type { ObjectReader } from './objectReader';
-import { idOf, keyOf, type StoryFacts } from './storyFacts';
+import { idOf, keyOf, type TimelineFacts } from './timelineFacts';
 import { jsonOf } from './writtenObject';
 
 /** The number of namespaces that are searched for the users of changed objects. */
@@ -14,7 +14,7 @@ const maxNamespaces = 30;
  * Marks the changes of ConfigMaps and Secrets that nothing names, and the deletions of what something still needs. Those of system
  * namespaces are often read through the API instead.
  */
-export async function markUsers({ changes, until, source }: StoryFacts, objects: ObjectReader): Promise<void> {
+export async function markUsers({ changes, until, source }: TimelineFacts, objects: ObjectReader): Promise<void> {
   const settings = changes.filter(
     ({ isDropped, cause: { object, action } }) =>
       !isDropped &&
@@ -29,7 +29,7 @@ export async function markUsers({ changes, until, source }: StoryFacts, objects:
       await Promise.all(resources.map(resource => objects.list(prefix.replace('*', resource), until)))
     ).flat();
     const words = new Set(all.flatMap(each => jsonOf({ ...each, metadata: undefined }).split(/[^\w.-]+/)));
-    const users = new Map<string, StoryObject>();
+    const users = new Map<string, TimelineObject>();
     for (const state of own.some(({ cause }) => cause.action === 'deleted') ? all : []) {
       const registry = prefix.slice(0, prefix.indexOf('/*/'));
       const namespace = textAt(state, 'metadata', 'namespace');

@@ -14,6 +14,7 @@ import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary, periodicTimes, spanning } from './change';
 import { isOnlyMetadata, personalWriter, systemWriter } from './concern';
 import { traitsOf } from './objectTraits';
+import { observe, observeContest } from './symptoms';
 import {
   anonymous,
   authorOf,
@@ -25,10 +26,9 @@ import {
   type Place,
   remember,
   rootOf,
-  type StoryFacts,
   type Subject,
-} from './storyFacts';
-import { observe, observeContest } from './symptoms';
+  type TimelineFacts,
+} from './timelineFacts';
 import { changedPart, decodedIn, differsOnlyInStatus, objectIn, readinessOf, without } from './writtenObject';
 
 /** The classes of objects whose third field in protobuf is their status. */
@@ -38,7 +38,7 @@ const derivedClasses: ReadonlySet<ObjectClass> = new Set(['storage', 'customReso
 
 /** A write of a Kubernetes object, with its decoded values. */
 interface ObjectWrite {
-  readonly facts: StoryFacts;
+  readonly facts: TimelineFacts;
   readonly subject: Subject;
   readonly place: Place;
   readonly write: Write;
@@ -52,7 +52,7 @@ interface ObjectWrite {
   readonly object: JsonObject | undefined;
 }
 
-export function takeObject(facts: StoryFacts, subject: Subject, write: Write): void {
+export function takeObject(facts: TimelineFacts, subject: Subject, write: Write): void {
   const { place } = subject;
   if (!place) {
     return;
@@ -110,7 +110,7 @@ function isDerived({ place, object }: ObjectWrite): boolean {
   return place.namespace !== undefined && derivedClasses.has(place.what) && textAt(ownerOf(object), 'kind') === 'Pod';
 }
 
-function takeStatus(facts: StoryFacts, subject: Subject, write: Write): void {
+function takeStatus(facts: TimelineFacts, subject: Subject, write: Write): void {
   if (!observe(facts, subject, write)) {
     facts.routine.status++;
   }
@@ -211,13 +211,13 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
     each => each && each.removals > 0,
   );
   // The scheduler has deleted a preempted Pod, whatever its workload is doing.
-  const isPreempted = subject.harm?.symptom === 'preempted';
+  const isPreempted = subject.problem?.symptom === 'preempted';
   const cause = facts.latest(write, isPreempted ? [] : marks.map(each => each?.change));
   const used = marks.find(each => each?.change === cause);
   const isPending = write.action !== 'deleted';
   if (used) {
     used.removals--;
-  } else if (isPreempted || subject.harm?.symptom === 'evicted' || isCleanedUp(seen, old)) {
+  } else if (isPreempted || subject.problem?.symptom === 'evicted' || isCleanedUp(seen, old)) {
     facts.routine.bookkeeping++;
     subject.terminating = isPending || undefined;
     return;
@@ -270,7 +270,7 @@ function openDeletion(seen: ObjectWrite, isOwned: boolean): Change {
 }
 
 /** Handles the writes of an object between the request of its deletion and its removal. */
-function takeTermination(facts: StoryFacts, subject: Subject, write: Write): void {
+function takeTermination(facts: TimelineFacts, subject: Subject, write: Write): void {
   if (subject.terminating && subject.terminating !== true && write.action === 'deleted') {
     facts.add(subject.terminating, subject, write);
   } else {

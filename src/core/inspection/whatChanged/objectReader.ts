@@ -7,7 +7,7 @@ import type { KeyspaceReader } from '../../keyspace/keyspaceReader';
 import type { JsonObject, JsonValue } from '../../kubernetes/json';
 import type { OmitsField } from '../../kubernetes/protobuf/decodeMessage';
 import { matchesSelector } from '../../kubernetes/references/selectors';
-import type { Sample } from './storyFacts';
+import type { Sample } from './timelineFacts';
 import { objectIn, podLabelsOf } from './writtenObject';
 
 /** A report can need thousands of objects, and each takes a round trip. */
@@ -16,7 +16,7 @@ const maxListed = 500;
 /** An API server cuts `generateName` to this length (k8s.io/apiserver, storage/names). */
 const maxGeneratedName = 58;
 
-/** Reads the objects around a harm. What is compacted or not permitted is treated as unknown, because the story is of use without it. */
+/** Reads the objects around a problem. What is compacted or not permitted is treated as unknown, because the timeline is of use without it. */
 export class ObjectReader {
   /** The newest revision that could not be read because of a compaction; 0n if there is none. */
   compacted = 0n;

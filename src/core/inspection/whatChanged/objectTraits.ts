@@ -12,7 +12,7 @@ import {
 } from '../../kubernetes/json';
 import { quantityNumber } from '../../kubernetes/protobuf/quantity';
 import { isKnownKind } from '../../kubernetes/references/objectKinds';
-import type { StoryObject } from './changeStory';
+import type { TimelineObject } from './changeTimeline';
 import { jsonOf, podLabelsOf, serviceSelectors } from './writtenObject';
 
 /** What the rules need of a changed object, from before and after the change. */
@@ -129,7 +129,10 @@ export function listAliases(object: JsonObject): readonly string[] {
 }
 
 /** Returns true if the subjects of a binding have a service account, or a group of it. */
-export function includesAccount(subjects: readonly string[], { namespace, name }: Omit<StoryObject, 'kind'>): boolean {
+export function includesAccount(
+  subjects: readonly string[],
+  { namespace, name }: Omit<TimelineObject, 'kind'>,
+): boolean {
   return [`${namespace}/${name}`, 'system:serviceaccounts', `system:serviceaccounts:${namespace}`].some(each =>
     subjects.includes(each),
   );

@@ -4,9 +4,9 @@ import { equalBytes, textFromBytes } from '../../base/bytes';
 import { getOrCreate } from '../../base/collections';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { periodicTimes, spanning } from './change';
-import { remember, type StoryFacts, type Subject } from './storyFacts';
+import { remember, type Subject, type TimelineFacts } from './timelineFacts';
 
-export function takePlain(facts: StoryFacts, subject: Subject, write: Write): void {
+export function takePlain(facts: TimelineFacts, subject: Subject, write: Write): void {
   const { action, id, key, revision } = write;
   const lease = write.lease();
   const directory = id.slice(0, id.lastIndexOf('/') + 1);
@@ -39,7 +39,7 @@ export function takePlain(facts: StoryFacts, subject: Subject, write: Write): vo
 }
 
 /** etcd deletes all keys of a lease in one revision. If a key of it was there afterwards, a client has deleted the others. */
-export function checkEndedLeases({ changes, etcdLeases }: StoryFacts): void {
+export function checkEndedLeases({ changes, etcdLeases }: TimelineFacts): void {
   for (const change of changes.filter(({ cause }) => cause.action === 'leaseEnded')) {
     const { revision = 0n, keys = 0 } = etcdLeases.get(`${change.cause.lease}`) ?? {};
     if (keys > 0 || revision > (change.last.revision ?? revision)) {
@@ -51,7 +51,13 @@ export function checkEndedLeases({ changes, etcdLeases }: StoryFacts): void {
 /** The number of writes of one key whose values are parsed and compared, and the maximum size of a parsed value in bytes. */
 const [maxChecked, maxParsed] = [100, 64 * 1024];
 
-function takeChange(facts: StoryFacts, subject: Subject, write: Write, directory: string, hasNewLease: boolean): void {
+function takeChange(
+  facts: TimelineFacts,
+  subject: Subject,
+  write: Write,
+  directory: string,
+  hasNewLease: boolean,
+): void {
   subject.streak ??= { signature: '', count: 0 };
   const { streak } = subject;
   const last = subject.changes?.at(-1);

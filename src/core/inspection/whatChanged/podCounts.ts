@@ -1,5 +1,5 @@
 import { type JsonObject, numberAt, textAt } from '../../kubernetes/json';
-import { ownerOf, type Place } from './storyFacts';
+import { ownerOf, type Place } from './timelineFacts';
 
 const maxOwners = 200_000;
 

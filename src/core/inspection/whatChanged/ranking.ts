@@ -1,4 +1,4 @@
-/** Walks from each harm back to the changes that can explain it, and orders the lines: the causes of the worst harm first. */
+/** Walks from each problem back to the changes that can explain it, and orders the lines: the causes of the worst problem first. */
 
 import { groupBy } from '../../base/collections';
 import { yieldIfDue } from '../../base/yieldIfDue';
@@ -14,37 +14,37 @@ import {
 } from './causes/findSuspects';
 import { ObjectGraph } from './causes/objectGraph';
 import { type Change, canPrecede, elapsed, inOrder, undoes } from './change';
-import type { Role, Symptom } from './changeStory';
+import type { Role, Symptom } from './changeTimeline';
 import { concernOf, isAlarming, riskOf, systemWriter, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
-import { type Harm, maxPause, type StoryFacts } from './storyFacts';
+import { maxPause, type ObjectProblem, type TimelineFacts } from './timelineFacts';
 
 export interface RankedChange {
   readonly change: Change;
-  /** Those with its most important role, the worst harm first. */
+  /** Those with its most important role, the worst problem first. */
   readonly relations: readonly Relation[];
   readonly isFolded: boolean;
 }
 
-type WeighedHarm = Harm & Partial<Pick<Dependent, 'isStopped'>>;
+type WeighedProblem = ObjectProblem & Partial<Pick<Dependent, 'isStopped'>>;
 
 const minorSymptoms: ReadonlySet<Symptom> = new Set(['warning', 'terminating', 'stalled', 'notEvicted', 'contested']);
 /** One unhealthy Pod weighs 1. */
 const weights = { node: 2.5, notInUse: 0.5, minor: 0.4, noEndpoints: 2, perDoubling: 0.25, maxEnded: 2.1 } as const;
 const factors = { ongoing: 3, ended: 1.4, old: 0.2 } as const;
-/** A harm is old if it began more than this many milliseconds before the span. */
+/** A problem is old if it began more than this many milliseconds before the span. */
 const maxAgeAtStart = 60_000;
 
-/** Returns how much a harm matters: about 3 for one Pod that is unwell now. */
-export function weightOf(harm: WeighedHarm, spanStart?: number): number {
-  const isOld = (harm.start.time ?? Number.NaN) < (spanStart ?? 0) - maxAgeAtStart;
-  const weight = weighSymptom(harm);
-  // Whatever has ended weighs less than one Pod that is unwell now.
-  const current = harm.end ? Math.min(weight, weights.maxEnded) * factors.ended : weight * factors.ongoing;
+/** Returns how much a problem matters: about 3 for one Pod that is unhealthy now. */
+export function weightOf(problem: WeighedProblem, spanStart?: number): number {
+  const isOld = (problem.start.time ?? Number.NaN) < (spanStart ?? 0) - maxAgeAtStart;
+  const weight = weighSymptom(problem);
+  // Whatever has ended weighs less than one Pod that is unhealthy now.
+  const current = problem.end ? Math.min(weight, weights.maxEnded) * factors.ended : weight * factors.ongoing;
   return isOld ? current * factors.old : current;
 }
 
-function weighSymptom({ object, symptom, count, isStopped, hasNeverWorked }: WeighedHarm): number {
+function weighSymptom({ object, symptom, count, isStopped, hasNeverWorked }: WeighedProblem): number {
   if (object.kind === 'Node') {
     return weights.node;
   }
@@ -57,26 +57,26 @@ function weighSymptom({ object, symptom, count, isStopped, hasNeverWorked }: Wei
   return symptom === 'noEndpoints' ? weights.noEndpoints : 1 + Math.log2(count) * weights.perDoubling;
 }
 
-/** A rollout without a ready Pod after this many milliseconds is not harm yet, but more suspect than other changes. */
+/** A rollout without a ready Pod after this many milliseconds is not a problem yet, but more suspect than other changes. */
 const usualStart = 5000;
 
 type SharesLine = (first: Change, change: Change) => boolean;
 
 /** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged, if they can share a line. */
 export async function rank(
-  facts: StoryFacts,
-  harms: readonly Dependent[],
+  facts: TimelineFacts,
+  problems: readonly Dependent[],
   spanStart: number | undefined,
   isWanted: (relation: Relation) => boolean,
   canShareLine: SharesLine,
 ): Promise<readonly RankedChange[]> {
   const changes = facts.changes.filter(({ isDropped }) => !isDropped);
-  const found = await findRelations(facts, changes, harms);
+  const found = await findRelations(facts, changes, problems);
   const relations = groupBy(found.filter(isWanted), ({ change }) => change);
-  const harmsByRoot = groupBy(harms, ({ root }) => root);
+  const problemsByRoot = groupBy(problems, ({ root }) => root);
   const pendingFor = (change: Change) => (hasStarted(facts, change) ? undefined : facts.pending.get(change.root));
   // A Pod can fail seconds after it was ready, and scaling up a stuck rollout adds failing Pods beside ready ones.
-  const hasFailedSince = (change: Change, { start, end }: Harm) =>
+  const hasFailedSince = (change: Change, { start, end }: ObjectProblem) =>
     !end && (canPrecede(change.moment, start) ? (elapsed(change.moment, start) ?? 0) <= 60_000 : isScaledUp(change));
   // Folded, the reversal of a cause would leave the reader to believe that the cause is still in place.
   const causes = groupBy([...relations.keys()], ({ id }) => id);
@@ -84,23 +84,25 @@ export async function rank(
     causes
       .get(change.id)
       ?.some(each => isCauseRole(relations.get(each)?.[0]?.role) && inOrder(change, each) > 0 && undoes(change, each));
-  const isWell = (change: Change) =>
+  const isHealthy = (change: Change) =>
     !isReversal(change) &&
-    (harmsByRoot.get(change.root) ?? []).every(harm => hasStarted(facts, change) && !hasFailedSince(change, harm)) &&
+    (problemsByRoot.get(change.root) ?? []).every(
+      problem => hasStarted(facts, change) && !hasFailedSince(change, problem),
+    ) &&
     pendingFor(change) === undefined;
   const concerns = new Map(concernOf(changes));
   for (const change of changes.filter(each => (pendingFor(each) ?? 0) >= usualStart && hasLeftNoTrouble(each, true))) {
     concerns.set(change, (concerns.get(change) ?? 0) + riskOf(change));
   }
-  return ordered(changes, { relations, concerns }, each => weighRelation(each, spanStart), isWell, canShareLine);
+  return ordered(changes, { relations, concerns }, each => weighRelation(each, spanStart), isHealthy, canShareLine);
 }
 
 async function findRelations(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   changes: readonly Change[],
-  harms: readonly Dependent[],
+  problems: readonly Dependent[],
 ): Promise<readonly Relation[]> {
-  const graph = new ObjectGraph(harms.length > 0 ? facts.listWithEffects() : [], harms);
+  const graph = new ObjectGraph(problems.length > 0 ? facts.listWithEffects() : [], problems);
   const findings = {
     graph,
     changes,
@@ -109,34 +111,34 @@ async function findRelations(
     hasAuditLog: facts.options.auditLog !== undefined,
   };
   const leads = new Map<Dependent, Leads>();
-  for (const harm of harms) {
+  for (const problem of problems) {
     await yieldIfDue();
-    leads.set(harm, findLeads(findings, harm));
+    leads.set(problem, findLeads(findings, problem));
   }
   const byRoot = groupBy(changes, ({ root }) => root);
   const found = new Map<Dependent, readonly Suspect[]>();
-  for (const harm of harms) {
+  for (const problem of problems) {
     await yieldIfDue();
-    found.set(harm, findSuspects(leads, harm));
+    found.set(problem, findSuspects(leads, problem));
   }
-  return [...preferCommonCauses(found)].flatMap(([harm, suspects]) => {
-    const triggers = [...(byRoot.get(harm.root) ?? []), facts.displaced.get(harm.root) ?? []]
+  return [...preferCommonCauses(found)].flatMap(([problem, suspects]) => {
+    const triggers = [...(byRoot.get(problem.root) ?? []), facts.displaced.get(problem.root) ?? []]
       .flat()
       .filter(({ isDropped }) => !isDropped)
       .sort(inOrder);
-    return assignRoles(graph, harm, suspects, triggers);
+    return assignRoles(graph, problem, suspects, triggers);
   });
 }
 
-/** Returns how far up a role moves a line. It decides nothing about causes: the first suspect of a harm comes before its second. */
-function weighRelation({ role, harm, place }: Relation, spanStart: number | undefined): number {
-  const ofHarm = weightOf(harm, spanStart);
+/** Returns how far up a role moves a line. It decides nothing about causes: the first suspect of a problem comes before its second. */
+function weighRelation({ role, problem, place }: Relation, spanStart: number | undefined): number {
+  const ofProblem = weightOf(problem, spanStart);
   return {
-    likely: ofHarm,
-    possible: ofHarm * (place === 0 ? 0.7 : 0.15 / place),
+    likely: ofProblem,
+    possible: ofProblem * (place === 0 ? 0.7 : 0.15 / place),
     trigger: 0.6,
     repair: 0.5,
-    before: ofHarm / 20,
+    before: ofProblem / 20,
   }[role];
 }
 
@@ -149,7 +151,7 @@ function ordered(
     concerns,
   }: { readonly relations: ReadonlyMap<Change, readonly Relation[]>; readonly concerns: ReadonlyMap<Change, number> },
   weigh: (relation: Relation) => number,
-  isWell: (change: Change) => boolean,
+  isHealthy: (change: Change) => boolean,
   canShareLine: SharesLine,
 ): readonly RankedChange[] {
   const groups = new Map<string, RankedChange & { score: number }>();
@@ -161,7 +163,7 @@ function ordered(
     const isCause = isCauseRole(role);
     const weight = (isCause ? own : own.slice(0, 1)).reduce((sum, each) => sum + weigh(each), 0);
     const concern = concerns.get(change) ?? 0;
-    const isFolded = (role === undefined || role === 'before') && hasLeftNoTrouble(change, isWell(change));
+    const isFolded = (role === undefined || role === 'before') && hasLeftNoTrouble(change, isHealthy(change));
     const line = {
       change,
       relations: isFolded ? [] : own,
@@ -185,10 +187,10 @@ function ordered(
       canShareLine(earlier.change, change)
     ) {
       earlier.change.join(change);
-      const known = earlier.relations.map(({ harm }) => harm);
+      const known = earlier.relations.map(({ problem }) => problem);
       Object.assign(earlier, {
         score: Math.max(earlier.score, line.score),
-        relations: [...earlier.relations, ...own.filter(({ harm }) => !known.includes(harm))],
+        relations: [...earlier.relations, ...own.filter(({ problem }) => !known.includes(problem))],
       });
     } else {
       groups.set(id, line);
@@ -199,7 +201,7 @@ function ordered(
   return lines.sort((a, b) => b.score - a.score || b.change.number - a.change.number);
 }
 
-/** A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: no harm may point to them. */
+/** A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: no problem may point to them. */
 function isMerged(first: Change, change: Change): boolean {
   const { action, object, neededBy, trafficRisk } = change.cause;
   if (action === 'changed') {
@@ -211,7 +213,7 @@ function isMerged(first: Change, change: Change): boolean {
 /** The number of objects from which the work of a controller is no routine. */
 const maxRoutine = 100;
 
-function hasLeftNoTrouble(change: Change, isWell: boolean): boolean {
+function hasLeftNoTrouble(change: Change, isHealthy: boolean): boolean {
   const { cause, root, traits, isUndone, size } = change;
   const kind = cause.object?.kind ?? '';
   if (
@@ -231,5 +233,5 @@ function hasLeftNoTrouble(change: Change, isWell: boolean): boolean {
       : cause.action === 'created' ||
         cause.action === 'restarted' ||
         (cause.action === 'changed' && isRollout && traits.scaled !== 'toZero');
-  return workloadKinds.test(kind) && isRoutine && isWell && !traits.isPartOfRollback;
+  return workloadKinds.test(kind) && isRoutine && isHealthy && !traits.isPartOfRollback;
 }

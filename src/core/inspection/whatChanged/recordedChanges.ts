@@ -1,5 +1,5 @@
 /**
- * Finds changes and harm without a history: in `managedFields`, creation times, earlier ReplicaSets, Events and an audit log. Kubernetes
+ * Finds changes and problems without a history: in `managedFields`, creation times, earlier ReplicaSets, Events and an audit log. Kubernetes
  * compacts every five minutes, and people are paged after ten.
  */
 
@@ -22,7 +22,8 @@ import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
 import { requestedScalings, rollbackTime, type Scaling, takeScaling } from './scalings';
 import { signsOf } from './signs';
-import { renewalTime } from './storyClock';
+import { addStart, observeLostPods, observeState } from './symptoms';
+import { renewalTime } from './timelineClock';
 import {
   idOf,
   kindOf,
@@ -33,10 +34,9 @@ import {
   placeOf,
   rootOf,
   type Sample,
-  type StoryFacts,
   type Subject,
-} from './storyFacts';
-import { addStart, observeLostPods, observeState } from './symptoms';
+  type TimelineFacts,
+} from './timelineFacts';
 import { conditionOf, hasFailed, isAddress, jsonOf, objectIn, readinessOf, without } from './writtenObject';
 
 /** An object that somebody may have written in the span. */
@@ -56,7 +56,7 @@ const [defaultSpan, tolerance] = [3_600_000, 2000];
  * @returns the start of that time; undefined if there is no object, or none has a time.
  */
 export async function addRecorded(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   objects: ObjectReader,
   registries: readonly string[],
 ): Promise<number | undefined> {
@@ -128,7 +128,7 @@ export async function addRecorded(
 
 /** Returns true if a write that has recorded no time is the same as a recorded change. Leases date it to about ten seconds. */
 function isUndated(
-  { clock }: StoryFacts,
+  { clock }: TimelineFacts,
   { cause, moment }: Change,
   { action, fields = [], time = 0 }: Opening,
 ): boolean {
@@ -144,7 +144,7 @@ function isUndated(
 const maxDelay = 60_000;
 
 /** Counts a change as an effect if its owner was changed just before, and a scaling if its autoscaler was. */
-function followControllers({ changes, reached }: StoryFacts): void {
+function followControllers({ changes, reached }: TimelineFacts): void {
   const idBeside = ({ id, cause }: Change, other: Traits['target']) =>
     other && idOf(id.split(' ')[0] ?? '', { ...cause.object, ...other });
   const edits = changes.filter(({ cause }) => cause.action === 'changed');
@@ -175,7 +175,7 @@ function followControllers({ changes, reached }: StoryFacts): void {
 const [minSilence, maxSilence] = [60_000, 24 * 3600_000];
 
 /** Records that a part of the control plane has stopped, if its last renewals are compacted. */
-function takeLeader(facts: StoryFacts, place: Place, write: Write): void {
+function takeLeader(facts: TimelineFacts, place: Place, write: Write): void {
   const time = renewalTime(write);
   const silence = facts.controlPlaneTime - (time ?? Number.NaN);
   const isKnown = facts.changes.some(({ cause }) => cause.action === 'silent' && equalBytes(cause.key, write.key));
@@ -186,9 +186,9 @@ function takeLeader(facts: StoryFacts, place: Place, write: Write): void {
 
 const maxPending = 5000;
 
-/** Notes the harm in one object. Returns the latest time at which somebody may have changed it. */
+/** Notes the problem in one object. Returns the latest time at which somebody may have changed it. */
 function takeState(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   place: Place,
   { key, value }: KeyValue,
   { scalings, pending, pods }: { scalings: Map<string, Scaling[]>; pending: (() => void)[]; pods: PodCounts },
@@ -221,10 +221,10 @@ function takeState(
     return undefined;
   }
   const isReady = place.what === 'pod' && readinessOf(value).isReady;
-  const isWell = isReady && !hasFailed(value);
+  const isHealthy = isReady && !hasFailed(value);
   const object = objectIn(
     value,
-    !isWell && (signsOf(place) || place.what === 'namespace') ? without.templates : without.content,
+    !isHealthy && (signsOf(place) || place.what === 'namespace') ? without.templates : without.content,
   );
   const created = timeAt(object, 'metadata', 'creationTimestamp');
   const deleted = timeAt(object, 'metadata', 'deletionTimestamp');
@@ -236,10 +236,10 @@ function takeState(
   if (lost > 0 && deleted === undefined) {
     observeLostPods(facts, subject, write, object, lost);
   }
-  if (isWell && deleted === undefined) {
+  if (isHealthy && deleted === undefined) {
     addStart(facts, idOf(place.registry, rootOf(place, 'Pod', object)), { time: created }, { time: created });
   } else if (
-    !subject.harm &&
+    !subject.problem &&
     (deleted !== undefined || isReady || signsOf(place)?.(object)) &&
     pending.length < maxPending
   ) {
@@ -274,7 +274,7 @@ function ownEntries(object: JsonObject): readonly FieldsEntry[] {
 }
 
 async function openingsOf(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   objects: ObjectReader,
   candidate: Candidate,
   object: JsonObject,
@@ -386,7 +386,7 @@ const numberOf = (object: JsonObject) => Number(annotationOf(object, 'revision')
 const earlierNumbersOf = (set: JsonObject) => annotationOf(set, 'revision-history')?.split(',').map(Number) ?? [];
 
 /** Returns the ReplicaSets of a Deployment, the current one last; none if it has had only one. */
-async function replicaSetsOf(facts: StoryFacts, objects: ObjectReader, place: Place, deployment: JsonObject) {
+async function replicaSetsOf(facts: TimelineFacts, objects: ObjectReader, place: Place, deployment: JsonObject) {
   if (!(numberOf(deployment) > 1)) {
     return [];
   }
@@ -396,7 +396,7 @@ async function replicaSetsOf(facts: StoryFacts, objects: ObjectReader, place: Pl
 
 /** A Deployment keeps the ReplicaSets of its last ten templates, so their former values are known. */
 function templateChanges(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   { key }: Candidate,
   deployment: JsonObject,
   { own, scalings }: { readonly own: readonly JsonObject[]; readonly scalings: readonly Scaling[] },
@@ -445,7 +445,7 @@ const fieldsOfTools = new Map([
 ]);
 
 /** Adds the requests of people and pipelines that have left no trace in an object: deletions, removed fields, scalings. */
-export function addAudited(facts: StoryFacts, entries: readonly AuditEntry[], from: number, registry: string): void {
+export function addAudited(facts: TimelineFacts, entries: readonly AuditEntry[], from: number, registry: string): void {
   const byId = groupBy(facts.changes, ({ id }) => id);
   for (const entry of entries) {
     const key = bytesFromText(`${registry}/${keyPathOf(entry)}`);

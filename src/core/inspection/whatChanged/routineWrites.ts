@@ -9,8 +9,16 @@ import { childOf, textAt, timeAt } from '../../kubernetes/json';
 import { type Change, canPrecede } from './change';
 import { systemWriter } from './concern';
 import { traitsOf } from './objectTraits';
-import { renewalTime } from './storyClock';
-import { idOf, kindOfReference, maxName, type Place, remember, type StoryFacts, type Subject } from './storyFacts';
+import { renewalTime } from './timelineClock';
+import {
+  idOf,
+  kindOfReference,
+  maxName,
+  type Place,
+  remember,
+  type Subject,
+  type TimelineFacts,
+} from './timelineFacts';
 import { objectIn, reasonIn, without } from './writtenObject';
 
 /** The length of a burst, in milliseconds. The next line has the numbers of writes and of Events that make one. */
@@ -18,7 +26,7 @@ const burstSpan = 30_000;
 const [hotWrites, floodEvents] = [40, 100];
 
 /** Counts a write. Returns true if there were `max` writes within `burstSpan`, or in total if no time is known. */
-function isBurst({ clock }: StoryFacts, subject: Subject, max: number): boolean {
+function isBurst({ clock }: TimelineFacts, subject: Subject, max: number): boolean {
   const now = subject.burst + 1 === max ? clock.now() : clock.rough;
   if (now !== undefined && Math.abs(now - (subject.burstStart ?? 0)) > burstSpan) {
     subject.burstStart = clock.rough;
@@ -28,7 +36,7 @@ function isBurst({ clock }: StoryFacts, subject: Subject, max: number): boolean 
 }
 
 /** Returns true if the write belongs to the line of a hot key, and needs no other rule. */
-export function takeHot(facts: StoryFacts, subject: Subject, write: Write): boolean {
+export function takeHot(facts: TimelineFacts, subject: Subject, write: Write): boolean {
   if (write.action !== 'changed') {
     return false;
   }
@@ -59,7 +67,7 @@ export function takeHot(facts: StoryFacts, subject: Subject, write: Write): bool
   return subject.hot !== undefined && place?.what !== 'pod' && place?.what !== 'node' && place?.what !== 'lease';
 }
 
-export function takeInternal(facts: StoryFacts, { place }: Subject): void {
+export function takeInternal(facts: TimelineFacts, { place }: Subject): void {
   facts.routine[place?.what === 'lease' ? 'leases' : 'bookkeeping']++;
 }
 
@@ -72,7 +80,7 @@ function holderIn(value: Uint8Array | undefined): string | undefined {
   return textAt(objectIn(value, without.metadata), 'spec', 'holderIdentity');
 }
 
-export function takeLease(facts: StoryFacts, subject: Subject, write: Write): void {
+export function takeLease(facts: TimelineFacts, subject: Subject, write: Write): void {
   const namespace = subject.place?.namespace;
   if (write.action === 'deleted') {
     facts.leases.delete(write.id);
@@ -122,7 +130,7 @@ export function takeLease(facts: StoryFacts, subject: Subject, write: Write): vo
 const [missedRenewals, minSilence] = [4, 15_000];
 
 /** Adds a line for each Lease that was no longer renewed at the end of the span, while others were. */
-export function findSilentLeases(facts: StoryFacts): void {
+export function findSilentLeases(facts: TimelineFacts): void {
   const now = facts.clock.now();
   for (const subject of facts.leases.values()) {
     const { first, last, count = 0 } = subject.renewals ?? {};
@@ -142,7 +150,7 @@ const marks = [Buffer.from('Warning'), Buffer.from('Preempted')];
 /** Every Event is read until 2,000 warnings are found, and then every 32nd. */
 const [maxWarnings, warningStride] = [2000, 32];
 
-export function takeEvent(facts: StoryFacts, subject: Subject, write: Write): void {
+export function takeEvent(facts: TimelineFacts, subject: Subject, write: Write): void {
   const isFlood = write.action !== 'deleted' && takeFlood(facts, subject, write);
   // A real outage can be a flood, too.
   if (subject.place && write.action !== 'deleted' && (!isFlood || (facts.events.hot?.times ?? 0) < maxWarnings)) {
@@ -151,7 +159,7 @@ export function takeEvent(facts: StoryFacts, subject: Subject, write: Write): vo
   facts.routine.events += Number(!isFlood);
 }
 
-function takeFlood(facts: StoryFacts, subject: Subject, write: Write): boolean {
+function takeFlood(facts: TimelineFacts, subject: Subject, write: Write): boolean {
   const { events } = facts;
   const wasFlood = events.burst >= floodEvents;
   const isFlood = !facts.isDifference && isBurst(facts, events, floodEvents);
@@ -182,7 +190,7 @@ function takeFlood(facts: StoryFacts, subject: Subject, write: Write): boolean {
  * Notes a Warning event, or one about a preemption, which is of the type Normal.
  * @param isState True if it is not read from a write, so that only its own times count.
  */
-export function takeWarning(facts: StoryFacts, { registry }: Place, write: Write, isState = false): void {
+export function takeWarning(facts: TimelineFacts, { registry }: Place, write: Write, isState = false): void {
   const { warnings, routine } = facts;
   const value = warnings.size < maxWarnings || routine.events % warningStride === 0 ? write.value() : undefined;
   const event = value && marks.some(mark => indexOfBytes(value, mark) >= 0) ? objectIn(value) : undefined;

@@ -1,5 +1,5 @@
 import { type JsonObject, numberAt, textAt, timeAt } from '../../kubernetes/json';
-import { idOf, maxName, type Place } from './storyFacts';
+import { idOf, maxName, type Place } from './timelineFacts';
 import { objectIn } from './writtenObject';
 
 /** What the Deployment controller has reported about one of its ReplicaSets. */

@@ -1,4 +1,4 @@
-/** Reads the signs of harm from the state of one object. `symptoms.ts` follows them over time. */
+/** Reads the signs of a problem from the state of one object. `symptoms.ts` follows them over time. */
 import {
   fieldAt,
   isBeingDeleted,
@@ -10,21 +10,21 @@ import {
   textAt,
   timeAt,
 } from '../../kubernetes/json';
-import type { Symptom } from './changeStory';
-import { type Harm, maxName, ownerOf, type Place } from './storyFacts';
+import type { Symptom } from './changeTimeline';
+import { maxName, type ObjectProblem, ownerOf, type Place } from './timelineFacts';
 import { conditionOf, reasonIn } from './writtenObject';
 
 /** What the state of one object shows. */
-export interface Sign extends Pick<Harm, 'isUnnoticed' | 'hasNeverWorked'> {
+export interface Sign extends Pick<ObjectProblem, 'isUnnoticed' | 'hasNeverWorked'> {
   readonly symptom: Symptom;
   readonly reason?: string | undefined;
   readonly message?: string | undefined;
   /** When it began, if the object has recorded that. */
   readonly time?: number | undefined;
   readonly missing?: number;
-  /** True for what is normal for a moment, such as a Pod that starts. It is harm only if it lasts. */
+  /** True for what is normal for a moment, such as a Pod that starts. It is a problem only if it lasts. */
   readonly isPending?: boolean;
-  /** True for what some clusters have for weeks. It is harm only after a change in the span, or if the user asks about it. */
+  /** True for what some clusters have for weeks. It is a problem only after a change in the span, or if the user asks about it. */
   readonly canBeIntended?: boolean;
 }
 
@@ -43,7 +43,7 @@ export function signOfCondition(symptom: Symptom, condition: JsonValue | undefin
 
 export function signOfPod(pod: JsonObject): Sign | undefined {
   const [disruption, ready] = [conditionOf(pod, 'DisruptionTarget', 'True'), conditionOf(pod, 'Ready')];
-  // A drain asks the eviction API, which respects the budgets. It is harm only if a replacement does not run.
+  // A drain asks the eviction API, which respects the budgets. It is a problem only if a replacement does not run.
   if (disruption && textAt(disruption, 'reason') !== 'EvictionByEvictionAPI') {
     const isPreempted = textAt(disruption, 'reason') === 'PreemptionByScheduler';
     return signOfCondition(isPreempted ? 'preempted' : 'evicted', disruption);

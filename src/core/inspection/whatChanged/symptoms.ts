@@ -1,4 +1,4 @@
-/** Finds harm: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait. */
+/** Finds problems: Pods that do not run, workloads below their replicas, Services without endpoints, claims that wait. */
 
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Write } from '../../keyspace/history/writeHistory';
@@ -17,27 +17,36 @@ import {
   signOfWorkload,
   signsOf,
 } from './signs';
-import { renewalTime } from './storyClock';
-import type { Opening } from './storyFacts';
-import { type Harm, idOf, kindOf, ownerOf, type Place, rootOf, type StoryFacts, type Subject } from './storyFacts';
+import { renewalTime } from './timelineClock';
+import type { Opening } from './timelineFacts';
+import {
+  idOf,
+  kindOf,
+  type ObjectProblem,
+  ownerOf,
+  type Place,
+  rootOf,
+  type Subject,
+  type TimelineFacts,
+} from './timelineFacts';
 import { conditionOf, objectIn, readinessOf, without } from './writtenObject';
 
-const maxHarms = 4000;
+const maxProblems = 4000;
 const maxUnsettled = 10_000;
 const maxMessages = 4;
 const maxMessage = 1024;
-/** How long a Pod can take to start or to stop before that is harm, and how long a controller can take to act, in milliseconds. */
+/** How long a Pod can take to start or to stop before that is a problem, and how long a controller can take to act, in milliseconds. */
 const [patience, controllerPatience] = [20_000, 10_000];
-/** The same symptom within this many milliseconds after its end is the same harm: a Pod that crashes is ready in between. */
+/** The same symptom within this many milliseconds after its end is the same problem: a Pod that crashes is ready in between. */
 const maxRelief = 60_000;
-/** For how many milliseconds a Service that never had an endpoint is harm. */
+/** For how many milliseconds a Service that never had an endpoint is a problem. */
 const maxNewService = 3600_000;
 
 /**
  * Notes what a write shows about the health of its object. Returns true if the write has become part of a change.
  * @param root The id of its workload; required for a new Pod.
  */
-export function observe(facts: StoryFacts, subject: Subject, write: Write, root = ''): boolean {
+export function observe(facts: TimelineFacts, subject: Subject, write: Write, root = ''): boolean {
   const { place } = subject;
   const value = write.value();
   if (place?.resource === 'nodes' && value) {
@@ -64,43 +73,43 @@ export function observe(facts: StoryFacts, subject: Subject, write: Write, root 
   return false;
 }
 
-/** Ends the harm of an object that is gone or terminating. */
-function observeRemoval(facts: StoryFacts, subject: Subject, write: Write, value: Uint8Array | undefined): void {
+/** Ends the problem of an object that is gone or terminating. */
+function observeRemoval(facts: TimelineFacts, subject: Subject, write: Write, value: Uint8Array | undefined): void {
   const { place } = subject;
   // If the Service still exists, it has lost the endpoints of this slice.
-  const old = place?.resource === 'endpointslices' && !subject.harm ? objectIn(write.before()) : undefined;
+  const old = place?.resource === 'endpointslices' && !subject.problem ? objectIn(write.before()) : undefined;
   if (place && old && ownerOf(old) && hasEndpoints(old)) {
     const sample = { ...write, revision: write.revision - 1n };
-    addHarm(facts, subject, sample, old, { symptom: 'noEndpoints' }, facts.momentOf(write));
+    addProblem(facts, subject, sample, old, { symptom: 'noEndpoints' }, facts.momentOf(write));
   } else if (place?.resource === 'pods' && !value) {
     facts.podRemovals.set(podOwnerId(place, place.name.replace(/-\w+$/, '')), facts.momentOf(write));
   }
-  endHarm(subject, facts.momentOf(write));
+  endProblem(subject, facts.momentOf(write));
 }
 
-function observeSlice(facts: StoryFacts, subject: Subject, write: Write, value: Uint8Array): void {
+function observeSlice(facts: TimelineFacts, subject: Subject, write: Write, value: Uint8Array): void {
   const slice = objectIn(value);
-  const old = slice && !subject.harm && signOfSlice(slice) ? objectIn(write.before(), without.templates) : undefined;
+  const old = slice && !subject.problem && signOfSlice(slice) ? objectIn(write.before(), without.templates) : undefined;
   if (slice && old && hasEndpoints(old)) {
-    addHarm(facts, subject, write, slice, { symptom: 'noEndpoints' }, facts.momentOf(write));
+    addProblem(facts, subject, write, slice, { symptom: 'noEndpoints' }, facts.momentOf(write));
   } else if (slice && hasEndpoints(slice)) {
-    endHarm(subject, facts.momentOf(write));
+    endProblem(subject, facts.momentOf(write));
   } else if (old) {
     // It was empty before. A new label of its Service is copied to it, and replaces the time of that.
     subject.changedAt ??= { time: lastWritten(old) };
   }
 }
 
-/** Adds the harm that ends when a controller writes the first status long after a change of its workload. */
-function observeLateAnswer(facts: StoryFacts, subject: Subject, write: Write): void {
+/** Adds the problem that ends when a controller writes the first status long after a change of its workload. */
+function observeLateAnswer(facts: TimelineFacts, subject: Subject, write: Write): void {
   const [last, start = {}] = [facts.unsettled.get(write.id)?.write, subject.changedAt];
   const isLate =
     last && last.revision === start.revision && (facts.clock.now() ?? 0) - (start.time ?? Number.NaN) >= patience;
   const workload = isLate && objectIn(last.value(), without.templates);
   const sign = workload && signOfWorkload(workload);
   if (sign && sign.symptom === 'notCreated' && sign.isPending) {
-    addHarm(facts, subject, last, workload, sign, start);
-    endHarm(subject, facts.momentOf(write));
+    addProblem(facts, subject, last, workload, sign, start);
+    endProblem(subject, facts.momentOf(write));
   }
 }
 
@@ -110,34 +119,34 @@ function lastWritten(object: JsonObject): number | undefined {
 }
 
 /** Drops the oldest entries, many at once: to find its first entry, a Map passes all that were deleted before it. */
-function makeRoom(unsettled: StoryFacts['unsettled']): void {
+function makeRoom(unsettled: TimelineFacts['unsettled']): void {
   for (const id of unsettled.size >= 1.05 * maxUnsettled ? [...unsettled.keys()].slice(0, -maxUnsettled) : []) {
     unsettled.delete(id);
   }
 }
 
-function observePod(facts: StoryFacts, subject: Subject, write: Write, value: Uint8Array, root: string): void {
+function observePod(facts: TimelineFacts, subject: Subject, write: Write, value: Uint8Array, root: string): void {
   const { isReady, isFinished, hasReason } = readinessOf(value);
   if (write.action === 'created') {
     subject.starting = { root, created: facts.momentOf(write) };
   }
   if ((isReady || isFinished) && !hasReason) {
-    const { starting, harm } = subject;
+    const { starting, problem } = subject;
     if (starting) {
       addStart(facts, starting.root, starting.created, facts.momentOf(write));
     }
     subject.starting = undefined;
-    endHarm(subject, harm ? facts.momentOf(write) : {});
+    endProblem(subject, problem ? facts.momentOf(write) : {});
     return;
   }
-  const old = subject.starting || subject.harm ? undefined : write.before();
+  const old = subject.starting || subject.problem ? undefined : write.before();
   const wasReady = old !== undefined && readinessOf(old).isReady;
   const pod = hasReason || wasReady ? objectIn(value) : undefined;
   const sign = pod && signOfPod(pod);
   if (pod && sign && (wasReady || !sign.isPending)) {
-    // A Pod that was unwell before this write knows since when.
-    const isNews = wasReady || subject.starting !== undefined || subject.harm !== undefined;
-    addHarm(
+    // A Pod that was unhealthy before this write knows since when.
+    const isNews = wasReady || subject.starting !== undefined || subject.problem !== undefined;
+    addProblem(
       facts,
       subject,
       write,
@@ -146,15 +155,15 @@ function observePod(facts: StoryFacts, subject: Subject, write: Write, value: Ui
       isNews ? facts.momentOf(write, wasReady ? sign.time : undefined) : { time: sign.time },
     );
   } else if (pod && !sign) {
-    endHarm(subject, facts.momentOf(write));
-  } else if (subject.harm?.symptom === 'unschedulable') {
-    endHarm(subject, facts.momentOf(write));
+    endProblem(subject, facts.momentOf(write));
+  } else if (subject.problem?.symptom === 'unschedulable') {
+    endProblem(subject, facts.momentOf(write));
   }
 }
 
 /** Notes if a program sets the same values for the third time, within two minutes. {@link settle} decides whether that has ended. */
 export function observeContest(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   { place, changes = [] }: Subject,
   write: Write,
   { writer, fields = [] }: Opening,
@@ -177,12 +186,12 @@ export function observeContest(
   if (!first || !object || times < 2 || own.some(({ cause }) => listValues(cause.fields) !== listValues(fields))) {
     return;
   }
-  const known = facts.lastHarms.get(`${first.id} contested`);
+  const known = facts.lastProblems.get(`${first.id} contested`);
   if (known) {
     known.end = now;
-  } else if (facts.harms.length < maxHarms) {
+  } else if (facts.problems.length < maxProblems) {
     const sample = { key: first.cause.key, revision: write.revision };
-    const harm: Harm = {
+    const problem: ObjectProblem = {
       root: first.id,
       registry: place.registry,
       object,
@@ -194,70 +203,72 @@ export function observeContest(
       open: 0,
       messages: [],
     };
-    facts.harms.push(harm);
-    facts.lastHarms.set(`${first.id} contested`, harm);
+    facts.problems.push(problem);
+    facts.lastProblems.set(`${first.id} contested`, problem);
   }
 }
 
-export function addStart(facts: StoryFacts, root: string, created: Moment, ready: Moment): void {
+export function addStart(facts: TimelineFacts, root: string, created: Moment, ready: Moment): void {
   const known = facts.starts.get(root) ?? [];
-  // The first Pods prove the most, because they are ready before any harm.
+  // The first Pods prove the most, because they are ready before any problem.
   facts.starts.set(root, [...known.slice(0, 8), ...known.slice(8).slice(-7), { created, ready }]);
 }
 
-function endHarm(subject: Subject, end: Moment): void {
-  const { harm } = subject;
-  subject.harm = undefined;
-  if (harm && --harm.open === 0) {
-    harm.end = end;
+function endProblem(subject: Subject, end: Moment): void {
+  const { problem } = subject;
+  subject.problem = undefined;
+  if (problem && --problem.open === 0) {
+    problem.end = end;
   }
 }
 
-function addHarm(
-  facts: StoryFacts,
+function addProblem(
+  facts: TimelineFacts,
   subject: Subject,
   { key, revision }: Write,
   object: JsonObject,
   { symptom, reason, message, missing, isUnnoticed, hasNeverWorked }: Sign,
   start: Moment,
 ): void {
-  const { place, harm: earlier } = subject;
+  const { place, problem: earlier } = subject;
   if (!place) {
     return;
   }
   if (earlier && earlier.symptom !== symptom) {
     // The Pod has not failed twice: the reason has only come later.
     earlier.count -= Number(earlier.symptom === 'notReady');
-    endHarm(subject, start);
+    endProblem(subject, start);
   }
   const about = rootOf(place, kindOf(place, textAt(object, 'kind')), object);
   const root = idOf(place.registry, about);
-  const last = facts.lastHarms.get(`${root} ${symptom}`);
-  let harm = last && (!last.end || (elapsed(last.end, start) ?? 0) <= maxRelief) ? last : undefined;
-  if (!harm && facts.harms.length >= maxHarms) {
-    facts.prunedHarms++;
+  const last = facts.lastProblems.get(`${root} ${symptom}`);
+  let problem = last && (!last.end || (elapsed(last.end, start) ?? 0) <= maxRelief) ? last : undefined;
+  if (!problem && facts.problems.length >= maxProblems) {
+    facts.prunedProblems++;
     return;
   }
   const created = subject.starting?.created ?? neverReadySince(object);
-  if (!harm) {
+  if (!problem) {
     const sample = { key: new Uint8Array(key), revision };
     const first = earlier?.symptom === 'notReady' ? earlier.start : start;
     const known = { root, registry: place.registry, object: about, symptom, sample, start: first, created, missing };
-    harm = { ...known, isUnnoticed, hasNeverWorked, count: 0, open: 0, messages: [] };
-    facts.harms.push(harm);
-    facts.lastHarms.set(`${root} ${symptom}`, harm);
-  } else if (start.revision === undefined && !canPrecede(harm.start, start)) {
-    harm.start = start;
+    problem = { ...known, isUnnoticed, hasNeverWorked, count: 0, open: 0, messages: [] };
+    facts.problems.push(problem);
+    facts.lastProblems.set(`${root} ${symptom}`, problem);
+  } else if (start.revision === undefined && !canPrecede(problem.start, start)) {
+    problem.start = start;
   }
-  if (subject.harm !== harm) {
+  if (subject.problem !== problem) {
     // A Pod can fail again, but is removed only once.
-    harm.count += Number(harm.open === harm.count || !harm.end || symptom === 'preempted' || symptom === 'evicted');
-    harm.open++;
-    harm.end = undefined;
-    subject.harm = harm;
+    problem.count += Number(
+      problem.open === problem.count || !problem.end || symptom === 'preempted' || symptom === 'evicted',
+    );
+    problem.open++;
+    problem.end = undefined;
+    subject.problem = problem;
   }
-  harm.reason = reason ?? harm.reason;
-  addMessage(harm, message);
+  problem.reason = reason ?? problem.reason;
+  addMessage(problem, message);
 }
 
 /** Returns the creation of a Pod whose condition `Ready` has not changed since it was started. */
@@ -269,21 +280,21 @@ function neverReadySince(pod: JsonObject): Moment | undefined {
   return pod.kind === 'Pod' && isNew ? { time } : undefined;
 }
 
-export function addMessage({ messages }: Harm, message: string | undefined): void {
+export function addMessage({ messages }: ObjectProblem, message: string | undefined): void {
   const text = message?.slice(0, maxMessage);
   if (text && messages.length < maxMessages && !messages.includes(text)) {
     messages.push(text);
   }
 }
 
-/** Adds the harm that only the end of the span shows: what has been pending for too long. */
-export async function settle(facts: StoryFacts): Promise<void> {
-  for (const harm of facts.harms.filter(({ symptom }) => symptom === 'contested')) {
-    harm.end = areWithin(harm.end ?? {}, { time: facts.clock.now() }, maxRelief) ? undefined : harm.end;
+/** Adds the problem that only the end of the span shows: what has been pending for too long. */
+export async function settle(facts: TimelineFacts): Promise<void> {
+  for (const problem of facts.problems.filter(({ symptom }) => symptom === 'contested')) {
+    problem.end = areWithin(problem.end ?? {}, { time: facts.clock.now() }, maxRelief) ? undefined : problem.end;
   }
   for (const { subject, write } of facts.unsettled.values()) {
     await yieldIfDue();
-    const object = subject.harm ? undefined : objectIn(write.value(), without.templates);
+    const object = subject.problem ? undefined : objectIn(write.value(), without.templates);
     const since = subject.terminating ? subject.changedAt : (subject.starting?.created ?? subject.changedAt);
     if (object) {
       observeState(facts, subject, write, object, facts.isDifference ? undefined : since);
@@ -292,11 +303,11 @@ export async function settle(facts: StoryFacts): Promise<void> {
 }
 
 /**
- * Adds the harm that the last state of an object shows.
+ * Adds the problem that the last state of an object shows.
  * @param changedAt When it was last changed or created. Without it, what the object has recorded counts.
  */
 export function observeState(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   subject: Subject,
   write: Write,
   object: JsonObject,
@@ -328,7 +339,7 @@ export function observeState(
       ? !sign.reason
       : sign.hasNeverWorked && !facts.options.focus && (!isLasting || (age ?? 0) > maxNewService);
   if ((isLasting || !sign.isPending) && !isUnused) {
-    addHarm(facts, subject, write, object, sign, start);
+    addProblem(facts, subject, write, object, sign, start);
   } else if (place && sign.symptom !== 'terminating' && !isUnused) {
     const root = idOf(place.registry, rootOf(place, kindOf(place, textAt(object, 'kind')), object));
     facts.pending.set(root, Math.max(age ?? 0, facts.pending.get(root) ?? 0));
@@ -338,32 +349,32 @@ export function observeState(
 /** The name of a Pod begins with that of its owner, which is cut if it is long. */
 const podOwnerId = ({ registry, namespace }: Place, owner: string) => `${registry} ${namespace} ${owner.slice(0, 40)}`;
 
-/** Adds the harm of a workload whose controller has not noticed that Pods are gone, unless that has only just happened. */
+/** Adds the problem of a workload whose controller has not noticed that Pods are gone, unless that has only just happened. */
 export function observeLostPods(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   subject: Subject,
   write: Write,
   workload: JsonObject,
   missing: number,
 ): void {
-  const { place, harm } = subject;
+  const { place, problem } = subject;
   const start = (place && facts.podRemovals.get(podOwnerId(place, place.name))) ?? {};
   const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
-  if (!harm && (age ?? controllerPatience) >= controllerPatience) {
-    addHarm(facts, subject, write, workload, { symptom: 'notCreated', missing, isUnnoticed: true }, start);
+  if (!problem && (age ?? controllerPatience) >= controllerPatience) {
+    addProblem(facts, subject, write, workload, { symptom: 'notCreated', missing, isUnnoticed: true }, start);
   }
 }
 
 /** The minimum pause of a node's Lease that is reported, in milliseconds. By default, a kubelet renews its Lease every ten seconds. */
 const minSilence = 5000;
 
-/** A node that fails is a change: it explains the harm of its Pods, and nothing in etcd explains it. */
-function observeNode(facts: StoryFacts, subject: Subject, place: Place, write: Write, value: Uint8Array): boolean {
+/** A node that fails is a change: it explains the problem of its Pods, and nothing in etcd explains it. */
+function observeNode(facts: TimelineFacts, subject: Subject, place: Place, write: Write, value: Uint8Array): boolean {
   const id = idOf(place.registry, { ...place, kind: 'Node' });
   const failure = subject.changes?.find(({ cause }) => cause.action === 'failed');
   const { isReady } = readinessOf(value);
-  if (isReady && subject.harm) {
-    endHarm(subject, facts.momentOf(write));
+  if (isReady && subject.problem) {
+    endProblem(subject, facts.momentOf(write));
   }
   if (isReady && failure) {
     facts.add(failure, subject, write);
@@ -385,7 +396,7 @@ function observeNode(facts: StoryFacts, subject: Subject, place: Place, write: W
   // `Unknown` means that the kubelet is silent. A kubelet that reports a problem itself sets `False`.
   const silence = textAt(condition, 'status') === 'Unknown' && pause >= minSilence ? pause : undefined;
   const change = facts.open(subject, write, 'failed Node', () => ({ action: 'failed', time, silence }), 'Node');
-  addHarm(facts, subject, write, node, signOfCondition('notReady', condition), change.moment);
+  addProblem(facts, subject, write, node, signOfCondition('notReady', condition), change.moment);
   facts.leases.delete(leaseId);
   facts.marks.set(id, { change, removals: Number.POSITIVE_INFINITY });
   subject.changes = [change];

@@ -1,17 +1,17 @@
-/** Finds what can make requests fail while every Pod is ready. etcd has no sign of that harm. */
+/** Finds what can make requests fail while every Pod is ready. etcd has no sign of that problem. */
 import { mapAtOnce } from '../../base/limiter';
 import { type JsonValue, listAt, numberAt, objectAt } from '../../kubernetes/json';
 import { registryOfKey } from '../../kubernetes/registryPath';
 import { type Change, inOrder } from './change';
-import type { StoryCause } from './changeStory';
+import type { TimelineCause } from './changeTimeline';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
-import type { StoryFacts } from './storyFacts';
+import type { TimelineFacts } from './timelineFacts';
 import { serviceSelectors } from './writtenObject';
 
 const maxChecked = 50;
 
 /** Notes the risks of the last changes of Services and NetworkPolicies, as those are at the end of the span. */
-export async function markTrafficRisks(facts: StoryFacts, objects: ObjectReader, changes: readonly Change[]) {
+export async function markTrafficRisks(facts: TimelineFacts, objects: ObjectReader, changes: readonly Change[]) {
   const isChecked = ({ cause: { object, action, fields }, isDropped }: Change) =>
     !isDropped &&
     (object?.kind === 'NetworkPolicy'
@@ -30,7 +30,7 @@ export async function markTrafficRisks(facts: StoryFacts, objects: ObjectReader,
   });
 }
 
-async function trafficRiskOf({ source, until }: StoryFacts, objects: ObjectReader, { key, object }: StoryCause) {
+async function trafficRiskOf({ source, until }: TimelineFacts, objects: ObjectReader, { key, object }: TimelineCause) {
   const state = await objects.read({ key, revision: until });
   if (!state) {
     return undefined;

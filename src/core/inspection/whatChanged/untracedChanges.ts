@@ -2,13 +2,13 @@
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { textAt, timeAt } from '../../kubernetes/json';
 import { type Change, canPrecede } from './change';
-import type { CauseAction } from './changeStory';
+import type { CauseAction } from './changeTimeline';
 import { isOnlyMetadata } from './concern';
 import type { ObjectReader } from './objectReader';
-import { type Harm, placeOf, type Sample, type StoryFacts } from './storyFacts';
+import { type ObjectProblem, placeOf, type Sample, type TimelineFacts } from './timelineFacts';
 
 /** An API server gives the role of each controller a binding of the same name (rbac/bootstrappolicy/controller_policy.go). */
-export async function addMissingBindings(facts: StoryFacts, objects: ObjectReader, registry: string): Promise<void> {
+export async function addMissingBindings(facts: TimelineFacts, objects: ObjectReader, registry: string): Promise<void> {
   const list = (resource: string) => objects.list(`${registry}/${resource}/system:controller:`, facts.until);
   const bound = new Set((await list('clusterrolebindings')).map(each => textAt(each, 'roleRef', 'name')));
   for (const role of bound.size > 0 && !facts.options.lacksKeys ? await list('clusterroles') : []) {
@@ -22,7 +22,12 @@ export async function addMissingBindings(facts: StoryFacts, objects: ObjectReade
 }
 
 /** Adds the last write of a ConfigMap or a Secret if it came after the creation of a Pod. Revisions keep that order after a compaction. */
-export async function addRewritten(facts: StoryFacts, objects: ObjectReader, { sample, start }: Harm, key: Uint8Array) {
+export async function addRewritten(
+  facts: TimelineFacts,
+  objects: ObjectReader,
+  { sample, start }: ObjectProblem,
+  key: Uint8Array,
+) {
   const [pod, used] = await Promise.all([objects.keyValue(sample), objects.keyValue({ ...sample, key })]);
   const created = { time: timeAt((await objects.read(sample)) ?? undefined, 'metadata', 'creationTimestamp') };
   // A restore is in no audit log, so all known writes can be older than the Pod.
@@ -37,7 +42,12 @@ export async function addRewritten(facts: StoryFacts, objects: ObjectReader, { s
   }
 }
 
-function addUnlessKnown(facts: StoryFacts, at: Sample, action: CauseAction, isKnown: (each: Change) => boolean): void {
+function addUnlessKnown(
+  facts: TimelineFacts,
+  at: Sample,
+  action: CauseAction,
+  isKnown: (each: Change) => boolean,
+): void {
   const own = facts.changes.filter(({ cause }) => equalBytes(cause.key, at.key));
   if (!own.some(each => each.cause.action === action || isKnown(each))) {
     facts.record(placeOf(at.key, facts.source.etcdPrefixes), at, { action, isRecorded: true });

@@ -3,11 +3,20 @@ import { groupBy } from '../../base/collections';
 import { mapAtOnce } from '../../base/limiter';
 import { listAt, textAt } from '../../kubernetes/json';
 import { canPrecede, elapsed, type Moment } from './change';
-import type { StoryObject, Symptom } from './changeStory';
+import type { Symptom, TimelineObject } from './changeTimeline';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { signsOf } from './signs';
-import { type Harm, idOf, keyOf, kindOf, placeOf, rootOf, type StoryFacts, type Warning } from './storyFacts';
 import { addMessage } from './symptoms';
+import {
+  idOf,
+  keyOf,
+  kindOf,
+  type ObjectProblem,
+  placeOf,
+  rootOf,
+  type TimelineFacts,
+  type Warning,
+} from './timelineFacts';
 import { without } from './writtenObject';
 
 /** What the reason of a Warning event says about an object that shows nothing else. */
@@ -34,43 +43,43 @@ interface ResolvedWarning {
   /** The key of the object that the warning is about. */
   readonly key: Uint8Array;
   /** The workload of that object. */
-  readonly object: StoryObject;
+  readonly object: TimelineObject;
   /** The id of `object`. */
   readonly root: string;
   readonly symptom: Symptom | undefined;
 }
 
-/** Adds each warning to the harm of its workload. A lasting warning about any other object is a harm itself. */
-export async function addWarnings(facts: StoryFacts, objects: ObjectReader): Promise<void> {
-  const byRoot = groupBy(facts.harms, ({ root }) => root);
+/** Adds each warning to the problem of its workload. A lasting warning about any other object is a problem itself. */
+export async function addWarnings(facts: TimelineFacts, objects: ObjectReader): Promise<void> {
+  const byRoot = groupBy(facts.problems, ({ root }) => root);
   const now = { time: facts.clock.now(), revision: facts.until };
-  /** The harms that only Events show. */
-  const reported = new Set<Harm>();
+  /** The problems that only Events show. */
+  const reported = new Set<ObjectProblem>();
   for (const resolved of await resolveWarnings(facts, objects)) {
     const { warning, root } = resolved;
     const known = byRoot.get(root) ?? [];
-    let harm = findHarm(resolved, known);
-    if (harm && warning.reason === 'Preempted' && reported.has(harm)) {
-      harm.count++;
+    let problem = findProblem(resolved, known);
+    if (problem && warning.reason === 'Preempted' && reported.has(problem)) {
+      problem.count++;
     }
-    if (!harm && isHarmItself(warning)) {
-      harm = createHarm(resolved, await hasEnded(facts, objects, resolved, now));
-      facts.harms.push(harm);
-      reported.add(harm);
-      byRoot.set(root, [...known, harm]);
+    if (!problem && isProblemItself(warning)) {
+      problem = createProblem(resolved, await hasEnded(facts, objects, resolved, now));
+      facts.problems.push(problem);
+      reported.add(problem);
+      byRoot.set(root, [...known, problem]);
     }
     // The condition of a ReplicaSet has the time and the message of this failure. Its Events can also be about an earlier one.
-    if (harm?.reason === 'FailedCreate' && warning.about.kind === 'ReplicaSet' && !reported.has(harm)) {
+    if (problem?.reason === 'FailedCreate' && warning.about.kind === 'ReplicaSet' && !reported.has(problem)) {
       continue;
     }
-    if (harm) {
-      addToHarm(resolved, harm);
+    if (problem) {
+      addToProblem(resolved, problem);
     }
   }
 }
 
 /** Returns the first warnings with their workloads. Omits those whose workload is unknown. */
-async function resolveWarnings(facts: StoryFacts, objects: ObjectReader): Promise<readonly ResolvedWarning[]> {
+async function resolveWarnings(facts: TimelineFacts, objects: ObjectReader): Promise<readonly ResolvedWarning[]> {
   // The Pods of a workload have the same warning. The first of each workload comes before the second of any.
   const ranks = new Map<string, number>();
   const ranked = [...facts.warnings.values()].map(warning => {
@@ -89,19 +98,22 @@ async function resolveWarnings(facts: StoryFacts, objects: ObjectReader): Promis
   });
 }
 
-/** Returns the harm that a warning describes, among those of its workload. */
-function findHarm({ warning, symptom }: ResolvedWarning, harms: readonly Harm[]): Harm | undefined {
+/** Returns the problem that a warning describes, among those of its workload. */
+function findProblem(
+  { warning, symptom }: ResolvedWarning,
+  problems: readonly ObjectProblem[],
+): ObjectProblem | undefined {
   const { reason, first } = warning;
-  const during = harms.filter(({ end, count }) => count > 0 && (!end || canPrecede(first, end)));
-  const harm = during.find(each => each.symptom === symptom) ?? during.find(each => fits(warning, each, symptom));
-  if (harm || reason !== 'Preempted') {
-    return harm;
+  const during = problems.filter(({ end, count }) => count > 0 && (!end || canPrecede(first, end)));
+  const problem = during.find(each => each.symptom === symptom) ?? during.find(each => fits(warning, each, symptom));
+  if (problem || reason !== 'Preempted') {
+    return problem;
   }
   // The Event can be written after its Pod is gone.
-  return harms.find(each => each.symptom === symptom && Math.abs(elapsed(each.start, first) ?? 0) <= maxWarningAge);
+  return problems.find(each => each.symptom === symptom && Math.abs(elapsed(each.start, first) ?? 0) <= maxWarningAge);
 }
 
-function isHarmItself(warning: Warning): boolean {
+function isProblemItself(warning: Warning): boolean {
   const { reason, first, last } = warning;
   return reason === 'Preempted' || (canBeOnlySign(warning) && (elapsed(first, last) ?? 0) >= minWarning);
 }
@@ -112,7 +124,7 @@ function canBeOnlySign({ about, reason }: Warning): boolean {
 }
 
 async function hasEnded(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   objects: ObjectReader,
   { warning, key, object, symptom }: ResolvedWarning,
   now: Moment,
@@ -132,50 +144,50 @@ async function hasEnded(
   return !isFailing && (!isRecent || current === null || (symptom !== undefined && !/Job$/.test(object.kind)));
 }
 
-function createHarm({ warning, key, object, root, symptom }: ResolvedWarning, isOver: boolean): Harm {
+function createProblem({ warning, key, object, root, symptom }: ResolvedWarning, isOver: boolean): ObjectProblem {
   const { registry, revision, first, last } = warning;
   const state = { count: 1, open: Number(!isOver), end: isOver ? last : undefined, messages: [] };
   return { root, registry, object, symptom: symptom ?? 'warning', sample: { key, revision }, start: first, ...state };
 }
 
-function addToHarm({ warning, key, symptom }: ResolvedWarning, harm: Harm): void {
-  if (harm.symptom === symptom && isOfEarlierIncident(warning, key, harm)) {
+function addToProblem({ warning, key, symptom }: ResolvedWarning, problem: ObjectProblem): void {
+  if (problem.symptom === symptom && isOfEarlierIncident(warning, key, problem)) {
     return;
   }
   const { registry, reason, message, related, revision, first } = warning;
-  harm.symptom = harm.symptom === 'notReady' && symptom === 'configuration' ? symptom : harm.symptom;
-  harm.reason ??= reason;
-  if (harm.symptom === symptom && harm.start.revision === undefined && !canPrecede(harm.start, first)) {
-    harm.start = first;
+  problem.symptom = problem.symptom === 'notReady' && symptom === 'configuration' ? symptom : problem.symptom;
+  problem.reason ??= reason;
+  if (problem.symptom === symptom && problem.start.revision === undefined && !canPrecede(problem.start, first)) {
+    problem.start = first;
   }
   const preemptor = reason === 'Preempted' && related && keyOf(registry, related);
-  harm.preemptor ??= preemptor ? { key: preemptor, revision } : undefined;
-  addMessage(harm, message);
+  problem.preemptor ??= preemptor ? { key: preemptor, revision } : undefined;
+  addMessage(problem, message);
 }
 
-/** Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the harm began. Events stay for an hour. */
-function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start }: Harm): boolean {
+/** Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the problem began. Events stay for an hour. */
+function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start }: ObjectProblem): boolean {
   return !equalBytes(key, sample.key) && (elapsed(last, start) ?? 0) > minWarning;
 }
 
-/** Returns true if a warning can describe a harm of its workload. */
-function fits({ about, last, reason }: Warning, harm: Harm, symptom: Symptom | undefined): boolean {
-  const isOfPods = podSymptoms.has(harm.symptom);
+/** Returns true if a warning can describe a problem of its workload. */
+function fits({ about, last, reason }: Warning, problem: ObjectProblem, symptom: Symptom | undefined): boolean {
+  const isOfPods = podSymptoms.has(problem.symptom);
   // A kubelet reports a failed probe shortly before the Pod stops being ready.
-  const age = elapsed(last, harm.start) ?? 0;
+  const age = elapsed(last, problem.start) ?? 0;
   return about.kind === 'Pod'
     ? age <= maxWarningAge && isOfPods && (symptom ?? 'configuration') === 'configuration'
-    : age <= minWarning && !symptom && (harm.symptom !== 'noEndpoints' || reason.includes('Endpoint'));
+    : age <= minWarning && !symptom && (problem.symptom !== 'noEndpoints' || reason.includes('Endpoint'));
 }
 
 /** Returns the workload of an object. For a Pod that is gone, that is an existing owner whose name fits. */
 export async function rootAt(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   objects: ObjectReader,
   key: Uint8Array,
   revision: bigint,
-  about?: StoryObject,
-): Promise<StoryObject | undefined> {
+  about?: TimelineObject,
+): Promise<TimelineObject | undefined> {
   const place = placeOf(key, facts.source.etcdPrefixes);
   const object = await objects.read({ key, revision }, without.content);
   if (place && object) {

@@ -1,6 +1,6 @@
 /**
- * Explains a span of time in three steps. One pass over the writes collects the changes and the harm (`storyFacts.ts`). Then the objects
- * around each harm are read (`dependencies.ts`), and a table of rules finds the changes among them that can explain it (`ranking.ts`).
+ * Explains a span of time in three steps. One pass over the writes collects the changes and the problem (`timelineFacts.ts`). Then the objects
+ * around each problem are read (`dependencies.ts`), and a table of rules finds the changes among them that can explain it (`ranking.ts`).
  */
 
 import { equalBytes } from '../../base/bytes';
@@ -13,7 +13,7 @@ import { internalRecords } from '../../kubernetes/registryObjects';
 import { addBlockedDrains } from './blockedDrains';
 import { isCauseRole, type Relation } from './causes/assignRoles';
 import { type Change, canPrecede, elapsed } from './change';
-import type { ChangeStory, StoryHarm, StoryLine, StoryOptions, Symptom } from './changeStory';
+import type { ChangeTimeline, Symptom, TimelineLine, TimelineOptions, TimelineProblem } from './changeTimeline';
 import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
 import { type Dependent, readDependencies } from './dependencies';
 import { focusOf, listGoverning, nodesOf, servicesOf } from './focus';
@@ -24,25 +24,25 @@ import { checkEndedLeases, takePlain } from './plainChanges';
 import { type RankedChange, rank, weightOf } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
-import { type Harm, keyOf, maxName, type Place, placeOf, StoryFacts, type Subject } from './storyFacts';
 import { settle } from './symptoms';
+import { keyOf, maxName, type ObjectProblem, type Place, placeOf, type Subject, TimelineFacts } from './timelineFacts';
 import { markTrafficRisks } from './trafficRisk';
 import { addMissingBindings } from './untracedChanges';
 import { addWarnings } from './warningEvents';
 import { without } from './writtenObject';
 
-/** The number of harms that are explained, the worst first; and of harms and folded changes that are listed. */
+/** The number of problems that are explained, the worst first; and of problems and folded changes that are listed. */
 const [maxExplained, maxListed] = [100, 20];
 const maxLines = 10;
 
 /**
- * Returns what is or was unwell, and a few lines: each a change with its harm and what followed from it. The memory does not depend on the
+ * Returns what is or was unhealthy, and a few lines: each a change with its problem and what followed from it. The memory does not depend on the
  * number of writes.
  * @throws EtcdscopeError whatever the source and the audit log throw; `cancelled`.
  */
-export async function whatChanged(source: WriteHistory, options: StoryOptions = {}): Promise<ChangeStory> {
+export async function whatChanged(source: WriteHistory, options: TimelineOptions = {}): Promise<ChangeTimeline> {
   const { registries = [] } = options;
-  const facts = new StoryFacts(source, options);
+  const facts = new TimelineFacts(source, options);
   let writes = 0;
   const read = await source.readWrites(options, write => {
     if (options.includes?.(write.key) === false) {
@@ -60,7 +60,7 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   checkEndedLeases(facts);
   const objects = new ObjectReader(source, options.signal);
   const lacksHistory = options.since === undefined ? read.since > 1n : read.since > options.since;
-  // What was already unwell when the span began has no write in it.
+  // What was already unhealthy when the span began has no write in it.
   const startsLate = lacksHistory || (read.since > 1n && read.since <= read.until);
   const isSearched = registries.length > 0 && !facts.isDifference && (startsLate || options.focus !== undefined);
   const recordedSince = isSearched ? await addRecorded(facts, objects, registries) : undefined;
@@ -79,23 +79,25 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   // A question about a namespace is about all of its objects, which the filter selects.
   const focus = options.focus && !options.namespace ? await focusOf(facts, objects, options.focus) : undefined;
   const services = new Set(focus && (await servicesOf(facts, objects, focus)));
-  const isWanted = ({ root, registry, object, sample, end, alsoOf = [] }: Harm) =>
+  const isWanted = ({ root, registry, object, sample, end, alsoOf = [] }: ObjectProblem) =>
     focus
       ? [root, ...alsoOf].includes(focus.root) || (services.has(root) && !end)
       : [sample.key, keyOf(registry, object)].some(key => key && facts.isWanted(placeOf(key, source.etcdPrefixes)));
   // The headline is about the object of the question, even if its Service or its content is worse off.
-  const isOfQuestion = ({ root, sample, end }: Harm) =>
+  const isOfQuestion = ({ root, sample, end }: ObjectProblem) =>
     !end && (root === focus?.root || (options.focus && equalBytes(sample.key, options.focus)));
-  const isSummary = ({ symptom }: Harm) => symptom === 'warning' || symptom === 'stalled';
-  const weight = (harm: Harm) =>
-    weightOf(harm, spanStart) + (isWanted(harm) ? 100 : 0) + (isOfQuestion(harm) ? 100 : 0);
-  const unwell = new Set(facts.harms.filter(harm => !isSummary(harm) && harm.open > 0).map(({ root }) => root));
-  const found = facts.harms
-    .filter(harm => isHarm(harm) && !(isSummary(harm) && unwell.has(harm.root)))
+  const isSummary = ({ symptom }: ObjectProblem) => symptom === 'warning' || symptom === 'stalled';
+  const weight = (problem: ObjectProblem) =>
+    weightOf(problem, spanStart) + (isWanted(problem) ? 100 : 0) + (isOfQuestion(problem) ? 100 : 0);
+  const unhealthy = new Set(
+    facts.problems.filter(problem => !isSummary(problem) && problem.open > 0).map(({ root }) => root),
+  );
+  const found = facts.problems
+    .filter(problem => isProblem(problem) && !(isSummary(problem) && unhealthy.has(problem.root)))
     // Events stay for an hour, also those of an earlier incident.
     .filter(({ end }) => !end || canPrecede({ time: recordedSince }, end))
     .sort((a, b) => weight(b) - weight(a) || (elapsed(b.start, a.start) ?? 0));
-  const harms = (await readDependencies(facts, objects, found.slice(0, maxExplained))).filter(isHarm);
+  const problems = (await readDependencies(facts, objects, found.slice(0, maxExplained))).filter(isProblem);
   await markUsers(facts, objects);
   const deletions = facts.changes.filter(
     ({ cause }) => cause.action === 'deleted' && (cause.isRecorded || isStoppedController(cause)),
@@ -113,26 +115,28 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
   // Two people can do the same with the same tool, and a filter must not lose a change inside the line of a different one.
   const canShareLine = (first: Change, change: Change) =>
     isAskedFor(first) === isAskedFor(change) && new Set([first, change].flatMap(each => usersOf(each) ?? [])).size < 2;
-  const hasHarm = harms.some(isWanted);
-  // A node or a ConfigMap can be well itself, and have harmed others.
-  const isShown = ({ harm, role, change: { id } }: Relation) =>
-    isWanted(harm) || (!hasHarm && id === focus?.root && role === 'likely');
-  const ranked = await rank(facts, harms, spanStart, isShown, canShareLine);
+  const hasProblem = problems.some(isWanted);
+  // A node or a ConfigMap can be healthy itself, and have affected others.
+  const isShown = ({ problem, role, change: { id } }: Relation) =>
+    isWanted(problem) || (!hasProblem && id === focus?.root && role === 'likely');
+  const ranked = await rank(facts, problems, spanStart, isShown, canShareLine);
   const isListed = ({ change, relations }: RankedChange) => relations.length > 0 || isAskedFor(change);
-  const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, hasHarm);
+  const { lines, omittedLines, folded } = linesOf(facts, ranked.filter(isListed), byId, hasProblem);
   await markExisting(facts, objects, lines);
   const explained = new Set(
-    ranked.flatMap(({ relations }) => relations.filter(({ role }) => isCauseRole(role)).map(({ harm }) => harm)),
+    ranked.flatMap(({ relations }) => relations.filter(({ role }) => isCauseRole(role)).map(({ problem }) => problem)),
   );
-  const wanted = harms.filter(isWanted).sort((a, b) => weight(b) - weight(a));
+  const wanted = problems.filter(isWanted).sort((a, b) => weight(b) - weight(a));
   return {
     ...read,
     ...(objects.compacted > 0n &&
       objects.compacted >= read.since &&
       !facts.isDifference && { gap: 'overtaken' as const }),
-    harms: wanted.slice(0, maxListed).map(harm => ({ ...harmOf(harm), isExplained: explained.has(harm) })),
-    omittedHarms:
-      Math.max(0, wanted.length - maxListed) + found.slice(maxExplained).filter(isWanted).length + facts.prunedHarms,
+    problems: wanted
+      .slice(0, maxListed)
+      .map(problem => ({ ...describeProblem(problem), isExplained: explained.has(problem) })),
+    omittedProblems:
+      Math.max(0, wanted.length - maxListed) + found.slice(maxExplained).filter(isWanted).length + facts.prunedProblems,
     lines,
     omittedLines: omittedLines + (focus ? 0 : facts.pruned),
     folded,
@@ -141,12 +145,12 @@ export async function whatChanged(source: WriteHistory, options: StoryOptions = 
     routineKinds: facts.routine,
     isDifference: facts.isDifference,
     recordedSince: lacksHistory ? recordedSince : undefined,
-    omitsEarlierHarm: !isSearched && read.since > 1n && facts.clock.first !== undefined,
+    omitsEarlierProblem: !isSearched && read.since > 1n && facts.clock.first !== undefined,
   };
 }
 
 /** Notes whether deleted objects exist again. A restore is in no audit log, and has the old times. */
-async function markExisting({ until }: StoryFacts, objects: ObjectReader, all: readonly Pick<Change, 'cause'>[]) {
+async function markExisting({ until }: TimelineFacts, objects: ObjectReader, all: readonly Pick<Change, 'cause'>[]) {
   const deletions = all.filter(({ cause }) => cause.action === 'deleted');
   await mapAtOnce(deletions, objectsAtOnce, async ({ cause }) => {
     const now = await objects.read({ key: cause.key, revision: until }, without.content);
@@ -155,13 +159,13 @@ async function markExisting({ until }: StoryFacts, objects: ObjectReader, all: r
 }
 
 function linesOf(
-  facts: StoryFacts,
+  facts: TimelineFacts,
   ranked: readonly RankedChange[],
   entries: EntriesById | undefined,
-  hasHarm: boolean,
-): Pick<ChangeStory, 'lines' | 'omittedLines' | 'folded'> {
+  hasProblem: boolean,
+): Pick<ChangeTimeline, 'lines' | 'omittedLines' | 'folded'> {
   const { writer, resource, isUnfolded } = facts.options;
-  const isByWriter = ({ cause }: StoryLine) =>
+  const isByWriter = ({ cause }: TimelineLine) =>
     writer === undefined ||
     [
       cause.writer,
@@ -172,9 +176,9 @@ function linesOf(
   // A filter by writer or resource asks for the changes themselves.
   const isComplete = isUnfolded || (writer ?? resource) !== undefined;
   const isBySystem = ({ cause }: Change) => systemWriter.test(cause.writer ?? '');
-  // Without harm, the question is what people have done: that comes before new objects and the work of Kubernetes itself.
+  // Without a problem, the question is what people have done: that comes before new objects and the work of Kubernetes itself.
   const isMinor = ({ change }: RankedChange) =>
-    !hasHarm && !isAlarming(change) && (riskOf(change) <= 0.1 || isBySystem(change));
+    !hasProblem && !isAlarming(change) && (riskOf(change) <= 0.1 || isBySystem(change));
   const linesWith = (test: (each: RankedChange) => boolean) =>
     ranked
       .filter(test)
@@ -183,21 +187,21 @@ function linesOf(
   const important = linesWith(each => !each.isFolded && !isMinor(each));
   // The line of a cause names its trigger. Among many causes, saying that again would displace other changes.
   const isCrowded = important.filter(({ role }) => role === 'likely').length > 2;
-  const isRepeated = ({ role, cause }: StoryLine) =>
+  const isRepeated = ({ role, cause }: TimelineLine) =>
     isCrowded && role === 'trigger' && important.some(({ trigger }) => trigger?.cause.key === cause.key);
   const healthy = linesWith(({ isFolded, change }) => isFolded && (isComplete || !isBySystem(change)));
   const minor = linesWith(each => !each.isFolded && isMinor(each));
-  const fits = !hasHarm && important.length + healthy.length <= maxLines;
+  const fits = !hasProblem && important.length + healthy.length <= maxLines;
   const folded = isComplete || healthy.length === 1 || fits ? [] : healthy;
   const distinct = important.toSorted((a, b) => Number(isRepeated(a)) - Number(isRepeated(b)));
   const lines = [...distinct, ...(folded.length > 0 ? [] : healthy), ...minor];
-  // Beside a likely cause, the changes without a link to any harm are of little interest.
+  // Beside a likely cause, the changes without a link to any problem are of little interest.
   const linked =
     lines[0]?.role === 'likely' && !isComplete ? lines.findLastIndex(({ role }) => role !== undefined) + 1 : maxLines;
   const limit = facts.options.limit ?? Math.min(maxLines, linked + 3);
   // No limit hides that every status can be outdated.
   const stopped = lines.find(({ cause }) => isStoppedController(cause));
-  // No harm can point to a change that blocks requests, so other incidents would displace it.
+  // No problem can point to a change that blocks requests, so other incidents would displace it.
   const risky = facts.options.limit ? [] : lines.filter(({ cause }) => cause.trafficRisk).slice(0, 3);
   const first = lines.filter((line, index) => index < limit || line === stopped || risky.includes(line));
   // Without its rollback, a bad value would seem to be still in place.
@@ -216,7 +220,7 @@ function linesOf(
 }
 
 /** Returns true if a line has a later value for a field of an object that a different line shows. In other keys, that is often a counter. */
-function replaces(line: StoryLine, earlier: StoryLine): boolean {
+function replaces(line: TimelineLine, earlier: TimelineLine): boolean {
   const isRecorded = line.cause.isRecorded || earlier.cause.isRecorded;
   return (
     line.cause.object !== undefined &&
@@ -230,7 +234,7 @@ function replaces(line: StoryLine, earlier: StoryLine): boolean {
 const maxEstimateError = 12_000;
 
 /** Moves an estimated time up to the exact times of earlier revisions. */
-function inOrderOfRevisions(line: StoryLine, _: number, all: readonly StoryLine[]): StoryLine {
+function inOrderOfRevisions(line: TimelineLine, _: number, all: readonly TimelineLine[]): TimelineLine {
   const { time, isTimeExact, revision, cause } = line;
   if (time === undefined || isTimeExact || cause.isRecorded || cause.user?.time === time) {
     return line;
@@ -242,7 +246,7 @@ function inOrderOfRevisions(line: StoryLine, _: number, all: readonly StoryLine[
 /** The API server writes this key every five minutes, before it compacts. */
 const compactionKey = 'compact_rev_key';
 
-function newSubject(facts: StoryFacts, { key, id }: Write): Subject {
+function newSubject(facts: TimelineFacts, { key, id }: Write): Subject {
   const place = placeOf(key, facts.source.etcdPrefixes);
   const subject = { place, take: chooseHandler(place, id), burst: 0, burstStart: facts.clock.rough };
   // Events are not remembered: each has a new name, and they would displace the keys that matter.
@@ -271,25 +275,25 @@ function chooseHandler(place: Place | undefined, id: string): Subject['take'] {
 }
 
 /** How long a symptom that is also part of a healthy rollout must have lasted, in milliseconds. */
-const minHarm = 15_000;
+const minProblem = 15_000;
 const rolloutSymptoms: ReadonlySet<Symptom> = new Set(['notReady', 'unschedulable', 'noEndpoints']);
 
-function isHarm({ symptom, count, start, end, created }: Harm): boolean {
+function isProblem({ symptom, count, start, end, created }: ObjectProblem): boolean {
   // A Pod that was ready fails in no rollout.
-  const minDuration = symptom === 'notReady' && !created ? minHarm / 5 : minHarm;
+  const minDuration = symptom === 'notReady' && !created ? minProblem / 5 : minProblem;
   const isBrief = end !== undefined && (elapsed(start, end) ?? 0) < minDuration;
   return count > 0 && !(isBrief && rolloutSymptoms.has(symptom));
 }
 
-function harmOf(harm: Dependent): StoryHarm {
-  const { registry, object, sample, symptom, reason, message, start, end, state } = harm;
+function describeProblem(problem: Dependent): TimelineProblem {
+  const { registry, object, sample, symptom, reason, message, start, end, state } = problem;
   const labels = symptom === 'noEndpoints' && !end ? Object.entries(objectAt(state, 'spec', 'selector')) : [];
   const selector = labels.map(([name, value]) => `${name}=${textAt(value)}`).join(',');
   return {
     key: keyOf(registry, object) ?? sample.key,
     object,
     symptom,
-    pods: countPods(harm),
+    pods: countPods(problem),
     reason,
     message,
     selector: selector.slice(0, maxName) || undefined,
@@ -305,7 +309,7 @@ function countPods({ symptom, count, open, missing, end, state }: Dependent): nu
   if (state?.kind !== 'Pod' && symptom !== 'preempted') {
     return 0;
   }
-  // The number of a harm that continues reads as the current one.
+  // The number of a problem that continues reads as the current one.
   return end || symptom === 'preempted' || symptom === 'evicted' ? count : open;
 }
 
@@ -315,7 +319,11 @@ const vagueMargin = 3000;
 const timeResolution = 1000;
 
 /** Returns a change with its time and its user. */
-function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefined): Omit<StoryLine, 'harms'> {
+function finish(
+  facts: TimelineFacts,
+  change: Change,
+  entries: EntriesById | undefined,
+): Omit<TimelineLine, 'problems'> {
   const line = change.finish(facts.clock);
   const { cause, time, isTimeExact, notBefore, notAfter, revision, times } = line;
   const { key, action, writer, isRecorded, isVague, fields } = cause;
@@ -346,7 +354,11 @@ function finish(facts: StoryFacts, change: Change, entries: EntriesById | undefi
   };
 }
 
-function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries: EntriesById | undefined): StoryLine {
+function lineOf(
+  facts: TimelineFacts,
+  { change, relations }: RankedChange,
+  entries: EntriesById | undefined,
+): TimelineLine {
   const [first] = relations;
   const nearest = relations.find(({ through }) => !through) ?? first;
   const trigger = relations.find(each => each.trigger)?.trigger;
@@ -357,11 +369,11 @@ function lineOf(facts: StoryFacts, { change, relations }: RankedChange, entries:
     evidence: nearest?.evidence,
     path: nearest?.path,
     field: nearest?.field,
-    through: nearest?.through && harmOf(nearest.through),
-    harms: relations
+    through: nearest?.through && describeProblem(nearest.through),
+    problems: relations
       .toSorted((a, b) => Number(a.through !== undefined) - Number(b.through !== undefined))
       .slice(0, maxListed)
-      .map(({ harm }) => harmOf(harm)),
+      .map(({ problem }) => describeProblem(problem)),
     trigger: started && { cause: started.cause, time: started.time, isTimeExact: started.isTimeExact },
   };
 }

@@ -5,8 +5,8 @@ import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierM
 import type { RunContext } from '../../../capabilities/capability';
 import {
   hasMomentBefore,
-  type Story,
-  type StoryInput,
+  type Timeline,
+  type TimelineInput,
   whatChangedCapability,
   whatChangedView,
   whyCapability,
@@ -21,7 +21,7 @@ import { emptyBytes } from '../../../core/base/bytes';
 import { hasCode } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
 import { prefixRange } from '../../../core/base/keyValue';
-import type { StoryLine, StoryWrite } from '../../../core/inspection/whatChanged/changeStory';
+import type { TimelineLine, TimelineWrite } from '../../../core/inspection/whatChanged/changeTimeline';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { commands } from '../../../manifest/commands';
@@ -55,21 +55,21 @@ import { requireGeneration } from '../../shared/writes/clusterChanges';
 import { openAuditLog } from '../openAuditLog';
 import { askFilter, askSpan } from './whatChangedQuestions';
 
-interface ShownStory {
-  readonly input: StoryInput;
+interface ShownTimeline {
+  readonly input: TimelineInput;
   /** The object that was asked about, as `whyCapability` takes it. */
   readonly object?: string | undefined;
   /** The connection that was read: that of the tab, or a write-ahead log of its cluster. */
   readonly sourceId: string;
   /** An open write-ahead log of the cluster, if the history is too short. */
   readonly wal: Source['configuration'] | undefined;
-  readonly story: Story;
+  readonly timeline: Timeline;
   /** Milliseconds since 1970. */
   readonly readAt: number;
   /** See `Connection.generation`. */
   readonly generation: number | undefined;
   /** The line whose writes are shown instead of all lines. */
-  readonly opened?: StoryLine | undefined;
+  readonly opened?: TimelineLine | undefined;
 }
 
 /** What is shown if the cluster does not answer: why, and what etcdscope has seen and done before. */
@@ -78,11 +78,11 @@ interface ShownOutage {
   readonly journal: readonly JournalEntry[];
 }
 
-const storyActions = defineActionIds({
-  plain: ['story', 'more', 'refresh', 'filter', 'audit', 'fetch', 'wal', 'before'],
+const timelineActions = defineActionIds({
+  plain: ['timeline', 'more', 'refresh', 'filter', 'audit', 'fetch', 'wal', 'before'],
   indexed: ['line', 'open', 'diff'],
 });
-type StoryAction = PageAction<typeof storyActions>;
+type TimelineAction = PageAction<typeof timelineActions>;
 
 const { title } = whatChangedCapability;
 /** The number of lines after Show More Lines. */
@@ -93,9 +93,9 @@ const halfDay = 12 * 3_600_000;
 const maxJournal = 100;
 
 /** The page of What Changed. Each line opens its writes, and each write opens its diff. */
-export function whatChangedPage(services: Services): ReportKind<ShownStory | ShownOutage> {
+export function whatChangedPage(services: Services): ReportKind<ShownTimeline | ShownOutage> {
   return {
-    ...storyPage(services),
+    ...timelinePage(services),
     title,
     tabTitle: name => l10n.t('What Changed: {0}', name),
     run: async target => {
@@ -121,9 +121,9 @@ export function whatChangedPage(services: Services): ReportKind<ShownStory | Sho
 }
 
 /** The same page for one object: that of a row or an editor, or one that the user names. */
-export function whyPage(services: Services): ReportKind<ShownStory | ShownOutage> {
+export function whyPage(services: Services): ReportKind<ShownTimeline | ShownOutage> {
   return {
-    ...storyPage(services),
+    ...timelinePage(services),
     title: whyCapability.title,
     tabTitle: name => l10n.t('Why Unhealthy: {0}', name),
     run: async given => {
@@ -143,9 +143,9 @@ export function whyPage(services: Services): ReportKind<ShownStory | ShownOutage
   };
 }
 
-function storyPage(
+function timelinePage(
   services: Services,
-): Pick<ReportKind<ShownStory | ShownOutage>, 'icon' | 'exported' | 'view' | 'act'> {
+): Pick<ReportKind<ShownTimeline | ShownOutage>, 'icon' | 'exported' | 'view' | 'act'> {
   return {
     icon: 'eye',
     exported: {
@@ -153,13 +153,13 @@ function storyPage(
       suffix: 'changes',
       formats: whatChangedCapability.formats?.map(format => ({
         ...format,
-        write: content => ('story' in content ? format.write(content.story) : jsonText(content)),
+        write: content => ('timeline' in content ? format.write(content.timeline) : jsonText(content)),
       })),
     },
-    view: ({ content, name }) => ('story' in content ? viewOf(content) : outageView(content, name)),
+    view: ({ content, name }) => ('timeline' in content ? viewOf(content) : outageView(content, name)),
     act: async (id, { connectionId, content }, change) => {
-      const action = storyActions.parse(id);
-      const next = action && 'story' in content ? await act(services, action, connectionId, content) : undefined;
+      const action = timelineActions.parse(id);
+      const next = action && 'timeline' in content ? await act(services, action, connectionId, content) : undefined;
       if (next) {
         change(next);
       }
@@ -170,15 +170,16 @@ function storyPage(
 /** Returns what the tab shows next, if that is different. */
 async function act(
   services: Services,
-  action: StoryAction,
+  action: TimelineAction,
   connectionId: string,
-  content: ShownStory,
-): Promise<ShownStory | undefined> {
-  const { story, opened, input, sourceId } = content;
-  const again = async (changed: StoryInput | undefined) => {
+  content: ShownTimeline,
+): Promise<ShownTimeline | undefined> {
+  const { timeline, opened, input, sourceId } = content;
+  const again = async (changed: TimelineInput | undefined) => {
     const next = changed && (await read(services, connectionId, { ...content, input: changed }));
-    const since = next?.story.since ?? 0n;
-    const isLoss = since > story.since && story.lines.some(line => !line.cause.isRecorded && line.revision <= since);
+    const since = next?.timeline.since ?? 0n;
+    const isLoss =
+      since > timeline.since && timeline.lines.some(line => !line.cause.isRecorded && line.revision <= since);
     const question = l10n.t(
       'The history now begins later, as after a compaction. Replace this page, and lose its earlier lines?',
     );
@@ -186,8 +187,8 @@ async function act(
   };
   switch (action.kind) {
     case 'line':
-      return { ...content, opened: story.lines[action.index] };
-    case 'story':
+      return { ...content, opened: timeline.lines[action.index] };
+    case 'timeline':
       return { ...content, opened: undefined };
     case 'more':
       return again({ ...input, limit: moreLines, all: true });
@@ -202,7 +203,7 @@ async function act(
     case 'wal':
       return read(services, connectionId, { ...content, sourceId: content.wal?.id ?? sourceId });
     case 'open': {
-      const { cause, revision } = story.lines[action.index] ?? {};
+      const { cause, revision } = timeline.lines[action.index] ?? {};
       await (cause &&
         vscode.commands.executeCommand(
           'vscode.open',
@@ -231,8 +232,8 @@ async function act(
 async function fetchAndRead(
   services: Services,
   connectionId: string,
-  content: ShownStory,
-): Promise<ShownStory | undefined> {
+  content: ShownTimeline,
+): Promise<ShownTimeline | undefined> {
   const { connections, log } = services;
   const { ssh = '', name = '' } = connections.find(connectionId)?.configuration ?? {};
   const file = await askForFile({
@@ -270,12 +271,12 @@ async function readablePrefix({ connections }: Services, id: string): Promise<st
 async function read(
   services: Services,
   id: string,
-  { input, object, sourceId = id }: Pick<ShownStory, 'input' | 'object'> & { readonly sourceId?: string },
-): Promise<ShownStory> {
+  { input, object, sourceId = id }: Pick<ShownTimeline, 'input' | 'object'> & { readonly sourceId?: string },
+): Promise<ShownTimeline> {
   // Unlike the tree, What Changed is not limited to the browsed revision.
   const source = await connectedSource(services.connections, sourceId);
   const progressTitle = l10n.t("Reading the writes of '{0}'", shortened(source.configuration.name));
-  const story = await withCancellableProgress(progressTitle, async (report, signal) => {
+  const timeline = await withCancellableProgress(progressTitle, async (report, signal) => {
     const context: RunContext = {
       signal,
       progress: share => report({ share }),
@@ -289,13 +290,14 @@ async function read(
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
   const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];
   const journal = entries.filter(({ time }) => time >= from && time <= to).slice(-maxJournal);
-  let wal: ShownStory['wal'];
-  const isShort = !story.earlier && (story.gap || story.isSinceUnknown || (!input.since && story.since > 1n));
+  let wal: ShownTimeline['wal'];
+  const isShort =
+    !timeline.earlier && (timeline.gap || timeline.isSinceUnknown || (!input.since && timeline.since > 1n));
   for (const file of source.store && isShort ? otherFiles(services.connections, id) : []) {
     wal = file.kind === 'wal' && (await areSameClusters(file, source)) ? file.configuration : wal;
   }
   const { generation } = source;
-  return { input, object, sourceId, wal, story: { ...story, journal }, generation, readAt: Date.now() };
+  return { input, object, sourceId, wal, timeline: { ...timeline, journal }, generation, readAt: Date.now() };
 }
 
 function zoneText(): string {
@@ -315,51 +317,52 @@ function outageView({ sentence, journal }: ShownOutage, name: string): ReportVie
   };
 }
 
-function lineAction({ writes, cause }: StoryLine, index: number): ReportAction | undefined {
+function lineAction({ writes, cause }: TimelineLine, index: number): ReportAction | undefined {
   if (writes === 0) {
     return /^(deleted|missing)$/.test(cause.action)
       ? undefined
-      : { id: storyActions.format({ kind: 'open', index }), label: l10n.t('Open Key') };
+      : { id: timelineActions.format({ kind: 'open', index }), label: l10n.t('Open Key') };
   }
   return {
-    id: storyActions.format({ kind: 'line', index }),
+    id: timelineActions.format({ kind: 'line', index }),
     label: writes === 1 ? l10n.t('Show Write') : l10n.t('Show {0} Writes', numberText(writes)),
   };
 }
 
-function viewOf({ story, opened, input, object, wal, readAt }: ShownStory): ReportView {
-  const view = whatChangedView(story, { timeText: localTime, actionOf: lineAction });
+function viewOf({ timeline, opened, input, object, wal, readAt }: ShownTimeline): ReportView {
+  const view = whatChangedView(timeline, { timeText: localTime, actionOf: lineAction });
   if (opened) {
     return {
       ...view,
-      ...writesView(opened, story),
-      verdictActions: hasMomentBefore(story, opened) ? [beforeThisAction()] : [],
+      ...writesView(opened, timeline),
+      verdictActions: hasMomentBefore(timeline, opened) ? [beforeThisAction()] : [],
     };
   }
-  const hasObjects = story.lines.some(({ cause }) => cause.object);
+  const hasObjects = timeline.lines.some(({ cause }) => cause.object);
   const actions = [
-    story.omittedLines + story.folded.count > 0 && !input.limit && { id: 'more', label: l10n.t('Show More Lines') },
-    hasObjects && !story.hasAuditLog && { id: 'audit', label: l10n.t('Open Audit Log…') },
+    timeline.omittedLines + timeline.folded.count > 0 &&
+      !input.limit && { id: 'more', label: l10n.t('Show More Lines') },
+    hasObjects && !timeline.hasAuditLog && { id: 'audit', label: l10n.t('Open Audit Log…') },
     object === undefined && { id: 'filter', label: l10n.t('Filter…') },
     { id: exportAction, label: l10n.t('Export…') },
     object === undefined && { id: againAction, label: l10n.t('Choose Span…'), isPrimary: true },
-    story.files.length === 0 && { id: 'refresh', label: l10n.t('Refresh'), isRefresh: true },
+    timeline.files.length === 0 && { id: 'refresh', label: l10n.t('Refresh'), isRefresh: true },
   ];
   return {
     ...view,
     facts: [...view.facts, l10n.t('checked {0}', localTime(readAt)), zoneText()],
     verdictActions: offeredActions(
       [wal, 'wal', l10n.t("Read Write-Ahead Log '{0}'", shortened(wal?.name ?? ''))],
-      [story.logCopy, 'fetch', l10n.t('Fetch Write-Ahead Log…')],
+      [timeline.logCopy, 'fetch', l10n.t('Fetch Write-Ahead Log…')],
     ),
     actions: actions.filter(action => action !== false),
   };
 }
 
-function writesView(line: StoryLine, story: Story): Pick<ReportView, 'verdict' | 'sections' | 'actions'> {
+function writesView(line: TimelineLine, timeline: Timeline): Pick<ReportView, 'verdict' | 'sections' | 'actions'> {
   const { writes, firstWrites } = line;
   const actions = { created: l10n.t('created'), changed: l10n.t('changed'), deleted: l10n.t('deleted') };
-  const detail = effectTexts(line, story).map(({ label, text }) => `${label}: ${text}.`);
+  const detail = effectTexts(line, timeline).map(({ label, text }) => `${label}: ${text}.`);
   const table = {
     head: [[l10n.t('Revision')], [l10n.t('Write')]],
     rows: firstWrites.map(({ revision, action, key }) => [
@@ -367,7 +370,7 @@ function writesView(line: StoryLine, story: Story): Pick<ReportView, 'verdict' |
       [`${actions[action]} `, { code: keyText(key) }],
     ]),
     rowActions: firstWrites.map(({ revision }, index) => ({
-      id: storyActions.format({ kind: 'diff', index }),
+      id: timelineActions.format({ kind: 'diff', index }),
       label: l10n.t('Compare before and after revision {0}', numberText(revision)),
     })),
   };
@@ -375,15 +378,15 @@ function writesView(line: StoryLine, story: Story): Pick<ReportView, 'verdict' |
   return {
     verdict: { level: 'information', sentence: causeText(line), detail: detail.join(' ') },
     sections: [{ title: writes > firstWrites.length ? first : l10n.t('Writes'), table }],
-    actions: [{ id: 'story', label: l10n.t('Show All Lines'), isPrimary: true }],
+    actions: [{ id: 'timeline', label: l10n.t('Show All Lines'), isPrimary: true }],
   };
 }
 
 async function openWrite(
   { connections }: Services,
   connectionId: string,
-  { input: { from }, story, generation }: ShownStory,
-  { key, revision, action }: StoryWrite,
+  { input: { from }, timeline, generation }: ShownTimeline,
+  { key, revision, action }: TimelineWrite,
 ): Promise<void> {
   requireGeneration(connections, connectionId, generation);
   const side = async (id: string, at: bigint, exists: boolean) => {
@@ -392,7 +395,7 @@ async function openWrite(
     const target = { connectionId: id, key };
     return exists ? uriFromKey(target, { revision: at }) : missingUri(target);
   };
-  const [before, after] = from === undefined ? [revision - 1n, revision] : [story.since, story.until];
+  const [before, after] = from === undefined ? [revision - 1n, revision] : [timeline.since, timeline.until];
   const left = await side(from ?? connectionId, before, action !== 'created');
   const right = await side(connectionId, after, action !== 'deleted');
   const name = `${lastSegment(key)}: ${numberText(before)} ↔ ${numberText(after)}`;

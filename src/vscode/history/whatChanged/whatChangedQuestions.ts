@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { StoryInput } from '../../../capabilities/history';
+import type { TimelineInput } from '../../../capabilities/history';
 import { parseRevision, parseTime } from '../../../capabilities/history/resolveRevision';
 import { commands } from '../../../manifest/commands';
 import { isCluster, isFile } from '../../../report/connectionConfiguration';
@@ -10,7 +10,7 @@ import type { Connection } from '../../shared/connections/connection';
 import { showInputBox, showQuickPick } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 
-type Span = Pick<StoryInput, 'from' | 'since' | 'until'>;
+type Span = Pick<TimelineInput, 'from' | 'since' | 'until'>;
 
 /** Asks for the span of What Changed. Returns undefined if the user closes a question. In the result, `from` is the id of a connection. */
 export async function askSpan({ connections }: Services, connection: Connection): Promise<Span | undefined> {
@@ -61,7 +61,7 @@ export async function askSpan({ connections }: Services, connection: Connection)
 }
 
 /** Asks for one filter, and returns the input with it. An empty text removes it. */
-export async function askFilter(input: StoryInput): Promise<StoryInput | undefined> {
+export async function askFilter(input: TimelineInput): Promise<TimelineInput | undefined> {
   const title = l10n.t('Filter What Changed');
   const filters = [
     { name: 'namespace', label: l10n.t('Namespace'), example: 'kube-system' },

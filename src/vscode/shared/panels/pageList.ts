@@ -50,7 +50,7 @@ const pages = {
   deleted: { kind: 'recover', label: () => l10n.t('Deleted'), command: 'showDeletedKeys' },
   backups: { kind: 'recover', label: () => l10n.t('Backups'), command: 'checkBackups', applies: isCluster },
   restorePlan: { kind: 'recover', label: () => l10n.t('Restore Plan'), command: 'planRestore', applies: isSnapshot },
-  story: { kind: 'watch', label: () => l10n.t('What Changed'), command: 'whatChanged' },
+  timeline: { kind: 'watch', label: () => l10n.t('What Changed'), command: 'whatChanged' },
   comparison: { kind: 'watch', label: () => l10n.t('Between Two States'), command: 'compareWith' },
   why: { kind: 'watch', label: () => l10n.t('Why Unhealthy') },
 } satisfies Record<string, PageEntry>;

@@ -41,27 +41,27 @@ export async function blameHover(
   const fields =
     character >= end.character || (hasColumn && character === 0) ? await documents.fields(document) : undefined;
   const found = fields?.lines.has(line) ? await documents.history(uri) : undefined;
-  const { story, isSaved } = (found && fields && blameLine(found, fields, line)) ?? {};
-  if (!found || !story) {
+  const { timeline, isSaved } = (found && fields && blameLine(found, fields, line)) ?? {};
+  if (!found || !timeline) {
     return undefined;
   }
   const isWritable = uri.query === '' && !((await vscode.workspace.fs.stat(uri)).permissions ?? 0);
   const text = new vscode.MarkdownString();
   text.isTrusted = { enabledCommands: [commands.compareField, commands.restoreField] };
   const strong = (words: string) => appendPlainText(text.appendMarkdown('**'), words).appendMarkdown('**');
-  strong(story.name).appendMarkdown('\n');
-  const writes = fieldWrites(story);
+  strong(timeline.name).appendMarkdown('\n');
+  const writes = fieldWrites(timeline);
   for (const [index, write] of writes.slice(0, maxValues).entries()) {
     const link = (title: string, command: string) => {
       const given: FieldLink = [uri.toString(), version, line, String(write.revision)];
       text.appendMarkdown(` · ${commandLink({ title, command, arguments: [...given] })}`);
     };
     text.appendMarkdown('\n- ');
-    if (story.isLeaf) {
-      strong(valueText(write, story)).appendMarkdown(' · ');
+    if (timeline.isLeaf) {
+      strong(valueText(write, timeline)).appendMarkdown(' · ');
     }
     appendPlainText(text, `${whoText(write)}, ${whenText(write, agoText)}`).appendMarkdown('  \n  ');
-    const isOwn = story.periods[index]?.first.source.configuration.id === uri.authority;
+    const isOwn = timeline.periods[index]?.first.source.configuration.id === uri.authority;
     const facts = [
       l10n.t('Revision {0}', revisionText(write.revision, write.isEstimate)),
       ...(write.time && write.isExact ? [utcSpanText(write.time)] : []),
@@ -76,7 +76,7 @@ export async function blameHover(
     }
   }
   const more = writes.length > maxValues ? [l10n.t('Older values: {0}.', numberText(writes.length - maxValues))] : [];
-  appendPlainText(text.appendMarkdown('\n\n'), [...more, ...fieldNotes(story), ...historyNotes(found)].join(' '));
+  appendPlainText(text.appendMarkdown('\n\n'), [...more, ...fieldNotes(timeline), ...historyNotes(found)].join(' '));
   return new vscode.Hover(text, new vscode.Range(line, character, line, character));
 }
 
@@ -87,7 +87,7 @@ async function linked(documents: BlamedDocuments, [uri, version, line, revision]
     ? await Promise.all([documents.history(document.uri), documents.fields(document)])
     : [];
   const blamed = found && fields && typeof line === 'number' ? blameLine(found, fields, line) : undefined;
-  const period = blamed?.story?.periods.find(({ first }) => String(first.keyValue.modRevision) === revision);
+  const period = blamed?.timeline?.periods.find(({ first }) => String(first.keyValue.modRevision) === revision);
   if (document && document.version === version && fields && blamed && period) {
     return { document, language: fields.language, field: blamed.field, ...period };
   }

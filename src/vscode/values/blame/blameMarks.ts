@@ -158,13 +158,13 @@ async function endOf(
   return [{ range: new vscode.Range(end, end), renderOptions: { after: { contentText: unbroken(text) } } }];
 }
 
-function endText({ story, isSaved }: BlamedLine): string | undefined {
-  const [write, former] = story ? fieldWrites(story) : [];
+function endText({ timeline, isSaved }: BlamedLine): string | undefined {
+  const [write, former] = timeline ? fieldWrites(timeline) : [];
   if (!isSaved || !write) {
     return write?.value === undefined ? l10n.t('not saved') : l10n.t('not saved · stored: {0}', write.value);
   }
   // An object or a list has no manager, so it is marked only if it has changed.
-  return story?.isLeaf || former ? lineText(write, former) : undefined;
+  return timeline?.isLeaf || former ? lineText(write, former) : undefined;
 }
 
 /** Every line has a cell, so that the text stays aligned. */
@@ -176,8 +176,8 @@ async function columnOf(
   const cells: vscode.DecorationOptions[] = [];
   for (let line = 0; line < Math.min(document.lineCount, maxLines); line++) {
     await yieldIfDue();
-    const { story, isSaved = true } = blameLine(found, fields, line) ?? {};
-    const [write] = isSaved && story?.isLeaf ? fieldWrites(story) : [];
+    const { timeline, isSaved = true } = blameLine(found, fields, line) ?? {};
+    const [write] = isSaved && timeline?.isLeaf ? fieldWrites(timeline) : [];
     // A write that is only known as "or earlier" gets no color, because it can have any age.
     const age = write?.isExact && write.time ? Date.now() - write.time.from : Number.POSITIVE_INFINITY;
     const [, color = 'editorIndentGuide.background1'] = ages.find(([most]) => age <= most) ?? [];

@@ -30,7 +30,7 @@ import { onDidCloseEditors } from '../openDocuments';
 export interface BlamedLine {
   readonly field: FieldLine;
   /** The history of the stored field; undefined if the field exists only in the edited text. */
-  readonly story: BlameHistory | undefined;
+  readonly timeline: BlameHistory | undefined;
   /** False if the text differs from the stored field. */
   readonly isSaved: boolean;
 }
@@ -229,7 +229,7 @@ export function blameLine(
   }
   const path = storedPathOf(newest, object, field.path);
   const isSaved = isCurrentField(fieldAt(object, field.path), path && fieldAt(newest.fields, path));
-  return { field, story: path && fieldHistory(states, path), isSaved };
+  return { field, timeline: path && fieldHistory(states, path), isSaved };
 }
 
 /** Returns true for managedFields, for which no blame is shown. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { type Story, whatChangedView } from '../../../../src/capabilities/history/whatChanged/whatChangedView';
-import type { ChangeStory, StoryOptions } from '../../../../src/core/inspection/whatChanged/changeStory';
+import { type Timeline, whatChangedView } from '../../../../src/capabilities/history/whatChanged/whatChangedView';
+import type { ChangeTimeline, TimelineOptions } from '../../../../src/core/inspection/whatChanged/changeTimeline';
 import { differenceHistory } from '../../../../src/core/inspection/whatChanged/differenceHistory';
 import { whatChanged } from '../../../../src/core/inspection/whatChanged/whatChanged';
 import { jsonOf } from '../../../../src/core/inspection/whatChanged/writtenObject';
@@ -12,7 +12,13 @@ import { leafPaths } from '../../../../src/core/kubernetes/blame/fieldPaths';
 import { registryPrefixes } from '../../../../src/core/kubernetes/registryPath';
 import { concealValue } from '../../../../src/core/kubernetes/secrets/concealValue';
 import { openSnapshot } from '../../../../src/core/snapshot';
-import { causeText, effectTexts, harmText, roleText, trafficRiskTexts } from '../../../../src/report/whatChangedTexts';
+import {
+  causeText,
+  effectTexts,
+  objectProblemText,
+  roleText,
+  trafficRiskTexts,
+} from '../../../../src/report/whatChangedTexts';
 import { jsonText } from '../../../../src/report/writers/dataFormats';
 import {
   type AnyObject,
@@ -22,17 +28,17 @@ import {
   withIncident,
 } from '../../../support/recordedIncidents';
 
-const textsOf = (story: ChangeStory) =>
-  story.lines.map(line =>
+const textsOf = (timeline: ChangeTimeline) =>
+  timeline.lines.map(line =>
     [
       causeText(line),
-      ...(line.role ? [`${roleText(line.role)}: ${line.harms.map(harmText).join(', ')}`] : []),
-      ...effectTexts(line, story).map(({ label, text }) => `${label}: ${text}`),
+      ...(line.role ? [`${roleText(line.role)}: ${line.problems.map(objectProblemText).join(', ')}`] : []),
+      ...effectTexts(line, timeline).map(({ label, text }) => `${label}: ${text}`),
     ].join('. '),
   );
-const firstOf = (story: ChangeStory) => textsOf(story)[0] ?? '';
+const firstOf = (timeline: ChangeTimeline) => textsOf(timeline)[0] ?? '';
 
-describe('the story of a recorded incident', () => {
+describe('the timeline of a recorded incident', () => {
   /** The first line, and that of the difference from the quiet cluster. */
   const incidents = {
     'bad-rollout': [
@@ -61,10 +67,10 @@ describe('the story of a recorded incident', () => {
     it(`names the cause of ${name} first, and nothing else after the quiet time`, () =>
       withIncident(name, async log => {
         assert.match(firstOf(await whatChanged(log)), first);
-        const story = await whatChanged(log, { since: 470n });
-        assert.match(firstOf(story), first);
-        assert.equal(story.lines.length, 1, textsOf(story).join('\n'));
-        assert.equal(story.writes, story.routine + (story.lines[0]?.writes ?? 0));
+        const timeline = await whatChanged(log, { since: 470n });
+        assert.match(firstOf(timeline), first);
+        assert.equal(timeline.lines.length, 1, textsOf(timeline).join('\n'));
+        assert.equal(timeline.writes, timeline.routine + (timeline.lines[0]?.writes ?? 0));
         assert.match(firstOf(await whatChanged(differenceHistory(log, log), { since: 470n })), ofDifference);
       }));
   }
@@ -80,10 +86,10 @@ describe('the story of a recorded incident', () => {
       assert.deepEqual((await whatChanged(log, { ...span, until: 503n })).lines, []);
     }));
 
-  it('calls a node unwell that is not ready', () =>
+  it('calls a node unhealthy that is not ready', () =>
     withIncident('node-lost', async log => {
-      const { harms } = await whatChanged(log, { focus: Buffer.from('/registry/minions/worker-3') });
-      assert.match(harms.map(harmText).join(), /^Node worker-3: not ready/);
+      const { problems } = await whatChanged(log, { focus: Buffer.from('/registry/minions/worker-3') });
+      assert.match(problems.map(objectProblemText).join(), /^Node worker-3: not ready/);
     }));
 
   it('keeps the lines that a filter matches, with a cause outside of it', () =>
@@ -100,7 +106,7 @@ describe('the story of a recorded incident', () => {
     }));
 });
 
-describe('the story of an invented incident', () => {
+describe('the timeline of an invented incident', () => {
   let quiet: readonly RecordedWrite[];
   let cluster: WrittenHistory;
   const controller = 'kube-controller-manager';
@@ -115,7 +121,7 @@ describe('the story of an invented incident', () => {
     cluster.edit(first('/registry/endpointslices/shop/web-'), controller, slice => delete slice.endpoints);
   const event = (name: string, manager: string, fields: object) =>
     cluster.create(`/registry/events/shop/${name}`, manager, { kind: 'Event', type: 'Warning', ...fields });
-  const story = async (options: StoryOptions = {}) => {
+  const timeline = async (options: TimelineOptions = {}) => {
     cluster.wait(30);
     return textsOf(await whatChanged(cluster, { since: BigInt(quiet.length + 1), isUnfolded: true, ...options }));
   };
@@ -140,14 +146,14 @@ describe('the story of an invented incident', () => {
     });
     cluster.write('/registry/configmaps/shop/scratch');
     cluster.write('/registry/configmaps/shop/needed');
-    assert.match((await story({ isUnfolded: false }))[0] ?? '', /^ConfigMap shop\/needed was deleted/);
+    assert.match((await timeline({ isUnfolded: false }))[0] ?? '', /^ConfigMap shop\/needed was deleted/);
     const verdictOf = async (focus?: string) => {
       const found = await whatChanged(cluster, {
         since: BigInt(quiet.length + 1),
         focus: focus ? Buffer.from(focus) : undefined,
       });
       const source = { name: 'a', revision: 1n };
-      const { verdict } = whatChangedView({ ...found, focus, source, filters: [], files: [] } as unknown as Story);
+      const { verdict } = whatChangedView({ ...found, focus, source, filters: [], files: [] } as unknown as Timeline);
       return `${verdict.level}: ${verdict.sentence}. ${verdict.detail}`;
     };
     for (const focus of [web, undefined]) {
@@ -160,27 +166,31 @@ describe('the story of an invented incident', () => {
       cluster.create(`/registry/configmaps/shop/${name}`, 'kubectl', { kind: 'ConfigMap' });
     }
     assert.match(await verdictOf(), /^information: \d+ changes were found/);
-    assert.match((await story()).join('\n'), /was deleted, and exists again/);
+    assert.match((await timeline()).join('\n'), /was deleted, and exists again/);
   });
 
   it('invents no workload from the name of a Pod that is gone', async () => {
     const involvedObject = { kind: 'Pod', namespace: 'shop', name: 'node-exporter-x7k2p' };
     event('gone.1', 'kube-scheduler', { reason: 'Preempted', involvedObject });
-    const harms = async () => (await whatChanged(cluster, { since: BigInt(quiet.length + 1) })).harms.map(harmText);
-    assert.deepEqual(await harms(), []);
+    const problems = async () =>
+      (await whatChanged(cluster, { since: BigInt(quiet.length + 1) })).problems.map(objectProblemText);
+    assert.deepEqual(await problems(), []);
     cluster.create('/registry/daemonsets/shop/node-exporter', 'helm', { kind: 'DaemonSet' });
     event('gone.2', 'kube-scheduler', {
       reason: 'Preempted',
       involvedObject: { ...involvedObject, name: 'node-exporter-b2c4d' },
     });
-    assert.deepEqual(await harms(), ['DaemonSet shop/node-exporter: 1 Pod preempted']);
+    assert.deepEqual(await problems(), ['DaemonSet shop/node-exporter: 1 Pod preempted']);
   });
 
   it('blames the pause for a rollout that does not continue', async () => {
     cluster.edit(web, 'kubectl-rollout', ({ spec }) => Object.assign(spec, { paused: true }));
     cluster.edit(web, 'helm', ({ spec }) => Object.assign(spec.template.spec.containers[0], { image: 'web:2' }));
     cluster.edit(web, controller, ({ status }) => Object.assign(status, { updatedReplicas: 0 }));
-    assert.match((await story())[0] ?? '', /spec\.paused.*Likely cause of: .*does not continue \(DeploymentPaused\)/);
+    assert.match(
+      (await timeline())[0] ?? '',
+      /spec\.paused.*Likely cause of: .*does not continue \(DeploymentPaused\)/,
+    );
   });
 
   it('gives a controller time to replace a Pod that was removed with its node', async () => {
@@ -188,10 +198,10 @@ describe('the story of an invented incident', () => {
     cluster.write(`/registry/minions/${cluster.object(pod).spec.nodeName}`);
     cluster.write(pod);
     const options = { since: BigInt(quiet.length + 1), registries: ['/registry'], focus: Buffer.from(web) };
-    const harms = async () => (await whatChanged(cluster, options)).harms.map(harmText);
-    assert.deepEqual(await harms(), []);
+    const problems = async () => (await whatChanged(cluster, options)).problems.map(objectProblemText);
+    assert.deepEqual(await problems(), []);
     cluster.wait(30);
-    assert.deepEqual(await harms(), ['Deployment shop/web: 1 Pod not created']);
+    assert.deepEqual(await problems(), ['Deployment shop/web: 1 Pod not created']);
   });
 
   it('notes a target port that no Pod declares and a policy without rules, until they are repaired', async () => {
@@ -244,10 +254,10 @@ describe('the story of an invented incident', () => {
       cluster.create(`/registry/networkpolicies/shop/${app}`, 'kubectl', { kind: 'NetworkPolicy', spec });
     }
     const focus = Buffer.from('/registry/services/specs/shop/web');
-    assert.deepEqual(await story({ focus }), ['NetworkPolicy shop/web was created (by kubectl)']);
+    assert.deepEqual(await timeline({ focus }), ['NetworkPolicy shop/web was created (by kubectl)']);
   });
 
-  it('does not count a Pod that is gone as unwell now', async () => {
+  it('does not count a Pod that is gone as unhealthy now', async () => {
     const broken = pods().slice(0, 2);
     for (const key of broken) {
       cluster.edit(key, 'kubelet', pod =>
@@ -256,7 +266,7 @@ describe('the story of an invented incident', () => {
     }
     cluster.wait(30);
     const counts = async () =>
-      (await whatChanged(cluster, { since: BigInt(quiet.length + 1) })).harms.map(({ pods }) => pods);
+      (await whatChanged(cluster, { since: BigInt(quiet.length + 1) })).problems.map(({ pods }) => pods);
     assert.deepEqual(await counts(), [2]);
     cluster.write(broken[0] ?? '');
     assert.deepEqual(await counts(), [1]);
@@ -291,7 +301,7 @@ describe('the story of an invented incident', () => {
     cluster.edit(web, 'kubectl-annotate', ({ metadata }) => Object.assign(metadata.annotations, { owner: 'web' }));
     const [set = ''] = cluster.keys('/registry/replicasets/shop/web-');
     cluster.edit(set, 'kube-controller-manager', ({ spec }) => Object.assign(spec, { replicas: 7 }));
-    const lines = (await story()).filter(line => line.includes('Then: 1 ReplicaSet'));
+    const lines = (await timeline()).filter(line => line.includes('Then: 1 ReplicaSet'));
     assert.match(lines.join('\n'), /^Deployment.* → web:2 \(by kubectl-set\)[^\n]*$/);
   });
 
@@ -299,7 +309,7 @@ describe('the story of an invented incident', () => {
     const key = '/registry/configmaps/shop/manifests';
     cluster.create(key, 'helm', { kind: 'ConfigMap', data: { a: 'none' } });
     cluster.edit(key, 'helm', ({ data }) => Object.assign(data, { b: 'kind: Secret\ndata:\n  x: aHVzaA==\n' }));
-    const text = (await story()).join();
+    const text = (await timeline()).join();
     assert.deepEqual([/data\.b/.test(text), /aHVzaA/.test(text)], [true, false], text);
   });
 
@@ -352,7 +362,7 @@ describe('the story of an invented incident', () => {
       ];
       const metadata = { ownerReferences: pod.metadata.ownerReferences };
       cluster.create('/registry/pods/shop/web-new', controller, { ...pod, metadata, spec, status });
-      const causes = (await story()).filter(line => line.includes(' cause of'));
+      const causes = (await timeline()).filter(line => line.includes(' cause of'));
       assert.match(causes.join('\n'), /^Node worker-1: .*ssd → hdd.*Likely cause of.*$/);
     });
   }
@@ -367,7 +377,7 @@ describe('the story of an invented incident', () => {
     cluster.edit(first('/registry/replicasets/shop/web-'), controller, ({ status }) =>
       Object.assign(status, { replicas: 0 }),
     );
-    assert.match((await story())[0] ?? '', /^Namespace shop was deleted\. Likely cause of: .*2 Pods not created/);
+    assert.match((await timeline())[0] ?? '', /^Namespace shop was deleted\. Likely cause of: .*2 Pods not created/);
   });
 
   for (const targetPort of [8081, 'htp']) {
@@ -376,7 +386,7 @@ describe('the story of an invented incident', () => {
         Object.assign(spec.ports[0], { targetPort }),
       );
       emptyEndpoints();
-      assert.equal((await story()).join().includes('cause of'), targetPort === 'htp');
+      assert.equal((await timeline()).join().includes('cause of'), targetPort === 'htp');
     });
   }
 
@@ -390,16 +400,16 @@ describe('the story of an invented incident', () => {
       const object = { group: 'apps', resource: 'deployments', subresource: '', namespace, name };
       return { ...request, ...object, user: `user${index}`, impersonator: undefined, revision: undefined };
     });
-    assert.equal((await story()).length, 1);
+    assert.equal((await timeline()).length, 1);
     const auditLog = { read: async () => entries } as unknown as AuditLog;
     for (const { user, name } of entries) {
       assert.match(
-        (await story({ auditLog, writer: user })).join('\n'),
+        (await timeline({ auditLog, writer: user })).join('\n'),
         new RegExp(`^Deployment \\S+/${name}: [^\\n]+$`),
       );
-      assert.doesNotMatch((await story({ auditLog, writer: user })).join(), /Around the same time/);
+      assert.doesNotMatch((await timeline({ auditLog, writer: user })).join(), /Around the same time/);
     }
-    assert.match((await story({ focus: Buffer.from(keys[1] ?? '') })).join(), /replicas \d+ → 9/);
+    assert.match((await timeline({ focus: Buffer.from(keys[1] ?? '') })).join(), /replicas \d+ → 9/);
   });
 
   it('includes the Services that select a workload, or have selected it', async () => {
@@ -411,7 +421,7 @@ describe('the story of an invented incident', () => {
       cluster.edit(service(name), name, ({ spec }) => Object.assign(spec, { selector: { app: 'wbe' } }));
     }
     emptyEndpoints();
-    const text = (await story({ focus: Buffer.from(web) })).join('\n');
+    const text = (await timeline({ focus: Buffer.from(web) })).join('\n');
     assert.match(text, /^Service shop\/web: spec\.selector.*Likely cause of: Service shop\/web: no ready endpoint/);
     assert.match(text, /Service shop\/front: spec\.selector/);
     assert.doesNotMatch(text, /external/);
@@ -424,9 +434,9 @@ describe('the story of an invented incident', () => {
     const service = { kind: 'Service', metadata: { name: 'front' }, spec: { selector } };
     cluster.create('/registry/services/specs/shop/front', 'b', service);
     const focus = Buffer.from('/registry/deployments/shop/front');
-    assert.doesNotMatch((await story({ focus })).join('\n'), /Service shop\/front/);
+    assert.doesNotMatch((await timeline({ focus })).join('\n'), /Service shop\/front/);
     cluster.write('/registry/pods/shop/other');
-    assert.match((await story({ focus })).join('\n'), /Service shop\/front/);
+    assert.match((await timeline({ focus })).join('\n'), /Service shop\/front/);
   });
 
   it('lets the label of a node explain only the deleted Pods of a DaemonSet', async () => {
@@ -439,10 +449,10 @@ describe('the story of an invented incident', () => {
     );
     cluster.write(pod);
     cluster.write(agent);
-    assert.match((await story()).join('\n'), /^Node .*kubectl-label\)\. Then: 1 Pod deleted$/m);
+    assert.match((await timeline()).join('\n'), /^Node .*kubectl-label\)\. Then: 1 Pod deleted$/m);
   });
 
-  it('puts one Pod that is unwell now before a node that has recovered', async () => {
+  it('puts one Pod that is unhealthy now before a node that has recovered', async () => {
     for (const isReady of ['False', 'True']) {
       const conditions = [{ type: 'Ready', status: isReady, lastTransitionTime: cluster.time() }];
       cluster.edit('/registry/minions/worker-2', 'kubelet', ({ status }) => Object.assign(status, { conditions }));
@@ -453,9 +463,9 @@ describe('the story of an invented incident', () => {
       Object.assign(status, { conditions: [], containerStatuses }),
     );
     cluster.wait(30);
-    const { harms } = await whatChanged(cluster, { since: BigInt(quiet.length + 1) });
+    const { problems } = await whatChanged(cluster, { since: BigInt(quiet.length + 1) });
     assert.deepEqual(
-      harms.map(({ object, isOver }) => [object.kind, isOver]),
+      problems.map(({ object, isOver }) => [object.kind, isOver]),
       [
         ['Deployment', false],
         ['Node', true],
@@ -463,13 +473,13 @@ describe('the story of an invented incident', () => {
     );
   });
 
-  it('finds no harm in a ready Pod that has failed long ago', async () => {
+  it('finds no problem in a ready Pod that has failed long ago', async () => {
     const terminated = { reason: 'Error', startedAt: '2026-01-01T00:00:00Z', finishedAt: '2026-01-01T00:00:10Z' };
     const containerStatuses = [{ name: 'web', ready: true, restartCount: 7, lastState: { terminated } }];
     cluster.edit(pods()[0] ?? '', 'kubelet', ({ status }) => Object.assign(status, { containerStatuses }));
     cluster.wait(30);
-    const { harms } = await whatChanged(cluster, { focus: Buffer.from(web), registries: ['/registry'] });
-    assert.deepEqual(harms.map(harmText), []);
+    const { problems } = await whatChanged(cluster, { focus: Buffer.from(web), registries: ['/registry'] });
+    assert.deepEqual(problems.map(objectProblemText), []);
   });
 
   const cases: Readonly<Record<string, readonly [happen: () => void, ...lines: RegExp[]]>> = {
@@ -584,7 +594,7 @@ describe('the story of an invented incident', () => {
   for (const [name, [happen, ...expected]] of Object.entries(cases)) {
     it(`begins with ${name}`, async () => {
       happen();
-      const lines = await story();
+      const lines = await timeline();
       for (const [index, pattern] of expected.entries()) {
         assert.match(lines[index] ?? '', pattern, lines.join('\n'));
       }
@@ -659,13 +669,13 @@ describe('the story of an invented incident', () => {
     });
     const options = { since, focus: Buffer.from(web), registries: ['/registry'] };
     // So far, only a node has reported the time, and its clock can be wrong.
-    assert.doesNotMatch((await story(options)).join(), /was not renewed/);
+    assert.doesNotMatch((await timeline(options)).join(), /was not renewed/);
     cluster.create('/registry/leases/kube-system/apiserver-a', 'kube-apiserver', {
       kind: 'Lease',
       spec: { renewTime: cluster.time() },
     });
-    assert.match((await story({ ...options, focus: undefined })).join(), /controller-manager was not renewed/);
-    const lines = await story(options);
+    assert.match((await timeline({ ...options, focus: undefined })).join(), /controller-manager was not renewed/);
+    const lines = await timeline(options);
     assert.match(lines[0] ?? '', /^Lease kube-system\/kube-controller-manager was not renewed.*Likely cause/);
   });
 
@@ -679,7 +689,7 @@ describe('the story of an invented incident', () => {
     cluster.wait(30);
     const found = await whatChanged(cluster, { focus: Buffer.from(web) });
     const about = { focus: 'Deployment shop/web', source: { name: '', revision: 1n }, filters: [], files: [] };
-    const { verdict } = whatChangedView({ ...found, ...about } as unknown as Story);
+    const { verdict } = whatChangedView({ ...found, ...about } as unknown as Timeline);
     assert.match(`${verdict.level} ${verdict.sentence}`, /^warning Lease kube-system\S+ was not renewed/);
   });
 
@@ -701,7 +711,7 @@ describe('the story of an invented incident', () => {
     const { until: since } = await whatChanged(cluster);
     cluster.edit(web, undefined, ({ status }) => Object.assign(status, { replicas: 5 }));
     const options = { since, sinceTime: Date.parse(cluster.time()) - 600_000, registries: ['/registry'] };
-    const text = (await story({ ...options, focus: Buffer.from(web) })).join();
+    const text = (await timeline({ ...options, focus: Buffer.from(web) })).join();
     assert.deepEqual([/replicas 2 → 4/.test(text), /replicas (0 → 1|1 → 0)/.test(text)], [true, false]);
   });
 
@@ -719,7 +729,7 @@ describe('the story of an invented incident', () => {
     cluster.edit(service, undefined, () => undefined);
     const options = { since, sinceTime: Date.parse(cluster.time()) - 600_000, registries: ['/registry'] };
     assert.match(
-      (await story({ ...options, focus: Buffer.from(service) }))[0] ?? '',
+      (await timeline({ ...options, focus: Buffer.from(service) }))[0] ?? '',
       /spec\.selector.* cause of: Service/,
     );
   });
@@ -731,8 +741,8 @@ describe('the story of an invented incident', () => {
     cluster.wait(10);
     const involvedObject = { apiVersion, kind: 'Service', namespace: 'shop', name: 'web' };
     event('web.1', 'kn', { involvedObject, reason: 'RevisionFailed', firstTimestamp, lastTimestamp: cluster.time() });
-    assert.match((await story()).join(), /^Service\.serving\.knative\.dev shop\/web was created/);
-    assert.deepEqual((await whatChanged(cluster)).harms.map(harmText), []);
+    assert.match((await timeline()).join(), /^Service\.serving\.knative\.dev shop\/web was created/);
+    assert.deepEqual((await whatChanged(cluster)).problems.map(objectProblemText), []);
   });
 
   it('lists new rules without a writer, as aggregation adds them, after what people have changed', async () => {
@@ -740,7 +750,7 @@ describe('the story of an invented incident', () => {
       Object.assign(each, { data: { ...each.data, LIMIT: '7' } }),
     );
     cluster.edit('/registry/clusterroles/cluster-admin', undefined, ({ rules }) => rules.push({ verbs: ['list'] }));
-    assert.match((await story()).join('\n'), /^ConfigMap.*\nClusterRole cluster-admin: rules\[\d+\] added/);
+    assert.match((await timeline()).join('\n'), /^ConfigMap.*\nClusterRole cluster-admin: rules\[\d+\] added/);
   });
 
   it('does not blame an earlier change of a selector for a Service that a scaling has emptied', async () => {
@@ -751,7 +761,7 @@ describe('the story of an invented incident', () => {
     cluster.wait(180);
     scale(0);
     emptyEndpoints();
-    assert.match((await story())[0] ?? '', /^Deployment shop\/web: spec.replicas \d+ → 0.*Likely cause/);
+    assert.match((await timeline())[0] ?? '', /^Deployment shop\/web: spec.replicas \d+ → 0.*Likely cause/);
   });
 
   it('takes the warnings of a deleted object as ended', async () => {
@@ -766,7 +776,7 @@ describe('the story of an invented incident', () => {
       firstTimestamp,
       lastTimestamp: cluster.time(),
     });
-    const areOver = async () => (await whatChanged(cluster)).harms.map(({ isOver }) => isOver);
+    const areOver = async () => (await whatChanged(cluster)).problems.map(({ isOver }) => isOver);
     assert.deepEqual(await areOver(), [false]);
     cluster.write(key);
     assert.deepEqual(await areOver(), [true]);
@@ -778,13 +788,13 @@ describe('the story of an invented incident', () => {
       cluster.wait(20);
     }
     cluster.edit(web, 'kubectl-set', ({ spec }) => Object.assign(spec.template.spec.containers[0], { image: 'web:2' }));
-    const lines = (await story()).filter(line => line.startsWith('Deployment shop/web'));
+    const lines = (await timeline()).filter(line => line.startsWith('Deployment shop/web'));
     assert.match(
       lines.join('\n'),
       /^.*web:2 \(by kubectl-set\)\n.*was changed 8 times: spec.replicas 4 → 6 \(by keda\)$/,
     );
     cluster.create('/registry/serviceaccounts/shop/new', 'helm', { kind: 'ServiceAccount' });
-    const kinds = async () => (await story({ isUnfolded: false })).map(line => line.split(' ')[0]);
+    const kinds = async () => (await timeline({ isUnfolded: false })).map(line => line.split(' ')[0]);
     assert.deepEqual(await kinds(), ['Deployment', 'Deployment', 'ServiceAccount']);
     cluster.edit('/registry/minions/worker-2', 'kubelet', ({ status }) =>
       Object.assign(status, { conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: cluster.time() }] }),
@@ -811,7 +821,10 @@ describe('the story of an invented incident', () => {
     const containerStatuses = [{ name: 'web', state: { waiting: { reason: 'CrashLoopBackOff' } } }];
     const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: cluster.time() }];
     cluster.edit(key, 'kubelet', ({ status }) => Object.assign(status, { conditions, containerStatuses }));
-    assert.match((await story({ isUnfolded: false })).join('\n'), /^Deployment shop\/web was restarted.*Trigger of/m);
+    assert.match(
+      (await timeline({ isUnfolded: false })).join('\n'),
+      /^Deployment shop\/web was restarted.*Trigger of/m,
+    );
   });
 
   it('keeps the writes of different clients apart, however many there are', async () => {
@@ -825,7 +838,7 @@ describe('the story of an invented incident', () => {
       cluster.edit(web, manager, ({ spec }) => Object.assign(spec, { replicas }));
       cluster.wait(2);
     }
-    assert.deepEqual((await story()).map(line => line.replace(/.*replicas /, '')).sort(), [
+    assert.deepEqual((await timeline()).map(line => line.replace(/.*replicas /, '')).sort(), [
       '0 → 1 (by helm)',
       '1 → 2 (by kubectl)',
       '2 → 0 (writer not recorded)',
@@ -848,9 +861,9 @@ describe('the story of an invented incident', () => {
     };
     const status = { conditions: [], containerStatuses: [{ name: 'web', state: { terminated } }] };
     cluster.edit(pod, 'kubelet', each => Object.assign(each.status, status));
-    const { harms } = await whatChanged(cluster);
+    const { problems } = await whatChanged(cluster);
     assert.deepEqual(
-      harms.map(({ message }) => message),
+      problems.map(({ message }) => message),
       ['cannot use …, …, … or DB_PASSWORD=…'],
     );
   });
@@ -891,7 +904,7 @@ describe('the story of an invented incident', () => {
         cluster.write(`${key}-${index}`, JSON.stringify(copy));
       }
     }
-    assert.ok((await story({ since: 2n, registries: ['/registry'], focus: Buffer.from(web) })).length > 0);
+    assert.ok((await timeline({ since: 2n, registries: ['/registry'], focus: Buffer.from(web) })).length > 0);
   });
 
   it('is not blind to an object with the label or the owner of a derived one', async () => {
@@ -901,7 +914,7 @@ describe('the story of an invented incident', () => {
     cluster.create('/registry/rolebindings/shop/two', 'b', { kind: 'RoleBinding', metadata: { ownerReferences } });
     const claim = { kind: 'PersistentVolumeClaim', metadata: { ownerReferences } };
     cluster.create('/registry/persistentvolumeclaims/shop/three', 'c', claim);
-    const text = (await story()).join('\n');
+    const text = (await timeline()).join('\n');
     assert.deepEqual(
       [' one ', 'shop/two', 'shop/three'].map(name => text.includes(name)),
       [true, true, false],
@@ -912,15 +925,15 @@ describe('the story of an invented incident', () => {
     const key = '/registry/secrets/shop/odd';
     cluster.create(key, 'a', { kind: 'Secret', spec: {} });
     cluster.create(key, 'a', { kind: 'Secret', spec: { taints: [{ key: 'hush', effect: 'x' }] } });
-    const text = (await story()).join('\n');
+    const text = (await timeline()).join('\n');
     assert.match(text, /spec\.taints added/);
     assert.doesNotMatch(text, /hush/);
   });
 
   it('says that there was only routine only if it has judged every write', async () => {
     const empty = await whatChanged(new WrittenHistory());
-    const source = { name: 'prod', revision: 1n } as Story['source'];
-    const isQuiet = (facts: Partial<Story>) =>
+    const source = { name: 'prod', revision: 1n } as Timeline['source'];
+    const isQuiet = (facts: Partial<Timeline>) =>
       /routine/.test(
         whatChangedView({ ...empty, writes: 1, source, files: [], filters: [], isSinceUnknown: false, ...facts })
           .verdict.sentence,
@@ -953,7 +966,7 @@ describe('the story of an invented incident', () => {
   });
 });
 
-describe('the story of keys outside of Kubernetes', () => {
+describe('the timeline of keys outside of Kubernetes', () => {
   it('groups them by directory and by lease', async () => {
     const history = new WrittenHistory();
     const members = ['/services/a/1', '/locks/a'];

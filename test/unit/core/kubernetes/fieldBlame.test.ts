@@ -159,10 +159,10 @@ describe('the blame of fields', () => {
     ];
     for (const make of cases) {
       const states = [make('hush2222'), make('hush1111')];
-      const stories = [...leafPaths(states[0]?.fields ?? null)].map(path => fieldHistory(states, path));
-      assert.ok(stories.some(story => story?.isSecret && story.periods.length === 2));
+      const timelines = [...leafPaths(states[0]?.fields ?? null)].map(path => fieldHistory(states, path));
+      assert.ok(timelines.some(timeline => timeline?.isSecret && timeline.periods.length === 2));
       assert.doesNotMatch(
-        JSON.stringify(stories, (name, value) => (name === 'first' ? undefined : value)),
+        JSON.stringify(timelines, (name, value) => (name === 'first' ? undefined : value)),
         /hush/,
       );
     }
@@ -170,8 +170,8 @@ describe('the blame of fields', () => {
 
   it('hides a value that has become secret without changing', () => {
     const object = app({ note: 'hush' });
-    const story = fieldHistory([stateOf(object, key, true), stateOf(object)], ['spec', 'note']);
-    assert.deepEqual([story?.isSecret, story?.periods.map(({ shown }) => shown)], [true, [undefined]]);
+    const timeline = fieldHistory([stateOf(object, key, true), stateOf(object)], ['spec', 'note']);
+    assert.deepEqual([timeline?.isSecret, timeline?.periods.map(({ shown }) => shown)], [true, [undefined]]);
   });
 
   it('replaces the field of any line with any value, and nothing else @slow', () => {

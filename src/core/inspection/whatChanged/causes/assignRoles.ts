@@ -1,7 +1,7 @@
-/** Says what each suspect is to a harm. A likely cause is alone in the best class, and that is one of the first two. */
+/** Says what each suspect is to a problem. A likely cause is alone in the best class, and that is one of the first two. */
 
 import { type Change, canPrecede, inOrder, undoes } from '../change';
-import type { Role } from '../changeStory';
+import type { Role } from '../changeTimeline';
 import { riskOf } from '../concern';
 import type { Dependent } from '../dependencies';
 import { findCreation } from './changeConditions';
@@ -9,12 +9,12 @@ import { isRoutine, type Suspect } from './findSuspects';
 import type { ObjectGraph } from './objectGraph';
 import { areWithin, isLongBefore } from './timeOrder';
 
-/** What a change is to one harm. */
+/** What a change is to one problem. */
 export interface Relation extends Partial<Omit<Suspect, 'change'>> {
   readonly change: Change;
   readonly role: Role;
-  readonly harm: Dependent;
-  /** Among the suspects of the harm, from 0. */
+  readonly problem: Dependent;
+  /** Among the suspects of the problem, from 0. */
   readonly place: number;
   readonly trigger?: Change | undefined;
 }
@@ -32,38 +32,38 @@ const [noRisk, lowRisk] = [0.05, 0.1];
 /** @param triggers The changes of the workload and those that have displaced its Pods, in their order. */
 export function assignRoles(
   graph: ObjectGraph,
-  harm: Dependent,
+  problem: Dependent,
   suspects: readonly Suspect[],
   triggers: readonly Change[],
 ): readonly Relation[] {
   const [first] = suspects;
-  const inRole = (role: Role, change: Change | undefined) => (change ? [{ change, role, harm, place: 0 }] : []);
+  const inRole = (role: Role, change: Change | undefined) => (change ? [{ change, role, problem, place: 0 }] : []);
   if (!first || first.evidence === 'nearby') {
     const before = suspects.filter(
-      ({ change }) => riskOf(change) > lowRisk || areWithin(change.moment, harm.start, maxStuckDelay),
+      ({ change }) => riskOf(change) > lowRisk || areWithin(change.moment, problem.start, maxStuckDelay),
     );
     return [
-      ...before.map(({ change }, place): Relation => ({ change, role: 'before', harm, place })),
-      ...inRole('trigger', first && triggers.findLast(each => hasAskedForPods(each, harm))),
+      ...before.map(({ change }, place): Relation => ({ change, role: 'before', problem, place })),
+      ...inRole('trigger', first && triggers.findLast(each => hasAskedForPods(each, problem))),
     ];
   }
-  const trigger = findTrigger(harm, first, triggers);
+  const trigger = findTrigger(problem, first, triggers);
   const isRival = (each: Suspect) =>
     !areTwins(first, each) && each.evidence === first.evidence && !(each.change === trigger && isRoutine(each));
   const isLikely = first.evidence !== 'related' && !first.doubts.includes('later') && !suspects.some(isRival);
   const causes = suspects.flatMap((suspect, place): readonly Relation[] => {
     if (areTwins(first, suspect)) {
-      return [{ ...suspect, role: isLikely ? 'likely' : 'possible', harm, place: 0, trigger }];
+      return [{ ...suspect, role: isLikely ? 'likely' : 'possible', problem, place: 0, trigger }];
     }
     // A rollback of the last change would return to this template, which has not worked either.
     const isEarlierTry = suspect.change.traits.isStuck && suspect.change.id === first.change.id;
     const isOpen = isRival(suspect) || (suspect.evidence !== 'nearby' && (isEarlierTry || isRunnerUp(first, suspect)));
     return suspect.doubts.includes('later') || (place < maxPossible && isOpen)
-      ? [{ ...suspect, role: 'possible', harm, place }]
+      ? [{ ...suspect, role: 'possible', problem, place }]
       : [];
   });
   const repair =
-    harm.end &&
+    problem.end &&
     graph.find(first.change.id)?.changes.find(each => inOrder(each, first.change) > 0 && undoes(each, first.change));
   return [...causes, ...inRole('trigger', trigger), ...inRole('repair', repair)];
 }
@@ -80,19 +80,20 @@ function isRunnerUp(first: Suspect, { doubts }: Suspect): boolean {
   return first.evidence === 'fitting' && !first.through && doubts.join() === 'worked';
 }
 
-/** Returns the later change that has made the harm appear. */
+/** Returns the later change that has made the problem appear. */
 function findTrigger(
-  harm: Dependent,
+  problem: Dependent,
   { change: cause, through, path }: Suspect,
   triggers: readonly Change[],
 ): Change | undefined {
   const isReadAtStart =
-    ['mounts', 'readsVariables', 'runsAs'].includes(path[0]?.edge ?? '') && harm.state?.kind === 'Pod';
-  const created = isReadAtStart ? findCreation(harm) : harm.created;
+    ['mounts', 'readsVariables', 'runsAs'].includes(path[0]?.edge ?? '') && problem.state?.kind === 'Pod';
+  const created = isReadAtStart ? findCreation(problem) : problem.created;
   // If nothing dates the loss of a Pod, every earlier rollout would pass for its trigger.
-  const isDated = (harm.start.time ?? harm.start.revision) !== undefined;
-  const asked = created ?? (isDated && ['notCreated', 'terminating'].includes(harm.symptom) ? harm.start : undefined);
-  if (!asked || through || cause.root === harm.root) {
+  const isDated = (problem.start.time ?? problem.start.revision) !== undefined;
+  const asked =
+    created ?? (isDated && ['notCreated', 'terminating'].includes(problem.symptom) ? problem.start : undefined);
+  if (!asked || through || cause.root === problem.root) {
     return undefined;
   }
   // The real trigger can be compacted.
@@ -109,7 +110,7 @@ function findTrigger(
 }
 
 /** Without a cause, the restart or the scaling that has asked for the failing Pods is the best clue. */
-function hasAskedForPods({ cause, traits, moment }: Change, harm: Dependent): boolean {
-  const asked = harm.symptom === 'notCreated' ? harm.start : findCreation(harm);
+function hasAskedForPods({ cause, traits, moment }: Change, problem: Dependent): boolean {
+  const asked = problem.symptom === 'notCreated' ? problem.start : findCreation(problem);
   return (cause.action === 'restarted' || traits.scaled === 'up') && areWithin(moment, asked, maxPodDelay);
 }

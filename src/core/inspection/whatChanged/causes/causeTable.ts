@@ -4,7 +4,7 @@
  */
 
 import { textAt } from '../../../kubernetes/json';
-import type { EdgeType, EvidenceClass, Symptom } from '../changeStory';
+import type { EdgeType, EvidenceClass, Symptom } from '../changeTimeline';
 import type { Dependent } from '../dependencies';
 import {
   addsLoad,

@@ -4,7 +4,7 @@ import { fieldAt, listAt, numberAt, objectAt, textAt, timeAt } from '../../../ku
 import { quantityNumber } from '../../../kubernetes/protobuf/quantity';
 import { matchesSelector } from '../../../kubernetes/references/selectors';
 import { type Change, canPrecede, type Moment } from '../change';
-import type { CauseAction } from '../changeStory';
+import type { CauseAction } from '../changeTimeline';
 import { isOnlyMetadata, isReload } from '../concern';
 import type { Dependent } from '../dependencies';
 import { sumRequests } from '../objectTraits';
@@ -13,20 +13,20 @@ import { isNamedIn } from './edgeTypes';
 import { areWithin, isLongBefore, measureDelay } from './timeOrder';
 
 export type Edit = Pick<Change, 'cause' | 'traits' | 'moment' | 'size'>;
-export type Condition = (edit: Edit, harm: Dependent) => boolean;
+export type Condition = (edit: Edit, problem: Dependent) => boolean;
 
 export const not =
   (condition: Condition): Condition =>
-  (edit, harm) =>
-    !condition(edit, harm);
+  (edit, problem) =>
+    !condition(edit, problem);
 export const either =
   (...conditions: readonly Condition[]): Condition =>
-  (edit, harm) =>
-    conditions.some(each => each(edit, harm));
+  (edit, problem) =>
+    conditions.some(each => each(edit, problem));
 export const both =
   (...conditions: readonly Condition[]): Condition =>
-  (edit, harm) =>
-    conditions.every(each => each(edit, harm));
+  (edit, problem) =>
+    conditions.every(each => each(edit, problem));
 
 export const was =
   (...actions: readonly CauseAction[]): Condition =>
@@ -70,8 +70,8 @@ export function findCreation({ created, state }: Dependent): Moment {
 }
 
 /** The Pods that fail were created after the change, or not at all. */
-export const isBeforePods: Condition = ({ moment }, harm) =>
-  harm.state?.kind !== 'Pod' || canPrecede(moment, findCreation(harm));
+export const isBeforePods: Condition = ({ moment }, problem) =>
+  problem.state?.kind !== 'Pod' || canPrecede(moment, findCreation(problem));
 export const wereRunning: Condition = (_, { created }) => !created;
 
 /** Its controller has not even tried to create a Pod, so the template is not the reason. */
@@ -105,8 +105,8 @@ export const addsLoad = both(
   ({ size, moment }, { start }) => size >= minLoadPods && areWithin(moment, start, maxLoadDelay),
 );
 
-export const isNamed: Condition = ({ cause: { object }, traits }, harm) =>
-  object !== undefined && isNamedIn(harm, object, traits.aliases);
+export const isNamed: Condition = ({ cause: { object }, traits }, problem) =>
+  object !== undefined && isNamedIn(problem, object, traits.aliases);
 export const isNamedHost: Condition = ({ cause: { object } }, { words, object: own }) =>
   object?.name !== own.name && [...words].some(word => word.split('.')[0] === object?.name);
 
@@ -186,9 +186,9 @@ function checkNodeLabels({ traits }: Edit, { state }: Dependent): readonly boole
 }
 
 /** The scheduler also reports the taints of nodes whose labels rule them out anyway. */
-export const suitsPod: Condition = (edit, harm) => checkNodeLabels(edit, harm)?.includes(true) ?? true;
-export const stillSuitsPod: Condition = (edit, harm) => checkNodeLabels(edit, harm)?.at(-1) === true;
-export const noLongerSuitsPod: Condition = (edit, harm) => checkNodeLabels(edit, harm)?.join() === 'true,false';
+export const suitsPod: Condition = (edit, problem) => checkNodeLabels(edit, problem)?.includes(true) ?? true;
+export const stillSuitsPod: Condition = (edit, problem) => checkNodeLabels(edit, problem)?.at(-1) === true;
+export const noLongerSuitsPod: Condition = (edit, problem) => checkNodeLabels(edit, problem)?.join() === 'true,false';
 
 /** The change can have set or removed a label by which the Pod, its volumes or an admission rule select. */
 export const hasSelectedLabel = both(

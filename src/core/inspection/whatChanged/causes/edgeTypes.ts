@@ -3,23 +3,23 @@
 import { textAt } from '../../../kubernetes/json';
 import { isKnownKind } from '../../../kubernetes/references/objectKinds';
 import { matchesSelector } from '../../../kubernetes/references/selectors';
-import type { EdgeType, StoryObject } from '../changeStory';
+import type { EdgeType, TimelineObject } from '../changeTimeline';
 import { workloadKinds } from '../concern';
 import type { Dependent, Use } from '../dependencies';
 import { includesAccount, type Traits } from '../objectTraits';
 import { jsonOf } from '../writtenObject';
 import type { Vertex } from './vertex';
 
-/** @param harm The one at which the path has begun. */
-type Connects = (from: Vertex, to: Vertex, harm: Dependent) => boolean;
+/** @param problem The one at which the path has begun. */
+type Connects = (from: Vertex, to: Vertex, problem: Dependent) => boolean;
 
 /** An edge leads to ids that an object has, or to all objects of some kinds that meet a condition. */
 type EdgeDefinition =
-  | ((from: Vertex, harm: Dependent) => readonly string[])
+  | ((from: Vertex, problem: Dependent) => readonly string[])
   | { readonly kinds: RegExp; readonly connects: Connects };
 
 function to(kinds: RegExp, ...conditions: readonly Connects[]): EdgeDefinition {
-  return { kinds, connects: (from, other, harm) => conditions.every(each => each(from, other, harm)) };
+  return { kinds, connects: (from, other, problem) => conditions.every(each => each(from, other, problem)) };
 }
 
 function byReference(wanted: Use): EdgeDefinition {
@@ -33,8 +33,8 @@ function collect<T>({ traits }: Vertex, read: (traits: Traits) => readonly T[] |
 const isOther: Connects = (from, other) => from.id !== other.id;
 const sharesNamespace: Connects = ({ object: from }, { object }) =>
   from.namespace === (object.kind === 'Namespace' ? object.name : object.namespace);
-const isInReach: Connects = (from, other, harm) =>
-  sharesNamespace(from, other, harm) || (other.object.namespace === undefined && other.object.kind !== 'Namespace');
+const isInReach: Connects = (from, other, problem) =>
+  sharesNamespace(from, other, problem) || (other.object.namespace === undefined && other.object.kind !== 'Namespace');
 
 /** Returns undefined if the selectors or the labels are unknown, as for an object whose deletion is compacted. */
 function matches(
@@ -54,7 +54,7 @@ const isSelectedBy: Connects = (from, other) => matches(other, from, 'selectors'
 /** A message has the name with the kind: `exceeded quota: compute`, `secret "db" not found`. */
 export function isNamedIn(
   { text, words }: Dependent,
-  { kind, name }: StoryObject,
+  { kind, name }: TimelineObject,
   aliases: readonly string[] = [],
 ): boolean {
   if (!words.has(name) && !aliases.some(each => words.has(each))) {
@@ -70,18 +70,20 @@ const isCalled: Connects = ({ object: own }, { object: { name, namespace } }, { 
 export const networkError = /time(d )?out|connect|unreachable|dial |lookup/i;
 
 /** A policy of other Pods matters only if these can be called: a message is about the network, or a label is also a host name. */
-const guardsPeer: Connects = (from, policy, harm) => {
-  const hosts = [...harm.hosts];
+const guardsPeer: Connects = (from, policy, problem) => {
+  const hosts = [...problem.hosts];
   const labels = jsonOf(collect(policy, each => each.selectors));
-  const isNear = isInReach(from, policy, harm) || hosts.some(host => host.endsWith(`.${policy.object.namespace}`));
+  const isNear = isInReach(from, policy, problem) || hosts.some(host => host.endsWith(`.${policy.object.namespace}`));
   return (
     isNear &&
-    (networkError.test(harm.text) || labels === '[]' || hosts.some(host => labels.includes(`"${host.split('.')[0]}"`)))
+    (networkError.test(problem.text) ||
+      labels === '[]' ||
+      hosts.some(host => labels.includes(`"${host.split('.')[0]}"`)))
   );
 };
 
 /** Returns true for the parts of a cluster that every connection of a Pod depends on. */
-function runsNetwork({ namespace = '', name }: StoryObject): boolean {
+function runsNetwork({ namespace = '', name }: TimelineObject): boolean {
   return /system$|^openshift-|^kube-/.test(namespace) && /dns|kube-proxy|cilium|calico|flannel|ovn|cni/.test(name);
 }
 
@@ -123,7 +125,7 @@ const listWords = (text: string) =>
     .filter(word => word.length > 2 && !commonWords.has(word));
 
 /** Returns true if the name of an object has a distinctive word of a program's name. Nothing records which workload runs a controller. */
-export function resemblesProgram({ name }: StoryObject, program: string): boolean {
+export function resemblesProgram({ name }: TimelineObject, program: string): boolean {
   const own = listWords(name);
   return name === program || listWords(program).some(word => own.includes(word));
 }
@@ -149,9 +151,9 @@ export const edgeTypes: Readonly<Record<EdgeType, EdgeDefinition>> = {
   runsOn: byReference('node'),
   refersTo: byReference('other'),
   preemptedBy: (_, { preemptedBy }) => (preemptedBy ? [preemptedBy] : []),
-  names: to(/^(?!Event$|Pod$|ReplicaSet$|Node$)/, isOther, isInReach, (_, other, harm) =>
+  names: to(/^(?!Event$|Pod$|ReplicaSet$|Node$)/, isOther, isInReach, (_, other, problem) =>
     isNamedIn(
-      harm,
+      problem,
       other.object,
       collect(other, each => each.aliases),
     ),

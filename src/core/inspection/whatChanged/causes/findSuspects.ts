@@ -8,10 +8,10 @@
 import { groupBy } from '../../../base/collections';
 import type { FieldChange } from '../../../kubernetes/diff/lineChanges';
 import { type Change, canPrecede, inOrder, type Moment, undoes } from '../change';
-import { type EvidenceClass, evidenceClasses, type PathStep } from '../changeStory';
+import { type EvidenceClass, evidenceClasses, type PathStep } from '../changeTimeline';
 import { isOnlyMetadata, riskOf } from '../concern';
 import type { Dependent } from '../dependencies';
-import type { StoryFacts } from '../storyFacts';
+import type { TimelineFacts } from '../timelineFacts';
 import { type CauseRow, selectRows } from './causeTable';
 import { closesNode, findCreation, isScaledUp } from './changeConditions';
 import type { ObjectGraph, Reached } from './objectGraph';
@@ -26,7 +26,7 @@ export interface Suspect {
   /** The changed field for which the row applies. */
   readonly field?: FieldChange | undefined;
   readonly doubts: readonly Doubt[];
-  /** Set if it explains a different harm, from which this one follows. */
+  /** Set if it explains a different problem, from which this one follows. */
   readonly through?: Dependent | undefined;
 }
 
@@ -40,7 +40,7 @@ export interface Suspect {
  */
 type Doubt = 'later' | 'replaced' | 'worked' | 'old' | 'minor' | 'narrow';
 
-export interface Findings extends Pick<StoryFacts, 'starts'> {
+export interface Findings extends Pick<TimelineFacts, 'starts'> {
   readonly graph: ObjectGraph;
   readonly changes: readonly Change[];
   readonly firstRenewal: number | undefined;
@@ -49,9 +49,9 @@ export interface Findings extends Pick<StoryFacts, 'starts'> {
 
 const minute = 60_000;
 const maxSuspects = 12;
-/** Through how many other harms a path leads, and how many of them one harm can follow from. */
+/** Through how many other problems a path leads, and how many of them one problem can follow from. */
 const [maxDepth, maxSources] = [3, 5];
-/** How long before a harm a change is still nearby. */
+/** How long before a problem a change is still nearby. */
 const maxNearby = 15 * minute;
 /** Without a probe, a Pod is ready until it crashes. */
 const maxEarlyCrash = minute / 2;
@@ -61,54 +61,56 @@ const minorRisk = 0.2;
 export const rankEvidence = ({ evidence }: Pick<Suspect, 'evidence'>) => evidenceClasses.indexOf(evidence);
 
 interface Source extends Pick<Suspect, 'evidence' | 'path'> {
-  readonly harm: Dependent;
+  readonly problem: Dependent;
 }
 
-/** The changes, and the other harms, that the rows reach from one harm. */
+/** The changes, and the other problems, that the rows reach from one problem. */
 export interface Leads {
   readonly suspects: readonly Suspect[];
   readonly sources: readonly Source[];
 }
 
-export function findLeads(findings: Findings, harm: Dependent): Leads {
-  const follow = findings.graph.from(harm);
+export function findLeads(findings: Findings, problem: Dependent): Leads {
+  const follow = findings.graph.from(problem);
   const suspects: Suspect[] = [];
   const sources: Source[] = [];
-  for (const row of selectRows(harm)) {
+  for (const row of selectRows(problem)) {
     for (const reached of follow(row.route)) {
       const { vertex, path } = reached;
-      for (const change of vertex.changes.filter(each => row.fits?.(each, harm))) {
-        suspects.push(...judgeChange(findings, harm, row, reached, change));
+      for (const change of vertex.changes.filter(each => row.fits?.(each, problem))) {
+        suspects.push(...judgeChange(findings, problem, row, reached, change));
       }
-      for (const other of vertex.harms.filter(each => row.symptoms?.includes(each.symptom) && canLeadTo(each, harm))) {
-        sources.push({ harm: other, evidence: row.evidence, path });
+      for (const other of vertex.problems.filter(
+        each => row.symptoms?.includes(each.symptom) && canLeadTo(each, problem),
+      )) {
+        sources.push({ problem: other, evidence: row.evidence, path });
       }
     }
   }
-  const isConsequence = sources.some(source => explainsFully(source.harm, harm));
+  const isConsequence = sources.some(source => explainsFully(source.problem, problem));
   return {
     suspects: isConsequence ? [] : keepBest(suspects).map(each => traceOrigin(findings, each)),
     sources: sources.sort((a, b) => rankEvidence(a) - rankEvidence(b)).slice(0, maxSources),
   };
 }
 
-/** Returns the suspects of a harm and of those that it follows from, the best first. A path is as weak as its weakest part. */
+/** Returns the suspects of a problem and of those that it follows from, the best first. A path is as weak as its weakest part. */
 export function findSuspects(
   leads: ReadonlyMap<Dependent, Leads>,
-  harm: Dependent,
+  problem: Dependent,
   visited: readonly Dependent[] = [],
 ): readonly Suspect[] {
-  const { suspects = [], sources = [] } = leads.get(harm) ?? {};
+  const { suspects = [], sources = [] } = leads.get(problem) ?? {};
   const inherited = sources
-    .filter(source => visited.length < maxDepth && !visited.includes(source.harm))
+    .filter(source => visited.length < maxDepth && !visited.includes(source.problem))
     .flatMap(source =>
-      findSuspects(leads, source.harm, [...visited, harm])
-        .filter(({ change, evidence }) => evidence !== 'nearby' && canPrecede(change.moment, harm.start))
+      findSuspects(leads, source.problem, [...visited, problem])
+        .filter(({ change, evidence }) => evidence !== 'nearby' && canPrecede(change.moment, problem.start))
         .map(each => ({
           ...each,
           evidence: rankEvidence(source) > rankEvidence(each) ? source.evidence : each.evidence,
           path: [...source.path, ...each.path],
-          through: each.through ?? source.harm,
+          through: each.through ?? source.problem,
         })),
     );
   return keepBest([...suspects, ...inherited]);
@@ -128,7 +130,10 @@ export function preferCommonCauses(
   const doubt = (each: Suspect): Suspect =>
     isStrong(each) && !isCommon(each) ? { ...each, evidence: 'related', doubts: [...each.doubts, 'narrow'] } : each;
   return new Map(
-    [...all].map(([harm, suspects]) => [harm, suspects.some(isCommon) ? keepBest(suspects.map(doubt)) : suspects]),
+    [...all].map(([problem, suspects]) => [
+      problem,
+      suspects.some(isCommon) ? keepBest(suspects.map(doubt)) : suspects,
+    ]),
   );
 }
 
@@ -163,43 +168,43 @@ function explainsFully(ofPods: Dependent, { symptom, start }: Dependent): boolea
     : symptom === 'noEndpoints' && !ofPods.created && canPrecede(ofPods.start, start);
 }
 
-function canLeadTo(other: Dependent, harm: Dependent): boolean {
+function canLeadTo(other: Dependent, problem: Dependent): boolean {
   if (
-    other === harm ||
-    (other.end && isLongBefore(other.end, harm.start, minute)) ||
-    (harm.end && !canPrecede(other.start, harm.end))
+    other === problem ||
+    (other.end && isLongBefore(other.end, problem.start, minute)) ||
+    (problem.end && !canPrecede(other.start, problem.end))
   ) {
     return false;
   }
-  if (harm.symptom === 'preempted') {
-    return !harm.preemptedBy && other.preemptedBy !== undefined;
+  if (problem.symptom === 'preempted') {
+    return !problem.preemptedBy && other.preemptedBy !== undefined;
   }
   // These are noticed before what they wait for.
   const isWaiting =
-    ['noEndpoints', 'terminating', 'notEvicted', 'warning'].includes(harm.symptom) || other.symptom === 'waiting';
-  return isWaiting || canPrecede(other.start, harm.start);
+    ['noEndpoints', 'terminating', 'notEvicted', 'warning'].includes(problem.symptom) || other.symptom === 'waiting';
+  return isWaiting || canPrecede(other.start, problem.start);
 }
 
 /** Returns no suspect if the order of events rules the change out. */
 function judgeChange(
   findings: Findings,
-  harm: Dependent,
+  problem: Dependent,
   row: CauseRow,
   { vertex, path }: Reached,
   change: Change,
 ): readonly Suspect[] {
-  const order = findOrder(findInterval(change, findings.firstRenewal), harm.start);
+  const order = findOrder(findInterval(change, findings.firstRenewal), problem.start);
   if (row.evidence === 'nearby') {
-    const isNear = order === 'before' && !change.origin && !isLongBefore(change.moment, harm.start, maxNearby);
+    const isNear = order === 'before' && !change.origin && !isLongBefore(change.moment, problem.start, maxNearby);
     return isNear ? [{ change, evidence: 'nearby', path, doubts: [] }] : [];
   }
   const successors = vertex.changes.filter(other => inOrder(other, change) > 0 && supersedes(other, change));
   // The scheduler keeps trying, so a node that was closed later also keeps the Pod waiting.
   const isObstacle =
-    harm.symptom === 'unschedulable' &&
-    !harm.end &&
+    problem.symptom === 'unschedulable' &&
+    !problem.end &&
     row.evidence !== 'related' &&
-    closesNode(change, harm) &&
+    closesNode(change, problem) &&
     successors.length === 0;
   const isLater = order === 'after' || (order === 'around' && change.cause.isVague === true);
   // An audit log would have the earlier request itself.
@@ -211,21 +216,21 @@ function judgeChange(
   const doubts = (
     [
       isLater && 'later',
-      (successors.some(other => findOrder(findInterval(other, findings.firstRenewal), harm.start) !== 'after') ||
+      (successors.some(other => findOrder(findInterval(other, findings.firstRenewal), problem.start) !== 'after') ||
         change.isUndone ||
-        (change.cause.existsAgain && !harm.end && !isNamed)) &&
+        (change.cause.existsAgain && !problem.end && !isNamed)) &&
         'replaced',
-      (!isNamed || (change.id === harm.root && harm.symptom !== 'memory')) &&
-        hasWorked(findings, change, harm) &&
+      (!isNamed || (change.id === problem.root && problem.symptom !== 'memory')) &&
+        hasWorked(findings, change, problem) &&
         'worked',
-      isOld(change, harm) && 'old',
+      isOld(change, problem) && 'old',
       !isNamed && change.cause.action === 'changed' && !change.origin && riskOf(change) === minorRisk && 'minor',
     ] as const
   ).flatMap(each => each || []);
   const evidence = order === 'after' ? 'related' : (evidenceClasses[rankEvidence(row) + doubts.length] ?? 'nearby');
   const { cause, traits, moment, size } = change;
   const field = cause.fields.find(each =>
-    row.fits?.({ cause: { ...cause, fields: [each] }, traits, moment, size }, harm),
+    row.fits?.({ cause: { ...cause, fields: [each] }, traits, moment, size }, problem),
   );
   return [{ change, evidence, path, field, doubts }];
 }
@@ -243,22 +248,22 @@ function supersedes(later: Change, earlier: Change): boolean {
   return undoes(later, earlier) || (earlier.cause.action === 'created' && riskOf(later) > minorRisk);
 }
 
-function hasWorked(findings: Findings, change: Change, harm: Dependent): boolean {
-  const isOfStart = ['image', 'configuration', 'crash', 'memory', 'notReady', 'notCreated'].includes(harm.symptom);
+function hasWorked(findings: Findings, change: Change, problem: Dependent): boolean {
+  const isOfStart = ['image', 'configuration', 'crash', 'memory', 'notReady', 'notCreated'].includes(problem.symptom);
   const { action, isVague, object } = change.cause;
   // A Pod can be ready before its first call, and the first Pods fit into a quota that the last ones exceed.
   const actsLater =
-    (!harm.created && /Policy$|Role|^Service$/.test(object?.kind ?? '')) || harm.text.includes('exceeded quota');
+    (!problem.created && /Policy$|Role|^Service$/.test(object?.kind ?? '')) || problem.text.includes('exceeded quota');
   if (action === 'missing' || actsLater || !(isOfStart || (isVague && isOnlyMetadata(change)))) {
     return false;
   }
-  const { time } = harm.start;
-  const isEarlyCrash = harm.symptom === 'crash' && areWithin(findCreation(harm), harm.start, maxEarlyCrash);
+  const { time } = problem.start;
+  const isEarlyCrash = problem.symptom === 'crash' && areWithin(findCreation(problem), problem.start, maxEarlyCrash);
   return hasStarted(
     findings,
     change,
-    harm.root,
-    isEarlyCrash ? (harm.created ?? { time: time && time - maxEarlyCrash }) : harm.start,
+    problem.root,
+    isEarlyCrash ? (problem.created ?? { time: time && time - maxEarlyCrash }) : problem.start,
   );
 }
 
@@ -273,7 +278,7 @@ function isOld({ cause, moment, id }: Change, { symptom, created, start, root }:
 
 /** Returns true if a Pod of a workload has started since a change, and was ready before a moment. */
 export function hasStarted(
-  { starts }: Pick<StoryFacts, 'starts'>,
+  { starts }: Pick<TimelineFacts, 'starts'>,
   { moment, root, traits }: Change,
   of = root,
   before?: Moment,

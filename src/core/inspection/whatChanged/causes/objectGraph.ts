@@ -2,9 +2,9 @@
 
 import { textAt } from '../../../kubernetes/json';
 import { type Change, inOrder } from '../change';
-import type { EdgeType, PathStep, StoryObject } from '../changeStory';
+import type { EdgeType, PathStep, TimelineObject } from '../changeTimeline';
 import type { Dependent, ReadObject } from '../dependencies';
-import { maxName } from '../storyFacts';
+import { maxName } from '../timelineFacts';
 import { edgeTypes } from './edgeTypes';
 import type { Vertex } from './vertex';
 
@@ -25,15 +25,15 @@ export class ObjectGraph {
   private readonly vertices = new Map<string, Vertex>();
   private readonly byKinds = new Map<RegExp, readonly Vertex[]>();
 
-  constructor(changes: readonly Change[], harms: readonly Dependent[]) {
+  constructor(changes: readonly Change[], problems: readonly Dependent[]) {
     for (const change of changes.toSorted(inOrder)) {
       const vertex = change.cause.object && this.add(change.id, change.cause.object);
       vertex?.changes.push(change);
       vertex?.traits.push(change.traits);
     }
-    for (const harm of harms) {
-      this.add(harm.root, harm.object).harms.push(harm);
-      for (const read of [harm.own, ...harm.surroundings]) {
+    for (const problem of problems) {
+      this.add(problem.root, problem.object).problems.push(problem);
+      for (const read of [problem.own, ...problem.surroundings]) {
         this.addState(read);
       }
     }
@@ -48,8 +48,8 @@ export class ObjectGraph {
   }
 
   /** Returns a function that follows routes from the unhealthy object, as it was when it failed. */
-  from(harm: Dependent): (route: Route) => readonly Reached[] {
-    const { own, state, object } = harm;
+  from(problem: Dependent): (route: Route) => readonly Reached[] {
+    const { own, state, object } = problem;
     const name = state?.kind === 'Pod' ? textAt(state, 'metadata', 'name')?.slice(0, maxName) : undefined;
     const shown = name ? { ...object, kind: 'Pod', name } : object;
     const start = {
@@ -58,7 +58,7 @@ export class ObjectGraph {
       traits: [own.traits],
       references: new Map(own.references),
       changes: [],
-      harms: [],
+      problems: [],
     };
     const known = new Map<string, readonly Reached[]>([['', [{ vertex: start, path: [] }]]]);
     const follow = (route: Route): readonly Reached[] => {
@@ -68,20 +68,22 @@ export class ObjectGraph {
         known.get(id) ??
         follow(route.slice(0, -1))
           .slice(0, maxBranches)
-          .flatMap(from => edges.flatMap(edge => this.step(from, edge, harm)));
+          .flatMap(from => edges.flatMap(edge => this.step(from, edge, problem)));
       known.set(id, found);
       return found;
     };
     return follow;
   }
 
-  private step({ vertex: from, path }: Reached, edge: EdgeType, harm: Dependent): readonly Reached[] {
+  private step({ vertex: from, path }: Reached, edge: EdgeType, problem: Dependent): readonly Reached[] {
     const type = edgeTypes[edge];
-    const prefix = `${harm.registry} `;
+    const prefix = `${problem.registry} `;
     const ends =
       typeof type === 'function'
-        ? type(from, harm).flatMap(id => this.find(id) ?? [])
-        : this.listKinds(type.kinds).filter(other => other.id.startsWith(prefix) && type.connects(from, other, harm));
+        ? type(from, problem).flatMap(id => this.find(id) ?? [])
+        : this.listKinds(type.kinds).filter(
+            other => other.id.startsWith(prefix) && type.connects(from, other, problem),
+          );
     return ends.map(vertex => ({ vertex, path: [...path, { from: from.object, edge, to: vertex.object }] }));
   }
 
@@ -100,8 +102,8 @@ export class ObjectGraph {
     }
   }
 
-  private add(id: string, object: StoryObject): Vertex {
-    const vertex = this.find(id) ?? { id, object, traits: [], references: new Map(), changes: [], harms: [] };
+  private add(id: string, object: TimelineObject): Vertex {
+    const vertex = this.find(id) ?? { id, object, traits: [], references: new Map(), changes: [], problems: [] };
     this.vertices.set(id, vertex);
     return vertex;
   }

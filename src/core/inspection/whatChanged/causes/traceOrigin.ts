@@ -3,7 +3,7 @@
 import type { FieldChange } from '../../../kubernetes/diff/lineChanges';
 import type { Moment } from '../change';
 import { type Change, canPrecede } from '../change';
-import type { PathStep } from '../changeStory';
+import type { PathStep } from '../changeTimeline';
 import { isOnlyMetadata, personalWriter, systemWriter } from '../concern';
 import { resemblesProgram } from './edgeTypes';
 import type { ObjectGraph } from './objectGraph';

@@ -1,5 +1,5 @@
 import type { Change } from '../change';
-import type { StoryObject } from '../changeStory';
+import type { TimelineObject } from '../changeTimeline';
 import type { Dependent, Use } from '../dependencies';
 import type { Traits } from '../objectTraits';
 
@@ -7,12 +7,12 @@ import type { Traits } from '../objectTraits';
 export interface Vertex {
   /** See `idOf`. */
   readonly id: string;
-  readonly object: StoryObject;
+  readonly object: TimelineObject;
   /** Of each state that is known. An edge exists if it did in any of them. */
   readonly traits: Traits[];
   /** The objects that its fields name, by their ids. */
   readonly references: Map<string, Use>;
   /** In their order, with those that a controller has made because of a different change. */
   readonly changes: Change[];
-  readonly harms: Dependent[];
+  readonly problems: Dependent[];
 }

@@ -7,7 +7,7 @@ import { textOfReport } from '../../../src/report/writers/reportText';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { sourceOver } from '../../support/sources';
 
-describe('the story of a cluster', () => {
+describe('the timeline of a cluster', () => {
   let etcd: RunningEtcd;
   before(async () => {
     etcd = await startEtcd();
@@ -18,7 +18,7 @@ describe('the story of a cluster', () => {
     const store = await openEtcd({ endpoints: etcd.endpoints });
     try {
       const source = sourceOver(store);
-      const storyOf = async (since: string) =>
+      const readRecording = async (since: string) =>
         textOfReport(whatChangedCapability.report(await whatChangedCapability.run(source, { since }, {})));
       const [lease = ''] = /[0-9a-f]{16}/.exec(await etcd.etcdctl(['lease', 'grant', '600'])) ?? [];
       await store.put(bytesFromText('/config/mode'), bytesFromText('slow'));
@@ -28,10 +28,10 @@ describe('the story of a cluster', () => {
       await etcd.etcdctl(['compact', String(revision)]);
       await store.put(bytesFromText('/config/mode'), bytesFromText('fast'));
       await etcd.etcdctl(['lease', 'revoke', lease]);
-      const story = await storyOf('1');
-      assert.match(story, /before revision 3 is compacted/);
-      assert.match(story, new RegExp(`/config/mode: slow → fast.+/services/a was deleted; its lease ${lease}`, 's'));
-      assert.match(await storyOf('3h'), /The known history begins later.+slow → fast/s);
+      const timeline = await readRecording('1');
+      assert.match(timeline, /before revision 3 is compacted/);
+      assert.match(timeline, new RegExp(`/config/mode: slow → fast.+/services/a was deleted; its lease ${lease}`, 's'));
+      assert.match(await readRecording('3h'), /The known history begins later.+slow → fast/s);
     } finally {
       store.close();
     }

@@ -1,4 +1,4 @@
-/** Replays a log and tells its story, in a process with its own memory: `node storyOnce.js FOLDER`. Prints one line of JSON. */
+/** Replays a log and tells its timeline, in a process with its own memory: `node timelineOnce.js FOLDER`. Prints one line of JSON. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../support/repositoryRoot';
@@ -18,12 +18,12 @@ async function measure(folder = ''): Promise<object> {
   const log = await core.openWriteAheadLog(folder);
   const [replayMegabytes, replayed] = [peakMegabytes() - before, performance.now()];
   const { lines, writes } = await core.whatChanged(log);
-  const story = performance.now() - replayed;
+  const timeline = performance.now() - replayed;
   await log.close();
   if (!lines.some(({ cause }) => cause.fields.some(({ path }) => path.endsWith('.image')))) {
-    throw new Error('The story has no rollout');
+    throw new Error('The timeline has no rollout');
   }
-  return { writes, replay: replayed - start, story, replayMegabytes, megabytes: peakMegabytes() - before };
+  return { writes, replay: replayed - start, timeline, replayMegabytes, megabytes: peakMegabytes() - before };
 }
 
 measure(...process.argv.slice(2)).then(

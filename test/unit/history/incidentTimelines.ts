@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { RunContext } from '../../../src/capabilities/capability';
-import { type Story, type StoryInput, whatChangedCapability } from '../../../src/capabilities/history';
+import { type Timeline, type TimelineInput, whatChangedCapability } from '../../../src/capabilities/history';
 import type { Source } from '../../../src/capabilities/source';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { textOfReport } from '../../../src/report/writers/reportText';
@@ -9,8 +9,8 @@ import { openFileSource } from '../../../src/sources/openFileSource';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
 export const pathOf = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', name);
-export const textOf = (story: Story) => textOfReport(whatChangedCapability.report(story));
-export const keysOf = ({ lines }: Story, role: string) =>
+export const textOf = (timeline: Timeline) => textOfReport(whatChangedCapability.report(timeline));
+export const keysOf = ({ lines }: Timeline, role: string) =>
   lines.filter(line => line.role === role).map(({ cause }) => keyText(cause.key).replace('/registry/', ''));
 export const audited = (name: string): RunContext => ({
   auditLog: openAuditLog([pathOf(name)], new AbortController().signal),
@@ -21,5 +21,5 @@ export async function withSource<T>(path: string, use: (source: Source) => Promi
   return use(source).finally(() => source.close());
 }
 
-export const storyOf = (name: string, input: StoryInput, context: RunContext = {}) =>
+export const readRecording = (name: string, input: TimelineInput, context: RunContext = {}) =>
   withSource(pathOf(name), source => whatChangedCapability.run(source, input, context));

@@ -14,7 +14,7 @@ import { panelPage } from '../support/panel';
 import { enterPath, pick, runCommand } from '../support/quickInput';
 import { chooseFromContextMenu, openViewContainer, revealRow, treeRow } from '../support/tree';
 
-describe('the story of a rollout that failed', () => {
+describe('the timeline of a rollout that failed', () => {
   let etcd: RunningEtcd;
 
   before(async function () {
@@ -36,7 +36,7 @@ describe('the story of a rollout that failed', () => {
   const panel = () => panelPage(workbench().page);
   const cause = /Deployment shop\/web: .*web:1\.9\.0-rc1 \(by argocd-controller\)/;
 
-  it('names the harm and its cause, also for one object', async () => {
+  it('names the problem and its cause, also for one object', async () => {
     const { page, screenshot } = workbench();
     await openViewContainer(page, 'etcd');
     await treeRow(page, 'leases').waitFor();

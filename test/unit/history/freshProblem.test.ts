@@ -10,18 +10,18 @@ describe('an incident that is only seconds old @slow', () => {
   };
 
   it('leads from refused Pods to the parameters of the admission policy', async () => {
-    const story = await run('policy-parameter', '07:22:44', 'changes');
-    assert.match(story, /First\n.*ConfigMap policy\/registries.*\n.*Likely cause/);
-    assert.doesNotMatch(story, /has ended/);
+    const timeline = await run('policy-parameter', '07:22:44', 'changes');
+    assert.match(timeline, /First\n.*ConfigMap policy\/registries.*\n.*Likely cause/);
+    assert.doesNotMatch(timeline, /has ended/);
   });
 
-  it('does not call a waiting rollout healthy, and omits harm from before the span', async () => {
-    const story = await run('compacted-probe', '07:23:28', 'changes');
-    assert.match(story, /First\n.*Deployment video\/app.*\/readyz/);
-    assert.doesNotMatch(story, /FailedCreate/);
+  it('does not call a waiting rollout healthy, and omits problem from before the span', async () => {
+    const timeline = await run('compacted-probe', '07:23:28', 'changes');
+    assert.match(timeline, /First\n.*Deployment video\/app.*\/readyz/);
+    assert.doesNotMatch(timeline, /FailedCreate/);
   });
 
-  it('lists the autoscaler of an object that shows no harm', async () => {
+  it('lists the autoscaler of an object that shows no problem', async () => {
     assert.match(await run('policy-parameter', '07:21:48', 'why', 'deploy/app', '-n', 'feed'), /maxReplicas 12 → 1/);
   });
 });

@@ -1,7 +1,7 @@
 import type { RevisionClock } from '../../keyspace/history/revisionClock';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { timeAt } from '../../kubernetes/json';
-import type { StoryLine } from './changeStory';
+import type { TimelineLine } from './changeTimeline';
 import { objectIn, without } from './writtenObject';
 
 /** The first 2,000 renewals are decoded, and then every 256th. */
@@ -20,7 +20,7 @@ export interface RenewalsAround {
  * Estimates the times of writes during a pass. etcd stores no times, but Kubernetes writes the current time into its Leases every few
  * seconds.
  */
-export class StoryClock {
+export class TimelineClock {
   /** The time of the first renewal in the span. */
   first: number | undefined;
   private time: number | undefined;
@@ -86,7 +86,7 @@ export class StoryClock {
     revision: bigint,
     around: RenewalsAround,
     estimate: number | undefined,
-  ): Pick<StoryLine, 'time' | 'notBefore' | 'notAfter'> {
+  ): Pick<TimelineLine, 'time' | 'notBefore' | 'notAfter'> {
     const { from, to } = this.spanOf(revision, around);
     if (from === undefined || to === undefined || to - from > maxSpan) {
       return { time: undefined, notBefore: from, notAfter: to };

@@ -1,4 +1,4 @@
-/** What one pass over the writes has found: changes, harm, and what is known about each key. All of it has a size limit. */
+/** What one pass over the writes has found: changes, problems, and what is known about each key. All of it has a size limit. */
 
 import { LRUCache } from 'lru-cache';
 import { bytesFromText } from '../../base/bytes';
@@ -18,10 +18,17 @@ import { describeGroupedKey, objectOfKey } from '../../kubernetes/registryObject
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../kubernetes/search/objectQuery';
 import { Change, elapsed, type Moment, periodicTimes } from './change';
-import type { CauseAction, RoutineKind, StoryCause, StoryObject, StoryOptions, Symptom } from './changeStory';
+import type {
+  CauseAction,
+  RoutineKind,
+  Symptom,
+  TimelineCause,
+  TimelineObject,
+  TimelineOptions,
+} from './changeTimeline';
 import { concernOf } from './concern';
 import type { Traits } from './objectTraits';
-import { StoryClock } from './storyClock';
+import { TimelineClock } from './timelineClock';
 
 export type Place = RegistryKey & { readonly name: string; readonly registry: string };
 
@@ -40,7 +47,7 @@ export function placeOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Place | un
 export interface Subject {
   /** Undefined outside of Kubernetes. */
   readonly place: Place | undefined;
-  readonly take: (facts: StoryFacts, subject: Subject, write: Write) => void;
+  readonly take: (facts: TimelineFacts, subject: Subject, write: Write) => void;
   /** The number of writes since `burstStart`. */
   burst: number;
   burstStart: number | undefined;
@@ -57,7 +64,7 @@ export interface Subject {
   /** Its etcd lease, if a write has shown it. */
   lease?: bigint | undefined;
   /** What is wrong with it now. */
-  harm?: Harm | undefined;
+  problem?: ObjectProblem | undefined;
   /** For a Pod that has not been ready yet: its workload and its creation. */
   starting?: { readonly root: string; readonly created: Moment } | undefined;
   /** When its deletion was requested, or anything but its status was last written. */
@@ -78,11 +85,11 @@ export interface Sample {
 }
 
 /** Something that is or was wrong with one workload, or with one other object. */
-export interface Harm {
+export interface ObjectProblem {
   /** The id of `object`. */
   readonly root: string;
   readonly registry: string;
-  readonly object: StoryObject;
+  readonly object: TimelineObject;
   symptom: Symptom;
   /** The first of the affected objects, such as a Pod. */
   readonly sample: Sample;
@@ -98,7 +105,7 @@ export interface Harm {
   reason?: string | undefined;
   /** As Kubernetes has written them. They can quote secrets. */
   readonly messages: string[];
-  /** The ids of other objects that a question about this harm can name. */
+  /** The ids of other objects that a question about this problem can name. */
   readonly alsoOf?: readonly string[];
   /** The Pod that has preempted these. */
   preemptor?: Sample | undefined;
@@ -111,10 +118,10 @@ export interface Harm {
 /** The Events with one reason about one object. */
 export interface Warning {
   readonly registry: string;
-  readonly about: StoryObject;
+  readonly about: TimelineObject;
   readonly reason: string;
   readonly message: string;
-  readonly related: StoryObject | undefined;
+  readonly related: TimelineObject | undefined;
   readonly revision: bigint;
   first: Moment;
   last: Moment;
@@ -127,7 +134,7 @@ export interface Mark {
   removals: number;
 }
 
-export interface Opening extends Partial<Omit<StoryCause, 'key' | 'object'>> {
+export interface Opening extends Partial<Omit<TimelineCause, 'key' | 'object'>> {
   readonly action: CauseAction;
   readonly kind?: string | undefined;
   /** The time that the write itself has recorded. */
@@ -153,8 +160,8 @@ const maxFields = 8;
 export const maxName = 253;
 const mebibyte = 1024 * 1024;
 
-export class StoryFacts {
-  readonly clock: StoryClock;
+export class TimelineFacts {
+  readonly clock: TimelineClock;
   readonly routine: Record<RoutineKind, number> = { leases: 0, events: 0, status: 0, bookkeeping: 0, unread: 0 };
   readonly subjects = createCache<Subject>(32 * mebibyte);
   /** `marks` has the objects that a change has affected, and `touched` those whose dependents it has. Both are keyed by {@link idOf}. */
@@ -166,15 +173,15 @@ export class StoryFacts {
   readonly displaced = createCache<Change>(2 * mebibyte);
   /** The last Pods of each workload that became ready. */
   readonly starts = createCache<readonly { readonly created: Moment; readonly ready: Moment }[]>(4 * mebibyte);
-  /** The objects whose last state shows whether they are unwell, by the id of their keys. */
+  /** The objects whose last state shows whether they are unhealthy, by the id of their keys. */
   readonly unsettled = new Map<string, { readonly subject: Subject; write: Write }>();
-  /** The workloads that wait for Pods at the end of the span, too briefly to call it harm: for how many milliseconds. */
+  /** The workloads that wait for Pods at the end of the span, too briefly to call it a problem: for how many milliseconds. */
   readonly pending = createCache<number>(2 * mebibyte);
   /** When a ReplicaSet or a StatefulSet has last lost a Pod. */
   readonly podRemovals = createCache<Moment>(2 * mebibyte);
-  readonly harms: Harm[] = [];
+  readonly problems: ObjectProblem[] = [];
   /** By root and symptom. */
-  readonly lastHarms = new Map<string, Harm>();
+  readonly lastProblems = new Map<string, ObjectProblem>();
   readonly warnings = new Map<string, Warning>();
   /** The Leases of Kubernetes itself that exist, by the id of their keys. */
   readonly leases = new Map<string, Subject>();
@@ -188,9 +195,9 @@ export class StoryFacts {
   since = 0n;
   /** The last renewal by a part of the control plane. The clock of any worker can be ahead of it. */
   controlPlaneTime = 0;
-  /** The number of changes that match the filters, but were dropped for more important ones; and that of such harms. */
+  /** The number of changes that match the filters, but were dropped for more important ones; and that of such problems. */
   pruned = 0;
-  prunedHarms = 0;
+  prunedProblems = 0;
   private readonly groups = createCache<{ readonly change: Change; readonly count: number }>(2 * mebibyte);
   /** The filter by resource. */
   private readonly type: KindReading | undefined;
@@ -198,9 +205,9 @@ export class StoryFacts {
 
   constructor(
     readonly source: WriteHistory,
-    readonly options: StoryOptions,
+    readonly options: TimelineOptions,
   ) {
-    this.clock = new StoryClock(source.clock);
+    this.clock = new TimelineClock(source.clock);
     this.type = parseObjectQuery(options.resource ?? '').readings[0];
   }
 
@@ -395,18 +402,18 @@ export function kindOfReference(reference: JsonValue | undefined): string | unde
 }
 
 /** Returns an id from the kind, the namespace and the name, which is all that a reference to an object has. */
-export function idOf(registry: string, { kind, namespace = '', name }: StoryObject): string {
+export function idOf(registry: string, { kind, namespace = '', name }: TimelineObject): string {
   return `${registry} ${kind} ${namespace} ${name}`;
 }
 
-export function nameObject(state: JsonObject): StoryObject {
+export function nameObject(state: JsonObject): TimelineObject {
   const [name = '', namespace] = ['name', 'namespace'].map(
     field => textAt(state, 'metadata', field)?.slice(0, maxName) || undefined,
   );
   return { kind: kindOfReference(state) ?? '', namespace, name };
 }
 
-export function keyOf(registry: string, object: StoryObject): Uint8Array | undefined {
+export function keyOf(registry: string, object: TimelineObject): Uint8Array | undefined {
   const [path] = placesOf(object).paths;
   return path === undefined ? undefined : bytesFromText(`${registry}/${path}`);
 }
@@ -420,7 +427,7 @@ export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
  * Returns the workload that people know a Pod, a ReplicaSet or a Job by, the Service of an EndpointSlice, and any other object itself.
  * Controllers name a ReplicaSet after its Deployment and its template hash, and a Job after its CronJob and the minutes since 1970.
  */
-export function rootOf({ namespace, name }: Place, kind: string, object: JsonObject | undefined): StoryObject {
+export function rootOf({ namespace, name }: Place, kind: string, object: JsonObject | undefined): TimelineObject {
   const ownerKind = kindOfReference(ownerOf(object));
   const owner = textAt(ownerOf(object), 'name')?.slice(0, maxName);
   if (!ownerKind || !owner || ownerKind === 'Node' || !/^(Pod|ReplicaSet|Job|EndpointSlice)$/.test(kind)) {

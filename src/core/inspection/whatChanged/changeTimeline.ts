@@ -3,20 +3,20 @@ import type { ReadWrites, Write, WriteSpan } from '../../keyspace/history/writeH
 import type { AuditLog, FoundUser } from '../../kubernetes/audit/auditLog';
 import type { FieldChange } from '../../kubernetes/diff';
 
-export interface StoryOptions extends WriteSpan {
+export interface TimelineOptions extends WriteSpan {
   /** Returns false for the keys with the prefix that are to be ignored. */
   readonly includes?: (key: Uint8Array) => boolean;
   /** The maximum number of lines. By default 10, or fewer if the cause is clear. A stopped controller and later values of listed fields are added. */
   readonly limit?: number | undefined;
   /** True if the changes that left no recorded trouble are lines too. */
   readonly isUnfolded?: boolean | undefined;
-  /** A filter keeps the lines that have a matching write or have harmed a matching object, wherever their cause is. */
+  /** A filter keeps the lines that have a matching write or have affected a matching object, wherever their cause is. */
   readonly namespace?: string | undefined;
   /** A resource, such as `deployments` or `deployments.apps`. */
   readonly resource?: string | undefined;
   /** A part of the name of a field manager or a user. */
   readonly writer?: string | undefined;
-  /** The key of an object. Only its harm is explained, and only changes of what it depends on are listed. */
+  /** The key of an object. Only its problem is explained, and only changes of what it depends on are listed. */
   readonly focus?: Uint8Array | undefined;
   /**
    * The start of the span in milliseconds since 1970, if no revision is known for it. Without this and `since`, the span begins an hour
@@ -60,17 +60,17 @@ export type CauseAction =
   /** All keys with one etcd lease were deleted together. */
   | 'leaseEnded';
 
-export interface StoryObject {
+export interface TimelineObject {
   readonly kind: string;
   readonly namespace?: string | undefined;
   readonly name: string;
 }
 
-export interface StoryCause {
+export interface TimelineCause {
   readonly key: Uint8Array;
   readonly action: CauseAction;
   /** Absent for a key outside of Kubernetes. */
-  readonly object?: StoryObject;
+  readonly object?: TimelineObject;
   /** The field manager that the write recorded. A deletion records none. */
   readonly writer?: string | undefined;
   /** If two states are compared: the manager of all changed fields. If they differ, each field names its own. */
@@ -93,12 +93,12 @@ export interface StoryCause {
   /** Whether a deleted object exists at the end of the span. */
   existsAgain?: boolean | undefined;
   /** An object that still refers to this one, which does not exist. */
-  neededBy?: StoryObject | undefined;
+  neededBy?: TimelineObject | undefined;
   /** The types for which a NetworkPolicy has no rule, or a target port of a Service that none of its Pods declares. */
   trafficRisk?: { readonly denies: readonly string[] } | { readonly undeclaredPort: number } | undefined;
 }
 
-export interface StoryEffect {
+export interface TimelineEffect {
   /** The objects that share the line of a change, as `namespace/name`; absent if there are many. */
   readonly names?: readonly string[];
   /** A kind such as `Pod`; empty for keys outside of Kubernetes. */
@@ -134,10 +134,10 @@ export type Symptom =
   /** A condition or a Warning event of any other object. */
   | 'warning';
 
-export interface StoryHarm {
-  /** Of the workload, if its Pods are unwell. */
+export interface TimelineProblem {
+  /** Of the workload, if its Pods are unhealthy. */
   readonly key: Uint8Array;
-  readonly object: StoryObject;
+  readonly object: TimelineObject;
   readonly symptom: Symptom;
   /** The number of Pods that are affected or missing; 0 for other objects. */
   readonly pods: number;
@@ -186,10 +186,10 @@ export type EdgeType =
   | 'near';
 
 export interface PathStep {
-  readonly from: StoryObject;
+  readonly from: TimelineObject;
   /** `writtenFor` leads from the write of a controller to the change that it has carried out. `writtenAfter` only infers that. */
   readonly edge: EdgeType | 'writtenFor' | 'writtenAfter';
-  readonly to: StoryObject;
+  readonly to: TimelineObject;
 }
 
 /**
@@ -202,12 +202,12 @@ export interface PathStep {
 export const evidenceClasses = ['named', 'fitting', 'related', 'nearby'] as const;
 export type EvidenceClass = (typeof evidenceClasses)[number];
 
-/** What a change is to the harm of the story. All of these are inferred: etcd records no causes. */
+/** What a change is to the problem of the timeline. All of these are inferred: etcd records no causes. */
 export type Role = 'likely' | 'possible' | 'trigger' | 'repair' | 'before';
 
-export type StoryWrite = Pick<Write, 'key' | 'revision' | 'action'>;
+export type TimelineWrite = Pick<Write, 'key' | 'revision' | 'action'>;
 
-export interface StoryLine {
+export interface TimelineLine {
   /** When it began, in milliseconds since 1970; absent if unknown. */
   readonly time?: number | undefined;
   /** If `time` is absent: its bounds, as far as they are known. */
@@ -219,37 +219,37 @@ export interface StoryLine {
   readonly duration?: number | undefined;
   /** With `isRecorded`, and if two states are compared: a revision at which the key can be read, not that of the write. */
   readonly revision: bigint;
-  readonly cause: StoryCause;
+  readonly cause: TimelineCause;
   /** How often the cause happened. */
   readonly times: number;
   readonly role?: Role | undefined;
-  /** For a cause: the path to it from the first of its harms, and the changed field that fits. */
+  /** For a cause: the path to it from the first of its problems, and the changed field that fits. */
   readonly evidence?: EvidenceClass | undefined;
   readonly path?: readonly PathStep[] | undefined;
   readonly field?: FieldChange | undefined;
-  /** Set if `path` leads through a different harm, from which its own ones follow. */
-  readonly through?: StoryHarm | undefined;
-  /** The harms for which it has its role, the worst first. */
-  readonly harms: readonly StoryHarm[];
-  /** The later change that made the harm appear. */
-  readonly trigger?: Pick<StoryLine, 'cause' | 'time' | 'isTimeExact'> | undefined;
-  readonly effects: readonly StoryEffect[];
+  /** Set if `path` leads through a different problem, from which its own ones follow. */
+  readonly through?: TimelineProblem | undefined;
+  /** The problems for which it has its role, the worst first. */
+  readonly problems: readonly TimelineProblem[];
+  /** The later change that made the problem appear. */
+  readonly trigger?: Pick<TimelineLine, 'cause' | 'time' | 'isTimeExact'> | undefined;
+  readonly effects: readonly TimelineEffect[];
   readonly writes: number;
-  readonly firstWrites: readonly StoryWrite[];
+  readonly firstWrites: readonly TimelineWrite[];
 }
 
 /** The kinds of writes that belong to no line. `unread` means that the source lacks a value that is needed to classify the write. */
 export type RoutineKind = 'leases' | 'events' | 'status' | 'bookkeeping' | 'unread';
 
-export interface ChangeStory extends ReadWrites {
-  /** What is or was unwell, the worst first. `isExplained` is true if a line is its likely or possible cause. */
-  readonly harms: readonly (StoryHarm & { readonly isExplained: boolean })[];
-  readonly omittedHarms: number;
+export interface ChangeTimeline extends ReadWrites {
+  /** What is or was unhealthy, the worst first. `isExplained` is true if a line is its likely or possible cause. */
+  readonly problems: readonly (TimelineProblem & { readonly isExplained: boolean })[];
+  readonly omittedProblems: number;
   /** The lines, the most important first. */
-  readonly lines: readonly StoryLine[];
+  readonly lines: readonly TimelineLine[];
   readonly omittedLines: number;
   /** The changes that left no recorded trouble or were undone at once, with the first of them. */
-  readonly folded: { readonly count: number; readonly first: readonly StoryCause[] };
+  readonly folded: { readonly count: number; readonly first: readonly TimelineCause[] };
   /** The number of all writes. `routine` counts those that belong to no line. Filters change neither number. */
   readonly writes: number;
   readonly routine: number;
@@ -258,5 +258,5 @@ export interface ChangeStory extends ReadWrites {
   /** Set if the objects were searched for what they record about the time before `since`: its start, in milliseconds since 1970. */
   readonly recordedSince?: number | undefined;
   /** True if there are Kubernetes objects from before the span whose state was not read. */
-  readonly omitsEarlierHarm: boolean;
+  readonly omitsEarlierProblem: boolean;
 }
