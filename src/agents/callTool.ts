@@ -41,7 +41,7 @@ export interface AgentHost {
   open(configuration: ConnectionConfiguration): Promise<Source>;
   atRestOf(source: Source): Promise<AtRest>;
   /** Returns the files that the server was started with, for a diagnosis. */
-  material?(signal: AbortSignal): Promise<Sources['material']>;
+  diagnostics?(signal: AbortSignal): Promise<Sources['diagnostics']>;
   /** Returns the audit logs that a person has given for a connection. */
   auditLogOf(source: Source, signal: AbortSignal): Promise<RunContext['auditLog']>;
   /** Returns the program, and the options that select the connection. */
@@ -103,14 +103,16 @@ export async function callTool(
 
 type Answer = readonly [data: string, advice: string];
 
-function listOf(connections: readonly ConnectionConfiguration[], { material }: AgentHost): Answer {
+function listOf(connections: readonly ConnectionConfiguration[], { diagnostics }: AgentHost): Answer {
   const lines = connections.map(({ id, name, file, production }) =>
     [id, file?.kind ?? 'cluster', shortened(name), ...(production ? ['PRODUCTION'] : [])].join('\t'),
   );
   const advice =
     'Production connections, and those excluded in the setting etcdscope.agents.connections, are missing until the user allows them.';
   return [
-    ['id\tkind\tname', ...lines, ...(material ? ['files\tfiles\tlogs and files, only for diagnose'] : [])].join('\n'),
+    ['id\tkind\tname', ...lines, ...(diagnostics ? ['files\tfiles\tlogs and files, only for diagnose'] : [])].join(
+      '\n',
+    ),
     advice,
   ];
 }
@@ -143,11 +145,11 @@ async function run(
     return found;
   };
   const capability = await capabilities[choice]();
-  if (capability.needs === 'material') {
-    if (!host.material) {
+  if (capability.needs === 'diagnostics') {
+    if (!host.diagnostics) {
       throw new ToolError('This server was started without files. A person can run: etcdscope diagnose --help');
     }
-    const result = await capability.run(await host.material(signal), checkedInput(capability, choice, given), {
+    const result = await capability.run(await host.diagnostics(signal), checkedInput(capability, choice, given), {
       signal,
     });
     return [textOfReport(capability.report(result)), 'Show the commands to the user. Do not run them yourself.'];

@@ -2,7 +2,7 @@
 
 import { EtcdscopeError } from '../core/base/errors';
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
-import type { MaterialFile } from '../core/diagnosis/readMaterial';
+import type { DiagnosticFile } from '../core/diagnosis/readDiagnostics';
 import type { ReadOptions } from '../core/inspection/inspect';
 import type { AuditLog } from '../core/kubernetes/audit/auditLog';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
@@ -13,7 +13,7 @@ import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
 import type { NodeAccess } from './nodeAccess';
 import type { Named, NameOptions } from './search/resolveName';
-import type { ClusterSource, FileSource, Remains, SnapshotSource, Source } from './source';
+import type { ClusterSource, FileSource, SnapshotSource, Source, SurvivingFiles } from './source';
 import type { SourceGap } from './sourceGaps';
 
 /** A snapshot as a file, which can be too corrupted to have keys. */
@@ -33,8 +33,8 @@ export interface Sources {
   readonly snapshot: SnapshotFile;
   readonly file: FileSource;
   /** Logs, settings and other files of members, which can be read once. */
-  readonly material: AsyncIterable<MaterialFile>;
-  readonly remains: Remains;
+  readonly diagnostics: AsyncIterable<DiagnosticFile>;
+  readonly survivingFiles: SurvivingFiles;
   readonly nodes: NodeAccess;
   readonly backups: BackupSource;
 }
@@ -136,8 +136,8 @@ export function completenessOf(
 export function neededSource(needs: keyof Sources, source: Source): Sources[keyof Sources] {
   const { configuration } = source;
   const sources: { readonly [Needs in keyof Sources]: Sources[Needs] | false } = {
-    material: false,
-    remains: false,
+    diagnostics: false,
+    survivingFiles: false,
     nodes: false,
     backups: false,
     keyspace: source,

@@ -3,7 +3,7 @@ import type { NodeProfile } from '../core/nodes/nodeProfile';
 import type { NodeSetup } from '../core/nodes/nodeSetup';
 import type { NodeShell } from '../core/repair/nodeShell';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
-import type { ClusterSource, FileSource, Remains } from './source';
+import type { ClusterSource, FileSource, SurvivingFiles } from './source';
 
 /** The machines that the user has named for a repair. All methods throw `EtcdscopeError`, also `cancelled`. */
 export interface NodeAccess {
@@ -21,7 +21,11 @@ export interface NodeAccess {
   /** Returns a path on this machine with the database and the write-ahead log of a node. It fetches them only once. */
   copyData(node: NodeSetup, signal: AbortSignal): Promise<string>;
   diagnoseCopy(path: string, signal: AbortSignal): Promise<Diagnosis>;
-  withRemains<T>(paths: readonly string[], signal: AbortSignal, use: (remains: Remains) => Promise<T>): Promise<T>;
+  withSurvivingFiles<T>(
+    paths: readonly string[],
+    signal: AbortSignal,
+    use: (survivingFiles: SurvivingFiles) => Promise<T>,
+  ): Promise<T>;
   /** The caller closes it. */
   openSnapshot(path: string, signal: AbortSignal): Promise<FileSource & { close(): Promise<void> }>;
   /** The front end closes it. */

@@ -122,7 +122,7 @@ export function withHeldStates(source: Source, held: HeldStates | undefined): So
 }
 
 /** What is left of a cluster: files that can be too corrupted to open as a source. */
-export interface Remains {
+export interface SurvivingFiles {
   readonly sources: readonly RebuildSource[];
   /** Opens their history, for the times in it. The caller closes it. */
   openHistory(): Promise<FileSource & { close(): Promise<void> }>;

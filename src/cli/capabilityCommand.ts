@@ -37,7 +37,7 @@ import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
-import { areDataDirectories, auditLogOf, materialOf, openNamedNodes } from './material';
+import { areDataDirectories, auditLogOf, collectDiagnostics, openNamedNodes } from './diagnostics';
 import { openNamedBackups } from './namedBackups';
 import { clusterOfOptions } from './openedSources';
 import { exitCodes, type Session } from './session';
@@ -78,7 +78,7 @@ export function defineCommand(name: CapabilityName, command: Command, capability
   if (needs === 'snapshot' || needs === 'file') {
     command.argument('[files...]', 'Instead of --snapshot and --wal.');
   }
-  if (needs === 'material') {
+  if (needs === 'diagnostics') {
     command.argument(
       '[paths...]',
       'Files, folders and archives; - for a pipe. Or use --ssh, also several times, --kube-context or --endpoints.',
@@ -90,7 +90,7 @@ export function defineCommand(name: CapabilityName, command: Command, capability
       'Files and folders, also as HOST:/PATH; - for a pipe. Default: what the connection names, or the cluster records.',
     );
   }
-  if (needs === 'remains') {
+  if (needs === 'survivingFiles') {
     command.requiredOption(
       '--from <path>',
       'A data directory, a snapshot, or an archive of them. Give all that you have.',
@@ -259,8 +259,8 @@ async function run(
   if (permitsStaleReads(session) && (capability.needs !== 'keyspace' || capability.effect !== 'reads')) {
     throw new UsageError('--consistency s is only for commands that read keys, such as get, list and export.');
   }
-  if (capability.needs === 'remains') {
-    return runOnRemains(capability, values, invocation);
+  if (capability.needs === 'survivingFiles') {
+    return runOnSurvivingFiles(capability, values, invocation);
   }
   if (session.options.dryRun && capability.effect === 'writesFile') {
     terminal.warn('Nothing was written, because of --dry-run.');
@@ -281,9 +281,9 @@ async function run(
     );
   }
   const folders = command === 'snapshot status' ? [...files, ...(session.options.snapshot ?? [])] : [];
-  if (capability.needs === 'material' || (folders.length > 0 && (await areDataDirectories(folders)))) {
-    const material = await materialOf(files, session);
-    return answer(await capabilities.diagnose(), material, input, { signal }, invocation);
+  if (capability.needs === 'diagnostics' || (folders.length > 0 && (await areDataDirectories(folders)))) {
+    const diagnostics = await collectDiagnostics(files, session);
+    return answer(await capabilities.diagnose(), diagnostics, input, { signal }, invocation);
   }
   return runOnSource(capability, values, input, invocation);
 }
@@ -375,7 +375,7 @@ function warnAboutIntegrity(opened: Source, completeness: RunContext['completene
 }
 
 /** With `--dry-run`, it runs without its file, and says what it would write. */
-async function runOnRemains(
+async function runOnSurvivingFiles(
   capability: Capability,
   values: Readonly<Record<string, unknown>>,
   invocation: Invocation,
@@ -389,9 +389,11 @@ async function runOnRemains(
   const input = inputFrom(capability, { ...values, ...(session.options.dryRun && { file: undefined }) });
   const { snapshot = [], wal = [] } = session.options;
   const context: RunContext = { signal, progress: share => terminal.progress(capability.title, share) };
-  const { withRemains } = await import('../sources/files/openRemains');
+  const { withSurvivingFiles } = await import('../sources/files/openSurvivingFiles');
   const paths = await Promise.all([...files, ...wal, ...snapshot].map(path => session.sources.localPath(path)));
-  return withRemains(paths, signal, remains => answer(capability, remains, input, context, invocation));
+  return withSurvivingFiles(paths, signal, survivingFiles =>
+    answer(capability, survivingFiles, input, context, invocation),
+  );
 }
 
 /** Runs a capability, and prints its answer. Returns the exit code. */

@@ -69,7 +69,7 @@ export class OpenedSources {
     } catch (error) {
       const isMissed = hasCode(error, 'connection.plaintextToTls', 'connection.refused');
       const maySearch = isMissed && name === undefined && usesDefaultEndpoint(this.options);
-      const local = maySearch && (await (await import('../sources/material')).findLocalConnection(this.signal));
+      const local = maySearch && (await (await import('../sources/diagnostics')).findLocalConnection(this.signal));
       if (!local || !mayUseInstead(local, given, isReadOnly)) {
         throw error;
       }

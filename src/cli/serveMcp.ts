@@ -17,7 +17,7 @@ import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';
 import { connectionsOfCluster } from '../sources/settings/protection';
 import type { SettingsFile } from '../sources/settings/userSettings';
-import { auditLogOf } from './material';
+import { auditLogOf } from './diagnostics';
 import { type OpenedSource, OpenedSources } from './openedSources';
 import type { Session } from './session';
 import { flagConnection, namesCluster, type SourceOptions, settingsConnection, settingsOf } from './sourceOptions';
@@ -116,7 +116,8 @@ async function hostOf(
   const diagnosed = [...paths, ...(options.wal ?? []), ...(options.snapshot ?? [])];
   return {
     ...(diagnosed.length > 0 && {
-      material: async signal => (await import('../sources/material')).gatherMaterial({ paths: diagnosed }, { signal }),
+      diagnostics: async signal =>
+        (await import('../sources/diagnostics')).gatherDiagnostics({ paths: diagnosed }, { signal }),
     }),
     connections: async () => {
       if (!isFromFlags && diagnosed.length > 0 && names.length === 0) {

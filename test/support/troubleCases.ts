@@ -43,10 +43,10 @@ async function readAll(): Promise<Texts> {
 }
 
 export function diagnoseTexts(texts: Texts, now?: string): Promise<Diagnosis> {
-  async function* material() {
+  async function* diagnostics() {
     for (const [name, content] of Object.entries(texts)) {
       yield { name, kind: 'text', content: [Buffer.from(content)] } as const;
     }
   }
-  return diagnose(material(), { now: now === undefined ? undefined : Date.parse(now) });
+  return diagnose(diagnostics(), { now: now === undefined ? undefined : Date.parse(now) });
 }

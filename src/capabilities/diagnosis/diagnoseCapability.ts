@@ -17,20 +17,22 @@ const input = inputOf({
   ),
 });
 
-export const diagnoseCapability: Capability<'material', ShapeType<typeof input>, Diagnosis> = {
+export const diagnoseCapability: Capability<'diagnostics', ShapeType<typeof input>, Diagnosis> = {
   title: l10n.t('Diagnose'),
   description: l10n.t(
     'Finds out why etcd does not start or does not work, from its logs and files. Needs no connection.',
   ),
-  needs: 'material',
+  needs: 'diagnostics',
   effect: 'reads',
   input,
-  run: async (material, { now }, { signal }) => {
-    const diagnosis = await diagnose(material, { now: now === undefined ? undefined : Date.parse(now), signal });
+  run: async (diagnostics, { now }, { signal }) => {
+    const diagnosis = await diagnose(diagnostics, { now: now === undefined ? undefined : Date.parse(now), signal });
     if (diagnosis.cluster.files.length === 0) {
       // The directory of a running member was found, although it could not be read.
       const inUse = diagnosis.unread.find(({ error }) => hasCode(error, 'snapshot.changed'))?.error;
-      throw inUse ?? new EtcdscopeError('input.noMaterial', { reasons: unreadLines(diagnosis).slice(0, 3).join(' ') });
+      throw (
+        inUse ?? new EtcdscopeError('input.noDiagnostics', { reasons: unreadLines(diagnosis).slice(0, 3).join(' ') })
+      );
     }
     return diagnosis;
   },

@@ -8,7 +8,7 @@ import type { CauseId, Finding, RemarkId, SymptomId } from '../../core/diagnosis
 import { inferSetup } from '../../core/diagnosis/inferSetup';
 import { idOf } from '../../core/diagnosis/knownMember';
 import type { Run } from '../../core/diagnosis/logs/run';
-import type { UnreadReason } from '../../core/diagnosis/readMaterial';
+import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
 import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
 import { nameRun } from '../../core/nodes/nodeStep';

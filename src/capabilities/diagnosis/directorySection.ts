@@ -10,7 +10,7 @@ import { witnessOfRemoval } from '../../core/diagnosis/rules/startRules';
 import { keysText, nameText, numberText, shortened } from '../../report/messageText';
 import type { ReportFinding, ReportSection } from '../../report/reportView';
 
-/** Returns the data directories in the material, with the names of their members. */
+/** Returns the data directories in the diagnostic data, with the names of their members. */
 export function directoriesOf(cluster: Cluster): readonly (DataDirectory & { readonly member: string | undefined })[] {
   return cluster.members.flatMap(({ name, isNamed, files }) =>
     files

@@ -5,7 +5,7 @@ import { hasYear, minute, second } from '../../core/diagnosis/evidence';
 import type { RemarkId, SymptomId } from '../../core/diagnosis/finding';
 import type { Period } from '../../core/diagnosis/logs/run';
 import { mergedSpans } from '../../core/diagnosis/logs/runRecorder';
-import type { UnreadReason } from '../../core/diagnosis/readMaterial';
+import type { UnreadReason } from '../../core/diagnosis/readDiagnostics';
 import { andMore, durationText, millisecondsText, nameText, shortened, textLanguage } from '../../report/messageText';
 import { dateTimeText } from '../../report/timeText';
 import type { Words } from './causeText';

@@ -100,7 +100,7 @@ export type ErrorCode =
   | 'input.badTime'
   | 'input.badCondition'
   | 'input.noEarlierState'
-  | 'input.noMaterial'
+  | 'input.noDiagnostics'
   | 'input.notOneObject'
   | 'input.severalRegistries'
   | 'input.wrongSource'

@@ -8,7 +8,7 @@ import { findMembers } from './findMembers';
 import { absenceOf, initialClusterOf, type Member } from './knownMember';
 import { chooseMainAnswer, type LiveAnswer } from './liveAnswer';
 import { endOf, faultsOf, isLeaderless, lastAbout, lastOf, type Run, type Signal, signalsOf } from './logs/run';
-import type { ReadFile } from './readMaterial';
+import type { ReadFile } from './readDiagnostics';
 
 /** A member that fails to reach a different one at the end of its log. */
 export interface Failure {
@@ -272,7 +272,7 @@ function votersOf(members: readonly Member[]): readonly Member[] | undefined {
   );
 }
 
-/** Returns `true` if a member is the only voting one, `false` if there are others, and undefined if the material does not say. */
+/** Returns `true` if a member is the only voting one, `false` if there are others, and undefined if the diagnostic data does not say. */
 export function isAlone({ voters, members }: Cluster, member: Member): boolean | undefined {
   if (voters) {
     return voters.every(each => each === member);

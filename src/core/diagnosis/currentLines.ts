@@ -7,7 +7,7 @@ import { type Evidence, elapsedBetween, hour, isAfter, minute, second } from './
 import type { Member } from './knownMember';
 import { findProgramMessage, type ProgramMessageId, programMessages } from './logs/programMessages';
 import { lastOf, maxExcerptLines, type Run, type Signal, signalsOf } from './logs/run';
-import type { ReadFile } from './readMaterial';
+import type { ReadFile } from './readDiagnostics';
 
 /** A signal of a program other than etcd. */
 export interface Report extends Signal {

@@ -6,7 +6,7 @@ import { type Cluster, clusterOf } from './clusterPicture';
 import type { Evidence } from './evidence';
 import { certain, type Finding, type RemarkId, type Rule, type SymptomId } from './finding';
 import { signalsOf } from './logs/run';
-import { type MaterialFile, readMaterial, type UnreadFile } from './readMaterial';
+import { type DiagnosticFile, readDiagnostics, type UnreadFile } from './readDiagnostics';
 import {
   answeredAlarms,
   answersForOtherCluster,
@@ -104,15 +104,15 @@ const maxEvidence = 4;
 const maxText = 300;
 
 /**
- * Reads the material once, in memory that does not grow with the size of a log. The evidence has no credentials.
+ * Reads the diagnostic data once, in memory that does not grow with the size of a log. The evidence has no credentials.
  * @param now The time at which certificates are judged, in milliseconds since 1970.
- * @throws EtcdscopeError `cancelled`, and what `material` throws.
+ * @throws EtcdscopeError `cancelled`, and what `diagnostics` throws.
  */
 export async function diagnose(
-  material: AsyncIterable<MaterialFile>,
+  diagnostics: AsyncIterable<DiagnosticFile>,
   { now = Date.now(), signal }: { readonly now?: number | undefined; readonly signal?: AbortSignal | undefined } = {},
 ): Promise<Diagnosis> {
-  const { files, unread } = await readMaterial(material, signal);
+  const { files, unread } = await readDiagnostics(diagnostics, signal);
   const cluster = clusterOf(files, now);
   const { causes, overruled } = findCauses(cluster);
   const unexplained = symptoms(cluster, causes);

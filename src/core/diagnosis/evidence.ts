@@ -1,6 +1,6 @@
-/** A line of the material that shows something. */
+/** A line of the diagnostic data that shows something. */
 export interface Evidence {
-  /** The name of the file, as in `MaterialFile`. */
+  /** The name of the file, as in `DiagnosticFile`. */
   readonly file: string;
   /** From 1. 0 for a file that has no lines. */
   readonly line: number;

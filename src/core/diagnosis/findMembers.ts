@@ -9,7 +9,7 @@ import { flagOf, initialClusterOf, type Member, maxMembers, ownPeerUrl, peerUrlO
 import type { LiveAnswer } from './liveAnswer';
 import { withoutUsers } from './logs/logLine';
 import { endOf, joinedRuns, type Run, signalsOf } from './logs/run';
-import type { ReadFile } from './readMaterial';
+import type { ReadFile } from './readDiagnostics';
 
 /** @param main The answer whose member list counts. */
 export function findMembers(files: readonly ReadFile[], main: LiveAnswer | undefined): readonly Member[] {

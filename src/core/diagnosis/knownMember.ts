@@ -8,7 +8,7 @@ import type { ListedMember } from './files/pastedOutput';
 import { isLiteral } from './files/settingsFile';
 import type { Inquiry, LiveAnswer } from './liveAnswer';
 import type { Run } from './logs/run';
-import type { ReadFile } from './readMaterial';
+import type { ReadFile } from './readDiagnostics';
 
 export interface Member {
   /** Its name, or else what is known of it: a folder, a host or an ID. It is hostile text. */

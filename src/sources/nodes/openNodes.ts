@@ -8,10 +8,10 @@ import { throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
 import { diagnose } from '../../core/diagnosis/diagnose';
 import type { NodeProfile } from '../../core/nodes/nodeProfile';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
-import { withRemains } from '../files/openRemains';
+import type { Login } from '../diagnostics/askMembers';
+import { gatherDiagnostics } from '../diagnostics/gatherDiagnostics';
+import { withSurvivingFiles } from '../files/openSurvivingFiles';
 import { temporaryFolder } from '../files/temporaryFolder';
-import type { Login } from '../material/askMembers';
-import { gatherMaterial } from '../material/gatherMaterial';
 import { openClusterSource } from '../openCluster';
 import { openFileSource } from '../openFileSource';
 import { findProtection } from '../settings/protection';
@@ -52,17 +52,17 @@ export async function openNodes({
   return {
     hosts: isOnNode ? [ownName] : [...new Set(hosts)],
     folder: folder.path,
-    withRemains,
+    withSurvivingFiles,
     openSnapshot: (path, signal) => openFileSource(path, { signal }),
     diagnose: async signal => {
       const onProfile = (profile: NodeProfile) => profiles.set(profile.sshHost ?? ownName, profile);
-      const files = gatherMaterial(
+      const files = gatherDiagnostics(
         { hosts, isOnNode, login: { ...login, usesMemberKey: true } },
         { programs, signal, onProfile },
       );
       return { diagnosis: await diagnose(files, { signal }), profiles };
     },
-    diagnoseCopy: (path, signal) => diagnose(gatherMaterial({ paths: [path] }, { signal }), { signal }),
+    diagnoseCopy: (path, signal) => diagnose(gatherDiagnostics({ paths: [path] }, { signal }), { signal }),
     openShell: (host, locks, signal) =>
       openShell(sshHost(host), {
         programs,

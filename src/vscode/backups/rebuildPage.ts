@@ -9,7 +9,7 @@ import { commands } from '../../manifest/commands';
 import { prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { exportAction, type ReportView } from '../../report/reportView';
-import { withRemains } from '../../sources/files/openRemains';
+import { withSurvivingFiles } from '../../sources/files/openSurvivingFiles';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { choosePath } from './saveSnapshotCommand';
@@ -110,9 +110,9 @@ function rebuild({ paths, input }: Request, output: Request['input'] = {}): Prom
       ? l10n.t("Reading all of '{0}'", shortened(basename(paths[0] ?? '')))
       : l10n.t("Writing '{0}'", shortened(basename(output.file)));
   return withCancellableProgress(progressTitle, (report, signal) =>
-    withRemains(paths, signal, async remains => {
+    withSurvivingFiles(paths, signal, async survivingFiles => {
       const rebuilt = await rebuildCapability.run(
-        remains,
+        survivingFiles,
         { ...input, ...output },
         { signal, progress: share => report({ share }) },
       );

@@ -5,25 +5,25 @@ import { isRecord } from '../../core/base/isRecord';
 import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { commands } from '../../manifest/commands';
 import { shortened } from '../../report/messageText';
+import { gatherDiagnostics, sourcesOfConnection } from '../../sources/diagnostics/gatherDiagnostics';
+import { isDataDirectory } from '../../sources/diagnostics/localDiagnostics';
 import { type TemporaryFolder, temporaryFolder } from '../../sources/files/temporaryFolder';
-import { gatherMaterial, sourcesOfConnection } from '../../sources/material/gatherMaterial';
-import { isDataDirectory } from '../../sources/material/localMaterial';
 import { programTools } from '../shared/connections/remotePrompts';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import { defineActionIds } from '../shared/panels/actionIds';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import { askMaterial, type ChosenMaterial, materialOfFiles } from './askMaterial';
+import { askDiagnostics, type ChosenDiagnostics, diagnosticsOfFiles } from './askDiagnostics';
 
 interface Diagnosed {
   readonly diagnosis: Diagnosis;
-  readonly material: ChosenMaterial;
+  readonly diagnostics: ChosenDiagnostics;
   /** Where each text is on this machine, by its name. Those that were fetched or unpacked are in `copies`. */
   readonly paths: ReadonlyMap<string, string>;
   readonly copies: TemporaryFolder;
 }
 
-/** The id of the one tab for material that belongs to no connection. No connection can have it. */
+/** The id of the one tab for diagnostic data that belongs to no connection. No connection can have it. */
 const looseId = ':diagnosis';
 
 /** All but `add` are buttons of the report of `diagnoseCapability`. */
@@ -36,16 +36,16 @@ const diagnosisActions = defineActionIds({
 export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
   /** What each open tab shows. */
   const shown = new Map<string, Diagnosed>();
-  const diagnose = async (material: ChosenMaterial) => {
-    const content = await read(services, material);
-    const id = material.connectionId ?? looseId;
+  const diagnose = async (diagnostics: ChosenDiagnostics) => {
+    const content = await read(services, diagnostics);
+    const id = diagnostics.connectionId ?? looseId;
     await shown.get(id)?.copies.remove();
     shown.set(id, content);
-    return { configuration: { id, name: material.name, endpoints: [] }, content };
+    return { configuration: { id, name: diagnostics.name, endpoints: [] }, content };
   };
-  const materialOf = (target: unknown, selected: unknown) => {
+  const collectDiagnostics = (target: unknown, selected: unknown) => {
     if (target instanceof vscode.Uri) {
-      return materialOfFiles(
+      return diagnosticsOfFiles(
         Array.isArray(selected) && selected.length > 0 && selected.every(each => each instanceof vscode.Uri)
           ? selected
           : [target],
@@ -54,12 +54,12 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
     const id = isRecord(target) && typeof target.connectionId === 'string' ? target.connectionId : '';
     const { configuration } = services.connections.find(id) ?? {};
     const ofConnection = configuration && {
-      ...shown.get(id)?.material,
+      ...shown.get(id)?.diagnostics,
       ...sourcesOfConnection(configuration),
       name: configuration.name,
       connectionId: id,
     };
-    return shown.get(id)?.material ?? ofConnection ?? askMaterial(services);
+    return shown.get(id)?.diagnostics ?? ofConnection ?? askDiagnostics(services);
   };
   return {
     title: diagnoseCapability.title,
@@ -83,8 +83,8 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
       return { ...report, takenAt, actions: [...report.actions, add] };
     },
     run: async (target, selected) => {
-      const material = await materialOf(target, selected);
-      return material && diagnose(material);
+      const diagnostics = await collectDiagnostics(target, selected);
+      return diagnostics && diagnose(diagnostics);
     },
     act: async (id, { content, connectionId }, change) => {
       const action = diagnosisActions.parse(id);
@@ -96,13 +96,13 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
         case 'line':
           return openLine(content, action.index);
         case 'add': {
-          const more = await askMaterial(services);
-          return more && diagnose(joined(content.material, more)).then(result => change(result.content));
+          const more = await askDiagnostics(services);
+          return more && diagnose(joined(content.diagnostics, more)).then(result => change(result.content));
         }
         case 'repair':
-          return vscode.commands.executeCommand(commands.repair, { hosts: content.material.hosts });
+          return vscode.commands.executeCommand(commands.repair, { hosts: content.diagnostics.hosts });
         case 'rebuild': {
-          const paths = content.material.paths ?? [];
+          const paths = content.diagnostics.paths ?? [];
           const areDirectories = await Promise.all(paths.map(isDataDirectory));
           return vscode.commands.executeCommand(commands.rebuildSnapshot, {
             paths: paths.filter((_, at) => areDirectories[at]),
@@ -125,7 +125,7 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
   };
 }
 
-function joined(first: ChosenMaterial, second: ChosenMaterial): ChosenMaterial {
+function joined(first: ChosenDiagnostics, second: ChosenDiagnostics): ChosenDiagnostics {
   const both = <T>(a: readonly T[] = [], b: readonly T[] = []) => [...new Set([...a, ...b])];
   const texts = second.texts?.map(({ name, content }) => ({
     name: `${name} ${(first.texts?.length ?? 0) + 1}`,
@@ -142,15 +142,15 @@ function joined(first: ChosenMaterial, second: ChosenMaterial): ChosenMaterial {
   };
 }
 
-async function read({ log }: Services, material: ChosenMaterial): Promise<Diagnosed> {
+async function read({ log }: Services, diagnostics: ChosenDiagnostics): Promise<Diagnosed> {
   const copies = await temporaryFolder();
   const opens = { folder: copies.path, paths: new Map<string, string>() };
   try {
     const diagnosis = await withCancellableProgress(
-      l10n.t("Diagnosing '{0}'", shortened(material.name)),
+      l10n.t("Diagnosing '{0}'", shortened(diagnostics.name)),
       (_report, signal) =>
         diagnoseCapability.run(
-          gatherMaterial(material, { signal, opens, programs: programTools(log) }),
+          gatherDiagnostics(diagnostics, { signal, opens, programs: programTools(log) }),
           {},
           { signal },
         ),
@@ -158,7 +158,7 @@ async function read({ log }: Services, material: ChosenMaterial): Promise<Diagno
     log.info(
       `Diagnosed ${diagnosis.cluster.files.length} files: ${diagnosis.causes.map(({ id }) => id).join(', ') || 'no cause'}`,
     );
-    return { diagnosis, material, paths: opens.paths, copies };
+    return { diagnosis, diagnostics, paths: opens.paths, copies };
   } catch (error) {
     await copies.remove();
     throw error;

@@ -12,7 +12,7 @@ import { confirmByTyping, confirmDanger } from '../shared/dialogs/confirmation';
 import { showInputBox, showWarningMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import type { Services } from '../shared/services';
-import { askForHosts } from './askMaterial';
+import { askForHosts } from './askDiagnostics';
 
 type Request = Parameters<typeof repairCapability.run>[1] & { readonly hosts: readonly string[] };
 

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { shortened } from '../../report/messageText';
-import { openAuditLog as auditLogIn } from '../../sources/material';
+import { openAuditLog as auditLogIn } from '../../sources/diagnostics';
 import { setAuditLogs } from '../shared/connections/auditLogs';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';

@@ -12,8 +12,8 @@ import { hasCode } from '../../../src/core/base/errors';
 import { saveSnapshot } from '../../../src/core/operations';
 import { sourceKind } from '../../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
-import { withRemains } from '../../../src/sources/files/openRemains';
-import { gatherMaterial } from '../../../src/sources/material';
+import { gatherDiagnostics } from '../../../src/sources/diagnostics';
+import { withSurvivingFiles } from '../../../src/sources/files/openSurvivingFiles';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { startEtcd } from '../../support/etcd';
@@ -129,22 +129,24 @@ describe('the capabilities, without VS Code', () => {
     file: ['snapshot', 'log'],
     cluster: ['cluster'],
     snapshot: ['snapshot'],
-    material: ['material'],
+    diagnostics: ['diagnostics'],
     nodes: [],
     backups: [],
-    remains: ['snapshot', 'log'],
+    survivingFiles: ['snapshot', 'log'],
   };
 
   for (const name of capabilityNames.filter(each => each in cases)) {
     const [input, expected] = cases[name] ?? assert.fail(name);
     const run = (capability: Capability, kind = '', signal?: AbortSignal) =>
-      capability.needs === 'remains'
-        ? withRemains([sources[kind]?.configuration.file?.path ?? ''], new AbortController().signal, remains =>
-            capability.run(remains, input, { signal }),
+      capability.needs === 'survivingFiles'
+        ? withSurvivingFiles(
+            [sources[kind]?.configuration.file?.path ?? ''],
+            new AbortController().signal,
+            survivingFiles => capability.run(survivingFiles, input, { signal }),
           )
         : capability.run(
-            kind === 'material'
-              ? gatherMaterial({ paths: [troubleSample] }, { signal: signal ?? new AbortController().signal })
+            kind === 'diagnostics'
+              ? gatherDiagnostics({ paths: [troubleSample] }, { signal: signal ?? new AbortController().signal })
               : neededSource(capability.needs, sources[kind] ?? assert.fail(kind)),
             input,
             { signal },

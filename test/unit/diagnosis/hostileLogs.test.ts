@@ -80,7 +80,7 @@ describe('the diagnosis of hostile logs', () => {
     }
   });
 
-  it('prints commands in which no name or path of the material runs', async function () {
+  it('prints commands in which no name or path of the diagnostic data runs', async function () {
     if (process.platform === 'win32') {
       skip(this, 'the commands are for a POSIX shell');
     }

@@ -18,7 +18,7 @@ async function changed(name: string, change: (log: string, file: string) => stri
 describe('the diagnosis of recorded cases', () => {
   const cases = Object.entries(truths);
 
-  it('finds exactly the causes, and blames no other member, wherever the material suffices', async () => {
+  it('finds exactly the causes, and blames no other member, wherever the diagnostic data suffices', async () => {
     for (const [name, { causes, memberAtFault, now }] of cases.filter(([, { suffices }]) => suffices)) {
       const { causes: found, symptoms } = await diagnoseTexts(await filesOfCase(name), now);
       assert.deepEqual([found.map(({ id }) => id).sort(), symptoms], [causes.toSorted(), []], name);
@@ -29,7 +29,7 @@ describe('the diagnosis of recorded cases', () => {
     }
   });
 
-  it('says what to bring if the material does not suffice, and marks a guess', async () => {
+  it('says what to bring if the diagnostic data does not suffice, and marks a guess', async () => {
     assert.match(
       await reportOf('case-10'),
       /▲ etcd1 is slow, and etcdscope does not recognize why\n.*dump of its \/metrics/s,

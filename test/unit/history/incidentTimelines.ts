@@ -4,7 +4,7 @@ import { type Timeline, type TimelineInput, whatChangedCapability } from '../../
 import type { Source } from '../../../src/capabilities/source';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { textOfReport } from '../../../src/report/writers/reportText';
-import { openAuditLog } from '../../../src/sources/material';
+import { openAuditLog } from '../../../src/sources/diagnostics';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { repositoryRoot } from '../../support/repositoryRoot';
 

@@ -128,8 +128,8 @@ const loadedOnFirstUse = {
   ],
   'kinds of source': [
     'src/sources/backups',
-    'src/sources/files/openRemains',
-    'src/sources/material',
+    'src/sources/files/openSurvivingFiles',
+    'src/sources/diagnostics',
     'src/sources/openFileSource',
     'src/sources/tunnels',
     'src/vscode/shared/connections/snapshot/openFileConnection',

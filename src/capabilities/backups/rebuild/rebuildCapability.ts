@@ -6,7 +6,7 @@ import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf } from '../../capability';
 import { parseRevision, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';
-import type { Remains } from '../../source';
+import type { SurvivingFiles } from '../../source';
 import { type Rebuilt, rebuildView } from './rebuildView';
 
 export type { Rebuilt };
@@ -23,15 +23,15 @@ const input = inputOf({
   overwrite: field.flag(l10n.t('Replace an existing file, after the new one is verified.')),
 });
 
-export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, Rebuilt> = {
+export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof input>, Rebuilt> = {
   title: l10n.t('Rebuild Snapshot'),
   description: l10n.t('Writes a snapshot from what is left of a member and its backups, also for an earlier moment.'),
-  needs: 'remains',
+  needs: 'survivingFiles',
   effect: 'writesFile',
   input,
-  run: async (remains, given, { signal, progress }) => {
-    const moment = given.at === undefined ? undefined : await momentOf(remains, given.at, signal);
-    const account = await rebuildSnapshot(remains.sources, {
+  run: async (survivingFiles, given, { signal, progress }) => {
+    const moment = given.at === undefined ? undefined : await momentOf(survivingFiles, given.at, signal);
+    const account = await rebuildSnapshot(survivingFiles.sources, {
       path: given.file,
       replacesFile: given.overwrite,
       revision: moment?.revision,
@@ -46,7 +46,7 @@ export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, R
     return {
       path: given.file,
       knownAt: moment?.time,
-      sources: remains.sources.map(({ name }) => name),
+      sources: survivingFiles.sources.map(({ name }) => name),
       isCertain: isCertain(account),
       ...account,
     };
@@ -58,12 +58,16 @@ export const rebuildCapability: Capability<'remains', ShapeType<typeof input>, R
   ],
 };
 
-async function momentOf(remains: Remains, text: string, signal: AbortSignal | undefined): Promise<ResolvedRevision> {
+async function momentOf(
+  survivingFiles: SurvivingFiles,
+  text: string,
+  signal: AbortSignal | undefined,
+): Promise<ResolvedRevision> {
   const revision = parseRevision(text);
   if (revision !== undefined) {
     return { revision };
   }
-  const history = await remains.openHistory();
+  const history = await survivingFiles.openHistory();
   try {
     return await resolveRevision(history.reader, text, signal);
   } finally {

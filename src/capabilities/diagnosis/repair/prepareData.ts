@@ -24,7 +24,7 @@ import { inspectBackup, isOtherAuthority } from '../../backups/check/inspectBack
 import { rebuildView } from '../../backups/rebuild/rebuildView';
 import { type EncryptedSamples, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
 import { timeOfRevision } from '../../history/revisionTimes';
-import type { Remains } from '../../source';
+import type { SurvivingFiles } from '../../source';
 import type { Survey } from './surveyNodes';
 
 export interface RebuiltData extends PreparedData {
@@ -36,12 +36,12 @@ export interface RebuiltData extends PreparedData {
 
 export async function prepareBackup(survey: Survey, path: string): Promise<RebuiltData | RepairRefusal> {
   const { access, signal } = survey;
-  return access.withRemains([path], signal, async remains => {
-    const account = await rebuildSnapshot(remains.sources, { signal });
+  return access.withSurvivingFiles([path], signal, async survivingFiles => {
+    const account = await rebuildSnapshot(survivingFiles.sources, { signal });
     const isCorrupted = account.databases.some(({ digest, isCorrupted }) => digest === 'wrong' || isCorrupted);
     return isCorrupted
       ? refuse('corruptedBackup', path)
-      : writeData(survey, remains, account, (await stat(path)).mtimeMs);
+      : writeData(survey, survivingFiles, account, (await stat(path)).mtimeMs);
   });
 }
 
@@ -64,15 +64,15 @@ export async function prepareSurvivors(
     return refuse('noData', ...listHosts(withMembers(machines)));
   }
   const writtenAt = Math.max(...[...sources.values()].map(each => each.writtenAt ?? each.profile.probedAt));
-  return access.withRemains([...sources.keys()], signal, async found => {
-    const remains = {
+  return access.withSurvivingFiles([...sources.keys()], signal, async found => {
+    const survivingFiles = {
       ...found,
       sources: found.sources.map(each => ({ ...each, name: sources.get(each.name)?.node.host ?? each.name })),
     };
     return writeData(
       survey,
-      remains,
-      await rebuildSnapshot(remains.sources, { signal, includesUncommitted: true }),
+      survivingFiles,
+      await rebuildSnapshot(survivingFiles.sources, { signal, includesUncommitted: true }),
       writtenAt,
     );
   });
@@ -82,7 +82,7 @@ export async function prepareSurvivors(
 async function copyIfReadable({ access, signal }: Survey, { node }: Machine): Promise<string | undefined> {
   try {
     const path = await access.copyData(node, signal);
-    const { keys, log } = await access.withRemains([path], signal, ({ sources }) =>
+    const { keys, log } = await access.withSurvivingFiles([path], signal, ({ sources }) =>
       rebuildSnapshot(sources, { signal }),
     );
     return keys.total > 0 || log?.missingEntries ? path : undefined;
@@ -98,16 +98,21 @@ async function copyIfReadable({ access, signal }: Survey, { node }: Machine): Pr
 /** @param fileTime When the sources were written, for data without Leases of Kubernetes. */
 async function writeData(
   survey: Survey,
-  remains: Remains,
+  survivingFiles: SurvivingFiles,
   { revision }: RebuildAccount,
   fileTime: number,
 ): Promise<RebuiltData | RepairRefusal> {
   const { access, diagnosis, signal } = survey;
-  const names = remains.sources.map(({ name }) => name);
+  const names = survivingFiles.sources.map(({ name }) => name);
   const known = Math.max(revision, ...diagnosis.cluster.members.map(({ answer }) => Number(answer?.revision ?? 0)));
   const file = join(access.folder, 'restore.db');
   const bump = chooseRevision(BigInt(known), Date.now()) - BigInt(revision);
-  const account = await rebuildSnapshot(remains.sources, { path: file, bump, includesUncommitted: true, signal });
+  const account = await rebuildSnapshot(survivingFiles.sources, {
+    path: file,
+    bump,
+    includesUncommitted: true,
+    signal,
+  });
   const snapshot = await access.openSnapshot(file, signal);
   try {
     const apiServers = findApiServers(survey);
@@ -131,7 +136,7 @@ async function writeData(
         kept: {
           revision: account.revision,
           keys: account.keys.total,
-          time: Math.round((await findTime(remains, revision, signal)) ?? fileTime),
+          time: Math.round((await findTime(survivingFiles, revision, signal)) ?? fileTime),
         },
         members: account.members.map(({ name = '', peerUrls: [peerUrl = ''], isLearner }) => ({
           name,
@@ -147,9 +152,13 @@ async function writeData(
   }
 }
 
-async function findTime(remains: Remains, revision: number, signal: AbortSignal): Promise<number | undefined> {
+async function findTime(
+  survivingFiles: SurvivingFiles,
+  revision: number,
+  signal: AbortSignal,
+): Promise<number | undefined> {
   // Files that can be rebuilt need not be readable.
-  const history = await remains.openHistory().catch(error => void throwIfUnexpected(error));
+  const history = await survivingFiles.openHistory().catch(error => void throwIfUnexpected(error));
   try {
     return history ? (await timeOfRevision(history.reader, BigInt(revision), { signal }))?.from : undefined;
   } finally {

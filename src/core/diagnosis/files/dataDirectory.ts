@@ -27,7 +27,7 @@ export type DirectoryProblem =
   | 'logEndsEarly';
 
 export interface DataDirectory {
-  /** As in `MaterialFile`. */
+  /** As in `DiagnosticFile`. */
   readonly name: string;
   /** `invalid` if it is no database at all. */
   readonly database: SnapshotDescription | 'missing' | 'invalid';

@@ -13,7 +13,7 @@ import { type CauseId, certain, isExplained, likely, type Rule, type SymptomId }
 import { absenceOf, factOnNode, type Member } from '../knownMember';
 import { isEmptyMember } from '../liveAnswer';
 import { endOf, faultsOf, lastOf } from '../logs/run';
-import type { ReadFile } from '../readMaterial';
+import type { ReadFile } from '../readDiagnostics';
 
 /** Returns the files of a member that the kubelet reads, the one with the usual name first. */
 export function listManifests({ files }: Member): readonly ReadFile[] {

@@ -6,7 +6,7 @@ import type { DataDirectory, DirectoryProblem } from '../files/dataDirectory';
 import { type CauseId, certain, type Finding, isExplained, likely, type Rule } from '../finding';
 import { factOnNode, flagOf, idOf, type Member, ownPeerUrl } from '../knownMember';
 import { endOf, faultsOf, lastAbout, lastOf, type Run, type Signal } from '../logs/run';
-import type { ReadFile } from '../readMaterial';
+import type { ReadFile } from '../readDiagnostics';
 
 /** What a line names, for each cause that needs it. */
 const subjects: Partial<Record<CauseId, RegExp>> = {

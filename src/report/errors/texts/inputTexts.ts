@@ -107,7 +107,7 @@ export function inputTexts(): ErrorTexts<'input'> {
         }
       },
     },
-    'input.noMaterial': {
+    'input.noDiagnostics': {
       summary: l10n.t('nothing to diagnose'),
       sentence: ({ fact }) =>
         `${l10n.t('There is nothing to diagnose: no log, settings, certificate or data directory of etcd was found.')} ${fact('reasons') ?? ''}`.trim(),

@@ -15,5 +15,5 @@ export async function auditLogOf(
   signal = new AbortController().signal,
 ): Promise<RunContext['auditLog']> {
   const paths = opened.get(connectionId);
-  return paths && (await import('../../../sources/material')).openAuditLog(paths, signal);
+  return paths && (await import('../../../sources/diagnostics')).openAuditLog(paths, signal);
 }

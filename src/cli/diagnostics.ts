@@ -1,4 +1,4 @@
-/** Turns the arguments and options of a command into the material of a diagnosis. */
+/** Turns the arguments and options of a command into the diagnostic data of a diagnosis. */
 
 import { once } from 'node:events';
 import { addAbortSignal } from 'node:stream';
@@ -8,7 +8,7 @@ import type { Session } from './session';
 import { contextOf, flagConnection, passwordFor, readLogin, settingsConnection, settingsOf } from './sourceOptions';
 import { UsageError } from './terminal';
 
-const load = () => import('../sources/material');
+const load = () => import('../sources/diagnostics');
 
 export async function areDataDirectories(paths: readonly string[]): Promise<boolean> {
   return (await Promise.all(paths.map((await load()).isDataDirectory))).every(Boolean);
@@ -22,9 +22,12 @@ export async function auditLogOf(paths: readonly string[], signal: AbortSignal):
  * Returns what the command line names. Without any: the pipe, this machine if it has a member, or the endpoints of etcdctl's variable.
  * @throws UsageError if there is nothing.
  */
-export async function materialOf(paths: readonly string[], { options, signal }: Session): Promise<Sources['material']> {
+export async function collectDiagnostics(
+  paths: readonly string[],
+  { options, signal }: Session,
+): Promise<Sources['diagnostics']> {
   const { connection = [], snapshot = [], wal = [], ssh: hosts = [], kubeNamespace: namespace } = options;
-  const { gatherMaterial, probeThisMachine, sourcesOfConnection } = await load();
+  const { gatherDiagnostics, probeThisMachine, sourcesOfConnection } = await load();
   const hasNoFiles = [paths, connection, snapshot, wal, hosts].every(list => list.length === 0);
   const context = hasNoFiles ? await contextOf(options, signal) : options.kubeContext;
   const isEmpty = hasNoFiles && (context ?? options.endpoints) === undefined;
@@ -52,7 +55,7 @@ export async function materialOf(paths: readonly string[], { options, signal }: 
     pods: context === undefined ? reached.find(each => each.pods)?.pods : { context, namespace },
     endpoints: reached.flatMap(each => each.endpoints ?? []),
   };
-  return gatherMaterial(sources, { signal });
+  return gatherDiagnostics(sources, { signal });
 }
 
 /**

@@ -3,5 +3,5 @@
 export { findLocalConnection, probeThisMachine } from '../nodes/localNode';
 export { openNodes } from '../nodes/openNodes';
 export { openAuditLog } from './auditLogFiles';
-export { gatherMaterial, type MaterialSources, sourcesOfConnection } from './gatherMaterial';
-export { isDataDirectory } from './localMaterial';
+export { type DiagnosticsSources, gatherDiagnostics, sourcesOfConnection } from './gatherDiagnostics';
+export { isDataDirectory } from './localDiagnostics';

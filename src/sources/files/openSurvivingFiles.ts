@@ -1,5 +1,5 @@
 /** Finds the databases and logs in what a user names for a rebuild. Unlike a source, they need not be readable. */
-import type { Remains } from '../../capabilities/source';
+import type { SurvivingFiles } from '../../capabilities/source';
 import { EtcdscopeError } from '../../core/base/errors';
 import { findMemberFiles } from '../../core/snapshot/archive/findDatabase';
 import { readFormat } from '../../core/snapshot/archive/unpacking';
@@ -15,10 +15,10 @@ import type { UnpackedSnapshot } from './unpackSnapshot';
  * Runs a function with data directories, their folders, snapshots, or archives of these. What was unpacked for it is deleted afterwards.
  * @throws EtcdscopeError `file.unreadable`, `snapshot.unreadable`, `snapshot.notDatabase`; the errors of unpacking.
  */
-export async function withRemains<T>(
+export async function withSurvivingFiles<T>(
   paths: readonly string[],
   signal: AbortSignal,
-  use: (remains: Remains) => Promise<T>,
+  use: (survivingFiles: SurvivingFiles) => Promise<T>,
 ): Promise<T> {
   const opening = { signal, unpackingDirectory: await temporaryParent() };
   const unpacked: UnpackedSnapshot[] = [];

@@ -5,8 +5,8 @@ import { readProfile } from '../nodes/readProfile';
 import { type ProbeOptions, type ProbeOutput, runProbe } from '../nodes/runProbe';
 import { programError } from '../tunnels/programs';
 import type { MemberRoute } from './askMembers';
-import { isDataDirectory } from './localMaterial';
-import type { Fetched } from './remoteMaterial';
+import { isDataDirectory } from './localDiagnostics';
+import type { Fetched } from './remoteDiagnostics';
 
 export interface ProfileListener {
   /** Called for each machine that was probed, also if it has no member. */
@@ -22,7 +22,7 @@ const silence =
  * @param routes Receives the way to the member of the node.
  * @throws EtcdscopeError as `runProbe`, and with the reasons `noSudo` and `nothingFound`.
  */
-export async function* nodeMaterial(
+export async function* nodeDiagnostics(
   host: string | undefined,
   routes: MemberRoute[],
   { programs, signal, onProfile }: ProbeOptions & ProfileListener,

@@ -3,7 +3,7 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
-import { type MaterialSources, sourcesOfConnection } from '../../sources/material/gatherMaterial';
+import { type DiagnosticsSources, sourcesOfConnection } from '../../sources/diagnostics/gatherDiagnostics';
 import { listContexts } from '../../sources/tunnels/kubectl';
 import { configuredHosts, sshHostGrammar } from '../../sources/tunnels/ssh';
 import { programTools } from '../shared/connections/remotePrompts';
@@ -11,7 +11,7 @@ import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/
 import type { Services } from '../shared/services';
 
 /** What the user has chosen to diagnose. */
-export interface ChosenMaterial extends MaterialSources {
+export interface ChosenDiagnostics extends DiagnosticsSources {
   /** For the title of the tab. */
   readonly name: string;
   /** The connection that it is about, if any. */
@@ -19,15 +19,15 @@ export interface ChosenMaterial extends MaterialSources {
 }
 
 interface Choice extends vscode.QuickPickItem {
-  choose(): Promise<ChosenMaterial | undefined> | ChosenMaterial;
+  choose(): Promise<ChosenDiagnostics | undefined> | ChosenDiagnostics;
 }
 
-export function materialOfFiles(uris: readonly vscode.Uri[]): ChosenMaterial {
+export function diagnosticsOfFiles(uris: readonly vscode.Uri[]): ChosenDiagnostics {
   return { name: uris.map(({ fsPath }) => basename(fsPath)).join(', '), paths: uris.map(({ fsPath }) => fsPath) };
 }
 
 /** Returns undefined if the user closes a question. */
-export async function askMaterial(services: Services): Promise<ChosenMaterial | undefined> {
+export async function askDiagnostics(services: Services): Promise<ChosenDiagnostics | undefined> {
   const choice = (icon: string, label: string, detail: string, choose: Choice['choose']): Choice => ({
     label,
     detail,
@@ -56,7 +56,7 @@ export async function askMaterial(services: Services): Promise<ChosenMaterial | 
     ...(document
       ? [
           choice('file', l10n.t('Open Editor'), shortened(basename(document.fileName)), () =>
-            isSaved ? materialOfFiles([document.uri]) : pasted(basename(document.fileName), document.getText()),
+            isSaved ? diagnosticsOfFiles([document.uri]) : pasted(basename(document.fileName), document.getText()),
           ),
         ]
       : []),
@@ -87,7 +87,7 @@ export async function askMaterial(services: Services): Promise<ChosenMaterial | 
   )?.choose();
 }
 
-async function askFiles(isFolder: boolean): Promise<ChosenMaterial | undefined> {
+async function askFiles(isFolder: boolean): Promise<ChosenDiagnostics | undefined> {
   const label = l10n.t('Diagnose');
   // Windows and Linux cannot offer files and folders in one dialog.
   const uris = await vscode.window.showOpenDialog({
@@ -97,10 +97,10 @@ async function askFiles(isFolder: boolean): Promise<ChosenMaterial | undefined> 
     canSelectFiles: !isFolder,
     canSelectFolders: isFolder,
   });
-  return uris && materialOfFiles(uris);
+  return uris && diagnosticsOfFiles(uris);
 }
 
-async function askNodes(): Promise<ChosenMaterial | undefined> {
+async function askNodes(): Promise<ChosenDiagnostics | undefined> {
   const hosts = await askForHosts(l10n.t('Diagnose'));
   return hosts && { name: hosts.join(', '), hosts };
 }
@@ -125,7 +125,7 @@ export async function askForHosts(
   return hosts.length > 0 ? hosts : undefined;
 }
 
-async function askContext({ log }: Services): Promise<ChosenMaterial | undefined> {
+async function askContext({ log }: Services): Promise<ChosenDiagnostics | undefined> {
   const title = l10n.t('Diagnose');
   const contexts = await withCancellableProgress(title, (_report, signal) => listContexts(programTools(log), signal));
   const context = (

@@ -21,7 +21,7 @@ import type { PortAnswer } from './probePort';
 export type UnreadReason = 'unknown' | 'binary' | 'link' | 'privateKey' | 'unreadable' | 'tooMany' | 'snapshot';
 
 /** `name` is the path as the user knows it, with `/` between its segments. Its folders say whose file it is. */
-export type MaterialFile = { readonly name: string } & (
+export type DiagnosticFile = { readonly name: string } & (
   | { readonly kind: 'text'; readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }
   /** `path` is the folder `member` on this machine. */
   | { readonly kind: 'dataDirectory'; readonly path: string }
@@ -65,7 +65,7 @@ export interface UnreadFile {
   readonly error?: unknown;
 }
 
-export interface ReadMaterial {
+export interface ReadDiagnostics {
   readonly files: readonly ReadFile[];
   /** Also files of which only a part was read. */
   readonly unread: readonly UnreadFile[];
@@ -74,12 +74,15 @@ export interface ReadMaterial {
 /** The number of signals, settings and certificates in all files, which bounds the memory. */
 const maxFacts = 60_000;
 
-/** @throws EtcdscopeError `cancelled`, and what `material` throws. A file that cannot be read is only listed. */
-export async function readMaterial(material: AsyncIterable<MaterialFile>, signal?: AbortSignal): Promise<ReadMaterial> {
+/** @throws EtcdscopeError `cancelled`, and what `diagnostics` throws. A file that cannot be read is only listed. */
+export async function readDiagnostics(
+  diagnostics: AsyncIterable<DiagnosticFile>,
+  signal?: AbortSignal,
+): Promise<ReadDiagnostics> {
   const files: ReadFile[] = [];
   const unread: UnreadFile[] = [];
   let facts = 0;
-  for await (const file of material) {
+  for await (const file of diagnostics) {
     const { name } = file;
     const omit: Omit = (reason, error) => {
       unread.push({ name, reason, error });
@@ -110,7 +113,7 @@ export async function readMaterial(material: AsyncIterable<MaterialFile>, signal
 }
 
 /** Beside the etcd of a control plane, the Pods of other namespaces speak of a different one, and anybody can run them. */
-function withoutApplications({ files, unread }: ReadMaterial): ReadMaterial {
+function withoutApplications({ files, unread }: ReadDiagnostics): ReadDiagnostics {
   const hasControlPlane = files.some(({ name, runs }) => runs.length > 0 && findPod(name)?.isOfControlPlane);
   const isOmitted = ({ name }: ReadFile) => hasControlPlane && findPod(name)?.isOfControlPlane === false;
   return {
@@ -121,7 +124,11 @@ function withoutApplications({ files, unread }: ReadMaterial): ReadMaterial {
 
 type Omit = (reason: UnreadReason, error?: unknown) => readonly [];
 
-async function readFile(file: MaterialFile, omit: Omit, signal: AbortSignal | undefined): Promise<readonly ReadFile[]> {
+async function readFile(
+  file: DiagnosticFile,
+  omit: Omit,
+  signal: AbortSignal | undefined,
+): Promise<readonly ReadFile[]> {
   const empty = { name: file.name, runs: [], certificates: [] };
   switch (file.kind) {
     case 'text':
@@ -142,7 +149,7 @@ async function readFile(file: MaterialFile, omit: Omit, signal: AbortSignal | un
 }
 
 async function readText(
-  { name, content }: MaterialFile & { readonly kind: 'text' },
+  { name, content }: DiagnosticFile & { readonly kind: 'text' },
   omit: Omit,
   signal: AbortSignal | undefined,
 ): Promise<readonly ReadFile[]> {

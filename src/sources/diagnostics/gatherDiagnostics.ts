@@ -1,16 +1,16 @@
 import { hostname } from 'node:os';
 import { throwUnless } from '../../core/base/errors';
-import type { MaterialFile } from '../../core/diagnosis/readMaterial';
+import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import type { Scope } from '../tunnels/kubectl';
 import type { ProgramTools } from '../tunnels/programs';
 import { askMembers, type Login, type MemberRoute } from './askMembers';
-import { type LocalOptions, pathMaterial, textFile } from './localMaterial';
-import { nodeMaterial, type ProfileListener } from './nodeMaterial';
-import { endpointMaterial, podMaterial } from './remoteMaterial';
+import { type LocalOptions, pathDiagnostics, textFile } from './localDiagnostics';
+import { nodeDiagnostics, type ProfileListener } from './nodeDiagnostics';
+import { endpointDiagnostics, podDiagnostics } from './remoteDiagnostics';
 
-/** Where the material is. Any combination is possible. */
-export interface MaterialSources {
+/** Where the diagnostic data is. Any combination is possible. */
+export interface DiagnosticsSources {
   /** Files, folders and archives. */
   readonly paths?: readonly string[];
   /** A pipe, the clipboard or an editor. */
@@ -29,7 +29,13 @@ export interface MaterialSources {
 }
 
 /** Returns what can be fetched for a connection, without its stored secrets. */
-export function sourcesOfConnection({ ssh, kubectl, endpoints, file, tls }: ConnectionConfiguration): MaterialSources {
+export function sourcesOfConnection({
+  ssh,
+  kubectl,
+  endpoints,
+  file,
+  tls,
+}: ConnectionConfiguration): DiagnosticsSources {
   if (file) {
     return { paths: [file.path] };
   }
@@ -43,13 +49,13 @@ export function sourcesOfConnection({ ssh, kubectl, endpoints, file, tls }: Conn
  * Yields the files one after the other. Each must be read before the next one. A host that refuses ssh is yielded as not read.
  * @throws EtcdscopeError `file.unreadable` if one of `paths` does not exist; `cancelled`.
  */
-export async function* gatherMaterial(
-  { paths = [], texts = [], hosts = [], isOnNode, login, pods, endpoints = [] }: MaterialSources,
+export async function* gatherDiagnostics(
+  { paths = [], texts = [], hosts = [], isOnNode, login, pods, endpoints = [] }: DiagnosticsSources,
   { programs = {}, onProfile, ...options }: LocalOptions & ProfileListener & { readonly programs?: ProgramTools },
-): AsyncGenerator<MaterialFile, void> {
+): AsyncGenerator<DiagnosticFile, void> {
   const { signal } = options;
   for (const path of paths) {
-    yield* pathMaterial(path, options);
+    yield* pathDiagnostics(path, options);
   }
   for (const { name, content } of texts) {
     yield* textFile(name, content, options);
@@ -58,9 +64,9 @@ export async function* gatherMaterial(
   const remote = [
     ...[...new Set(hosts), ...(isOnNode ? [undefined] : [])].map(host => ({
       name: host ?? hostname(),
-      fetch: () => nodeMaterial(host, routes, { programs, signal, onProfile }),
+      fetch: () => nodeDiagnostics(host, routes, { programs, signal, onProfile }),
     })),
-    ...(pods ? [{ name: pods.context, fetch: () => podMaterial(pods, programs, signal) }] : []),
+    ...(pods ? [{ name: pods.context, fetch: () => podDiagnostics(pods, programs, signal) }] : []),
   ];
   // One at a time, because ssh can ask for a password.
   for (const { name, fetch } of remote) {
@@ -75,7 +81,7 @@ export async function* gatherMaterial(
   }
   // The members are asked last, so that no line of a log is newer than their answers.
   const answers = await Promise.all([
-    endpointMaterial(endpoints, signal),
+    endpointDiagnostics(endpoints, signal),
     askMembers(routes, { programs, signal, login }),
   ]);
   yield* answers.flat();

@@ -5,7 +5,7 @@ import { isEtcdscopeError } from '../../core/base/errors';
 import { fullPath, readRegularFile } from '../../core/base/regularFile';
 import { parseInitialCluster } from '../../core/diagnosis/knownMember';
 import { type LiveAnswer, readLiveAnswer } from '../../core/diagnosis/liveAnswer';
-import type { MaterialFile } from '../../core/diagnosis/readMaterial';
+import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
 import { parseEndpoints } from '../../core/etcd/endpoint';
 import type { EtcdStore } from '../../core/etcd/etcdStore';
 import { advertisedAddress } from '../../core/etcd/members/advertisedAddress';
@@ -26,7 +26,7 @@ export interface Login extends Pick<ConnectionConfiguration, 'tls' | 'username'>
 
 /** A member to ask, and the way to it. */
 export interface MemberRoute {
-  /** As in `MaterialFile`. */
+  /** As in `DiagnosticFile`. */
   readonly name: string;
   readonly endpoint: string;
   /** For ssh. */
@@ -38,7 +38,7 @@ interface AskOptions extends ProbeOptions {
   readonly login?: Login | undefined;
 }
 
-type InquiryFile = MaterialFile & { readonly kind: 'inquiry' };
+type InquiryFile = DiagnosticFile & { readonly kind: 'inquiry' };
 
 const timeouts = { connect: 4000, call: 4000, range: 4000 };
 /** A member list must not turn this process into a port scanner. */

@@ -1,11 +1,11 @@
 import { AuditLog } from '../../core/kubernetes/audit/auditLog';
-import { pathMaterial } from './localMaterial';
+import { pathDiagnostics } from './localDiagnostics';
 
 /** Returns the audit logs in files, folders and archives, which can be compressed. Nothing is read before the first question. */
 export function openAuditLog(paths: readonly string[], signal: AbortSignal): AuditLog {
   return new AuditLog(async function* (omit) {
     for (const path of paths) {
-      for await (const file of pathMaterial(path, { signal, omitsMembers: true })) {
+      for await (const file of pathDiagnostics(path, { signal, omitsMembers: true })) {
         if (file.kind === 'text') {
           yield file;
         } else if (file.kind === 'unread' && ['unreadable', 'tooMany', 'link'].includes(file.reason)) {

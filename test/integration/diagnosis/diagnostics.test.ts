@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { gatherMaterial } from '../../../src/sources/material';
+import { gatherDiagnostics } from '../../../src/sources/diagnostics';
 import { runProbe } from '../../../src/sources/nodes/runProbe';
 import { ended, runCommandLine, startCommandLine } from '../../support/commandLine';
 import { freePorts, startEtcd } from '../../support/etcd';
@@ -17,14 +17,14 @@ import { skip } from '../../support/skip';
 import { filesOfCase, troubleSample } from '../../support/troubleCases';
 import { zipOf } from '../../support/zipOf';
 
-describe('the material of a diagnosis', function () {
+describe('the diagnostic data of a diagnosis', function () {
   this.timeout(120_000);
   let folder: string;
   let log: string;
   const removed = /cp-2 was removed from the cluster/;
 
   before(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'etcdscope-material-'));
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-diagnostics-'));
     log = (await filesOfCase('case-32'))['cp-2/2.log'] ?? '';
   });
   after(() => rm(folder, { recursive: true, force: true }));
@@ -156,7 +156,7 @@ describe('the material of a diagnosis', function () {
       assert.match(stdout, /was removed.*node\/var\/log\/pods\/\S+\/2\.log:57.*closed cannot be read/s);
       let fetched = '';
       const options = { signal: new AbortController().signal, programs: { environment: ssh.environment } };
-      for await (const file of gatherMaterial({ hosts: ['node'] }, options)) {
+      for await (const file of gatherDiagnostics({ hosts: ['node'] }, options)) {
         for await (const chunk of file.kind === 'text' ? file.content : []) {
           fetched += Buffer.from(chunk).toString();
         }

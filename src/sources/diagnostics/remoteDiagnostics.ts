@@ -2,17 +2,17 @@
 
 import { throwUnless } from '../../core/base/errors';
 import { probePort } from '../../core/diagnosis/probePort';
-import type { MaterialFile } from '../../core/diagnosis/readMaterial';
+import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
 import { maxLogLines } from '../nodes/probeScript';
 import { getObjects, listEtcdPods, readPodLog, type Scope } from '../tunnels/kubectl';
 import { onlyOf, type ProgramTools } from '../tunnels/programs';
 
-export type Fetched = { readonly name: string; readonly text: string } | MaterialFile;
+export type Fetched = { readonly name: string; readonly text: string } | DiagnosticFile;
 
 const maxPods = 9;
 
 /** Fetches the logs of the current and of the stopped container of each Pod of etcd. @throws EtcdscopeError as `listEtcdPods`. */
-export async function* podMaterial(
+export async function* podDiagnostics(
   scope: Scope,
   tools: ProgramTools,
   signal: AbortSignal,
@@ -45,10 +45,10 @@ export async function* podMaterial(
 }
 
 /** Asks each endpoint, and the port after it, which is the peer port by convention. */
-export async function endpointMaterial(
+export async function endpointDiagnostics(
   endpoints: readonly string[],
   signal: AbortSignal,
-): Promise<readonly MaterialFile[]> {
+): Promise<readonly DiagnosticFile[]> {
   const urls = endpoints.filter(url => /^https?:\/\/.*:\d+$/.test(url) && URL.canParse(url)).slice(0, maxPods);
   const probe = async (name: string, url: string, side: 'client' | 'peer') =>
     ({ name, kind: 'port', answer: await probePort(url, side, signal) }) as const;

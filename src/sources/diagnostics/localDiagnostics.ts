@@ -8,7 +8,7 @@ import { createGunzip } from 'node:zlib';
 import { drain } from '../../core/base/collections';
 import { EtcdscopeError, hasCode, throwIfAborted } from '../../core/base/errors';
 import { createPrivateFile, fullPath, openRegularFile } from '../../core/base/regularFile';
-import type { MaterialFile } from '../../core/diagnosis/readMaterial';
+import type { DiagnosticFile } from '../../core/diagnosis/readDiagnostics';
 import { formatOf, withStart } from '../../core/snapshot/archive/fileFormat';
 import { limited, readFormat, requireSpace, unpackError } from '../../core/snapshot/archive/unpacking';
 import { archiveEntries } from '../../core/snapshot/archive/unpackLogFiles';
@@ -45,7 +45,7 @@ async function isMemberFolder(path: string): Promise<boolean> {
 }
 
 /** @throws EtcdscopeError `file.unreadable` if the path does not exist; `cancelled`. */
-export async function* pathMaterial(given: string, options: LocalOptions): AsyncGenerator<MaterialFile, void> {
+export async function* pathDiagnostics(given: string, options: LocalOptions): AsyncGenerator<DiagnosticFile, void> {
   const found = [{ path: fullPath(given), name: given.replaceAll(sep, '/').replace(/(?<=.)\/+$/, ''), depth: 0 }];
   const root = await realpath(fullPath(given)).catch(() => '');
   const visited = new Set<string>();
@@ -61,7 +61,7 @@ export async function* pathMaterial(given: string, options: LocalOptions): Async
       if (depth > 0 && (await leaves(root, path))) {
         yield { name, kind: 'unread', reason: 'link' };
       } else if (!stats.isDirectory()) {
-        yield* fileMaterial(path, name, options);
+        yield* fileDiagnostics(path, name, options);
       } else if (await isMemberFolder(path)) {
         yield {
           name: basename(path) === 'member' && name.includes('/') ? dirname(name) : name,
@@ -98,14 +98,18 @@ async function leaves(root: string, path: string): Promise<boolean> {
   return relative(root, real).split(sep)[0] === '..' && !(path.endsWith('.log') && real.endsWith('.log'));
 }
 
-async function* fileMaterial(path: string, name: string, options: LocalOptions): AsyncGenerator<MaterialFile, void> {
+async function* fileDiagnostics(
+  path: string,
+  name: string,
+  options: LocalOptions,
+): AsyncGenerator<DiagnosticFile, void> {
   if (privateKeyName.test(name)) {
     yield { name, kind: 'unread', reason: 'privateKey' };
     return;
   }
   const { format, content } = await readFormat(path);
   if (format === 'zip' || content === 'tar') {
-    yield* archiveMaterial(path, name, options);
+    yield* archiveDiagnostics(path, name, options);
     return;
   }
   const { handle, size } = await openRegularFile(path);
@@ -122,11 +126,11 @@ async function* fileMaterial(path: string, name: string, options: LocalOptions):
 }
 
 /** The files of members are unpacked under names of our own, and deleted when they have been read. */
-async function* archiveMaterial(
+async function* archiveDiagnostics(
   path: string,
   archive: string,
   options: LocalOptions,
-): AsyncGenerator<MaterialFile, void> {
+): AsyncGenerator<DiagnosticFile, void> {
   const directories = new Map<string, string>();
   let folder: TemporaryFolder | undefined;
   try {
@@ -184,7 +188,7 @@ export async function* textFile(
   given: Content,
   options: LocalOptions,
   file?: string,
-): AsyncGenerator<MaterialFile, void> {
+): AsyncGenerator<DiagnosticFile, void> {
   const packed = await withStart(explained(given, name));
   const isPacked = formatOf(packed.start) === 'gzip';
   // The errors of both streams are thrown in the reader.
