@@ -132,9 +132,9 @@ function show(view: DashboardView): void {
   tiles.show(view.tiles);
   members.show(view);
   charts.notes.show(view.metricsNotes);
-  const news = [view.problem ?? '', view.quorum?.sentence ?? ''].join(' ').trim();
-  if (news !== announced) {
-    announced = news;
-    setText(spoken, news);
+  const externalChange = [view.problem ?? '', view.quorum?.sentence ?? ''].join(' ').trim();
+  if (externalChange !== announced) {
+    announced = externalChange;
+    setText(spoken, externalChange);
   }
 }

@@ -47,8 +47,8 @@ let longList: LongList | undefined;
 let shownHeading = '';
 const header = element('header', { class: 'heading' });
 const content = element('div');
-const news = announcement();
-document.getElementById('root')?.append(header, content, problem.element, news);
+const externalChange = announcement();
+document.getElementById('root')?.append(header, content, problem.element, externalChange);
 host.post('ready');
 
 const drawn = new DrawnParts();
@@ -75,7 +75,7 @@ function show(view: ReportView): void {
   ]);
   drawn.finish();
   problem.element.hidden = true;
-  setText(news, verdict.sentence);
+  setText(externalChange, verdict.sentence);
 }
 
 function drawVerdict(verdict: ReportView['verdict'], actions: readonly ReportAction[]): HTMLElement {

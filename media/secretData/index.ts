@@ -21,8 +21,8 @@ const mask = '•'.repeat(12);
 const header = element('header', { class: 'heading' });
 const list = element('ul', { class: 'entries', attributes: { 'aria-label': l10n.t('Decoded Data') } });
 const rest = element('p', { class: 'muted' });
-const news = announcement();
-document.getElementById('root')?.append(header, problem.element, list, rest, news);
+const externalChange = announcement();
+document.getElementById('root')?.append(header, problem.element, list, rest, externalChange);
 host.post('ready');
 
 function show(view: SecretView): void {
@@ -51,7 +51,7 @@ function drawEntry(entry: SecretEntryView): HTMLElement {
     icon: icons.copy,
     onClick: () => {
       host.post('copy', { id });
-      news.textContent = l10n.t('{0} copied', name);
+      externalChange.textContent = l10n.t('{0} copied', name);
     },
   });
   const edit = iconButton({

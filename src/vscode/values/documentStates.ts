@@ -18,18 +18,18 @@
 import { LRUCache } from 'lru-cache';
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
-import { type Edition, modificationTime } from './saving/edition';
+import { type BaseRevision, modificationTime } from './saving/baseRevision';
 
 /** The origin of the text of a document that is being written. */
 export interface TextOrigin {
   /** The state that the text was loaded from; absent if it is no longer known. */
-  readonly base?: Edition | undefined;
+  readonly base?: BaseRevision | undefined;
   /** True if the document has unsaved changes, even if its text is equal to that of the base again. */
   readonly isEdited?: boolean;
 }
 
 /** What happened to a key after its document was read. */
-export type KeyNews =
+export type ExternalChange =
   /** `isRestored`: the cluster was restored from a backup or replaced, so the revisions cannot be compared. */
   | { readonly kind: 'changed'; readonly revision: bigint; readonly isRestored: boolean }
   | { readonly kind: 'deleted' }
@@ -42,13 +42,13 @@ interface SaveAttempt {
 }
 
 interface DocumentState {
-  base?: Edition | undefined;
+  base?: BaseRevision | undefined;
   /** The latest texts that were read, newest first. None is older than the base. */
-  reads: readonly Edition[];
+  reads: readonly BaseRevision[];
   attempt?: SaveAttempt | undefined;
   /** The base of a text whose save was in progress when the document was reloaded. */
-  overtaken?: Edition;
-  news?: KeyNews | undefined;
+  overtaken?: BaseRevision;
+  externalChange?: ExternalChange | undefined;
 }
 
 /**
@@ -76,13 +76,13 @@ export class DocumentStates extends DisposableOwner {
   });
   private readonly changes = this.disposables.add(new Emitter<string>());
 
-  /** Fires with the URI of a document that shows a different edition, or whose {@link KeyNews} changed. */
+  /** Fires with the URI of a document that shows a different base revision, or whose {@link ExternalChange} changed. */
   readonly onDidChange = this.changes.event;
 
   /** Records a text that was returned to VS Code, for an editor or for any other purpose. */
-  wasRead(uri: string, edition: Edition): void {
+  wasRead(uri: string, baseRevision: BaseRevision): void {
     const state = this.state(uri);
-    state.reads = [edition, ...state.reads].slice(0, maxReads);
+    state.reads = [baseRevision, ...state.reads].slice(0, maxReads);
     // The cache measures an entry only when it is added.
     this.states.delete(uri);
     this.states.set(uri, state);
@@ -95,7 +95,7 @@ export class DocumentStates extends DisposableOwner {
   documentIsClean(uri: string, digest: string): void {
     const state = this.state(uri);
     const candidates = state.base ? [...state.reads, state.base] : state.reads;
-    const base = candidates.find(edition => edition.digest === digest);
+    const base = candidates.find(baseRevision => baseRevision.digest === digest);
     if (base && base !== state.base) {
       state.overtaken = state.attempt && state.base;
       setBase(state, base);
@@ -105,7 +105,7 @@ export class DocumentStates extends DisposableOwner {
   }
 
   /** Records that the user has undone or redone a reload. @param base Undefined if it is no longer known. */
-  returnTo(uri: string, base: Edition | undefined): void {
+  returnTo(uri: string, base: BaseRevision | undefined): void {
     this.state(uri).base = base;
     this.changes.fire(uri);
   }
@@ -141,12 +141,12 @@ export class DocumentStates extends DisposableOwner {
     return [...reads, ...(base ? [base] : [])].map(({ digest }) => digest);
   }
 
-  baseOf(uri: string): Edition | undefined {
+  baseOf(uri: string): BaseRevision | undefined {
     return this.states.get(uri)?.base;
   }
 
-  /** Returns the edition that the document shows, if it is known. */
-  shownBy(uri: string): Edition | undefined {
+  /** Returns the base revision that the document shows, if it is known. */
+  shownBy(uri: string): BaseRevision | undefined {
     const state = this.states.get(uri);
     return state?.base ?? state?.reads[0];
   }
@@ -171,22 +171,22 @@ export class DocumentStates extends DisposableOwner {
   }
 
   /** Records that the document's text was written, or that the store already had it. */
-  wasSaved(uri: string, edition: Edition): void {
-    this.wasRead(uri, edition);
+  wasSaved(uri: string, baseRevision: BaseRevision): void {
+    this.wasRead(uri, baseRevision);
     const state = this.state(uri);
-    setBase(state, edition);
+    setBase(state, baseRevision);
     this.changes.fire(uri);
   }
 
   /** Returns what happened to the key since the document's text was read; undefined if the text is up to date, as far as is known. */
-  newsOf(uri: string): KeyNews | undefined {
-    return this.states.get(uri)?.news;
+  detectExternalChange(uri: string): ExternalChange | undefined {
+    return this.states.get(uri)?.externalChange;
   }
 
-  setNews(uri: string, news: KeyNews | undefined): void {
+  setExternalChange(uri: string, externalChange: ExternalChange | undefined): void {
     const state = this.state(uri);
-    if (news !== state.news) {
-      state.news = news;
+    if (externalChange !== state.externalChange) {
+      state.externalChange = externalChange;
       this.changes.fire(uri);
     }
   }
@@ -200,14 +200,14 @@ export class DocumentStates extends DisposableOwner {
 
 /** At least 1, as the cache requires. */
 function valueBytes({ base, reads }: DocumentState): number {
-  return [...new Set([base, ...reads])].reduce((sum, edition) => sum + (edition?.value?.length ?? 0), 1);
+  return [...new Set([base, ...reads])].reduce((sum, baseRevision) => sum + (baseRevision?.value?.length ?? 0), 1);
 }
 
-function setBase(state: DocumentState, base: Edition): void {
+function setBase(state: DocumentState, base: BaseRevision): void {
   state.base = base;
   state.reads = state.reads.filter(read => modificationTime(read) >= modificationTime(base));
-  // Keep the news if the text was read before the latest change.
-  if (state.news?.kind !== 'changed' || state.news.revision <= base.revision) {
-    state.news = undefined;
+  // Keep the external change if the text was read before the latest change.
+  if (state.externalChange?.kind !== 'changed' || state.externalChange.revision <= base.revision) {
+    state.externalChange = undefined;
   }
 }

@@ -8,14 +8,14 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import type { DocumentStates } from './documentStates';
 import { isKeyDocument } from './openDocuments';
-import { digestOfText, type Edition } from './saving/edition';
+import { type BaseRevision, digestOfText } from './saving/baseRevision';
 
 interface Reload {
   /** The digests of the texts before and after it. */
   readonly before: string;
   readonly after: string;
   /** The base of the text on its other side. */
-  otherBase: Edition | undefined;
+  otherBase: BaseRevision | undefined;
 }
 
 interface TextHistory {

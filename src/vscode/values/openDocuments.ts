@@ -2,7 +2,7 @@ import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../core/base/disposable';
 import { keyScheme } from '../../manifest/ids';
 import type { DocumentStates } from './documentStates';
-import { digestOfText } from './saving/edition';
+import { digestOfText } from './saving/baseRevision';
 
 /** Returns the key documents that are open in this window. */
 export function openDocuments(): readonly vscode.TextDocument[] {

@@ -10,8 +10,8 @@ import { type JsonValue, listAt, objectAt } from '../../../src/core/kubernetes/j
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
 import { DocumentStates } from '../../../src/vscode/values/documentStates';
+import { digestOfContent, digestOfText, stateOf } from '../../../src/vscode/values/saving/baseRevision';
 import { DocumentSaver } from '../../../src/vscode/values/saving/documentSaver';
-import { digestOfContent, digestOfText, stateOf } from '../../../src/vscode/values/saving/edition';
 import type { SaveConflict, SaveRequest } from '../../../src/vscode/values/saving/saveRequest';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';

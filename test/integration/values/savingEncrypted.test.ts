@@ -20,8 +20,8 @@ import type { ConnectionConfiguration } from '../../../src/report/connectionConf
 import type { Connection } from '../../../src/vscode/shared/connections/connection';
 import type { KeyTarget } from '../../../src/vscode/shared/targets/keyTarget';
 import { DocumentStates } from '../../../src/vscode/values/documentStates';
+import { digestOfText, stateOf } from '../../../src/vscode/values/saving/baseRevision';
 import { DocumentSaver } from '../../../src/vscode/values/saving/documentSaver';
-import { digestOfText, stateOf } from '../../../src/vscode/values/saving/edition';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { startKmsPlugin, type TestKmsPlugin } from '../../support/kmsPlugin';
 import { storedKeys } from '../../support/kubernetesA';

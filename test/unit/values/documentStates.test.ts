@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { DocumentStates } from '../../../src/vscode/values/documentStates';
-import { digestOfText, type Edition } from '../../../src/vscode/values/saving/edition';
+import { type BaseRevision, digestOfText } from '../../../src/vscode/values/saving/baseRevision';
 
 const uri = 'etcd://test/key';
 
-function edition(revision: bigint, text: string): Edition {
+function baseRevision(revision: bigint, text: string): BaseRevision {
   const digest = digestOfText(text);
   return { revision, generation: undefined, valueDigest: digest, size: text.length, digest };
 }
@@ -20,7 +20,7 @@ class Editor {
   }
 
   peek(revision: bigint, text: string): void {
-    this.bases.wasRead(uri, edition(revision, text));
+    this.bases.wasRead(uri, baseRevision(revision, text));
   }
 
   edit(text: string): void {
@@ -41,7 +41,7 @@ class Editor {
   }
 
   saved(revision: bigint): void {
-    this.bases.wasSaved(uri, edition(revision, this.text));
+    this.bases.wasSaved(uri, baseRevision(revision, this.text));
     this.bases.documentIsClean(uri, digestOfText(this.text));
   }
 
@@ -174,7 +174,7 @@ describe('DocumentStates', () => {
     assert.equal(editor.bases.takeStatOfSave(uri), false);
   });
 
-  it('tells when another edition shows, and only then', () => {
+  it('tells when another base revision shows, and only then', () => {
     const changes: string[] = [];
     editor.bases.onDidChange(changed => changes.push(changed));
     editor.edit('edited');
@@ -185,20 +185,20 @@ describe('DocumentStates', () => {
     assert.equal(editor.bases.shownBy(uri)?.revision, 9n);
   });
 
-  it('keeps news of a key until the document shows that revision', () => {
+  it('keeps external change of a key until the document shows that revision', () => {
     const { bases } = editor;
-    const news = { kind: 'changed', revision: 11n, isRestored: false } as const;
-    bases.setNews(uri, news);
+    const externalChange = { kind: 'changed', revision: 11n, isRestored: false } as const;
+    bases.setExternalChange(uri, externalChange);
     // Read before the latest change.
     editor.revert(10n, 'us');
-    assert.equal(bases.newsOf(uri), news);
+    assert.equal(bases.detectExternalChange(uri), externalChange);
     editor.revert(11n, 'them all');
-    assert.equal(bases.newsOf(uri), undefined);
+    assert.equal(bases.detectExternalChange(uri), undefined);
   });
 
   it('forgets the documents used least, and does not guess about them', () => {
     for (let index = 0; index < 1000; index++) {
-      editor.bases.wasRead(`etcd://test/${index}`, edition(1n, ''));
+      editor.bases.wasRead(`etcd://test/${index}`, baseRevision(1n, ''));
     }
     assert.equal(editor.bases.baseOf(uri), undefined);
     assert.equal(editor.save(), undefined);

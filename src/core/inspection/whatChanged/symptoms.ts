@@ -145,14 +145,14 @@ function observePod(facts: TimelineFacts, subject: Subject, write: Write, value:
   const sign = pod && signOfPod(pod);
   if (pod && sign && (wasReady || !sign.isPending)) {
     // A Pod that was unhealthy before this write knows since when.
-    const isNews = wasReady || subject.starting !== undefined || subject.problem !== undefined;
+    const isNew = wasReady || subject.starting !== undefined || subject.problem !== undefined;
     addProblem(
       facts,
       subject,
       write,
       pod,
       sign,
-      isNews ? facts.momentOf(write, wasReady ? sign.time : undefined) : { time: sign.time },
+      isNew ? facts.momentOf(write, wasReady ? sign.time : undefined) : { time: sign.time },
     );
   } else if (pod && !sign) {
     endProblem(subject, facts.momentOf(write));

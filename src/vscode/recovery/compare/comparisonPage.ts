@@ -38,10 +38,10 @@ import {
 } from './comparisonView';
 import { openDifference } from './openDifference';
 
-let editions = 0;
+let tableVersions = 0;
 
 function showing(compared: Compared, shown = withoutRoutine(compared)): ShownComparison {
-  return { ...compared, shown, edition: ++editions };
+  return { ...compared, shown, tableVersion: ++tableVersions };
 }
 
 /** Events and Leases differ between any two states, and would hide the rest. */

@@ -30,7 +30,7 @@ export interface Part {
 export interface ShownComparison extends Compared {
   readonly shown: Part;
   /** Part of the id of each row's actions, so that a click on a former table does nothing. */
-  readonly edition: number;
+  readonly tableVersion: number;
 }
 
 export const comparisonActions = defineActionIds({
@@ -47,7 +47,7 @@ const kinds = ['created', 'changed', 'deleted'] as const;
 
 /** Returns What Changed between two states, or how two places differ. */
 export function comparisonView(connections: Connections, content: ShownComparison): ReportView {
-  const { request, listed, shown, restored, unlisted, progress, edition, takenAt } = content;
+  const { request, listed, shown, restored, unlisted, progress, tableVersion, takenAt } = content;
   const countsOf = (keys: readonly ListedDifference[]) =>
     byKind(connections, content, keys)
       .map(part => `${numberText(part.keys.length)} ${part.name}`)
@@ -62,7 +62,7 @@ export function comparisonView(connections: Connections, content: ShownCompariso
   const ofKinds = byKind(connections, content, shown.keys);
   const gaps = gapsOf(connections, content);
   const numbered = (kind: Extract<ComparisonAction, { index: number }>['kind'], labels: readonly string[]) =>
-    labels.map((label, index) => ({ id: comparisonActions.format({ kind, index }, edition), label }));
+    labels.map((label, index) => ({ id: comparisonActions.format({ kind, index }, tableVersion), label }));
   const detail = [
     shown.name && l10n.t('Filter: {0}. The buttons act only on these keys.', shortened(shown.name)),
     unlisted > 0 && l10n.t('{0} more differences are not listed. Compare a longer prefix.', numberText(unlisted)),

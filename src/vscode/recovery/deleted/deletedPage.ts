@@ -163,7 +163,7 @@ async function clusterOfFile({ all }: Connections, file: Source): Promise<Source
 
 /** The time of a deletion is read once, because a compaction also removes the Leases that show it. */
 const knownTimes = new WeakMap<HeldStates, Map<string, TimeSpan | undefined>>();
-let editions = 0;
+let tableVersions = 0;
 
 async function select(
   services: Services,
@@ -204,7 +204,7 @@ async function select(
     return select(services, found, { ...selection, filter }, signal, true);
   }
   return {
-    ...{ ...found, selection, rows, edition: ++editions, isPartlyHeld: held.isFull },
+    ...{ ...found, selection, rows, tableVersion: ++tableVersions, isPartlyHeld: held.isFull },
     filter: [keyText(prefix), only?.name, text].filter(Boolean).join(' · '),
     routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
     reason,

@@ -23,7 +23,7 @@ export interface DeletedContent {
   readonly filter: string;
   readonly rows: readonly (DeletedRow & { readonly time?: TimeSpan | undefined })[];
   /** Part of the id of each row's actions, so that a click on a former table does nothing. */
-  readonly edition?: number;
+  readonly tableVersion?: number;
   /** The number of keys that are not listed, because they are routine. */
   readonly routine?: number;
   /** Present if no deleted key matches the filter, but others do. */
@@ -111,7 +111,7 @@ export function deletedView(content: DeletedContent): ReportView {
   };
 }
 
-function tableSection({ rows, sources, etcdPrefixes, edition = 0 }: DeletedContent): ReportSection {
+function tableSection({ rows, sources, etcdPrefixes, tableVersion = 0 }: DeletedContent): ReportSection {
   const shown = rows.slice(0, maxRows);
   const names = shown.map(row => groupText(row, etcdPrefixes));
   const notes = shown.map(row => notesOf(row, sources.length > 1));
@@ -124,11 +124,14 @@ function tableSection({ rows, sources, etcdPrefixes, edition = 0 }: DeletedConte
     table: {
       head: [[l10n.t('Deleted')], [l10n.t('Time')], [l10n.t('Notes')]].slice(0, columns),
       rows: shown.map((row, index) => [[names[index] ?? ''], [whenText(row)], [notes[index] ?? '']].slice(0, columns)),
-      rowLinks: names.map((label, index) => ({ id: deletedActions.format({ kind: 'open', index }, edition), label })),
+      rowLinks: names.map((label, index) => ({
+        id: deletedActions.format({ kind: 'open', index }, tableVersion),
+        label,
+      })),
       rowActions: shown.map((row, index) =>
         countOf([row]) > 0
           ? {
-              id: deletedActions.format({ kind: 'restore', index }, edition),
+              id: deletedActions.format({ kind: 'restore', index }, tableVersion),
               label: l10n.t('Restore {0}', names[index] ?? ''),
             }
           : null,

@@ -43,7 +43,7 @@ export interface ParsedFields {
 
 interface Reading {
   /** Changes when the document shows a different state of its key. */
-  readonly edition: string;
+  readonly baseRevision: string;
   readonly ended: AbortController;
   brief?: Promise<KeyStates | undefined>;
   whole?: Promise<KeyStates | undefined>;
@@ -157,13 +157,13 @@ export class BlamedDocuments implements Disposable {
     if (revision === 0n) {
       return undefined;
     }
-    const edition = [revision, generation, valueDigest].join();
+    const baseRevision = [revision, generation, valueDigest].join();
     const last = this.readings.get(id);
-    if (last?.edition === edition) {
+    if (last?.baseRevision === baseRevision) {
       return last;
     }
     last?.ended.abort();
-    const reading = { edition, ended: new AbortController(), known: last?.known, last: last?.last };
+    const reading = { baseRevision, ended: new AbortController(), known: last?.known, last: last?.last };
     this.readings.set(id, reading);
     return reading;
   }

@@ -40,7 +40,7 @@ export function createBlame(services: Services, bases: DocumentStates): Blame {
     onDidChangeSettings([settings.blame], redraw),
     // If the key has changed since the text was read, other lenses report that instead.
     registerLenses([lenses.event, documents.onDidRead], ({ uri }) =>
-      showsBlame() && !bases.newsOf(uri.toString()) ? lensOf(documents, uri) : [],
+      showsBlame() && !bases.detectExternalChange(uri.toString()) ? lensOf(documents, uri) : [],
     ),
     vscode.languages.registerHoverProvider(
       { scheme: keyScheme },

@@ -7,7 +7,7 @@ import { type DocumentTarget, targetFromUri } from '../../shared/targets/keyUri'
 import type { DocumentStates } from '../documentStates';
 import { findOpenDocument, hasEditor } from '../openDocuments';
 import type { LoadedDocument } from '../opening/loadedDocument';
-import { type Edition, isSameState, modificationTime } from '../saving/edition';
+import { type BaseRevision, isSameState, modificationTime } from '../saving/baseRevision';
 
 /**
  * Returns the key that a URI refers to; undefined for a path that is not a key, such as a folder, and for the empty key, which
@@ -54,12 +54,12 @@ export function presentTarget(uri: vscode.Uri, { mayBeEntry = false } = {}): Doc
   return target;
 }
 
-export function statOf(edition: Edition | undefined): vscode.FileStat {
+export function statOf(baseRevision: BaseRevision | undefined): vscode.FileStat {
   return {
     type: vscode.FileType.File,
-    ctime: Number(edition?.facts?.keyValue?.createRevision ?? 0n),
-    mtime: edition ? modificationTime(edition) : 0,
-    size: edition?.size ?? 0,
+    ctime: Number(baseRevision?.facts?.keyValue?.createRevision ?? 0n),
+    mtime: baseRevision ? modificationTime(baseRevision) : 0,
+    size: baseRevision?.size ?? 0,
   };
 }
 
@@ -81,9 +81,9 @@ export function isCopiedWhole(document: LoadedDocument): boolean {
  * Returns true if an editor is waiting for this text. VS Code does not report who reads a file, but it shows the tab before it
  * reads, and an editor that has the latest text does not read it again.
  */
-export function isReadByEditor(uri: vscode.Uri, edition: Edition, bases: DocumentStates): boolean {
+export function isReadByEditor(uri: vscode.Uri, baseRevision: BaseRevision, bases: DocumentStates): boolean {
   const id = uri.toString();
   const base = bases.baseOf(id);
-  const isShown = findOpenDocument(id) !== undefined && base !== undefined && isSameState(base, edition);
-  return hasEditor(id) && !(isShown && base.digest === edition.digest);
+  const isShown = findOpenDocument(id) !== undefined && base !== undefined && isSameState(base, baseRevision);
+  return hasEditor(id) && !(isShown && base.digest === baseRevision.digest);
 }

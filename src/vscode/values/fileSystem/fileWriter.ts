@@ -17,7 +17,7 @@ import { findOpenDocument, openDocuments } from '../openDocuments';
 import { renderKey } from '../opening/loadDocument';
 import { editDiagnostics } from '../problems/editCheck';
 import { AutomaticSaves } from '../saving/automaticSaves';
-import { digestOfContent, digestOfText, editionOf } from '../saving/edition';
+import { digestOfContent, digestOfText, toBaseRevision } from '../saving/baseRevision';
 import type { SaveRequest, SaveResult } from '../saving/saveRequest';
 import { explainUnfinishedDeletion } from '../saving/unfinishedDeletion';
 import { presentTarget, statOf } from './fileOfKey';
@@ -176,20 +176,20 @@ export class FileWriter extends DisposableOwner {
       const written = rendered.form || isOtherwise ? content : rendered.content;
       const { form } = rendered;
       const shown = form && isOtherwise ? { ...rendered, form: { ...form, isTyped: true } } : rendered;
-      const edition = {
-        ...editionOf({ ...document, rendered: shown, generation }),
+      const baseRevision = {
+        ...toBaseRevision({ ...document, rendered: shown, generation }),
         // The user can continue to type before the document is reloaded. The next save must not revert what was merged.
         textValue: isOtherwise ? result.textValue : undefined,
         // At the same revision, VS Code reloads only if the size differs. A merged `replicas: 3` is as long as `replicas: 2`.
         size: rendered.content.length + Number(isOtherwise),
         digest: digestOfContent(written),
       };
-      bases.wasSaved(id, edition);
+      bases.wasSaved(id, baseRevision);
       if (rendered.protection) {
         // The save may have encrypted a new or plaintext value. Keep it editable, because the user is editing it.
         this.parts.permissions.allow(uri);
       }
-      this.statsAfterSave.put(id, statOf(edition));
+      this.statsAfterSave.put(id, statOf(baseRevision));
     }
     if (result.kind === 'written') {
       const { modRevision, value } = result.keyValue;

@@ -10,7 +10,7 @@ import { FollowedConnections } from '../../shared/connections/followedConnection
 import type { Services } from '../../shared/services';
 import { findOpenDocument, hasEditor, isOpenAsNotebook } from '../openDocuments';
 import { renderKey } from '../opening/loadDocument';
-import { digestOfText, editionOf } from '../saving/edition';
+import { digestOfText, toBaseRevision } from '../saving/baseRevision';
 import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
 import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
 import { fileReader, offerToConnect, requireConsent, waitForConnection } from './fileReader';
@@ -99,11 +99,11 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
         throw vscode.FileSystemError.FileNotFound(uri);
       }
       const { bases } = this.parts;
-      const edition = editionOf(document);
+      const baseRevision = toBaseRevision(document);
       this.deletedFiles.wasRead(uri);
-      bases.wasRead(id, edition);
-      const isByEditor = isReadByEditor(uri, edition, bases);
-      this.copiedFiles.wasRead(uri, edition, isByEditor);
+      bases.wasRead(id, baseRevision);
+      const isByEditor = isReadByEditor(uri, baseRevision, bases);
+      this.copiedFiles.wasRead(uri, baseRevision, isByEditor);
       if (uri.query === '' && !isByEditor) {
         return fileContentOf(document);
       }
@@ -203,7 +203,7 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
     const document = findTarget(uri) && (await reads.forStat(id));
     return (
       document && {
-        ...statOf(editionOf(document)),
+        ...statOf(toBaseRevision(document)),
         ...(!this.parts.permissions.isWritable(uri, document.rendered) && {
           permissions: vscode.FilePermission.Readonly,
         }),

@@ -2,7 +2,7 @@ import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import type { Disposable } from '../../../core/base/disposable';
 import type { KeyValue } from '../../../core/base/keyValue';
-import { digestOfContent, type KeyState } from '../saving/edition';
+import { digestOfContent, type KeyState } from '../saving/baseRevision';
 
 /** Maximum number of folders. One that is evicted disappears from the Explorer. */
 const maxFolders = 200;

@@ -8,11 +8,11 @@ import type { Connection } from '../../shared/connections/connection';
 import type { Services } from '../../shared/services';
 import { targetFromUri, uriFromKey } from '../../shared/targets/keyUri';
 import { heldValues } from '../../shared/values/heldValues';
-import type { DocumentStates, KeyNews } from '../documentStates';
+import type { DocumentStates, ExternalChange } from '../documentStates';
 import type { KeyFileSystem } from '../fileSystem/keyFileSystem';
 import { findOpenDocument, isKeyDocument, openDocuments } from '../openDocuments';
 import { isLeaseGone } from '../saving/askToReplace';
-import type { Edition } from '../saving/edition';
+import type { BaseRevision } from '../saving/baseRevision';
 import { watchVisibleKeys } from './visibleKeys';
 
 /** Updates open documents after writes from this window and, while the documents are visible, after writes from other clients. */
@@ -34,10 +34,10 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
     const { connectionId, key } = targetFromUri(uri);
     const current = await readKey(await connections.reader(connectionId), key, { keysOnly: true });
     const connection = connections.find(connectionId);
-    const earlierNews = bases.newsOf(uri.toString());
-    const news = await newsOf(bases.baseOf(uri.toString()), current, connection);
-    bases.setNews(uri.toString(), news);
-    fileSystem.fireChanges(changesOf(uri, current, news, earlierNews));
+    const earlierExternalChange = bases.detectExternalChange(uri.toString());
+    const externalChange = await detectExternalChange(bases.baseOf(uri.toString()), current, connection);
+    bases.setExternalChange(uri.toString(), externalChange);
+    fileSystem.fireChanges(changesOf(uri, current, externalChange, earlierExternalChange));
     if (!current) {
       await afterDeletion?.(uri);
     }
@@ -78,7 +78,11 @@ export function followKeys(services: Services, fileSystem: KeyFileSystem, bases:
     }),
     vscode.workspace.onDidChangeTextDocument(({ document }) => {
       // VS Code does not reload a document with unsaved changes, nor one whose changes are undone.
-      if (isKeyDocument(document) && !document.isDirty && bases.newsOf(document.uri.toString())?.kind === 'changed') {
+      if (
+        isKeyDocument(document) &&
+        !document.isDirty &&
+        bases.detectExternalChange(document.uri.toString())?.kind === 'changed'
+      ) {
         fileSystem.reload([document]);
       }
     }),
@@ -106,11 +110,11 @@ function reopenUnavailable(fileSystem: KeyFileSystem, { configuration: { id }, s
   }
 }
 
-async function newsOf(
-  base: Edition | undefined,
+async function detectExternalChange(
+  base: BaseRevision | undefined,
   current: KeyValue | undefined,
   connection: Connection | undefined,
-): Promise<KeyNews | undefined> {
+): Promise<ExternalChange | undefined> {
   const isRestored = base !== undefined && base.generation !== connection?.generation;
   if (current) {
     // The document already shows this revision, for example because it was saved there.
@@ -129,17 +133,17 @@ async function newsOf(
 function changesOf(
   uri: vscode.Uri,
   current: KeyValue | undefined,
-  news: KeyNews | undefined,
-  earlierNews: KeyNews | undefined,
+  externalChange: ExternalChange | undefined,
+  earlierExternalChange: ExternalChange | undefined,
 ): readonly vscode.FileChangeEvent[] {
   if (!current) {
     return [{ type: vscode.FileChangeType.Deleted, uri }];
   }
-  const wasDeleted = earlierNews?.kind === 'deleted' || earlierNews?.kind === 'expired';
-  const isCreated = wasDeleted || (news && current.version === 1n);
+  const wasDeleted = earlierExternalChange?.kind === 'deleted' || earlierExternalChange?.kind === 'expired';
+  const isCreated = wasDeleted || (externalChange && current.version === 1n);
   return [
     ...(isCreated ? [{ type: vscode.FileChangeType.Created, uri }] : []),
-    ...(news ? [{ type: vscode.FileChangeType.Changed, uri }] : []),
+    ...(externalChange ? [{ type: vscode.FileChangeType.Changed, uri }] : []),
   ];
 }
 

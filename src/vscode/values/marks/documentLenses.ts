@@ -12,7 +12,7 @@ import { numberText } from '../../../report/messageText';
 import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import { targetFromUri } from '../../shared/targets/keyUri';
-import type { DocumentStates, KeyNews } from '../documentStates';
+import type { DocumentStates, ExternalChange } from '../documentStates';
 import { findTarget } from '../fileSystem/fileOfKey';
 import { urisOf } from '../openDocuments';
 import { registerLenses } from './registerLenses';
@@ -22,11 +22,14 @@ const compareWithSaved = 'workbench.files.action.compareWithSaved';
 
 const firstLine = new vscode.Range(0, 0, 0, 0);
 
-/** Returns the news that the document does not show itself. Without unsaved changes, a newer value replaces the text. */
-export function unshownNews(bases: DocumentStates, { uri, isDirty }: vscode.TextDocument): KeyNews | undefined {
-  const news = bases.newsOf(uri.toString());
+/** Returns the external change that the document does not show itself. Without unsaved changes, a newer value replaces the text. */
+export function unshownExternalChange(
+  bases: DocumentStates,
+  { uri, isDirty }: vscode.TextDocument,
+): ExternalChange | undefined {
+  const externalChange = bases.detectExternalChange(uri.toString());
   // Without a base, as after a reload, nothing shows that the key has changed. A save asks.
-  return news?.kind === 'changed' && !(isDirty && bases.baseOf(uri.toString())) ? undefined : news;
+  return externalChange?.kind === 'changed' && !(isDirty && bases.baseOf(uri.toString())) ? undefined : externalChange;
 }
 
 /**
@@ -42,10 +45,12 @@ export function showLenses(connections: Connections, bases: DocumentStates): Dis
   return vscode.Disposable.from(
     followVisibleDocuments(connections),
     registerLenses([connections.onDidChangeCondition, connections.onDidChangeState, bases.onDidChange], document => {
-      const news = unshownNews(bases, document);
+      const externalChange = unshownExternalChange(bases, document);
       const outage = outageOf(connections.find(document.uri.authority));
       return [
-        ...(news ? [new vscode.CodeLens(firstLine, commandForNews(document.uri, news))] : []),
+        ...(externalChange
+          ? [new vscode.CodeLens(firstLine, commandForExternalChange(document.uri, externalChange))]
+          : []),
         ...(outage ? [new vscode.CodeLens(firstLine, commandForOutage(document.uri.authority, outage))] : []),
         ...lensesOfFile(connections, document.uri),
         ...lensesOfRevision(connections, document.uri),
@@ -72,14 +77,14 @@ function followVisibleDocuments(connections: Connections): Disposable {
   return disposables;
 }
 
-function commandForNews(uri: vscode.Uri, news: KeyNews): vscode.Command {
-  if (news.kind === 'changed') {
-    const revision = numberText(news.revision);
+function commandForExternalChange(uri: vscode.Uri, externalChange: ExternalChange): vscode.Command {
+  if (externalChange.kind === 'changed') {
+    const revision = numberText(externalChange.revision);
     return {
-      title: news.isRestored
+      title: externalChange.isRestored
         ? l10n.t('$(warning)\u00a0Cluster restored or replaced · Compare')
         : l10n.t('$(warning)\u00a0Changed in the meantime · Compare'),
-      tooltip: news.isRestored
+      tooltip: externalChange.isRestored
         ? l10n.t(
             'The cluster was restored from a backup or replaced, and the key is at revision {0} now. Click to compare your text with the current value.',
             revision,
@@ -92,11 +97,11 @@ function commandForNews(uri: vscode.Uri, news: KeyNews): vscode.Command {
   const { connectionId, key } = targetFromUri(uri);
   return {
     title:
-      news.kind === 'expired'
+      externalChange.kind === 'expired'
         ? l10n.t('$(warning)\u00a0Deleted with its lease · Show History')
         : l10n.t('$(warning)\u00a0Deleted · Show History'),
     tooltip:
-      news.kind === 'expired'
+      externalChange.kind === 'expired'
         ? l10n.t('The key no longer exists: its lease expired or was revoked')
         : l10n.t('The key no longer exists'),
     command: commands.showHistory,

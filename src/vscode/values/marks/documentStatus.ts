@@ -12,12 +12,12 @@ import { type Connection, type Connections, isKine, isReadOnly } from '../../sha
 import { StatusBarEntry } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { targetFromUri } from '../../shared/targets/keyUri';
-import type { DocumentStates, KeyNews } from '../documentStates';
+import type { DocumentStates, ExternalChange } from '../documentStates';
 import { isCurrentDocument } from '../fileSystem/fileOfKey';
 import { isKeyDocument } from '../openDocuments';
 import type { DocumentFacts } from '../opening/loadedDocument';
 import { isWritePermitted } from '../saving/missingPermission';
-import { outageOf, unshownNews } from './documentLenses';
+import { outageOf, unshownExternalChange } from './documentLenses';
 
 /** To the left of the language and the encoding, which VS Code shows at 100. */
 const priority = 101;
@@ -37,22 +37,22 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
     const connection = connections.find(document.uri.authority);
     const facts = bases.shownBy(document.uri.toString())?.facts;
     const isProduction = connection?.configuration.production === true;
-    const news = unshownNews(bases, document);
+    const externalChange = unshownExternalChange(bases, document);
     const outage = outageOf(connection);
     const isPermitted = isWritePermitted(connections, document.uri);
     // After a reload, unsaved text can be older than the revision that was read.
     const isBaseUnknown = facts?.keyValue && document.isDirty && !bases.baseOf(document.uri.toString());
     const knownFacts = isBaseUnknown ? undefined : facts;
-    const warning = isProduction || news || isBaseUnknown ? 'warning' : undefined;
+    const warning = isProduction || externalChange || isBaseUnknown ? 'warning' : undefined;
     item.show({
       icon: connection?.configuration.file ? 'archive' : 'server-environment',
       text: [
         textOf(document.uri, connection, knownFacts, isPermitted),
-        ...(news ? [newsText(news)] : []),
-        ...(isBaseUnknown && !news ? [l10n.t('May Be Outdated')] : []),
+        ...(externalChange ? [externalChangeText(externalChange)] : []),
+        ...(isBaseUnknown && !externalChange ? [l10n.t('May Be Outdated')] : []),
         ...(outage ? [outageText(outage)] : []),
       ].join(' · '),
-      tooltip: tooltipOf(connection, knownFacts, { uri: document.uri, isPermitted, news }),
+      tooltip: tooltipOf(connection, knownFacts, { uri: document.uri, isPermitted, externalChange }),
       command: revealCommand(document.uri),
       background: outage ? 'error' : warning,
     });
@@ -61,7 +61,7 @@ export function showDocumentStatus({ connections }: Services, bases: DocumentSta
   disposables.add(bases.onDidChange(update));
   disposables.add(
     vscode.workspace.onDidChangeTextDocument(({ document: { uri } }) => {
-      if (bases.newsOf(uri.toString())) {
+      if (bases.detectExternalChange(uri.toString())) {
         update();
       }
     }),
@@ -118,7 +118,7 @@ function textOf(
   return parts.join(' · ');
 }
 
-function newsText({ kind }: KeyNews): string {
+function externalChangeText({ kind }: ExternalChange): string {
   return { changed: l10n.t('Outdated'), deleted: l10n.t('Deleted'), expired: l10n.t('Deleted With Its Lease') }[kind];
 }
 
@@ -212,7 +212,7 @@ function formatOf({ format, form, kind: storedKind, atRest }: DocumentFacts): st
 interface DocumentContext {
   readonly uri: vscode.Uri;
   readonly isPermitted: boolean;
-  readonly news: KeyNews | undefined;
+  readonly externalChange: ExternalChange | undefined;
 }
 
 function tooltipOf(
@@ -220,7 +220,7 @@ function tooltipOf(
   facts: DocumentFacts | undefined,
   context: DocumentContext,
 ): string {
-  const { news } = context;
+  const { externalChange } = context;
   const lines: string[] = [];
   if (connection) {
     const { name, production } = connection.configuration;
@@ -236,8 +236,8 @@ function tooltipOf(
       // The write-ahead log can begin after the key was created.
       ...(version === 0n && !isKine(connection) ? [] : [l10n.t('Created at revision {0}', numberText(createRevision))]),
       l10n.t('Changed at revision {0}', numberText(modRevision)),
-      ...(news?.kind === 'changed' && !news.isRestored
-        ? [l10n.t('Changed at revision {0} in the meantime', numberText(news.revision))]
+      ...(externalChange?.kind === 'changed' && !externalChange.isRestored
+        ? [l10n.t('Changed at revision {0} in the meantime', numberText(externalChange.revision))]
         : []),
       ...(version === 0n ? [] : [l10n.t('Version {0}', numberText(version))]),
       ...(isKine(connection) ? [] : [lease === 0n ? l10n.t('No lease') : l10n.t('Lease {0}', leaseText(lease))]),

@@ -11,7 +11,7 @@ import { EtcdscopeError, hasCode } from '../../../core/base/errors';
 import type { KeyValue } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
-import { digestOfContent, isSameState, type KeyState, stateOf } from './edition';
+import { digestOfContent, isSameState, type KeyState, stateOf } from './baseRevision';
 import { type DocumentSaverOptions, keyFacts, type SaveConflict, type SaveRequest } from './saveRequest';
 
 /** A key as one attempt of a save has read it. */

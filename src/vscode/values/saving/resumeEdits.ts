@@ -7,7 +7,7 @@ import type { Disposable } from '../../../core/base/disposable';
 import type { DocumentServices } from '../documentServices';
 import type { DocumentStates } from '../documentStates';
 import { followDocuments, isKeyDocument, openDocuments } from '../openDocuments';
-import { digestOfText, type Edition } from './edition';
+import { type BaseRevision, digestOfText } from './baseRevision';
 
 const storageKey = 'unsavedEdits';
 const maxEdits = 100;
@@ -16,12 +16,12 @@ const typingPause = 200;
 
 export interface ResumedEdits extends Disposable {
   /** Returns the base of a restored text; undefined if the key has changed, or cannot be read. */
-  resume(document: vscode.TextDocument): Promise<Edition | undefined>;
+  resume(document: vscode.TextDocument): Promise<BaseRevision | undefined>;
 }
 
 export function resumeEdits(memory: DocumentServices['memory'], bases: DocumentStates): ResumedEdits {
   const stored = () => [memory?.get(storageKey) ?? []].flat();
-  const digestOf = (id: string, text: string, { revision, valueDigest, digest }: Edition) =>
+  const digestOf = (id: string, text: string, { revision, valueDigest, digest }: BaseRevision) =>
     digestOfText([id, revision, valueDigest, digest, text].join(' '));
   let own: readonly unknown[] = [];
   let timer: NodeJS.Timeout | undefined;

@@ -6,8 +6,8 @@ import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { KeyTarget } from '../../shared/targets/keyTarget';
 import type { TextOrigin } from '../documentStates';
+import type { BaseRevision } from './baseRevision';
 import type { EncryptionChange } from './chooseEncryption';
-import type { Edition } from './edition';
 
 export interface SaveRequest extends Omit<DocumentText, 'form'> {
   /** The origin of the text of an open document; absent if an extension writes to the file system directly. */
@@ -44,7 +44,7 @@ export type SaveResult =
       readonly keyValue: KeyValue;
       /** What was replaced; absent for a new key. */
       readonly before?: KeyValue | undefined;
-      readonly textValue?: Edition['textValue'];
+      readonly textValue?: BaseRevision['textValue'];
     }
   /** The user changed nothing, and the store has a newer value. Nothing was written. */
   | { readonly kind: 'outdated' };

@@ -17,7 +17,7 @@ export interface KeyState {
 }
 
 /** A text of a key, identified by its digest so that the text itself does not have to be kept. */
-export interface Edition extends KeyState {
+export interface BaseRevision extends KeyState {
   /** The size in bytes that VS Code receives, and by which it distinguishes texts of the same revision. */
   readonly size: number;
   /** See {@link digestOfText}. */
@@ -66,7 +66,7 @@ export function modificationTime({ revision, generation = 0 }: Pick<KeyState, 'r
   return generation * revisionsOfGeneration + Number(revision);
 }
 
-export function editionOf({ keyValue, generation, rendered }: LoadedDocument): Edition {
+export function toBaseRevision({ keyValue, generation, rendered }: LoadedDocument): BaseRevision {
   const { content, ...about } = rendered;
   return {
     ...stateOf(keyValue, generation),
