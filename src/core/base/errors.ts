@@ -3,6 +3,8 @@
  * nor the message of a different error that caused it.
  */
 
+import type { ContextFact, FactsByCode, FactTypes } from './errorFacts';
+
 export type ErrorCode =
   // Connections to members
   | 'connection.refused'
@@ -106,24 +108,29 @@ export type ErrorCode =
   | 'input.wrongSource'
   | 'cancelled';
 
-export type ErrorFacts = Readonly<Record<string, string | number | bigint | boolean | undefined>>;
+export type ErrorFactName<Code extends ErrorCode = ErrorCode> = ContextFact | FactsByCode[Code & keyof FactsByCode];
+
+/** The facts of one code, or by default those of any. */
+export type ErrorFacts<Code extends ErrorCode = ErrorCode> = {
+  readonly [Name in ErrorFactName<Code>]?: FactTypes[Name] | undefined;
+};
 
 /**
  * The only error class of `core`. Bundles that are loaded on first use contain their own copy of this module, so
  * `instanceof` can fail between them: use {@link isEtcdscopeError}.
  */
-export class EtcdscopeError extends Error {
+export class EtcdscopeError<Code extends ErrorCode = ErrorCode> extends Error {
   readonly isEtcdscopeError = true;
+  readonly code: ErrorCode;
+  readonly facts: ErrorFacts;
 
-  constructor(
-    readonly code: ErrorCode,
-    readonly facts: ErrorFacts = {},
-    { cause }: { readonly cause?: unknown } = {},
-  ) {
+  constructor(code: Code, facts: NoInfer<ErrorFacts<Code>> = {}, { cause }: { readonly cause?: unknown } = {}) {
     super(
       describe(code, facts),
       cause === undefined ? {} : { cause: isEtcdscopeError(cause) ? cause : withoutMessage(cause) },
     );
+    this.code = code;
+    this.facts = facts;
     this.name = 'EtcdscopeError';
   }
 }

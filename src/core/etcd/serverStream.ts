@@ -85,7 +85,7 @@ export class ServerStream {
         throw new EtcdscopeError('call.timeout', facts);
       }
       if (!message) {
-        await this.externalChange(deadline - performance.now());
+        await this.waitForMessage(deadline - performance.now());
       }
     }
   }
@@ -121,7 +121,7 @@ export class ServerStream {
   }
 
   /** Resolves when a message arrives or the stream ends, at the latest after the given time. */
-  private async externalChange(milliseconds: number): Promise<void> {
+  private async waitForMessage(milliseconds: number): Promise<void> {
     let timer: NodeJS.Timeout | undefined;
     await new Promise<void>(resolve => {
       this.wake = resolve;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../core/base/bytes';
-import type { ErrorFacts, EtcdscopeError } from '../../core/base/errors';
+import type { ErrorFactName, ErrorFacts, EtcdscopeError } from '../../core/base/errors';
 import { nextKey, prefixEnd } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import type { Span } from '../../core/keyspace/partition';
@@ -19,7 +19,7 @@ export function errorSubject(error: EtcdscopeError, connections: KnownConnection
     ...permittedTexts(error, connection),
     ...(replacement ?? error).facts,
   };
-  const fact = (...names: readonly string[]): string | undefined => {
+  const fact = (...names: readonly ErrorFactName[]): string | undefined => {
     for (const name of names) {
       const value = facts[name];
       if (value !== undefined && value !== '') {

@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
-import { type ErrorCode, type ErrorFacts, type EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
+import {
+  type ErrorCode,
+  type ErrorFactName,
+  type ErrorFacts,
+  type EtcdscopeError,
+  isEtcdscopeError,
+} from '../../../src/core/base/errors';
 
 /** Asserts that the work fails with this code, and that the facts named are as named; gives the error for more. */
 export async function rejectsWith(
@@ -14,7 +20,7 @@ export async function rejectsWith(
   if (!isEtcdscopeError(error)) {
     throw error;
   }
-  const named = Object.fromEntries(Object.keys(facts).map(name => [name, error.facts[name]]));
+  const named = Object.fromEntries(Object.keys(facts).map(name => [name, error.facts[name as ErrorFactName]]));
   assert.deepEqual({ code: error.code, ...named }, { code, ...facts }, error.message);
   return error;
 }

@@ -1,8 +1,8 @@
 import * as l10n from '@vscode/l10n';
-import type { ErrorCode } from '../../../core/base/errors';
+import type { ErrorCode, ErrorFactName } from '../../../core/base/errors';
 
 /** The parts of an error that a sentence can name. All of them are ready to be shown. */
-export interface ErrorSubject {
+export interface ErrorSubject<Name extends ErrorFactName = ErrorFactName> {
   /** The connection's name and endpoint, as far as they are known. */
   readonly cluster: string;
   /** The key in quotes, or general words such as "The key". */
@@ -10,20 +10,20 @@ export interface ErrorSubject {
   /** The CA certificate that the connection trusts, if it has one. */
   readonly caFile?: string | undefined;
   /** Returns the first of these facts that the error has. */
-  fact(...names: readonly string[]): string | undefined;
+  fact(...names: readonly Name[]): string | undefined;
 }
 
-export interface ErrorText {
+export interface ErrorText<Name extends ErrorFactName = ErrorFactName> {
   /** A few words for a tree item. */
   readonly summary: string;
   /** What happened, to what, and what can be done. */
-  readonly sentence: (subject: ErrorSubject) => string;
+  readonly sentence: (subject: ErrorSubject<Name>) => string;
 }
 
 /** The texts of the codes that begin with one of the given words. */
-export type ErrorTexts<Beginning extends string> = Readonly<
-  Record<Extract<ErrorCode, Beginning | `${Beginning}.${string}`>, ErrorText>
->;
+export type ErrorTexts<Beginning extends string> = {
+  readonly [Code in Extract<ErrorCode, Beginning | `${Beginning}.${string}`>]: ErrorText<ErrorFactName<Code>>;
+};
 
 /** Joins sentences, and omits those that are undefined. */
 export function sentences(...parts: readonly (string | undefined)[]): string {

@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { ErrorFactName } from '../../../core/base/errors';
 import { numberText, numberTexts } from '../../messageText';
 import { withOpenFileHint } from '../../notWrittenSentence';
 import { type ErrorSubject, type ErrorTexts, ending, reportedReason, sentences } from './errorText';
@@ -244,7 +245,7 @@ export function snapshotTexts(): ErrorTexts<'snapshot' | 'log'> {
 
 function notRebuiltText(fact: ErrorSubject['fact']): string {
   const paths = { path: fact('path') ?? '', other: fact('otherPath') ?? '' };
-  const number = (name: string, added = 0) => numberText(Number(fact(name) ?? 0) + added);
+  const number = (name: ErrorFactName, added = 0) => numberText(Number(fact(name) ?? 0) + added);
   switch (fact('reason')) {
     case 'otherCluster':
       return l10n.t(

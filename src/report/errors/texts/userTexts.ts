@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { ErrorFactName } from '../../../core/base/errors';
 import { type ErrorTexts, ending, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about the user's own settings, files and edits. */
@@ -128,7 +129,7 @@ export function userTexts(): ErrorTexts<'configuration' | 'file' | 'edit' | 'sea
   };
 }
 
-function schemaFile(path: string, fact: (name: string) => string | undefined): string {
+function schemaFile(path: string, fact: (name: ErrorFactName<'file.unreadable'>) => string | undefined): string {
   switch (fact('reason')) {
     case 'notProto':
       return (

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { EtcdscopeError } from '../../../../src/core/base/errors';
+import type { ErrorFactName, EtcdscopeError } from '../../../../src/core/base/errors';
 import { openSnapshot } from '../../../../src/core/snapshot';
 import { formatOf } from '../../../../src/core/snapshot/archive/fileFormat';
 import { snapshotTexts } from '../../../../src/report/errors/texts/snapshotTexts';
@@ -25,7 +25,7 @@ async function sentenceOf(path: string): Promise<string> {
     (error: EtcdscopeError) => error,
   );
   assert.equal(code, 'snapshot.notDatabase');
-  const fact = (name: string) => (facts[name] === undefined ? undefined : String(facts[name]));
+  const fact = (name: ErrorFactName) => (facts[name] === undefined ? undefined : String(facts[name]));
   return snapshotTexts()[code].sentence({ cluster: '', key: '', fact });
 }
 
