@@ -6,6 +6,7 @@ import { version } from '../../package.json';
 import { agentsMayUse } from '../agents/agentAccess';
 import { capabilities, capabilityNames } from '../capabilities';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
+import { frontEnd } from '../report/frontEnd';
 import { textOfReport } from '../report/writers/reportText';
 import { auditLogOption, collect, type Definitions, defineCommand } from './capabilityCommand';
 import { complete, completionScript } from './completion';
@@ -175,6 +176,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
 
 /** Runs a command line, and sets the exit code of the process. Never rejects. */
 export async function runProgram(given: readonly string[]): Promise<void> {
+  frontEnd.isTerminal = true;
   const session = new Session();
   const { program, definitions } = createProgram(session);
   const words = given[0] === 'help' || given.length === 0 ? [...given.slice(1), '--help'] : given;

@@ -2,7 +2,6 @@ import * as l10n from '@vscode/l10n';
 import { describeError, type EtcdscopeError, hasCode, isEtcdscopeError } from '../../core/base/errors';
 import { shellWord } from '../../core/base/shellWord';
 import { shortened, withSuggestion } from '../messageText';
-import { terminalAdvice } from '../writers/terminalCommands';
 import { errorSentence } from './errorSentences';
 import type { KnownConnections } from './knownConnections';
 
@@ -32,7 +31,7 @@ export function plainSentence(error: unknown, connections: KnownConnections): st
       ? `${sentence} ${l10n.t('If the key was deleted, a backup or a write-ahead log can still have it.')}`
       : sentence;
   }
-  const [fact = '', ...advice] = terminalAdvice(errorSentence(error, connections)).split(/(?<=\.) (?=[A-Z])/);
+  const [fact = '', ...advice] = errorSentence(error, connections).split(/(?<=\.) (?=[A-Z])/);
   return [fact, ...advice.map(withoutEditing).filter(sentence => !windowAdvice.test(sentence))].join(' ');
 }
 

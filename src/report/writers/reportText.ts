@@ -12,7 +12,7 @@ import {
 } from '../reportView';
 import type { Level } from '../verdict';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
-import { terminalAdvice, terminalCommand, terminalName } from './terminalCommands';
+import { terminalCommand, terminalName } from './terminalCommands';
 import { padToWidth, terminalWidth } from './terminalWidth';
 
 export interface TextOptions {
@@ -211,7 +211,7 @@ function plain(prose: Prose): string {
 
 function formatProsePart(part: Prose[number]): string {
   if (typeof part === 'string') {
-    return terminalAdvice(part);
+    return part;
   }
   return 'code' in part ? part.code : terminalName(part.strong);
 }

@@ -32,10 +32,3 @@ export function terminalCommand(title: string): string | undefined {
 export function terminalName(words: string): string {
   return terminalCommand(words) ?? (words.startsWith('etcd: ') ? `"${words}" in VS Code` : words);
 }
-
-/** Replaces the titles in sentences that cannot emphasize them, such as those of errors and headlines. */
-export function terminalAdvice(text: string): string {
-  return text
-    .replace(/(?<=^|\. )Run Health Check(?=\.| [a-z])/g, title => `Run ${terminalName(title)}`)
-    .replace(/(?<=\. Run )Free Space|(?<=, (?:use|and choose) )Export as YAML for kubectl apply/g, terminalName);
-}

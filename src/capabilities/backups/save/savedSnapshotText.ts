@@ -5,6 +5,7 @@ import type { MemberFacts } from '../../../core/health/healthFacts';
 import type { SavedSnapshot } from '../../../core/operations';
 import { namespaceWarning } from '../../../report/intermediaryText';
 import { bytesText, keysText, nameText, numberText } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 
 export interface SavedResult {
   readonly saved: SavedSnapshot;
@@ -32,8 +33,8 @@ export function savedText({ saved, audit, isQuorumLost, differingSource }: Saved
     differingSource === undefined
       ? undefined
       : l10n.t(
-          'The members hold different data, and the file has the data of {member}. Run Health Check before you restore it.',
-          { member: nameText(differingSource) },
+          'The members hold different data, and the file has the data of {member}. Run {command} before you restore it.',
+          { member: nameText(differingSource), command: nameCommand('health') },
         ),
     disagreement && disagreementText(disagreement),
     isQuorumLost ? l10n.t('Quorum is lost, so the latest writes can be missing.') : undefined,

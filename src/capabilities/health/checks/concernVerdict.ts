@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { CheckId, CheckOf } from '../../../core/health/healthReport';
 import { levelRanks } from '../../../report/levels';
+import { nameCommand } from '../../../report/nameCommand';
 import type { ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { checkTexts } from './texts/checkTexts';
@@ -19,5 +20,5 @@ export function concernVerdict<Id extends CheckId>(
     return own;
   }
   const sentence = withoutPeriod(checkTexts()[concern.id].found(concern.measured, concern));
-  return { level, sentence, detail: `${detail} ${l10n.t('Run Health Check for the repair steps.')}` };
+  return { level, sentence, detail: `${detail} ${l10n.t('Run {0} for the repair steps.', nameCommand('health'))}` };
 }

@@ -7,6 +7,7 @@ import { intermediaryTexts } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
 import { type DashboardView, type HistoryView, type MemberView, maxMembers } from '../../../report/membersView';
 import { nameText, numberText, shortened, textLanguage } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 import { dateTimeText, timeText } from '../../../report/timeText';
 import type { Level } from '../../../report/verdict';
 import { localTime } from '../../history/timeSpanTexts';
@@ -155,7 +156,10 @@ function endpointView({ url, answeredBy }: EndpointFacts, failed: Level, context
 function unusedView(endpoint: EndpointFacts, { members }: ClusterFacts, context: ViewContext): MemberView {
   const view = endpointView(endpoint, 'warning', context);
   const text = members.some(({ isStarted }) => !isStarted)
-    ? l10n.t('This can be the endpoint of the member that was added and has not joined yet. Run Health Check.')
+    ? l10n.t(
+        'This can be the endpoint of the member that was added and has not joined yet. Run {0}.',
+        nameCommand('health'),
+      )
     : l10n.t(
         'All members were found at other addresses. If the member at this one was replaced or removed, edit the connection.',
       );

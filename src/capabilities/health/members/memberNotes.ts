@@ -6,6 +6,7 @@ import { problemText } from '../../../report/errors/problemText';
 import { levelRanks } from '../../../report/levels';
 import type { NoteView } from '../../../report/membersView';
 import { shortened } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 import { rootOnlyText } from '../../../report/rootOnlyText';
 import type { Level } from '../../../report/verdict';
 import { memberIdText, memberName, readProblemOf } from './memberFacts';
@@ -51,11 +52,13 @@ function alarmSentence(type: AlarmType): string {
   switch (type) {
     case 'NOSPACE':
       return l10n.t(
-        'NOSPACE alarm: raised when the database of this member reached its quota. Keys cannot be created or updated until it is disarmed. Run Free Space.',
+        'NOSPACE alarm: raised when the database of this member reached its quota. Keys cannot be created or updated until it is disarmed. Run {0}.',
+        nameCommand('free-space'),
       );
     case 'CORRUPT':
       return l10n.t(
-        'CORRUPT alarm: this member disagrees with the others about the data. Run Health Check for the repair steps.',
+        'CORRUPT alarm: this member disagrees with the others about the data. Run {0} for the repair steps.',
+        nameCommand('health'),
       );
     case 'unknown':
       return l10n.t('An unknown alarm is active. Run etcdctl alarm list for its name.');

@@ -8,6 +8,7 @@ import { proxyReadsText } from '../../../report/intermediaryText';
 import { levelOfStatus } from '../../../report/levels';
 import { type HistoryView, maxMembers, type NoteView, type QuorumView } from '../../../report/membersView';
 import { nameText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 import { quantityText } from '../../../report/quantityText';
 import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';
@@ -142,7 +143,8 @@ function alarmHeadline(facts: ClusterFacts): Headline | undefined {
       level: 'bad',
       sentence: l10n.t('CORRUPT alarm: the members disagree about the data.'),
       detail: l10n.t(
-        'The whole cluster refuses writes, and reads may be wrong. Run Health Check for the repair steps.',
+        'The whole cluster refuses writes, and reads may be wrong. Run {0} for the repair steps.',
+        nameCommand('health'),
       ),
     };
   }
@@ -165,7 +167,8 @@ function dataHeadline({ revisionGap }: ClusterFacts): Headline | undefined {
       level: 'bad',
       sentence: l10n.t('The members hold different data.'),
       detail: l10n.t(
-        'They have applied the same writes, but are at different revisions. What a client reads depends on the member that answers. Run Health Check for the repair steps.',
+        'They have applied the same writes, but are at different revisions. What a client reads depends on the member that answers. Run {0} for the repair steps.',
+        nameCommand('health'),
       ),
     }
   );
@@ -178,7 +181,10 @@ function peerHeadline({ members }: ClusterFacts): Headline | undefined {
     member && {
       level: 'warning',
       sentence: l10n.t('The other members cannot connect to the peer URL of {member}.', { member: memberName(member) }),
-      detail: l10n.t('It works, but cannot catch up if it falls far behind. Run Health Check for the repair steps.'),
+      detail: l10n.t(
+        'It works, but cannot catch up if it falls far behind. Run {0} for the repair steps.',
+        nameCommand('health'),
+      ),
     }
   );
 }

@@ -9,6 +9,7 @@ import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
 import { ageText, keysText } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
@@ -111,8 +112,9 @@ function oldKeysNotice({ health, now }: ClusterKnowledge): ReportView['notice'] 
   }
   return [
     l10n.t(
-      'Keys and values were last checked {0}. Run Health Check to read them again.',
+      'Keys and values were last checked {0}. Run {1} to read them again.',
       ageText(keysReadAt(health), now),
+      nameCommand('health'),
     ),
   ];
 }

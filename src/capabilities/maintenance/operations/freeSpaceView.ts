@@ -4,6 +4,7 @@ import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
 import { sharedEndpointText } from '../../../report/intermediaryText';
 import { bytesText, millisecondsText, textLanguage } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 import { shareText } from '../../../report/quantityText';
 import {
   prose,
@@ -48,7 +49,7 @@ export function freeSpaceView(state: FreeSpaceState | undefined, name: string): 
 function differentDataVerdict(own: ReportView['verdict'], { plan, phase }: FreeSpaceState): ReportView['verdict'] {
   const [warning] = phase === 'planned' ? differentDataWarnings(plan) : [];
   const sentence = l10n.t('The members hold different data');
-  const advice = l10n.t('Run Health Check for the repair steps.');
+  const advice = l10n.t('Run {0} for the repair steps.', nameCommand('health'));
   if (own.level === 'bad') {
     return { ...own, detail: `${warning ?? `${sentence}.`} ${own.detail ?? ''}` };
   }

@@ -3,6 +3,7 @@ import type { FreeSpacePlan, Plan, PlanStep, StepReport } from '../../../core/op
 import { surpriseText } from '../../../report/errors/texts/operationTexts';
 import { namespaceWarning } from '../../../report/intermediaryText';
 import { bytesText, millisecondsText, nameText, numberText } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 import type { ReportStep } from '../../../report/reportView';
 
 /** A plan, with what only some plans know about their steps. */
@@ -208,7 +209,8 @@ export function differentDataWarnings({ hasDifferentData, steps }: Plan): readon
   return hasDifferentData && steps.some(({ kind }) => kind === 'compact')
     ? [
         l10n.t(
-          'The members hold different data, and compacting removes the history that shows what happened. Run Health Check and save a snapshot of each member first.',
+          'The members hold different data, and compacting removes the history that shows what happened. Run {0} and save a snapshot of each member first.',
+          nameCommand('health'),
         ),
       ]
     : [];

@@ -20,6 +20,7 @@ import { settleChanges } from '../../../core/writes/settleChanges';
 import { changeWords, unreadText, withoutCompanions } from '../../../report/changeWords';
 import { namesOf, quoted } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 import type { RunContext } from '../../capability';
 import {
   type ChangeOutcome,
@@ -263,9 +264,7 @@ async function planLines(
         'This writes directly to etcd, bypassing the API server: deleted objects return with their old status, and usually with new uids.',
       ),
     isApplySafer &&
-      l10n.t(
-        'The API server is running, so kubectl apply is safer: cancel, and choose Export as YAML for kubectl apply.',
-      ),
+      l10n.t('The API server is running, so kubectl apply is safer: cancel, and choose {0}.', nameCommand('manifests')),
   ];
 }
 

@@ -6,6 +6,7 @@ import type { VolumeState } from '../../../core/writes/restoration/claimedVolume
 import type { Obstacles } from '../../../core/writes/restoration/obstacles';
 import { namesOf } from '../../../report/keyInput';
 import { keysText, nameText } from '../../../report/messageText';
+import { nameCommand } from '../../../report/nameCommand';
 
 export interface RestoreObstacleTexts {
   /** For the question before a restoration, the most serious first. */
@@ -38,9 +39,10 @@ export function restoreObstacleTexts(obstacles: Obstacles, etcdPrefixes: EtcdPre
       ),
     addresses.length > 0 &&
       l10n.t(
-        '⚠ ADDRESSES IN USE by other Services, such as {0}: {1}. To get new ones, leave these Services out, use Export as YAML for kubectl apply, and remove nodePort from the file.',
+        '⚠ ADDRESSES IN USE by other Services, such as {0}: {1}. To get new ones, leave these Services out, use {2}, and remove nodePort from the file.',
         exampleText(addresses, etcdPrefixes),
         namesOf(keysOf(addresses)),
+        nameCommand('manifests'),
       ),
     hosts.length > 0 &&
       l10n.t(

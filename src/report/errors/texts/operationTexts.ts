@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { Surprise } from '../../../core/operations';
 import { sharedEndpointText } from '../../intermediaryText';
 import { nameText } from '../../messageText';
+import { nameCommand } from '../../nameCommand';
 import { type ErrorTexts, ending, sentences } from './errorText';
 
 /** Returns why a guided operation waits or has stopped, and what to do. */
@@ -26,12 +27,12 @@ export function surpriseText(reason: string, member: string | undefined): string
     }),
     corrupt: l10n.t('The members disagree about the data (CORRUPT alarm).'),
     aboveQuota: l10n.t(
-      'The database of {name} takes more than 90% of its quota. Run Free Space. If that was just done, keep less history, delete keys that are not needed, or raise the quota, then run it again.',
-      { name },
+      'The database of {name} takes more than 90% of its quota. Run {command}. If that was just done, keep less history, delete keys that are not needed, or raise the quota, then run it again.',
+      { name, command: nameCommand('free-space') },
     ),
     quotaUnknown: l10n.t(
-      '{name} does not report its quota, so the alarm was not disarmed. Run Free Space to enter it.',
-      { name },
+      '{name} does not report its quota, so the alarm was not disarmed. Run {command} to enter it.',
+      { name, command: nameCommand('free-space') },
     ),
     endpointShared: sharedEndpointText(),
     snapshotInProgress: l10n.t(

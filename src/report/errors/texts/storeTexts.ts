@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { kineSentence } from '../../kineSentence';
 import { numberText, withSuggestion } from '../../messageText';
+import { nameCommand } from '../../nameCommand';
 import { type ErrorTexts, ending, reportedReason, sentences, withoutFullStop } from './errorText';
 
 /** Returns the texts of errors about calls to a cluster. */
@@ -148,16 +149,16 @@ export function storeTexts(): ErrorTexts<
       summary: l10n.t('out of space'),
       sentence: ({ cluster }) =>
         l10n.t(
-          '{cluster} has used up its space quota and refuses to create or update keys (alarm NOSPACE). Deletions still work. Run Free Space.',
-          { cluster },
+          '{cluster} has used up its space quota and refuses to create or update keys (alarm NOSPACE). Deletions still work. Run {command}.',
+          { cluster, command: nameCommand('free-space') },
         ),
     },
     'cluster.corrupt': {
       summary: l10n.t('CORRUPT alarm'),
       sentence: ({ cluster }) =>
         l10n.t(
-          '{cluster} refuses all writes because its members disagree about the data (CORRUPT alarm). Reads may be wrong. Run Health Check for the repair steps.',
-          { cluster },
+          '{cluster} refuses all writes because its members disagree about the data (CORRUPT alarm). Reads may be wrong. Run {command} for the repair steps.',
+          { cluster, command: nameCommand('health') },
         ),
     },
     'cluster.noLeader': {
