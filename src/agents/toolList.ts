@@ -77,12 +77,12 @@ export async function toolDefinitions(): Promise<readonly ToolDefinition[]> {
     Object.entries(tools).map(async ([name, { choices, ...texts }]) => ({
       name,
       ...texts,
-      inputSchema: await schemaOf(choices),
+      inputSchema: await readSchema(choices),
     })),
   );
 }
 
-async function schemaOf(choices: readonly CapabilityName[]): Promise<ToolDefinition['inputSchema']> {
+async function readSchema(choices: readonly CapabilityName[]): Promise<ToolDefinition['inputSchema']> {
   if (choices.length === 0) {
     return { type: 'object', properties: {} };
   }

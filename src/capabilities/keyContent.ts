@@ -4,7 +4,7 @@ import { concatBytes } from '../core/base/bytes';
 import type { KeyValue } from '../core/base/keyValue';
 import { prefixRange } from '../core/base/keyValue';
 import { text } from '../core/base/shape';
-import { factOf } from '../core/health/healthFacts';
+import { settleAsFact } from '../core/health/healthFacts';
 import { delimitersFrom, withoutDelimiter } from '../core/keyspace/delimiters';
 import { readableRevision } from '../core/keyspace/history/oldestRevision';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
@@ -97,7 +97,7 @@ export async function namedReader(
 }
 
 /** Returns a value as the reader of a result may see it: decrypted if possible, and without secrets if the front end hides them. */
-export async function contentOf(keyValue: KeyValue, { decrypt, conceal }: RunContext): Promise<Uint8Array> {
+export async function readShownContent(keyValue: KeyValue, { decrypt, conceal }: RunContext): Promise<Uint8Array> {
   const { key, value } = keyValue;
   const plaintext = isEncryptedAtRest(value) ? await decrypt?.(keyValue) : undefined;
   return conceal?.value(key, plaintext ?? value, plaintext !== undefined) ?? plaintext ?? value;
@@ -147,7 +147,7 @@ export async function zeroDelimitedText(reader: KeyspaceReader, prefix: Uint8Arr
     return undefined;
   }
   const other = concatBytes(name, Uint8Array.of(0));
-  const { count } = (await factOf(reader.range({ ...prefixRange(other), countOnly: true }))).value ?? {};
+  const { count } = (await settleAsFact(reader.range({ ...prefixRange(other), countOnly: true }))).value ?? {};
   return count
     ? l10n.t('Not included: {0} with the prefix {1}, which ends with a zero byte.', keysText(count), quoted(other))
     : undefined;

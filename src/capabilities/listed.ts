@@ -36,7 +36,7 @@ interface Page {
 }
 
 /** Counts all items, and keeps those of a page. */
-export async function pageOf<T>(
+export async function collectPage<T>(
   all: AsyncIterable<T> | Iterable<T>,
   { limit = defaultLimit, skip = 0 }: Page,
 ): Promise<Listed<T>> {

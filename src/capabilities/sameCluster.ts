@@ -6,12 +6,12 @@ import type { Source } from './source';
 
 /** Returns true if two keyspaces are known to belong to different clusters. */
 export async function areDifferentClusters(one: Source, other: Source): Promise<boolean> {
-  return (await relationOf(one, other)) === 'different';
+  return (await findRelation(one, other)) === 'different';
 }
 
 /** Returns true if two keyspaces are known to belong to the same cluster. */
 export async function areSameClusters(one: Source, other: Source): Promise<boolean> {
-  return (await relationOf(one, other)) === 'same';
+  return (await findRelation(one, other)) === 'same';
 }
 
 /** Whether two keyspaces belong to the same cluster. A cluster that was set up anew is a different one. */
@@ -21,9 +21,9 @@ export type ClusterRelation = 'same' | 'different' | 'unknown';
  * Compares the uids of the namespaces `kube-system`, which live as long as their Kubernetes clusters, also if etcd is restored. Without
  * them, compares the ID of the cluster that wrote a log. It says nothing about two live clusters, which users may compare on purpose.
  */
-export async function relationOf(one: Source, other: Source): Promise<ClusterRelation> {
+export async function findRelation(one: Source, other: Source): Promise<ClusterRelation> {
   const hasLog = [one, other].some(({ kind }) => kind === 'wal');
-  for (const idsOf of hasLog ? [uidsOf, clusterIdOf] : [uidsOf]) {
+  for (const idsOf of hasLog ? [readUids, readClusterId] : [readUids]) {
     const [left, right] = await Promise.all([one, other].map(source => idsOf(source).catch(() => noIds)));
     const equal = [...(left ?? noIds)].flatMap(([place, id]) => (right?.has(place) ? [right.get(place) === id] : []));
     if (equal.length > 0) {
@@ -45,7 +45,7 @@ const noIds: Ids = new Map();
 const maxRegistries = 100;
 
 /** Returns the uid of each Kubernetes cluster, by its prefix. */
-async function uidsOf({ reader }: Source): Promise<Ids> {
+async function readUids({ reader }: Source): Promise<Ids> {
   const registries = (await knownRegistries(reader)).slice(0, maxRegistries);
   const results = await reader.ranges(
     registries.map(registry => ({
@@ -65,7 +65,7 @@ async function uidsOf({ reader }: Source): Promise<Ids> {
   return ids;
 }
 
-async function clusterIdOf(source: Source): Promise<Ids> {
+async function readClusterId(source: Source): Promise<Ids> {
   const id = source.kind === 'wal' ? source.file.clusterId : ((await source.store?.status())?.header.clusterId ?? 0n);
   return id === 0n ? noIds : new Map([['etcd', String(id)]]);
 }

@@ -37,7 +37,7 @@ import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
-import { areDataDirectories, auditLogOf, collectDiagnostics, openNamedNodes } from './diagnostics';
+import { areDataDirectories, collectDiagnostics, findAuditLog, openNamedNodes } from './diagnostics';
 import { openNamedBackups } from './namedBackups';
 import { clusterOfOptions } from './openedSources';
 import { exitCodes, type Session } from './session';
@@ -336,7 +336,7 @@ async function runOnSource(
     progress: share => terminal.progress(capability.title, share),
     warn: terminal.warn,
     completeness,
-    auditLog: options.auditLog && (await auditLogOf(options.auditLog, signal)),
+    auditLog: options.auditLog && (await findAuditLog(options.auditLog, signal)),
     openBackups: async () => (await import('../sources/backups')).openBackupAccess(),
     readPipe: maxBytes => terminal.readPipe(maxBytes, signal),
     askNewPassword: user => newPassword(terminal, user),

@@ -9,7 +9,7 @@ import { fullPath } from '../core/base/regularFile';
 import { shortened } from '../report/messageText';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import type { SettingsFile } from '../sources/settings/userSettings';
-import { type SourceOptions, settingsOf } from './sourceOptions';
+import { readSettings, type SourceOptions } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /** What a command line names. */
@@ -43,7 +43,7 @@ export async function checkOutputs(
     return;
   }
   // If the settings cannot be read, opening the source reports that.
-  const ofSettings = (await settingsOf(options).catch(() => undefined))?.files.flatMap(pathsIn) ?? [];
+  const ofSettings = (await readSettings(options).catch(() => undefined))?.files.flatMap(pathsIn) ?? [];
   const read = [
     ...ofSettings,
     ...files,

@@ -10,7 +10,7 @@ import { prefixFromInput } from '../report/keyInput';
 import type { Definitions } from './capabilityCommand';
 import { OpenedSources } from './openedSources';
 import type { Session } from './session';
-import { settingsOf } from './sourceOptions';
+import { readSettings } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /**
@@ -94,7 +94,7 @@ export async function complete(
     fields.find(([id, { isArgument }]) => (option ? !isArgument && id === option.attributeName() : isArgument)) ?? [];
   let found: readonly string[] = option?.argChoices ?? [];
   if (option?.long === '--connection') {
-    found = (await settingsOf(session.options)).connections.map(({ id }) => id);
+    found = (await readSettings(session.options)).connections.map(({ id }) => id);
   } else if (!option && last.startsWith('-')) {
     found = options.flatMap(({ long, hidden }) => (long && !hidden ? [long] : []));
   } else if (field?.type === 'key') {

@@ -5,7 +5,14 @@ import { addAbortSignal } from 'node:stream';
 import type { RunContext, Sources } from '../capabilities/capability';
 import { throwIfAborted } from '../core/base/errors';
 import type { Session } from './session';
-import { contextOf, flagConnection, passwordFor, readLogin, settingsConnection, settingsOf } from './sourceOptions';
+import {
+  chooseContext,
+  flagConnection,
+  passwordFor,
+  readLogin,
+  readSettings,
+  settingsConnection,
+} from './sourceOptions';
 import { UsageError } from './terminal';
 
 const load = () => import('../sources/diagnostics');
@@ -14,7 +21,7 @@ export async function areDataDirectories(paths: readonly string[]): Promise<bool
   return (await Promise.all(paths.map((await load()).isDataDirectory))).every(Boolean);
 }
 
-export async function auditLogOf(paths: readonly string[], signal: AbortSignal): Promise<RunContext['auditLog']> {
+export async function findAuditLog(paths: readonly string[], signal: AbortSignal): Promise<RunContext['auditLog']> {
   return (await load()).openAuditLog(paths, signal);
 }
 
@@ -29,7 +36,7 @@ export async function collectDiagnostics(
   const { connection = [], snapshot = [], wal = [], ssh: hosts = [], kubeNamespace: namespace } = options;
   const { gatherDiagnostics, probeThisMachine, sourcesOfConnection } = await load();
   const hasNoFiles = [paths, connection, snapshot, wal, hosts].every(list => list.length === 0);
-  const context = hasNoFiles ? await contextOf(options, signal) : options.kubeContext;
+  const context = hasNoFiles ? await chooseContext(options, signal) : options.kubeContext;
   const isEmpty = hasNoFiles && (context ?? options.endpoints) === undefined;
   const isOnNode = isEmpty && (await probeThisMachine(signal)) !== undefined && !(await hasPipedInput(signal));
   const isUnnamed = isEmpty && !isOnNode;
@@ -75,7 +82,7 @@ export async function openNamedNodes({
     throw new UsageError('Name each control plane node with --ssh, or run this as root on one of them.');
   }
   const login = readLogin(name => options[name]);
-  const entries = (await settingsOf(options)).files.flatMap(file => file.entries);
+  const entries = (await readSettings(options)).files.flatMap(file => file.entries);
   return openNodes({ hosts, login: { ...login, password: passwordFor(login, options) }, connections: () => entries });
 }
 

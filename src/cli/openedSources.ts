@@ -14,9 +14,9 @@ import {
   flagConnection,
   namesCluster,
   passwordFor,
+  readSettings,
   type SourceOptions,
   settingsConnection,
-  settingsOf,
   timeoutOf,
   usesDefaultEndpoint,
 } from './sourceOptions';
@@ -154,7 +154,7 @@ export class OpenedSources {
       );
       return this.own({ ...opened, configuration });
     };
-    const entries = isReadOnly ? [] : (await settingsOf(this.options)).files.flatMap(file => file.entries);
+    const entries = isReadOnly ? [] : (await readSettings(this.options)).files.flatMap(file => file.entries);
     const first = await open(given).catch(async (error: unknown) => {
       passphrase = hasCode(error, 'tls.badPassphrase')
         ? await this.terminal.askSecret('Passphrase of the key:')

@@ -13,7 +13,7 @@ import { complete, completionScript } from './completion';
 import { defineDecode } from './decodeCommand';
 import { examplesHelp, isKubectlPlugin, optionsHelp, programHelp, programName } from './help';
 import { exitCodes, Session } from './session';
-import { settingsOf } from './sourceOptions';
+import { readSettings } from './sourceOptions';
 import { UsageError } from './terminal';
 
 const groups: Readonly<Record<string, string>> = {
@@ -213,7 +213,7 @@ export async function runProgram(given: readonly string[]): Promise<void> {
 }
 
 async function listConnections({ options, terminal }: Session): Promise<void> {
-  const { connections, path, agentAccess } = await settingsOf(options);
+  const { connections, path, agentAccess } = await readSettings(options);
   const notesOf = (each: ConnectionConfiguration) =>
     [
       each.production && 'production',

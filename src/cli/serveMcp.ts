@@ -17,10 +17,10 @@ import { connectionNamed } from '../sources/settings/connectionNamed';
 import { makeConnectionId } from '../sources/settings/parseConnections';
 import { connectionsOfCluster } from '../sources/settings/protection';
 import type { SettingsFile } from '../sources/settings/userSettings';
-import { auditLogOf } from './diagnostics';
+import { findAuditLog } from './diagnostics';
 import { type OpenedSource, OpenedSources } from './openedSources';
 import type { Session } from './session';
-import { flagConnection, namesCluster, type SourceOptions, settingsConnection, settingsOf } from './sourceOptions';
+import { flagConnection, namesCluster, readSettings, type SourceOptions, settingsConnection } from './sourceOptions';
 import { UsageError } from './terminal';
 
 /** Serves the tools until the client closes the input. */
@@ -36,8 +36,8 @@ export async function serveMcp(
   const sources = new OpenedSources(options, { askSecret: async () => undefined }, signal);
   await session.cleanUp();
   const host: AgentHost = {
-    ...(await hostOf(session, sources, paths)),
-    auditLogOf: async (_source, signal) => auditLogs && auditLogOf(auditLogs, signal),
+    ...(await createHost(session, sources, paths)),
+    auditLogOf: async (_source, signal) => auditLogs && findAuditLog(auditLogs, signal),
   };
   const annotations = { readOnlyHint: true, openWorldHint: false };
   const definitions = (await toolDefinitions()).map(tool => ({ ...tool, annotations }));
@@ -69,7 +69,7 @@ export async function serveMcp(
 }
 
 /** Returns the connections that the options name, or else those of VS Code. The settings are read again for each call. */
-async function hostOf(
+async function createHost(
   session: Session,
   sources: OpenedSources,
   paths: readonly string[],
@@ -123,7 +123,7 @@ async function hostOf(
       if (!isFromFlags && diagnosed.length > 0 && names.length === 0) {
         return { connections: files, files: [] };
       }
-      const { connections, agentAccess, files: all } = await settingsOf(options);
+      const { connections, agentAccess, files: all } = await readSettings(options);
       const named =
         own.length + names.length === 0 ? connections : names.flatMap(name => connectionNamed(connections, name) ?? []);
       const others = named.filter(each => agentsMayUse(each, agentAccess) && !own.some(({ id }) => id === each.id));

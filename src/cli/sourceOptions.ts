@@ -40,7 +40,7 @@ export function flagOf(options: SourceOptions, name: EtcdctlFlag): string | unde
   return options[name] ?? ((!isIgnored && process.env[`ETCDCTL_${name.toUpperCase()}`]) || undefined);
 }
 
-export async function settingsOf({ settings }: SourceOptions): Promise<UserSettings> {
+export async function readSettings({ settings }: SourceOptions): Promise<UserSettings> {
   return readUserSettings(settings || undefined);
 }
 
@@ -50,7 +50,7 @@ export function namesCluster({ endpoints, ssh, kubeContext }: SourceOptions): bo
 }
 
 /** Returns the context of kubectl to connect through, if any. @throws UsageError if one is required, and none is set. */
-export async function contextOf(options: SourceOptions, signal: AbortSignal): Promise<string | undefined> {
+export async function chooseContext(options: SourceOptions, signal: AbortSignal): Promise<string | undefined> {
   if (!options.usesKubectl || namesCluster(options)) {
     return options.kubeContext;
   }
@@ -65,7 +65,7 @@ export async function contextOf(options: SourceOptions, signal: AbortSignal): Pr
 /** Returns the cluster that etcdctl would use, or the one behind `--ssh` or `--kube-context`. */
 export async function flagConnection(options: SourceOptions, signal: AbortSignal): Promise<ConnectionConfiguration> {
   const { ssh: [ssh, ...otherHosts] = [], kubeNamespace: namespace } = options;
-  const context = await contextOf(options, signal);
+  const context = await chooseContext(options, signal);
   if (otherHosts.length > 0) {
     throw new UsageError('Give --ssh only once. One node leads to all members.');
   }
@@ -123,7 +123,7 @@ export function passwordFor(
  * @throws UsageError if there is no such connection.
  */
 export async function settingsConnection(name: string, options: SourceOptions): Promise<ConnectionConfiguration> {
-  const { connections, path } = await settingsOf(options);
+  const { connections, path } = await readSettings(options);
   const found = connectionNamed(connections, name);
   if (!found) {
     throw new UsageError(

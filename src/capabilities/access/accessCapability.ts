@@ -16,7 +16,7 @@ import type { NotGoodVerdict } from '../../report/verdict';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, inputOf } from '../capability';
 import { nameField, namespaceFields } from '../nameFields';
-import { isSurprising, namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
+import { isSurprising, namesText, rangeText, rightsText, root, usersOf, warnAboutRange } from './permissionTexts';
 
 export interface Grant extends KeyPermission {
   readonly role: string;
@@ -60,7 +60,7 @@ export const accessCapability: Capability<'cluster', { readonly key?: string | u
       grantsOf(access)
         .filter(isSurprising)
         .slice(0, maxSurprises)
-        .map(async grant => ({ role: grant.role, sentence: (await surpriseOf(source, grant, signal)) ?? '' })),
+        .map(async grant => ({ role: grant.role, sentence: (await warnAboutRange(source, grant, signal)) ?? '' })),
     );
     throwIfAborted(signal);
     const canChange = access.isComplete && !store.isReadOnly;
@@ -141,7 +141,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
         l10n.t('This is the state before your change. To see the new one, sign in with the new password and refresh.'),
       ],
     }),
-    verdict: verdictOf(access, surprising),
+    verdict: decideVerdict(access, surprising),
     verdictActions: isEnabled ? [] : button('enable', l10n.t('Enable Authentication…')),
     sections: [
       ...(key ? [table(l10n.t('Permissions that cover {0}', quoted(key)), grantHead, covering, grantCells)] : []),
@@ -167,7 +167,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
   };
 }
 
-function verdictOf({ isEnabled, isComplete }: Access, surprising: number): NotGoodVerdict {
+function decideVerdict({ isEnabled, isComplete }: Access, surprising: number): NotGoodVerdict {
   if (!isEnabled) {
     return {
       level: 'information',

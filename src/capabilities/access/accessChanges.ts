@@ -21,7 +21,7 @@ import {
   refusedChange,
 } from '../clusterChange';
 import type { ClusterSource } from '../source';
-import { namesText, rangeText, rightsText, root, surpriseOf, usersOf } from './permissionTexts';
+import { namesText, rangeText, rightsText, root, usersOf, warnAboutRange } from './permissionTexts';
 
 interface AccessPlan {
   readonly question: string;
@@ -182,7 +182,7 @@ export const grantCapability = accessChange(
       lines: [
         own ? usersLine(access, role) : l10n.t('The role does not exist, and is added.'),
         former[0] && l10n.t('This replaces its permission to {0} these keys.', rightsText(former[0])),
-        await surpriseOf(source, range, signal),
+        await warnAboutRange(source, range, signal),
         withoutEffect(access),
       ],
       done: l10n.t('The role {role} can now {rights} {keys}.', words),

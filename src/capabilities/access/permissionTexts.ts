@@ -48,7 +48,7 @@ export function usersOf({ users }: Access, role: string): readonly string[] {
 }
 
 /** Returns a warning if a range probably covers different keys than intended. Reads one such key as an example. */
-export async function surpriseOf(
+export async function warnAboutRange(
   { store, configuration }: ClusterSource,
   range: KeyRange,
   signal: AbortSignal | undefined,

@@ -9,8 +9,8 @@ export type { ClusterRestoreGuide, DamagedCluster } from './restoreGuide/cluster
 export {
   examineCluster,
   isDataDirectory,
+  prepareRestoreGuide,
   restoreGuideCapability,
-  restoreGuideOf,
 } from './restoreGuide/restoreGuideCapability';
 export {
   restoreActions,

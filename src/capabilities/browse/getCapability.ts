@@ -20,12 +20,12 @@ import { bytesText, keysText, nameText, numberText } from '../../report/messageT
 import type { ReportView } from '../../report/reportView';
 import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
-import { atField, contentOf, readerAt } from '../keyContent';
+import { atField, readerAt, readShownContent } from '../keyContent';
 import { namespaceFields, objectField } from '../nameFields';
 import type { Named } from '../search/resolveName';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
-import { editModeOf } from '../values/documentFormat';
+import { chooseEditMode } from '../values/documentFormat';
 import { listCapability } from './listCapability';
 import { type ObjectTables, readObjectTables, type TableRequest } from './objectTables';
 import { describeAges, formatObjectTables, objectTablesView } from './objectTablesView';
@@ -91,7 +91,7 @@ async function readValue(
   context: RunContext,
 ): Promise<ReadValue> {
   const [{ key }, { reader }] = [stored, source];
-  const value = await contentOf(stored, context);
+  const value = await readShownContent(stored, context);
   const content = decodeContent(key, value, reader.etcdPrefixes);
   const { provider, version = '', keyName = '' } = readAtRestNames(stored.value) ?? {};
   return {
@@ -100,7 +100,7 @@ async function readValue(
     size: stored.value.length,
     ...(provider !== undefined && { encryption: { provider, version, keyName } }),
     content,
-    text: (editModeOf(key, content, reader.etcdPrefixes) === 'text' && content.text) || yamlOf(content, input),
+    text: (chooseEditMode(key, content, reader.etcdPrefixes) === 'text' && content.text) || yamlOf(content, input),
     isObject: content.kind !== undefined,
   };
 }

@@ -44,7 +44,7 @@ export interface Listing {
 /** The maximum number of entries that `listLevel` returns at once. */
 const maxChildren = 10_000;
 
-function levelOf({ configuration, reader }: Source, input: Input, { named }: RunContext) {
+function chooseLevel({ configuration, reader }: Source, input: Input, { named }: RunContext) {
   const prefix = prefixFromInput(input.prefix ?? '');
   const start = input.start === undefined ? undefined : keyFromInput(input.start);
   return {
@@ -64,7 +64,7 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
   skipsDigest: true,
   input,
   run: async (source, input, context) => {
-    const { prefix, ...level } = levelOf(source, input, context);
+    const { prefix, ...level } = chooseLevel(source, input, context);
     const { signal } = context;
     const reader = await namedReader(source.reader, input.at, context);
     const [page, count, note] = await Promise.all([
@@ -86,7 +86,7 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
   preferredStream: 'name',
   streams: {
     async *name(source, input, context) {
-      const { prefix, ...level } = levelOf(source, input, context);
+      const { prefix, ...level } = chooseLevel(source, input, context);
       const { signal } = context;
       const reader = await namedReader(source.reader, input.at, context);
       const note = await zeroDelimitedText(reader, prefix);

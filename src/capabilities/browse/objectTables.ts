@@ -24,7 +24,7 @@ import type { ObjectHealth, TableLayout } from '../../core/kubernetes/tables/tab
 import { keysText } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { timeOfRevision } from '../history/revisionTimes';
-import { contentOf, readerAt } from '../keyContent';
+import { readerAt, readShownContent } from '../keyContent';
 import { definitions } from '../search/resourceDirectories';
 import { currentStore, type Source } from '../source';
 import { type SourceFacts, sourceFacts } from '../sourceFacts';
@@ -141,7 +141,7 @@ class TableReading {
     const stored = await readKey(reader, key, { signal: context.signal }).catch(
       error => void throwUnless(error, 'auth.permissionDenied', 'log.valueMissing'),
     );
-    return readCustomTable(stored && decodeValue(key, await contentOf(stored, context)).object);
+    return readCustomTable(stored && decodeValue(key, await readShownContent(stored, context)).object);
   }
 
   private async readRows(directory: Uint8Array, layout: TableLayout): Promise<readonly ObjectRow[]> {
@@ -156,7 +156,7 @@ class TableReading {
       await yieldIfDue();
       for (const stored of keyValues) {
         const value =
-          context.conceal || isEncryptedAtRest(stored.value) ? await contentOf(stored, context) : stored.value;
+          context.conceal || isEncryptedAtRest(stored.value) ? await readShownContent(stored, context) : stored.value;
         const row = this.makeRow(keyText(stored.key), nameStart, decodeForTable(layout, value), layout);
         if (row && this.rowsLeft-- <= 0) {
           this.isPartial = true;

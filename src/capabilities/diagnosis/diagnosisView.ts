@@ -168,7 +168,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
   return {
     title: l10n.t('Diagnosis'),
     facts: [namesOfMembers(cluster.members), length === 1 ? l10n.t('1 file') : l10n.t('{0} files', numberText(length))],
-    verdict: verdictOf(diagnosis),
+    verdict: decideVerdict(diagnosis),
     sections: sections.filter(section => section !== false && section !== undefined),
     actions: [
       { id: againAction, label: l10n.t('Diagnose Again'), isRefresh: true },
@@ -234,7 +234,7 @@ function findOnlyStall({ cluster, causes, symptoms, remarks }: Diagnosis): Findi
   return !cluster.main || stall?.periods?.some(({ longestSync }) => longestSync) ? stall : undefined;
 }
 
-function verdictOf(diagnosis: Diagnosis): Verdict {
+function decideVerdict(diagnosis: Diagnosis): Verdict {
   const { cluster, causes, consequences } = diagnosis;
   const [cause] = causes;
   const symptom = worstSymptom(diagnosis);
@@ -395,7 +395,7 @@ export function diagnosisData(diagnosis: Diagnosis): object {
     evidence: evidence.map(({ file, line, text }) => ({ file, line, text })),
   });
   return {
-    verdict: verdictOf(diagnosis),
+    verdict: decideVerdict(diagnosis),
     causes: causes.map(cause => {
       const { title, remedy, commands, alternative, danger } = describeCause(diagnosis, cause);
       return {

@@ -13,7 +13,7 @@ import { ManifestList } from '../../core/kubernetes/manifests/manifestList';
 import { isInNamespace, namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { readTogether } from '../../core/writes/changePlan';
 import type { RunContext } from '../capability';
-import { contentOf } from '../keyContent';
+import { readShownContent } from '../keyContent';
 
 /** The keys without a value that a file names. */
 const maxNamed = 100;
@@ -46,7 +46,7 @@ export async function collectManifests(
     const reader = 'keys' in target ? current : pinned;
     for await (const { keyValues, withoutValue, share } of readTarget(reader, target, signal)) {
       for (const keyValue of keyValues) {
-        list.add(keyValue.key, decodeValue(keyValue.key, await contentOf(keyValue, context)));
+        list.add(keyValue.key, decodeValue(keyValue.key, await readShownContent(keyValue, context)));
         await yieldIfDue();
         throwIfAborted(signal);
       }

@@ -1,13 +1,13 @@
 /** The capabilities of this subject, and what `src/vscode/health` uses of their parts. */
 export { healthCapability } from './checks/healthCapability';
 export {
+  decideVerdict,
   type HealthOutcome,
   isAnyMemberDown,
   keysReadAt,
   type OutdatedReason,
   storesKubernetes,
   takenAtOf,
-  verdictOf,
 } from './checks/healthOutcome';
 export { healthPage } from './checks/healthReportView';
 export { healthSummary } from './checks/healthSummary';

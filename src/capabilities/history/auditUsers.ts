@@ -1,7 +1,7 @@
 /** Adds the users of an audit log to writes, for histories, blame and deletions. */
 import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../core/base/collections';
-import { type FoundUser, idOfEntry, idsOfKey, type SoughtWrite, userOf } from '../../core/kubernetes/audit/auditLog';
+import { type FoundUser, findUser, idOfEntry, idsOfKey, type SoughtWrite } from '../../core/kubernetes/audit/auditLog';
 import type { EtcdPrefixes } from '../../core/kubernetes/registryPath';
 import type { RunContext } from '../capability';
 
@@ -20,7 +20,7 @@ export async function usersOf(
   const entries = await context.auditLog?.read(entry => ids.has(idOfEntry(entry)), context);
   context.completeness?.omit(...auditGaps(context));
   const byId = groupBy(entries ?? [], idOfEntry);
-  const users = entries ? writes.map(write => userOf(byId, write, etcdPrefixes)) : [];
+  const users = entries ? writes.map(write => findUser(byId, write, etcdPrefixes)) : [];
   // A request makes one change. If that has recorded its writer, a direct write just after it is not from the same request.
   const taken = new Set(users.flatMap((user, at) => (writes[at]?.writer && user?.time) || []));
   return users.map((user, at) =>

@@ -14,7 +14,7 @@ import { revisionText } from '../../report/revisionText';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf } from '../capability';
 import { describing } from '../keyContent';
-import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { namespaceFields, objectField } from '../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
@@ -104,7 +104,7 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
     // Only its value shows that a write is of a status.
     await readDetails(input.all || !objectOfKey(key, source.etcdPrefixes) ? [] : all);
     const shown = input.all ? all : [...foldStatus(all).keys()];
-    const rows = await pageOf(shown, input);
+    const rows = await collectPage(shown, input);
     await readDetails(rows.items);
     await readTimes(source.reader, rows.items, signal, true);
     await readUsers(rows.items, source.etcdPrefixes, context);

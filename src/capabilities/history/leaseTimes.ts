@@ -31,7 +31,7 @@ export async function hasLeases(reader: KeyspaceReader, options: CallOptions = {
  * was no Lease.
  * @throws whatever the reader throws.
  */
-export async function leaseSpanOf(
+export async function readLeaseSpan(
   reader: KeyspaceReader,
   revision: bigint,
   options: CallOptions = {},

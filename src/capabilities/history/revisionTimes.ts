@@ -8,7 +8,7 @@ import type { CallOptions } from '../../core/base/keyValue';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import type { PastRevision, TimeSpan } from '../../core/keyspace/history/revisionClock';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { hasLeases, leaseSpanOf } from './leaseTimes';
+import { hasLeases, readLeaseSpan } from './leaseTimes';
 
 /** Milliseconds. Somebody who has just connected has no use for the times since then. */
 const minKnown = 60_000;
@@ -43,7 +43,7 @@ async function readTime(
   if (seen && seen.to - seen.from <= exact) {
     return seen;
   }
-  const renewed = await leaseSpanOf(reader, revision, options).catch((error: unknown) => {
+  const renewed = await readLeaseSpan(reader, revision, options).catch((error: unknown) => {
     throwUnless(error, 'revision.compacted', 'revision.future', 'log.valueMissing', 'auth.permissionDenied');
     return undefined;
   });

@@ -36,8 +36,8 @@ export async function hostNotes(
     await yieldIfDue();
     if (registryOfKey(key, etcdPrefixes) === undefined && !isSecretByName(key, etcdPrefixes)) {
       const texts = [
-        await textOf(key, before?.value, typeOf(key), etcdPrefixes),
-        await textOf(key, value, typeOf(key), etcdPrefixes),
+        await readText(key, before?.value, typeOf(key), etcdPrefixes),
+        await readText(key, value, typeOf(key), etcdPrefixes),
       ];
       if (texts[1] === undefined) {
         unread.push(key);
@@ -64,7 +64,7 @@ export async function hostNotes(
 }
 
 /** Returns the text of a value as its document shows it: unpacked, or as a protobuf message. Undefined if it has none. */
-async function textOf(
+async function readText(
   key: Uint8Array,
   value: Uint8Array | undefined,
   type: MessageType | undefined,

@@ -8,7 +8,7 @@ import { durationText, keysText, numberText } from '../../report/messageText';
 import { jsonText } from '../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf, required } from '../capability';
 import { type ClusterChange, changeReport, noChange, questionOf } from '../clusterChange';
-import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import type { ClusterSource } from '../source';
 import { writableCluster } from './changedCluster';
 import { connectionLine, deletedList, kubernetesLine } from './changeLines';
@@ -41,7 +41,7 @@ export const leasesCapability: Capability<'cluster', ShapeType<typeof listInput>
     const sorted = leases
       .toSorted((a, b) => a.remaining - b.remaining)
       .map(lease => ({ ...lease, id: leaseText(lease.id) }));
-    return { name, count: isPartial ? ids.length : leases.length, isPartial, leases: await pageOf(sorted, page) };
+    return { name, count: isPartial ? ids.length : leases.length, isPartial, leases: await collectPage(sorted, page) };
   },
   fails: ({ isPartial }) => isPartial,
   report: ({ name, count, isPartial, leases }) => {

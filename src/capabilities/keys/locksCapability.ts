@@ -8,7 +8,7 @@ import { durationText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
 import { argument, type Capability, field, inputOf } from '../capability';
-import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { clientText, type LockClient, noLocksText, positionText, readClients, readLocks } from './lockClients';
 
@@ -50,7 +50,7 @@ export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, Fo
     if (isPartial) {
       completeness?.omit(l10n.t('There are too many locks to list them all. Specify a prefix.'));
     }
-    const queued = await pageOf(
+    const queued = await collectPage(
       locks.flatMap(({ lock, isElection }) =>
         lock.keys.map((keyValue, position) => ({ lock: lock.name, isElection, position, keyValue })),
       ),

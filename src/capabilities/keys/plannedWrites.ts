@@ -6,7 +6,7 @@ import type { KeyValue } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { placeOfStoredKey } from '../../core/kubernetes/registryObjects';
 import { type EtcdPrefixes, registryPrefixes } from '../../core/kubernetes/registryPath';
-import { pagesBelow, pagesOf } from '../../core/writes/changePages';
+import { pagesBelow, readPages } from '../../core/writes/changePages';
 import { readTogether } from '../../core/writes/changePlan';
 import { type CopyRewrite, type MoveRequest, obstacleTo } from '../../core/writes/moveKeys';
 import type { RestorationPlan } from '../../core/writes/restoration/restoration';
@@ -34,7 +34,7 @@ async function* readObjects(
   const isObject = ({ key }: Pick<KeyValue, 'key'>) => placeOfStoredKey(key, reader.etcdPrefixes) !== undefined;
   const pages = prefix
     ? pagesBelow(reader, prefix, { revision })
-    : pagesOf(reader, keys.filter(isObject), { revision });
+    : readPages(reader, keys.filter(isObject), { revision });
   for await (const page of pages) {
     yield* page.filter(isObject);
   }
@@ -48,7 +48,7 @@ export async function* writesOfMove(
   if (!canHaveObjects(to, reader.etcdPrefixes)) {
     return;
   }
-  for await (const page of isPrefix ? pagesBelow(reader, from, {}) : pagesOf(reader, [{ key: from }], {})) {
+  for await (const page of isPrefix ? pagesBelow(reader, from, {}) : readPages(reader, [{ key: from }], {})) {
     for (const original of page) {
       const key = concatBytes(to, original.key.subarray(from.length));
       if (!obstacleTo(original, key, reader.etcdPrefixes)) {

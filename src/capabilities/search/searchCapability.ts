@@ -17,8 +17,8 @@ import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
-import { atField, contentOf, namedReader } from '../keyContent';
-import { type Listed, pageFields, pageOf, pageText } from '../listed';
+import { atField, namedReader, readShownContent } from '../keyContent';
+import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
@@ -151,7 +151,7 @@ function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader
   const concealed = async (result: RangeResult, keysOnly = false): Promise<RangeResult> => {
     const keyValues = [];
     for (const each of keysOnly ? [] : result.keyValues) {
-      keyValues.push(each.isValueMissing ? each : { ...each, value: await contentOf(each, context) });
+      keyValues.push(each.isValueMissing ? each : { ...each, value: await readShownContent(each, context) });
     }
     return keysOnly ? result : { ...result, keyValues };
   };
@@ -163,7 +163,7 @@ function concealing(reader: KeyspaceReader, context: RunContext): KeyspaceReader
   };
 }
 
-async function hintOf(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
+async function findHint(source: Source, input: Input, { signal }: RunContext): Promise<string | undefined> {
   // A prefix without current keys can have had some at an earlier revision.
   const options = { ...input, prefix: input.at === undefined ? input.prefix : undefined, signal };
   return (await noMatchReason(source, (input.in ?? 'keys') === 'keys' ? input.text : '', options)).reason;
@@ -180,7 +180,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     let unsearched = allSearched;
     const reader = await namedReader(source.reader, input.at, context);
     const revision = await currentRevision(reader, context);
-    const found = await pageOf(
+    const found = await collectPage(
       find(reader, input, context, each => {
         unsearched = each;
       }),
@@ -190,7 +190,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
     const matches = { ...found, items };
     context.completeness?.omit(...unsearchedSentences(unsearched));
     const isConcealed = context.conceal !== undefined && (input.in ?? 'keys') !== 'keys';
-    const hint = matches.total === 0 ? await hintOf(source, input, context) : undefined;
+    const hint = matches.total === 0 ? await findHint(source, input, context) : undefined;
     return { source: sourceFacts(source, revision), in: input.in ?? 'keys', matches, unsearched, isConcealed, hint };
   },
   report: searchView,
@@ -206,7 +206,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
         isEmpty = false;
         yield `${keyText(key)}\n`;
       }
-      const hint = isEmpty && (await hintOf(source, input, context));
+      const hint = isEmpty && (await findHint(source, input, context));
       if (hint) {
         context.warn?.(hint);
       }

@@ -40,7 +40,11 @@ export function isEditableAsBytes({ format, value, object }: DecodedValue): bool
  */
 export type EditMode = 'text' | 'object';
 
-export function editModeOf(key: Uint8Array, decoded: DecodedValue, etcdPrefixes: EtcdPrefixes): EditMode | undefined {
+export function chooseEditMode(
+  key: Uint8Array,
+  decoded: DecodedValue,
+  etcdPrefixes: EtcdPrefixes,
+): EditMode | undefined {
   const { format, value, object, problem } = decoded;
   if (value.length > maxShown) {
     return undefined;

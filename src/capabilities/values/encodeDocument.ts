@@ -24,7 +24,7 @@ import {
 } from '../../core/kubernetes/thread';
 import { findLifecycleChange, isSameExceptStatus, type LifecycleChange } from '../../core/writes/concurrentChanges';
 import type { ConnectionKey } from '../../report/connectionConfiguration';
-import { editModeOf, isObjectKey, type ObjectForm } from './documentFormat';
+import { chooseEditMode, isObjectKey, type ObjectForm } from './documentFormat';
 import { keepLineEndings } from './lineEndings';
 
 /** The parts of encoding that a caller can provide. */
@@ -134,7 +134,7 @@ async function encodeEntry(
     ? bytesFromNotation(textOf(target, content), 'hex')
     : await encodeText(text, before && decodeValue(emptyBytes, before));
   const object =
-    editModeOf(key, decoded, etcdPrefixes) === 'object' ? withEntry(decoded.object, name, bytes) : undefined;
+    chooseEditMode(key, decoded, etcdPrefixes) === 'object' ? withEntry(decoded.object, name, bytes) : undefined;
   if (!object) {
     throw invalid(target, 'notEditable');
   }
@@ -167,7 +167,7 @@ async function encodeContent(
     return bytesFromNotation(textOf(target, content), form.notation);
   }
   const decoded = stored && decode(key, stored);
-  const mode = decoded ? editModeOf(key, decoded, etcdPrefixes) : undefined;
+  const mode = decoded ? chooseEditMode(key, decoded, etcdPrefixes) : undefined;
   if (decoded && mode === undefined) {
     throw invalid(target, 'notEditable');
   }
@@ -245,7 +245,7 @@ export async function mergeDocument(
   const stored = decode(current);
   const isSameType = ({ apiVersion, kind }: DecodedValue) => apiVersion === stored.apiVersion && kind === stored.kind;
   const [before, mine, theirs] = [decode(base), decode(edited), stored].map(decoded =>
-    editModeOf(key, decoded, etcdPrefixes) === 'object' && isSameType(decoded) ? wholeObject(decoded) : undefined,
+    chooseEditMode(key, decoded, etcdPrefixes) === 'object' && isSameType(decoded) ? wholeObject(decoded) : undefined,
   );
   if (!before || !mine || !theirs) {
     return undefined;

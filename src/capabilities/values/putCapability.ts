@@ -37,7 +37,7 @@ import { parseTimeToLive, withNewLease } from '../keys/timeToLive';
 import { gateChange } from '../keys/writeGate';
 import { namespaceFields, objectField } from '../nameFields';
 import { brokenSentence } from './brokenSentence';
-import { editModeOf, isObjectKey } from './documentFormat';
+import { chooseEditMode, isObjectKey } from './documentFormat';
 import { editProblemSentence } from './editProblemSentence';
 import { type DocumentText, encodeDocument } from './encodeDocument';
 import { objectionLines, remarkLines, reviewWrite, type WriteReview } from './reviewWrite';
@@ -321,7 +321,7 @@ function withoutAddedLineEnd(
   etcdPrefixes: EtcdPrefixes,
 ): Uint8Array | undefined {
   const before = decodeContent(key, stored, etcdPrefixes);
-  const lacksEnd = editModeOf(key, before, etcdPrefixes) === 'text' && before.text?.endsWith('\n') === false;
+  const lacksEnd = chooseEditMode(key, before, etcdPrefixes) === 'text' && before.text?.endsWith('\n') === false;
   const [end] =
     (lacksEnd &&
       textFromBytes(content)

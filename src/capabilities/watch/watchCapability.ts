@@ -3,7 +3,7 @@ import { throwIfAborted } from '../../core/base/errors';
 import { type KeyRange, later, prefixRange } from '../../core/base/keyValue';
 import { count, type Shape, type ShapeType } from '../../core/base/shape';
 import type { WatchEvent, WatchUpdate } from '../../core/etcd';
-import { factOf } from '../../core/health/healthFacts';
+import { settleAsFact } from '../../core/health/healthFacts';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes';
 import { maxCreationDelay } from '../../core/kubernetes/diff/writeOrigin';
@@ -16,7 +16,7 @@ import { jsonLine, jsonText } from '../../report/writers/dataFormats';
 import { type Capability, field, inputOf, type RunContext } from '../capability';
 import { resolveRevision } from '../history/resolveRevision';
 import { describeWrite } from '../keyContent';
-import { type Listed, limitField, pageOf, pageText } from '../listed';
+import { collectPage, type Listed, limitField, pageText } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
 import type { ClusterSource } from '../source';
 
@@ -113,7 +113,7 @@ async function warnIfEmpty(
   range: KeyRange,
   context: RunContext,
 ): Promise<void> {
-  if ((await factOf(store.range({ ...range, countOnly: true }, context))).value?.count === 0) {
+  if ((await settleAsFact(store.range({ ...range, countOnly: true }, context))).value?.count === 0) {
     context.warn?.(
       `${noKeysText(key)} ${l10n.t('The watch shows one once it exists. If you expected a match, check the spelling. An object has the form deploy/NAME -n NAMESPACE.')}`,
     );
@@ -177,7 +177,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
         }
       }
     }
-    const listed = await pageOf(writes(), input);
+    const listed = await collectPage(writes(), input);
     throwIfAborted(context.signal);
     return {
       name: source.configuration.name,

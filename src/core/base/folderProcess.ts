@@ -32,10 +32,10 @@ export async function noteProcess(folder: string, pid: number | undefined): Prom
 }
 
 /** Ends the process that works in a folder. Its id can belong to a different process by now, which has a different command line. */
-export async function endProcessOf(folder: string): Promise<void> {
+export async function endProcessIn(folder: string): Promise<void> {
   const noted = await readRegularFile(fileIn(folder), 20).then(String, () => '');
   const pid = /^[1-9]\d*$/.test(noted) ? Number(noted) : undefined;
-  const isHere = async () => pid !== undefined && (await commandOf(pid)).includes(folder);
+  const isHere = async () => pid !== undefined && (await readCommand(pid)).includes(folder);
   if (pid === undefined || !(await isHere())) {
     return;
   }
@@ -50,7 +50,7 @@ export async function endProcessOf(folder: string): Promise<void> {
 }
 
 /** Returns the command line of a process; empty if there is none. */
-async function commandOf(pid: number): Promise<string> {
+async function readCommand(pid: number): Promise<string> {
   try {
     if (process.platform === 'linux') {
       return (await readRegularFile(`/proc/${pid}/cmdline`, maxCommand)).toString();

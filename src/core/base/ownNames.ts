@@ -8,7 +8,7 @@ import { mkdir, readdir, readlink, rm, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { EtcdscopeError } from './errors';
-import { endProcessOf } from './folderProcess';
+import { endProcessIn } from './folderProcess';
 import { readRegularFile } from './regularFile';
 
 /** The machine, the process, when it started, and a random part. Earlier versions did not write when it started. */
@@ -22,7 +22,7 @@ const maxAge = 7 * 24 * 60 * 60 * 1000;
 
 /** Returns a new path in a folder, which names this process. */
 export async function ownPath(folder: string): Promise<string> {
-  const start = (await startOf(process.pid)) ?? '';
+  const start = (await findStart(process.pid)) ?? '';
   return join(folder, `${await machine()}-${process.pid}.${start}-${randomBytes(3).toString('hex')}`);
 }
 
@@ -47,7 +47,7 @@ export async function makeOwnFolder(parent: string): Promise<string> {
 
 /** Ends the process that works in a folder, if there is one, and deletes the folder. */
 export async function removeOwnFolder(path: string): Promise<void> {
-  await endProcessOf(path);
+  await endProcessIn(path);
   // Until a process has ended, Windows does not delete its files, and it can still create some.
   await rm(path, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 });
 }
@@ -87,7 +87,7 @@ async function machine(): Promise<string> {
 /** @param start distinguishes a process from a later one with the same id; empty if unknown. */
 async function isRunning(pid: number, start = ''): Promise<boolean> {
   if (start !== '') {
-    return (await startOf(pid)) === start;
+    return (await findStart(pid)) === start;
   }
   try {
     process.kill(pid, 0);
@@ -102,7 +102,7 @@ async function isRunning(pid: number, start = ''): Promise<boolean> {
  * Returns when a process started, in ticks since the machine did (proc_pid_stat(5), field 22). Undefined on other systems than Linux, and
  * for a process that has ended, whether its parent has noticed or not.
  */
-async function startOf(pid: number): Promise<string | undefined> {
+async function findStart(pid: number): Promise<string | undefined> {
   try {
     const text = (await readRegularFile(`/proc/${pid}/stat`, 4096)).toString('latin1');
     // The second field is the name of the program, which can contain anything.

@@ -5,12 +5,12 @@ import {
   type CompactionFacts,
   type ConsistencyFacts,
   type Fact,
-  factOf,
   type HashFacts,
   known,
   type MemberFacts,
   notAsked,
   type RevisionGap,
+  settleAsFact,
 } from './healthFacts';
 import type { DeadlineOptions } from './members/deadline';
 import { leaderOf } from './members/quorum';
@@ -57,7 +57,7 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
     );
     const answers = await Promise.all(
       asked.map(({ endpoint }) =>
-        factOf(access.hashKv(endpoint, revision, { timeoutMilliseconds: deadline.left, signal })),
+        settleAsFact(access.hashKv(endpoint, revision, { timeoutMilliseconds: deadline.left, signal })),
       ),
     );
     const isUneven = new Set(answers.map(({ value }) => value?.compactRevision)).size > 1;
@@ -99,7 +99,7 @@ export async function findRevisionGap(
   const answers = await Promise.all(
     followers
       .filter(each => each.revision < revision)
-      .map(({ endpoint }) => factOf(access.look(endpoint, { key: anyKey, isSerializable: false }, options))),
+      .map(({ endpoint }) => settleAsFact(access.look(endpoint, { key: anyKey, isSerializable: false }, options))),
   );
   return answers.some(({ value }) => value && value.revision < revision) ? { revision } : undefined;
 }
@@ -137,7 +137,7 @@ export async function authenticationFacts(
     return known({ isEnabled: !store.isAuthenticationDisabled });
   }
   const options = () => ({ timeoutMilliseconds: deadline.left, signal });
-  const asked = await factOf(memberAccess.authStatus(endpoint, options()));
+  const asked = await settleAsFact(memberAccess.authStatus(endpoint, options()));
   if (asked.value) {
     return known({ isEnabled: asked.value.isEnabled });
   }
@@ -149,7 +149,7 @@ export async function authenticationFacts(
   if (memberAccess.hasClientCertificate || asked.problem.code === 'call.timeout') {
     return { problem: asked.problem };
   }
-  const read = await factOf(memberAccess.look(endpoint, { key: anyKey, isSerializable: true }, options()));
+  const read = await settleAsFact(memberAccess.look(endpoint, { key: anyKey, isSerializable: true }, options()));
   if (read.value) {
     return known({ isEnabled: false });
   }

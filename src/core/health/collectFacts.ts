@@ -14,7 +14,7 @@ import {
   hashMembers,
   type MemberStanding,
 } from './clusterFacts';
-import { factOf, type HealthFacts, known, notAsked } from './healthFacts';
+import { type HealthFacts, known, notAsked, settleAsFact } from './healthFacts';
 import { type SampledKeyspace, sampleKeyspace, type UnsampledKeyspace, withKeyspace } from './kubernetes/keyspaceFacts';
 import { type ReachedMember, surveyMembers } from './members/collectMembers';
 import { Deadline, type DeadlineOptions, sleep } from './members/deadline';
@@ -110,7 +110,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
   const counting =
     isLight || cluster.quorum?.isProven === false
       ? undefined
-      : factOf(
+      : settleAsFact(
           withinDeadline('', { timeoutMilliseconds: deadline.atMost(maxForLeases), signal }, limited =>
             store.leases.list({ signal: limited }),
           ),
@@ -163,12 +163,12 @@ export async function collectKineFacts(
   const elapsed = performance.now() - started;
   const { memberAccess: access } = store;
   // kine answers this without its database.
-  await factOf(access.members(access.endpoints[0] ?? '', { timeoutMilliseconds: maxForMembers, signal }));
+  await settleAsFact(access.members(access.endpoints[0] ?? '', { timeoutMilliseconds: maxForMembers, signal }));
   const readMilliseconds = Math.max(0, elapsed - access.roundTrips.shortest);
   const deadline = new Deadline(defaultDeadline, { link: access.roundTrips, roundTrips: roundTripsOfCheck });
   const [status, oldest, sampled] = await Promise.all([
-    factOf(store.status({ signal })),
-    factOf(oldestRevision(store, key, currentRevision, { signal })),
+    settleAsFact(store.status({ signal })),
+    settleAsFact(oldestRevision(store, key, currentRevision, { signal })),
     skipsKeys ? { reader: store } : sampleKeyspace(store, deadline, signal, isLight ? maxLightBytes : undefined),
   ]);
   const absent = notAsked('notWanted');
@@ -207,7 +207,7 @@ async function copyIfSmall(
   const copying = withinDeadline('', { timeoutMilliseconds, signal }, limited =>
     copyKeyspace(reader, status.databaseSizeInUse, { signal: limited }),
   );
-  return (await factOf(copying)).value;
+  return (await settleAsFact(copying)).value;
 }
 
 /** Requests facts about the whole cluster from one member. */
@@ -226,17 +226,17 @@ async function askCluster(
     // The list requires a quorum. A member without a leader would wait for one.
     status.value?.leader === 0n
       ? { problem: { code: 'cluster.noLeader' as const, facts: { endpoint } } }
-      : alarmsOf(endpoint, options),
+      : readAlarms(endpoint, options),
     authenticationFacts(store, endpoint, options),
   ]);
   return { alarmList, authentication };
 }
 
-async function alarmsOf(
+async function readAlarms(
   endpoint: string,
   { access, deadline, signal }: DeadlineOptions,
 ): Promise<HealthFacts['alarmList']> {
-  const asked = await factOf(access.alarms(endpoint, { timeoutMilliseconds: deadline.left, signal }));
+  const asked = await settleAsFact(access.alarms(endpoint, { timeoutMilliseconds: deadline.left, signal }));
   return mapFact(asked, alarms => known(alarms.map(({ memberId, type }) => ({ memberId, type: alarmType(type) }))));
 }
 

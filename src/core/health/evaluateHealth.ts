@@ -175,8 +175,8 @@ export function evaluateHealth(
   const results = only ? ofArea(only) : all;
   const areas = only ? [only] : (['operation', 'security'] as const);
   return {
-    verdict: verdictOf(results),
-    verdicts: Object.fromEntries(areas.map(area => [area, verdictOf(ofArea(area))])),
+    verdict: decideVerdict(results),
+    verdicts: Object.fromEntries(areas.map(area => [area, decideVerdict(ofArea(area))])),
     notChecked: results.filter(lacksProof).map(({ id }) => id),
     counts: countStatuses(results),
     checks: results,
@@ -198,7 +198,7 @@ function lacksProof({ id, status }: HealthCheck): boolean {
   return status === 'unknown' && provingHealth.has(id);
 }
 
-function verdictOf(results: readonly HealthCheck[]): CheckStatus {
+function decideVerdict(results: readonly HealthCheck[]): CheckStatus {
   const problem = (['critical', 'warning'] as const).find(status => results.some(result => result.status === status));
   return problem ?? (results.some(lacksProof) ? 'unknown' : 'ok');
 }

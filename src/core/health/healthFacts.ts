@@ -384,7 +384,7 @@ export function problemOf(error: EtcdscopeError): Problem {
  * Returns the result of the promise, or its typed error as a problem.
  * @throws {EtcdscopeError} `cancelled`, because the caller requested that; also any error of a different type.
  */
-export async function factOf<Value>(work: Promise<Value>): Promise<Fact<Value>> {
+export async function settleAsFact<Value>(work: Promise<Value>): Promise<Fact<Value>> {
   try {
     return { value: await work };
   } catch (error) {

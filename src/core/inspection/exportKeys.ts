@@ -43,7 +43,7 @@ export async function* exportKeys(
         continue;
       }
       output.add(
-        format === 'yaml' ? await documentOf(keyValue, reader.etcdPrefixes, decrypt) : lineOf[format](keyValue),
+        format === 'yaml' ? await readDocument(keyValue, reader.etcdPrefixes, decrypt) : lineOf[format](keyValue),
       );
       output.add('\n');
     }
@@ -80,7 +80,7 @@ class TextBuffer {
   }
 }
 
-async function documentOf(
+async function readDocument(
   keyValue: KeyValue,
   etcdPrefixes: EtcdPrefixes,
   decrypt: ReadOptions['decrypt'],

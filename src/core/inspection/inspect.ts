@@ -1,7 +1,7 @@
 import { emptyBytes, startsWithBytes } from '../base/bytes';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { isIncompleteAt, type KeyspaceReader, type ScannedPage } from '../keyspace/keyspaceReader';
-import { partsOf, type ValuesPage, type WalkValuesOptions, walkValues } from '../keyspace/walkValues';
+import { splitPage, type ValuesPage, type WalkValuesOptions, walkValues } from '../keyspace/walkValues';
 import { isEncryptedAtRest } from '../kubernetes/atRest/atRestNames';
 
 /** Learns from each key of an inspection. Several collectors share one read. */
@@ -116,7 +116,7 @@ async function* scannedPages(
 ): AsyncGenerator<ReadPage> {
   let walked = 0;
   for await (const { keyValues, revision, total } of scan) {
-    for await (const part of partsOf(keyValues)) {
+    for await (const part of splitPage(keyValues)) {
       const wanted = part.filter(({ key }) => prefixes.some(prefix => startsWithBytes(key, prefix)));
       walked += wanted.length;
       yield { keyValues: wanted, revision, walked, total, moves: 0, withoutValue: 0 };

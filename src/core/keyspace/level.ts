@@ -41,7 +41,7 @@ const alwaysSplit = 20_000;
 /** Keys are read in pages only if at least one in this many begins a new child. Otherwise the transfer is not worth it. */
 const sparsestRead = 32;
 
-export function levelOf(prefix: Uint8Array, delimiter: Uint8Array | string): Level {
+export function chooseLevel(prefix: Uint8Array, delimiter: Uint8Array | string): Level {
   if (typeof delimiter === 'string') {
     return { prefix, delimiters: delimitersFrom(delimiter) };
   }

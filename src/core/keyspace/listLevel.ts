@@ -1,7 +1,15 @@
 import { hasCode, throwIfAborted } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import type { KeyspaceReader } from './keyspaceReader';
-import { endOfChild, isPart, type Level, type LevelChild, type LevelCursor, levelOf, requireSameLevel } from './level';
+import {
+  chooseLevel,
+  endOfChild,
+  isPart,
+  type Level,
+  type LevelChild,
+  type LevelCursor,
+  requireSameLevel,
+} from './level';
 import { findParts, type LevelHints, resolveParts } from './resolveParts';
 
 export interface ListLevelOptions extends CallOptions, LevelHints {
@@ -48,7 +56,7 @@ export async function listLevel(
   prefix: Uint8Array,
   options: ListLevelOptions = {},
 ): Promise<LevelPage> {
-  const level = levelOf(prefix, options.delimiter ?? '/');
+  const level = chooseLevel(prefix, options.delimiter ?? '/');
   const limit = Math.min(maxChildren, Math.max(1, Math.floor(options.limit ?? defaultLimit)));
   if (options.next) {
     requireSameLevel(options.next, level);

@@ -2,7 +2,7 @@ import { compareBytes } from '../base/bytes';
 import { type CallOptions, prefixRange } from '../base/keyValue';
 import { countSpans, type ReadContext } from './countedRead';
 import type { KeyspaceReader } from './keyspaceReader';
-import { childOfKey, endOfChild, type Level, type LevelChild, levelOf } from './level';
+import { childOfKey, chooseLevel, endOfChild, type Level, type LevelChild } from './level';
 import { listLevel } from './listLevel';
 import { type CountedSpan, cutAfterFirst, cutSpan, reaches } from './partition';
 
@@ -40,7 +40,7 @@ export async function listPageBefore(
   end: Uint8Array,
   { delimiter, limit, signal }: PageBeforeOptions,
 ): Promise<PageBefore> {
-  const { from, hasMore } = await startOfPageBefore(reader, levelOf(prefix, delimiter), end, limit, { signal });
+  const { from, hasMore } = await startOfPageBefore(reader, chooseLevel(prefix, delimiter), end, limit, { signal });
   const { children, revision } = await listLevel(reader, prefix, { delimiter, limit, from, signal });
   return {
     children: children.filter(child => compareBytes(child.key, end) < 0),

@@ -123,7 +123,7 @@ export class ReadableKeyspace implements KeyspaceReader {
   }
 
   private async limitToPermissions(): Promise<void> {
-    const parts = await limitOf(this.source, ({ canRead }) => canRead);
+    const parts = await findLimit(this.source, ({ canRead }) => canRead);
     this.limited = parts?.length ? { reader: limitedReader(this.source, parts), parts } : undefined;
   }
 }
@@ -133,7 +133,7 @@ export class ReadableKeyspace implements KeyspaceReader {
  * or if the user is unknown.
  * @throws whatever the source throws.
  */
-async function limitOf(
+async function findLimit(
   source: Pick<PermittingReader, 'permissions'>,
   isMeant: (permission: KeyPermission) => boolean,
 ): Promise<readonly Span[] | undefined> {
@@ -239,7 +239,7 @@ export class WritableKeys {
 
   /** Reads the permissions again. Call this after a write was denied, because they may have changed. */
   readAgain(): Promise<void> {
-    const update = limitOf(this.source, ({ canWrite }) => canWrite).then(parts => {
+    const update = findLimit(this.source, ({ canWrite }) => canWrite).then(parts => {
       this.limit = parts;
     });
     this.update = update;

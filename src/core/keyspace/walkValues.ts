@@ -54,7 +54,7 @@ const workLimits: BatchLimits<KeyValue> = {
 };
 
 /** Yields a page in parts, and lets the event loop run between them if the caller takes long. */
-export async function* partsOf(page: readonly KeyValue[]): AsyncGenerator<readonly KeyValue[], void, undefined> {
+export async function* splitPage(page: readonly KeyValue[]): AsyncGenerator<readonly KeyValue[], void, undefined> {
   for (const part of batchesOf(page, workLimits)) {
     await yieldIfDue();
     yield part;
@@ -99,7 +99,7 @@ export async function* walkSpans(
       for await (const { keyValues, memory } of walk.pages()) {
         retriesWithoutProgress = 0;
         spans = spansBehind(spans, (keyValues.at(-1) as KeyValue).key);
-        for await (const part of options.wholePages ? [keyValues] : partsOf(keyValues)) {
+        for await (const part of options.wholePages ? [keyValues] : splitPage(keyValues)) {
           walked += part.length;
           yield { keyValues: part, revision: walk.revision, walked, total, moves };
         }

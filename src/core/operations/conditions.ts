@@ -73,11 +73,11 @@ export function conditionOfStep(step: PlanStep, plan: Plan, facts: ClusterFacts)
     case 'promoteMember':
       return facts.members.some(({ id, isLearner }) => id === step.member && !isLearner)
         ? 'fulfilled'
-        : (riskOf(step, facts) ?? 'ready');
+        : (rateRisk(step, facts) ?? 'ready');
     case 'addMember':
-      return riskOf(step, facts) ?? 'ready';
+      return rateRisk(step, facts) ?? 'ready';
     case 'removeMember':
-      return returnedMember(step.member, plan, facts) ?? riskOf(step, facts) ?? 'ready';
+      return returnedMember(step.member, plan, facts) ?? rateRisk(step, facts) ?? 'ready';
     default:
       return 'ready';
   }
@@ -101,7 +101,7 @@ function returnedMember(id: bigint, { members }: Plan, facts: ClusterFacts): Sur
   return wasAbsent && isBack ? { reason: 'memberReturned', member: id } : undefined;
 }
 
-function riskOf(step: PlanStep, { members }: ClusterFacts): Surprise | undefined {
+function rateRisk(step: PlanStep, { members }: ClusterFacts): Surprise | undefined {
   const now = members.map(member => ({ ...member, isAbsent: isSilent(member) }));
   const { present, quorum } = votesOf(membersAfter(now, step));
   return present < quorum ? { reason: 'quorumAtRisk' } : undefined;

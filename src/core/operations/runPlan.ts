@@ -1,6 +1,6 @@
 import { EtcdscopeError, isEtcdscopeError, throwIfAborted, throwIfUnexpected, throwUnless } from '../base/errors';
 import type { EtcdStore } from '../etcd';
-import { type ClusterFacts, factOf } from '../health/healthFacts';
+import { type ClusterFacts, settleAsFact } from '../health/healthFacts';
 import type { MemberSpace } from '../health/members/memberSpace';
 import { awaitCluster, awaitStep, type PlanInProgress, stopped } from './awaitCluster';
 import { type Condition, conditionOfStep, isSilent, type Surprise, surpriseOf } from './conditions';
@@ -201,7 +201,7 @@ class PlanRun {
 
   /** Returns the current size of a member's database; undefined if it does not answer. */
   private async sizeOf(member: bigint, facts: ClusterFacts): Promise<number | undefined> {
-    const status = await factOf(this.store.memberAccess.status(endpointOf(facts, member), soon));
+    const status = await settleAsFact(this.store.memberAccess.status(endpointOf(facts, member), soon));
     return status.value && Number(status.value.databaseSize);
   }
 

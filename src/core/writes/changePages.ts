@@ -221,7 +221,7 @@ export async function* pagesBelow(
 const pageBytes = 2 * 1024 * 1024;
 
 /** Yields those of some keys that exist. */
-export async function* pagesOf(
+export async function* readPages(
   reader: KeyspaceReader,
   keys: readonly Pick<KeyValue, 'key'>[],
   { signal, revision }: ReadAtOptions,

@@ -12,7 +12,7 @@ import {
   type PagesOptions,
   type PagesReport,
   pagesBelow,
-  pagesOf,
+  readPages,
 } from './changePages';
 import type { PlannedChange } from './changePlan';
 import { isAsShown, type ShownKeyspace } from './concurrentChanges';
@@ -155,7 +155,7 @@ async function movePages(
   changes: Pick<PageChanges, 'plan' | 'didChange'>,
   options: PagesOptions,
 ): Promise<Omit<MoveReport, 'movedKeys' | 'known'>> {
-  const pages = () => (isPrefix ? pagesBelow(store, from, options) : pagesOf(store, [{ key: from }], options));
+  const pages = () => (isPrefix ? pagesBelow(store, from, options) : readPages(store, [{ key: from }], options));
   // What is copied stays, so its name does not become free.
   const isAmongSources = (key: Uint8Array) => !isCopy && startsWithBytes(key, from);
   const { changed, ...report } = await changePages(store, { ...changes, pages, isAmongSources, maxRounds }, options);

@@ -4,7 +4,14 @@ import { digestOf } from '../base/valueDigest';
 import type { EtcdStore } from '../etcd';
 import type { KeyspaceReader } from '../keyspace/keyspaceReader';
 import type { AppliedChange } from './applyChanges';
-import { changePages, type LeftReason, type PagesOptions, type PagesReport, pagesBelow, pagesOf } from './changePages';
+import {
+  changePages,
+  type LeftReason,
+  type PagesOptions,
+  type PagesReport,
+  pagesBelow,
+  readPages,
+} from './changePages';
 import { type PlannedChange, withCurrentStates, withoutValue } from './changePlan';
 import { FormerStates } from './formerStates';
 import { checkHistory, type KnownState } from './knownStates';
@@ -78,7 +85,7 @@ export async function rewriteValues(
     }
   };
   const pages = () =>
-    prefix ? pagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues }) : pagesOf(reader, keys, options);
+    prefix ? pagesBelow(reader, prefix, { ...options, sharesMemory: !keepsValues }) : readPages(reader, keys, options);
   const report = await changePages(store, { pages, plan, didChange, isUnordered: true, maxRounds: 1 }, options);
   return { ...report, applied: keepsValues ? [...applied, ...report.unknown] : [], known };
 }
@@ -102,7 +109,7 @@ export async function undoRewrite(
   const current = new Map<string, KeyValue | undefined>();
   async function* pages(): AsyncGenerator<readonly KeyValue[]> {
     const past = { ...options, revision };
-    for await (const former of prefix ? pagesBelow(reader, prefix, past) : pagesOf(reader, keys, past)) {
+    for await (const former of prefix ? pagesBelow(reader, prefix, past) : readPages(reader, keys, past)) {
       current.clear();
       for await (const [{ key }, state] of withCurrentStates(reader, former, { signal, keysOnly: true })) {
         current.set(hexFromBytes(key), state);

@@ -120,7 +120,7 @@ export async function undoChanges(
   // Of a key that exists, the write itself compares the value.
   const deleted = pending.filter(({ change }) => !change.before).map(({ done }) => done);
   await checkHistory(store, deleted.flatMap(stateBefore), options);
-  const claims = await claimsOf(store, deleted, options);
+  const claims = await planClaims(store, deleted, options);
   const returning = await returningChanges(store, [...pending, ...claims], options);
   states.addUids(returning.uids);
   const changesNow = returning.changes.map(({ change }) => change);
@@ -168,7 +168,7 @@ async function settleEarlierUndo(store: EtcdStore, states: FormerStates, options
 }
 
 /** Returns the changes that bring back the volume claims that Kubernetes has deleted with their owners. */
-async function claimsOf(store: EtcdStore, deleted: readonly AppliedChange[], options: CallOptions) {
+async function planClaims(store: EtcdStore, deleted: readonly AppliedChange[], options: CallOptions) {
   const states = deleted.flatMap(({ change: { before } }) => (before ? [before] : []));
   const revision = deleted.reduce((first, { revision: each = first }) => (each < first ? each : first), maxRevision);
   const claims = states.length === 0 ? [] : await takenClaims(store, states, revision - 1n, options);
@@ -284,7 +284,7 @@ async function* restoreDeleted(
   const decided = applied.filter(({ outcome }) => outcome !== 'notReached').length + compacted.length;
   const isCancelled = options.signal?.aborted === true && decided < plan.parts.flat().length;
   // Otherwise the values exist, so what is unavailable is an object as it was before somebody requested its deletion.
-  const lost = await compactionOf(store, { key: prefixRange(prefix).key, revision: before }, options);
+  const lost = await detectCompaction(store, { key: prefixRange(prefix).key, revision: before }, options);
   const unavailable = lost ? compacted.length + plan.unavailable.length : 0;
   const result = resultNow({
     changes: applied,
@@ -302,7 +302,7 @@ async function* restoreDeleted(
 }
 
 /** Returns the error of reading a revision if it was compacted in the meantime. */
-async function compactionOf(
+async function detectCompaction(
   store: EtcdStore,
   request: Pick<KeyValue, 'key'> & { readonly revision: bigint },
   { signal }: CallOptions,

@@ -27,9 +27,9 @@ export async function connectionsOfCluster<Entry extends Place>(
   if (all.length === 0) {
     return [];
   }
-  const own = await addressesOf(given);
+  const own = await resolveAddresses(given);
   const known = new Set([...own, ...(store ? await memberAddresses(store, given, own.some(isLocal)) : [])]);
-  const addresses = await Promise.all(all.map(addressesOf));
+  const addresses = await Promise.all(all.map(resolveAddresses));
   return all.filter((_, index) => addresses[index]?.some(address => known.has(address)));
 }
 
@@ -52,7 +52,7 @@ export async function findProtection(
 }
 
 /** Returns texts that are equal for equal places, such as `10.0.0.1 2379`. */
-async function addressesOf({ endpoints, ssh, kubectl }: Place): Promise<readonly string[]> {
+async function resolveAddresses({ endpoints, ssh, kubectl }: Place): Promise<readonly string[]> {
   if (kubectl) {
     return [`pods ${kubectl.context} ${kubectl.namespace}`];
   }

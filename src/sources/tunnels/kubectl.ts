@@ -6,10 +6,10 @@ import type { EtcdPods } from '../../report/connectionConfiguration';
 import {
   checkedName,
   type Invocation,
-  jsonOf,
-  outputOf,
   type ProgramTools,
   programError,
+  readJson,
+  readOutput,
   superviseProgram,
   textOrEmpty,
 } from './programs';
@@ -48,14 +48,14 @@ function invocation({ context, namespace }: Scope, args: readonly string[]): Inv
 /** Returns the contexts of the user's kubeconfig. Connects to none of them. */
 export async function listContexts(tools: ProgramTools, signal: AbortSignal): Promise<readonly string[]> {
   const args = () => ['config', 'get-contexts', '--output=name'];
-  const output = await outputOf({ program: 'kubectl', target: 'kubeconfig', reasons, args }, tools, signal);
+  const output = await readOutput({ program: 'kubectl', target: 'kubeconfig', reasons, args }, tools, signal);
   return output.split(/\r?\n/, maxItems).filter(name => contextGrammar.test(name));
 }
 
 /** Returns the current context of the user's kubeconfig; empty if it has none. */
 export async function currentContext(tools: ProgramTools, signal: AbortSignal): Promise<string> {
   const args = () => ['config', 'view', '--output=jsonpath={.current-context}'];
-  return (await outputOf({ program: 'kubectl', target: 'kubeconfig', reasons, args }, tools, signal)).trim();
+  return (await readOutput({ program: 'kubectl', target: 'kubeconfig', reasons, args }, tools, signal)).trim();
 }
 
 /** Returns objects by their names, as JSON of any shape. */
@@ -67,7 +67,7 @@ export async function getObjects(
   signal: AbortSignal,
 ): Promise<readonly JsonValue[]> {
   const args = ['get', '--output=json', '--', kind, ...names.map(name => checkedName('kubectl', name, nameGrammar))];
-  const found = await jsonOf(invocation(scope, args), tools, signal);
+  const found = await readJson(invocation(scope, args), tools, signal);
   return names.length === 1 ? [found] : listAt(found, 'items');
 }
 
@@ -81,7 +81,7 @@ export async function listEtcdPods(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const columns = '--output=custom-columns=A:.metadata.namespace,B:.metadata.name,C:.spec.containers[*].name';
-  const output = await outputOf(invocation(scope, ['get', columns, '--no-headers', 'pods']), tools, signal);
+  const output = await readOutput(invocation(scope, ['get', columns, '--no-headers', 'pods']), tools, signal);
   const pods = new Map<string, string[]>();
   for (const line of output.split('\n')) {
     const [namespace = '', name = '', containers = ''] = line.split(/\s+/, 3);
@@ -101,7 +101,7 @@ export function readPodLog(
   signal: AbortSignal,
 ): Promise<string> {
   const options = ['--container=etcd', '--timestamps', `--tail=${maxLines}`, `--previous=${isPrevious}`];
-  return outputOf(
+  return readOutput(
     invocation(scope, ['logs', ...options, '--', checkedName('kubectl', pod, nameGrammar)]),
     tools,
     signal,
@@ -110,7 +110,7 @@ export function readPodLog(
 
 async function listPods(scope: EtcdPods, tools: ProgramTools, signal: AbortSignal): Promise<readonly JsonValue[]> {
   const selector = `--selector=${checkedName('kubectl', scope.selector, selectorGrammar)}`;
-  return listAt(await jsonOf(invocation(scope, ['get', '--output=json', selector, 'pods']), tools, signal), 'items');
+  return listAt(await readJson(invocation(scope, ['get', '--output=json', selector, 'pods']), tools, signal), 'items');
 }
 
 /** Returns the content of `secret/NAME/KEY` or `configmap/NAME/KEY`, for each reference. */

@@ -6,7 +6,7 @@ import type { ConnectionConfiguration } from '../../report/connectionConfigurati
 import type { OpenedCluster } from '../openedConnection';
 import { kubectlForwarder, readReferences } from './kubectl';
 import { type Reach, readOnHost } from './nodeFinder';
-import { checkedName, type Invocation, jsonOf, type ProgramTools, programError, textOrEmpty } from './programs';
+import { checkedName, type Invocation, type ProgramTools, programError, readJson, textOrEmpty } from './programs';
 import { memberHostGrammar, sshForwarder } from './ssh';
 import { Tunnels } from './tunnels';
 
@@ -150,7 +150,7 @@ export async function readFromTalos(
 ): Promise<readonly string[]> {
   const destination = { program: 'talosctl', target: checkedName('talosctl', node, memberHostGrammar) } as const;
   const get = (type: string) =>
-    jsonOf({ ...destination, reasons, args: () => ['get', `--nodes=${node}`, '--output=json', type] }, tools, signal);
+    readJson({ ...destination, reasons, args: () => ['get', `--nodes=${node}`, '--output=json', type] }, tools, signal);
   // This resource also contains the private key of the CA, which is discarded.
   const ca = textOrEmpty(await get('etcdrootsecrets'), 'spec', 'etcdCA', 'crt');
   const secrets = await get('etcdsecrets');

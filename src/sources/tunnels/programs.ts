@@ -116,7 +116,7 @@ export async function superviseProgram(call: Invocation, tools: ProgramTools, si
 }
 
 /** Returns the output of a program, which is never logged. Throws as {@link superviseProgram}. */
-export async function outputOf(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<string> {
+export async function readOutput(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<string> {
   const limit = new AbortController();
   const timer = setTimeout(() => limit.abort(), maxStartMilliseconds);
   let output = '';
@@ -142,9 +142,9 @@ export function textOrEmpty(value: JsonValue | undefined, ...path: readonly stri
   return textAt(value, ...path) ?? '';
 }
 
-/** Like {@link outputOf}, for a program that prints JSON. */
-export async function jsonOf(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<JsonValue> {
-  const output = await outputOf(call, tools, signal);
+/** Like {@link readOutput}, for a program that prints JSON. */
+export async function readJson(call: Invocation, tools: ProgramTools, signal: AbortSignal): Promise<JsonValue> {
+  const output = await readOutput(call, tools, signal);
   try {
     return JSON.parse(output);
   } catch {

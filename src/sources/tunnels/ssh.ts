@@ -6,7 +6,14 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { EtcdscopeError } from '../../core/base/errors';
 import { readRegularFile } from '../../core/base/regularFile';
-import { checkedName, type Invocation, outputOf, type ProgramTools, programError, superviseProgram } from './programs';
+import {
+  checkedName,
+  type Invocation,
+  type ProgramTools,
+  programError,
+  readOutput,
+  superviseProgram,
+} from './programs';
 import type { Forwarder } from './tunnels';
 
 /** `[user@]host[:port]`, with an IPv6 address in brackets. */
@@ -145,7 +152,7 @@ export const chooseUser = `as=; [ "$(id -u)" = 0 ] || { sudo -n true && as='sudo
  * it.
  */
 export function runOnHost(host: string, script: string, tools: ProgramTools, signal: AbortSignal): Promise<string> {
-  return outputOf(scriptCall(host, script, tools), tools, signal);
+  return readOutput(scriptCall(host, script, tools), tools, signal);
 }
 
 /** As {@link runOnHost}, for an output of any size. */

@@ -13,7 +13,7 @@ import { settings } from '../../manifest/ids';
 import { type ConnectionConfiguration, wayText } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { parseConnections } from '../../sources/settings/parseConnections';
-import { auditLogOf } from '../shared/connections/auditLogs';
+import { findAuditLog } from '../shared/connections/auditLogs';
 import { connectedSource } from '../shared/connections/connectedSource';
 import {
   setStatusBarMessage,
@@ -68,7 +68,7 @@ function hostOf(services: AgentServices): AgentHost {
       configuration: { ...configuration, delimiter: delimiterOf(configuration) },
     }),
     atRestOf: async () => atRest,
-    auditLogOf: ({ configuration }, signal) => auditLogOf(configuration.id, signal),
+    auditLogOf: ({ configuration }, signal) => findAuditLog(configuration.id, signal),
     commandFor: configuration => commandFor(services, configuration),
   };
 }

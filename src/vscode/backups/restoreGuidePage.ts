@@ -5,8 +5,8 @@ import {
   type DamagedCluster,
   examineCluster,
   isDataDirectory,
+  prepareRestoreGuide,
   restoreActions,
-  restoreGuideOf,
   restoreGuideView,
 } from '../../capabilities/backups';
 import { distributions, usualDataDirectory } from '../../core/nodes/distributions';
@@ -62,7 +62,11 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   const plan = await withCancellableProgress(
     l10n.t("Reading all of '{0}'", shortened(configuration.name)),
     (report, signal) =>
-      restoreGuideOf(source, { system, dataDirectory, cluster }, { signal, onProgress: share => report({ share }) }),
+      prepareRestoreGuide(
+        source,
+        { system, dataDirectory, cluster },
+        { signal, onProgress: share => report({ share }) },
+      ),
   );
   return { configuration, content: plan };
 }

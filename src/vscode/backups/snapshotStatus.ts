@@ -72,7 +72,7 @@ async function chosen(services: SnapshotServices, target: unknown): Promise<Conn
 async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
   const { configuration } = snapshot;
   const isChanged = snapshot.source?.kind === 'snapshot' && snapshot.source.integrity.change !== undefined;
-  const databasePath = await databaseOf(services, snapshot);
+  const databasePath = await readDatabase(services, snapshot);
   const opened = services.connections.find(configuration.id)?.source;
   const source = {
     configuration,
@@ -94,7 +94,7 @@ async function readStatus(services: SnapshotServices, snapshot: Connection): Pro
  * Returns the path of the database to read. A compressed file is only unpacked when it is opened. A file without a key bucket
  * cannot be opened, but its status can still be read.
  */
-async function databaseOf({ connections }: SnapshotServices, { configuration }: Connection): Promise<string> {
+async function readDatabase({ connections }: SnapshotServices, { configuration }: Connection): Promise<string> {
   const path = configuration.file?.path ?? '';
   try {
     await connections.connect(configuration.id);

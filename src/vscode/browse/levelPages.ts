@@ -3,7 +3,7 @@
 import { emptyBytes } from '../../core/base/bytes';
 import type { CallOptions } from '../../core/base/keyValue';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
-import { childOfKey, type LevelCursor, levelOf } from '../../core/keyspace/level';
+import { childOfKey, chooseLevel, type LevelCursor } from '../../core/keyspace/level';
 import { type LevelPage, listLevel } from '../../core/keyspace/listLevel';
 import { listPageBefore, type PageBefore, startOfPageBefore } from '../../core/keyspace/pageBefore';
 import type { Span } from '../../core/keyspace/partition';
@@ -102,7 +102,7 @@ export async function startAround(
   parent: ParentNode,
   key: Uint8Array,
 ): Promise<Uint8Array | undefined> {
-  const level = levelOf(prefixOf(parent), delimiter);
+  const level = chooseLevel(prefixOf(parent), delimiter);
   const child = childOfKey(level, key, 1);
   const { from, hasMore } = await startOfPageBefore(reader, level, child.key, Math.floor(limit / 2), { signal });
   return hasMore ? from : undefined;
@@ -131,7 +131,7 @@ export function extendLevel(
     const dropped = rows[level.rows.length];
     if (dropped) {
       const { parent, revision } = level;
-      const place = levelOf(prefixOf(parent), delimiter);
+      const place = chooseLevel(prefixOf(parent), delimiter);
       level.next = { level: place, revision, isRevisionAsked: false, from: bytesOfNode(dropped) };
     }
   }

@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import {
   type ClusterKnowledge,
   checkViews,
+  decideVerdict,
   type HealthOutcome,
   healthCapability,
   healthSummary,
@@ -10,7 +11,6 @@ import {
   keysReadAt,
   parseThresholds,
   recountedAudit,
-  verdictOf,
   type Wording,
 } from '../../capabilities/health';
 import { DisposableOwner } from '../../core/base/disposable';
@@ -237,10 +237,10 @@ export class Health extends DisposableOwner {
       this.status.keep(outcome.configuration, 'encryption', recounted, recounted.at);
     }
     this.status.set(connectionId, healthStatus(outcome, views, this.wording));
-    this.rechecks.plan(connectionId, verdictOf(outcome), isAnyMemberDown(outcome));
+    this.rechecks.plan(connectionId, decideVerdict(outcome), isAnyMemberDown(outcome));
     this.outdated.delete(connectionId);
     this.changes.fire(connectionId);
-    this.services.log.info(`Health of ${connectionId}: ${verdictOf(outcome)}`);
+    this.services.log.info(`Health of ${connectionId}: ${decideVerdict(outcome)}`);
   }
 
   thresholds(): ReturnType<typeof parseThresholds>['changes'] {

@@ -1,9 +1,9 @@
 import * as l10n from '@vscode/l10n';
 import {
   type CheckView,
+  decideVerdict,
   type HealthOutcome,
   takenAtOf,
-  verdictOf,
   verdictWord,
   type Wording,
 } from '../../capabilities/health';
@@ -34,7 +34,7 @@ export function healthStatus(outcome: HealthOutcome, views: readonly CheckView[]
   // A single endpoint says nothing about the other members.
   const isDown = isUnreached && outcome.configuration.endpoints.length > 1;
   const outage = isDown ? l10n.t('not reachable') : outageOf(grave);
-  const verdict = verdictOf(outcome);
+  const verdict = decideVerdict(outcome);
   return {
     subject: healthSubject(),
     summary: outage ?? (isUnreached ? l10n.t('not reachable') : summaryOf(verdict, grave.length)),

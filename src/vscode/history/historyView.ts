@@ -23,7 +23,7 @@ import { contextKeys, views } from '../../manifest/ids';
 import { lastSegment, shortenedKey } from '../../report/keyInput';
 import { objectText } from '../../report/whatChangedTexts';
 import { setContext } from '../shared/commandRegistry';
-import { auditLogOf } from '../shared/connections/auditLogs';
+import { findAuditLog } from '../shared/connections/auditLogs';
 import { connectedSource, otherFiles, readableReader } from '../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../shared/connections/connection';
 import { withCancellableProgress } from '../shared/dialogs/dialogs';
@@ -222,7 +222,7 @@ export class HistoryView implements Disposable, vscode.TreeDataProvider<Revision
       }
       removeRepeatedOrigins(this.rows);
       await readTimes(await readableReader(connections, connectionId), this.rows, signal);
-      const auditLog = await auditLogOf(connectionId, signal);
+      const auditLog = await findAuditLog(connectionId, signal);
       await readUsers(this.rows, etcdPrefixesOf(connections, connectionId), { auditLog, signal });
     } catch (error) {
       this.logFailure('Reading the details of revisions', error);

@@ -48,14 +48,14 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     await confirmAndApply(
       services,
       cluster,
-      plan ? await deletionOf(cluster, plan) : refusedChange(tooManyText(maxKeys)),
+      plan ? await prepareDeletion(cluster, plan) : refusedChange(tooManyText(maxKeys)),
     );
   } catch (error) {
     throw errorAbout(error, only);
   }
 }
 
-async function deletionOf(cluster: ChangedCluster, plan: ChangePlan): Promise<ClusterChange> {
+async function prepareDeletion(cluster: ChangedCluster, plan: ChangePlan): Promise<ClusterChange> {
   const keys = plan.changes.map(({ key }) => key);
   const [first] = keys;
   if (!first) {

@@ -6,7 +6,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import type { MoveRequest } from '../../core/writes/moveKeys';
 import { readableReader } from '../shared/connections/connectedSource';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
-import { planReplacements, replacerOf, reviewedCopies } from '../shared/replacements/planReplacements';
+import { createReplacer, planReplacements, reviewedCopies } from '../shared/replacements/planReplacements';
 import type { TextChange } from '../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../shared/replacements/reviewReplacements';
 import { skippedSentences } from '../shared/replacements/skippedSentences';
@@ -52,7 +52,7 @@ export async function duplicateDirectory(
     await copy();
     return;
   }
-  const replacer = await replacerOf(request, reader.etcdPrefixes);
+  const replacer = await createReplacer(request, reader.etcdPrefixes);
   await reviewReplacements(services, {
     connectionId,
     title: l10n.t('Replace in Copies'),

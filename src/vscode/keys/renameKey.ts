@@ -14,7 +14,7 @@ import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { writerOf } from '../shared/connections/writePermissions';
+import { readWriter } from '../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
@@ -59,7 +59,7 @@ async function move(
   try {
     // Fails before the user types anything. A copy can have any name that the user may write.
     const ranges = [isCopy ? prefixRange(emptyBytes) : rangeOfRow(target)];
-    await writerOf(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
+    await readWriter(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
     const isPrefix = 'prefix' in target;
     const from = isPrefix ? target.prefix : target.key;
     const to = given ?? (await askName(services, connectionId, { from, isPrefix, isCopy }));
@@ -67,7 +67,7 @@ async function move(
       return;
     }
     const request = { from, to, isPrefix, isCopy };
-    const problem = given && (await problemOf(services, connectionId, request));
+    const problem = given && (await findProblem(services, connectionId, request));
     if (problem?.severity === vscode.InputBoxValidationSeverity.Error) {
       void showInformationMessage(problem.message);
       return;
@@ -140,7 +140,7 @@ async function askName(
     value,
     valueSelection: [start, end],
     validateInput: keyNameValidation(services, connectionId, typed =>
-      problemOf(services, connectionId, { from, to: complete(typed), isPrefix, isCopy }),
+      findProblem(services, connectionId, { from, to: complete(typed), isPrefix, isCopy }),
     ),
   });
   return text === undefined ? undefined : complete(keyFromInput(text));
@@ -160,7 +160,7 @@ function promptOf(from: Uint8Array, isPrefix: boolean, isCopy: boolean, etcdPref
     : l10n.t('The full key. Its value and its lease stay the same.');
 }
 
-async function problemOf(services: Services, connectionId: string, request: MoveRequest): Promise<NameProblem> {
+async function findProblem(services: Services, connectionId: string, request: MoveRequest): Promise<NameProblem> {
   const { from, to, isPrefix } = request;
   if (equalBytes(from, to)) {
     return undefined;

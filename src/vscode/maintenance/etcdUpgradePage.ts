@@ -38,7 +38,7 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
     savedAs: 'etcdUpgrade',
     inspect: async ({ configuration, reader }) => {
-      const facts = await membersOf(services, configuration);
+      const facts = await readMembers(services, configuration);
       const to = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);
       return to === undefined ? undefined : checkMembers(reader, { configuration, facts, to });
     },
@@ -51,7 +51,7 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
           change(checked({ ...known, configurations: [...configurations, ...files] }));
         }
       } else if (action === etcdUpgradeActions.records) {
-        change(checked({ ...known, records: await recordsOf(services, configuration) }));
+        change(checked({ ...known, records: await readRecords(services, configuration) }));
       } else {
         await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
       }
@@ -59,7 +59,7 @@ export function etcdUpgradePage(services: Services): ReportKind<Check> {
   });
 }
 
-async function membersOf({ connections }: Services, { id, name }: ConnectionConfiguration): Promise<ClusterFacts> {
+async function readMembers({ connections }: Services, { id, name }: ConnectionConfiguration): Promise<ClusterFacts> {
   const store = await liveStore(connections, id);
   const title = l10n.t("Checking the members of '{0}'", shortened(name));
   return withCancellableProgress(title, (_report, signal) => collectMembers(store, { isBrief: true, signal }));
@@ -105,7 +105,7 @@ function textOf(bytes: Buffer): string {
   return bytes.toString(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf16le' : 'utf8');
 }
 
-async function recordsOf(
+async function readRecords(
   { connections }: Services,
   { id, name }: ConnectionConfiguration,
 ): Promise<readonly MemberRecords[]> {

@@ -24,7 +24,7 @@ interface StartItem extends vscode.QuickPickItem {
 
 /** Asks where to start the watch. Returns undefined if the user closed the list. */
 export async function askStart(services: Services, scope: WatchScope): Promise<WatchStart | undefined> {
-  const timed = await timesOf(services, scope.connectionId);
+  const timed = await readTimes(services, scope.connectionId);
   const lately: StartItem = {
     label: l10n.t('The Last Five Minutes'),
     detail: l10n.t('Changes before the last compaction are missing.'),
@@ -55,7 +55,7 @@ export async function askStart(services: Services, scope: WatchScope): Promise<W
 }
 
 /** See `timesSince`. Undefined also if the cluster does not respond. */
-async function timesOf({ connections }: Services, connectionId: string): Promise<number | undefined> {
+async function readTimes({ connections }: Services, connectionId: string): Promise<number | undefined> {
   const reader = await readableReader(connections, connectionId).catch(() => undefined);
   return reader && timesSince(reader, { signal: AbortSignal.timeout(maxWait) });
 }

@@ -8,7 +8,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { walkValues } from '../../../src/core/keyspace/walkValues';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { rewriteValues } from '../../../src/core/writes/rewriteValues';
-import { planReplacements, replacerOf } from '../../../src/vscode/shared/replacements/planReplacements';
+import { createReplacer, planReplacements } from '../../../src/vscode/shared/replacements/planReplacements';
 
 const prefix = bytesFromText('/app/');
 /** The keys of one transaction: the default of --max-txn-ops. */
@@ -46,7 +46,7 @@ async function replace(store: EtcdStore, text: string, replacement: string): Pro
   const connectionId = 'bench';
   const changes = [{ query: { kind: 'text', text } as const, replacement }];
   const request = await planReplacements(store, { connectionId, changes, source: { prefix } });
-  const replacer = await replacerOf({ connectionId, changes }, registryPrefixes);
+  const replacer = await createReplacer({ connectionId, changes }, registryPrefixes);
   const { changed } = await rewriteValues({ reader: store, store }, request, async keyValue => {
     const result = await replacer.replace(keyValue);
     return typeof result === 'object' ? result.value : undefined;

@@ -11,10 +11,10 @@ import type { ValueQuery } from '../../../src/core/kubernetes/search/valueQuery'
 import { moveKeys } from '../../../src/core/writes/moveKeys';
 import {
   chosenPlace,
+  createReplacer,
   type LeftOut,
   type PlannedReplacements,
   planReplacements,
-  replacerOf,
   reviewedCopies,
   wantedIn,
   withoutInvalid,
@@ -99,7 +99,7 @@ describe('replacing a text in values', () => {
     const request = { from: bytesFromText('/a/'), to: bytesFromText('/b/'), isPrefix: true, isCopy: true };
     const planned = await planReplacements(store, { connectionId, changes, source: { prefix: request.from } });
     assert.deepEqual([planned.count, keptKeys(planned)], [1, { notText: ['/a/latin1', '/a/utf16'] }]);
-    const replacer = await replacerOf({ connectionId, changes }, registryPrefixes);
+    const replacer = await createReplacer({ connectionId, changes }, registryPrefixes);
     await moveKeys(store, request, { rewrite: reviewedCopies(planned, replacer, new Map()) });
     const copies = await store.range(prefixRange(request.to));
     assert.deepEqual(
@@ -134,9 +134,9 @@ describe('replacing a text in values', () => {
 
     const request = { connectionId, messageTypeOf, changes: [change('PAID', 'NEW')], source: { keys: [known, newer] } };
     assert.deepEqual(keptKeys(await planReplacements(store, request)), { refused: ['/orders/newer'] });
-    const replaced = await (await replacerOf(request, registryPrefixes)).replace({ key: known, value });
+    const replaced = await (await createReplacer(request, registryPrefixes)).replace({ key: known, value });
     assert.equal(typeof replaced === 'object' && hexFromBytes(replaced.value), '0807');
-    const invalid = await replacerOf({ ...request, changes: [change('PAID', 'PAYED')] }, registryPrefixes);
+    const invalid = await createReplacer({ ...request, changes: [change('PAID', 'PAYED')] }, registryPrefixes);
     assert.equal(await invalid.replace({ key: known, value }), 'refused');
 
     // Field 100 has the text, which the document does not show.

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { relationOf } from '../../../src/capabilities/sameCluster';
+import { findRelation } from '../../../src/capabilities/sameCluster';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { MemoryReader } from '../../support/memoryReader';
 import { readerSource } from '../../support/sources';
@@ -16,10 +16,10 @@ describe('whether two keyspaces are of the same cluster', () => {
 
   it('is decided by their Kubernetes clusters, under any prefix, and left open if these contradict each other', async () => {
     const tenants = storeOf({ '/tenant-a': '1', '/tenant-b': '2' });
-    assert.equal(await relationOf(tenants, storeOf({ '/tenant-a': '1', '/tenant-b': '2' })), 'same');
-    assert.equal(await relationOf(tenants, storeOf({ '/tenant-a': '3', '/tenant-b': '4' })), 'different');
-    assert.equal(await relationOf(tenants, storeOf({ '/tenant-a': '1', '/tenant-b': '4' })), 'unknown');
-    assert.equal(await relationOf(tenants, storeOf({ '/registry': '1' })), 'unknown');
-    assert.equal(await relationOf(tenants, storeOf({})), 'unknown');
+    assert.equal(await findRelation(tenants, storeOf({ '/tenant-a': '1', '/tenant-b': '2' })), 'same');
+    assert.equal(await findRelation(tenants, storeOf({ '/tenant-a': '3', '/tenant-b': '4' })), 'different');
+    assert.equal(await findRelation(tenants, storeOf({ '/tenant-a': '1', '/tenant-b': '4' })), 'unknown');
+    assert.equal(await findRelation(tenants, storeOf({ '/registry': '1' })), 'unknown');
+    assert.equal(await findRelation(tenants, storeOf({})), 'unknown');
   });
 });

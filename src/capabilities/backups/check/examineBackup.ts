@@ -10,7 +10,7 @@ import { keysText, numberText, shortened } from '../../../report/messageText';
 import { readConfiguration, readKeyFile } from '../../encryption/atRest/readConfiguration';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { namespaceKeys } from '../../knownRegistries';
-import { relationOf } from '../../sameCluster';
+import { findRelation } from '../../sameCluster';
 import type { SnapshotSource } from '../../source';
 import { findMissingKeys } from '../restoreGuide/snapshotNeeds';
 import { statusReport } from '../status/statusReport';
@@ -83,7 +83,7 @@ async function judgeCluster(
       sentence: cluster ?? l10n.t('Name the cluster with --ssh, --endpoints or --connection.'),
     };
   }
-  const relation = await relationOf(backup, cluster);
+  const relation = await findRelation(backup, cluster);
   if (relation === 'same') {
     return { level: 'good', sentence: l10n.t('It is of this cluster: kube-system has the same uid.') };
   }

@@ -30,7 +30,7 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
   effect: 'writesFile',
   input,
   run: async (survivingFiles, given, { signal, progress }) => {
-    const moment = given.at === undefined ? undefined : await momentOf(survivingFiles, given.at, signal);
+    const moment = given.at === undefined ? undefined : await resolveMoment(survivingFiles, given.at, signal);
     const account = await rebuildSnapshot(survivingFiles.sources, {
       path: given.file,
       replacesFile: given.overwrite,
@@ -58,7 +58,7 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
   ],
 };
 
-async function momentOf(
+async function resolveMoment(
   survivingFiles: SurvivingFiles,
   text: string,
   signal: AbortSignal | undefined,

@@ -81,7 +81,7 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
       ...(digest ? [digestText(digest)] : []),
     ],
     ...(notices.length > 0 && { notice: [notices.join(' ')] }),
-    verdict: verdictOf(rebuilt, findings),
+    verdict: decideVerdict(rebuilt, findings),
     sections: sections.filter(section => section !== false),
     actions: [],
   };
@@ -93,7 +93,7 @@ function countMembers({ log }: Rebuilt): number {
 }
 
 /** The headline is the worst finding. */
-function verdictOf(
+function decideVerdict(
   { path, keys, revision, isCertain }: Rebuilt,
   findings: readonly ReportFinding[],
 ): ReportView['verdict'] {

@@ -60,7 +60,7 @@ export const restoreGuideCapability: Capability<
       throw new EtcdscopeError('operation.badInput', { reason: 'notCluster' });
     }
     const cluster = live?.kind === 'cluster' ? await examineCluster(live, source, signal) : undefined;
-    const plan = await restoreGuideOf(
+    const plan = await prepareRestoreGuide(
       source,
       { system, dataDirectory, gone, cluster },
       { signal, onProgress: progress },
@@ -83,7 +83,7 @@ export const restoreGuideCapability: Capability<
  * Returns the plan for restoring a cluster, completed with the name, the format and the content of a snapshot or a data directory.
  * @throws EtcdscopeError `input.wrongSource` for incremental backups; the errors of `describeSnapshot` and `rebuildSnapshot`.
  */
-export async function restoreGuideOf(
+export async function prepareRestoreGuide(
   source: FileSource,
   known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'gone' | 'cluster'>,
   options: JobOptions,

@@ -38,7 +38,7 @@ export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportVie
     ],
     // Without a cluster, nothing shows how far the rollout is.
     ...(facts.use && { stages: stagesOf(steps) }),
-    verdict: verdictOf(facts, steps, words),
+    verdict: decideVerdict(facts, steps, words),
     sections: [
       ...nextSections(facts, steps),
       ...objectSections(facts),
@@ -91,7 +91,7 @@ function decideStageState(step: RolloutStep, current: RolloutStep | undefined): 
   return step.state === 'done' ? 'done' : 'planned';
 }
 
-function verdictOf(
+function decideVerdict(
   facts: RolloutFacts,
   steps: readonly RolloutStep[],
   { problem, name = '' }: RolloutWords,

@@ -30,7 +30,7 @@ export interface Unreached extends Checked {
 export type HealthOutcome = HealthResult | Unreached;
 
 /** Returns the verdict. A cluster without a reachable member is critical. */
-export function verdictOf(outcome: HealthOutcome): CheckStatus {
+export function decideVerdict(outcome: HealthOutcome): CheckStatus {
   return outcome.kind === 'unreached' ? 'critical' : outcome.report.verdict;
 }
 

@@ -5,11 +5,11 @@ import { withinDeadline } from '../../../core/etcd/abort';
 import { mapFact } from '../../../core/health/checks/checkTools';
 import {
   type Fact,
-  factOf,
   type HealthFacts,
   known,
   notAsked,
   type ObjectProblems,
+  settleAsFact,
 } from '../../../core/health/healthFacts';
 import { Deadline } from '../../../core/health/members/deadline';
 import type { LeftoverReason } from '../../../core/inspection/leftovers/leftoverReport';
@@ -46,7 +46,7 @@ export async function findObjectProblems(
     link: source.store.memberAccess.roundTrips,
     roundTrips: maxRoundTrips,
   });
-  const found = await factOf(
+  const found = await settleAsFact(
     withinDeadline(source.store.endpoints[0] ?? '', { timeoutMilliseconds: Math.round(total), signal }, limited =>
       findLeftoversIn(source, atRest, { ...options, signal: limited }),
     ),

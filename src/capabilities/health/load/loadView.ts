@@ -54,7 +54,7 @@ function methodsOf(members: readonly LoadedMember[]) {
 }
 
 /** The verdict is never good, because the acceptable load depends on the machines. */
-function verdictOf({ members, gaps }: Load): Verdict {
+function decideVerdict({ members, gaps }: Load): Verdict {
   const [sender] = members;
   const [busiest] = methodsOf(members);
   if (!sender) {
@@ -176,7 +176,7 @@ export function loadReport(load: Load): ReportView {
   return {
     title: l10n.t('Load'),
     facts: [name, ...(members.length > 0 ? [l10n.t('measured for {0} s', numberText(seconds))] : [])],
-    verdict: verdictOf(load),
+    verdict: decideVerdict(load),
     sections: [
       ...(gaps.length > 0 ? [{ title: l10n.t('Not Measured'), items: cells(gaps) }] : []),
       ...(members.length > 0 ? tablesOf(members) : []),

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import type { QuorumView } from '../../../report/membersView';
 import { numberText, numberTexts } from '../../../report/messageText';
-import { levelOf, type ViewContext } from './viewContext';
+import { chooseLevel, type ViewContext } from './viewContext';
 
 const hour = 60 * 60 * 1000;
 const day = 24 * hour;
@@ -73,7 +73,7 @@ function serverSentence(members: readonly MemberFacts[], context: ViewContext): 
 
 /** Returns true for what is critical in the health report. A warning there is weeks away, and no headline. */
 function isUrgent(validTo: number, { now, thresholds }: ViewContext): boolean {
-  return levelOf((validTo - now) / day, thresholds.certificateExpiry) === 'bad';
+  return chooseLevel((validTo - now) / day, thresholds.certificateExpiry) === 'bad';
 }
 
 function timeLeft(validTo: number, { now }: ViewContext): string {

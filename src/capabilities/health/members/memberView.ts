@@ -10,7 +10,7 @@ import type { Level } from '../../../report/verdict';
 import { isRefused, memberIdText, memberKey, memberName, readProblemOf } from './memberFacts';
 import { memberNotes } from './memberNotes';
 import { quotaText } from './quotaText';
-import { concernOf, levelOf, type ViewContext } from './viewContext';
+import { chooseLevel, rateConcerns, type ViewContext } from './viewContext';
 
 const millisecondsPerDay = 24 * 60 * 60 * 1000;
 export const maxEndpoints = 8;
@@ -52,7 +52,7 @@ export function memberView(member: MemberFacts, surroundings: MemberSurroundings
         database: {
           inUse: inUse / quota,
           reclaimable: (reclaimable ?? 0) / quota,
-          level: quotaSource === 'assumed' ? 'good' : levelOf(size / quota, context.thresholds.quotaUse),
+          level: quotaSource === 'assumed' ? 'good' : chooseLevel(size / quota, context.thresholds.quotaUse),
         },
       }),
     notes: memberNotes(member, failed, context),
@@ -134,12 +134,12 @@ function statusFigures(
     lag: {
       text: numberText(lag),
       detail: l10n.t('Entries behind the most advanced member'),
-      ...concernOf(Number(lag), thresholds.raftIndexLag),
+      ...rateConcerns(Number(lag), thresholds.raftIndexLag),
     },
     applied: {
       text: numberText(raftAppliedIndex),
       detail: l10n.t('{entries} committed entries are not applied yet', { entries: numberText(waiting) }),
-      ...concernOf(Number(waiting), thresholds.appliedLag),
+      ...rateConcerns(Number(waiting), thresholds.appliedLag),
     },
   };
 }
@@ -158,7 +158,7 @@ function latencyFact(member: MemberFacts, context: ViewContext): FactView {
           'A linearizable read, without the round trip of {0} from this machine',
           millisecondsText(member.linkRoundTrip ?? 0),
         ),
-        ...concernOf(read.value, context.thresholds.readLatency),
+        ...rateConcerns(read.value, context.thresholds.readLatency),
       };
 }
 
@@ -187,7 +187,7 @@ function certificateFact({ certificate, endpoint }: MemberFacts, context: ViewCo
   return {
     text: daysText(days),
     detail: l10n.t("'{subject}' is valid to {date}", { subject: shortened(subject), date }),
-    ...concernOf(days, thresholds.certificateExpiry),
+    ...rateConcerns(days, thresholds.certificateExpiry),
   };
 }
 
@@ -222,7 +222,7 @@ function spaceFigures(
         detail: l10n.t('The member does not report its quota; this is the default of etcd.'),
       }),
       // No warning for an assumed quota, because the actual one may be different.
-      ...(used !== undefined && quotaSource !== 'assumed' && concernOf(used, thresholds.quotaUse)),
+      ...(used !== undefined && quotaSource !== 'assumed' && rateConcerns(used, thresholds.quotaUse)),
     },
   };
 }
@@ -234,7 +234,9 @@ function isWorthDefragmenting(
   { noticeableSpace, reclaimableSpace }: HealthThresholds,
 ): boolean {
   return (
-    share !== undefined && levelOf(bytes, noticeableSpace) !== 'good' && levelOf(share, reclaimableSpace) !== 'good'
+    share !== undefined &&
+    chooseLevel(bytes, noticeableSpace) !== 'good' &&
+    chooseLevel(share, reclaimableSpace) !== 'good'
   );
 }
 

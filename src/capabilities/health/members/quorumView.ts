@@ -14,7 +14,7 @@ import { onlyEndpointAdvice, quorumText } from '../../../report/quorumText';
 import { certificateHeadline } from './certificateHeadline';
 import { memberKey, memberName, readProblemOf } from './memberFacts';
 import { reachOf, roleOf, roleText } from './memberView';
-import { levelOf, type ViewContext } from './viewContext';
+import { chooseLevel, type ViewContext } from './viewContext';
 
 /**
  * The maximum number of notes about learners. By default, etcd permits one learner at a time (--max-learners, in older versions
@@ -279,7 +279,7 @@ function describeLearnerProgress(
   if (behind === undefined) {
     return l10n.t('The learner {name} has no vote. Its progress is unknown.', { name });
   }
-  return levelOf(Number(behind), thresholds.raftIndexLag) === 'good'
+  return chooseLevel(Number(behind), thresholds.raftIndexLag) === 'good'
     ? l10n.t('The learner {name} has caught up, and has no vote until it is promoted.', { name })
     : l10n.t('The learner {name} is {entries} entries behind, and has no vote until it is promoted.', {
         name,

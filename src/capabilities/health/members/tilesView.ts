@@ -7,7 +7,7 @@ import { bytesText, numberText, shortened, textLanguage } from '../../../report/
 import { quantityText } from '../../../report/quantityText';
 import { isRefused, memberIdText, memberName } from './memberFacts';
 import { quotaText } from './quotaText';
-import { concernOf, type ViewContext } from './viewContext';
+import { rateConcerns, type ViewContext } from './viewContext';
 
 /** Returns the four most important figures. */
 export function tilesView(
@@ -59,7 +59,7 @@ function slowestTile(members: readonly MemberFacts[], { thresholds }: ViewContex
         label,
         value: quantityText(slowest.value, 'milliseconds', textLanguage),
         detail: l10n.t('linearizable, at {member}', { member: memberName(slowest.member) }),
-        ...concernOf(slowest.value, thresholds.readLatency),
+        ...rateConcerns(slowest.value, thresholds.readLatency),
       };
 }
 
@@ -75,7 +75,7 @@ function largestTile(members: readonly MemberFacts[], { thresholds }: ViewContex
     label,
     value: bytesText(found.value),
     detail: l10n.t('{share}, at {member}', { share: quotaText(share, found.member), member: memberName(found.member) }),
-    ...(quotaSource !== 'assumed' && concernOf(share, thresholds.quotaUse)),
+    ...(quotaSource !== 'assumed' && rateConcerns(share, thresholds.quotaUse)),
   };
 }
 

@@ -15,12 +15,12 @@ export interface ViewContext {
 }
 
 /** Returns the level of a value, with the same limits as in the health report. */
-export function levelOf(value: number, limit: Limit): Level {
+export function chooseLevel(value: number, limit: Limit): Level {
   return levelOfStatus(grade(value, limit));
 }
 
 /** Returns the level of a value, or nothing if it is good and needs no mark. */
-export function concernOf(value: number, limit: Limit): { readonly level?: Level } {
-  const level = levelOf(value, limit);
+export function rateConcerns(value: number, limit: Limit): { readonly level?: Level } {
+  const level = chooseLevel(value, limit);
   return level === 'good' ? {} : { level };
 }

@@ -15,7 +15,7 @@ import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { type Capability, field, inputOf } from '../../capability';
-import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { collectPage, type Listed, pageFields, pageText } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
 import { unusedFileText } from '../joinFiles';
@@ -140,7 +140,8 @@ async function blamedFields(
   asked: ShapeType<typeof input>,
   signal: AbortSignal | undefined,
 ): Promise<Listed<BlamedField>> {
-  const paths = (page: Parameters<typeof pageOf>[1]) => pageOf(chosenPaths(states, asked.field ?? '', signal), page);
+  const paths = (page: Parameters<typeof collectPage>[1]) =>
+    collectPage(chosenPaths(states, asked.field ?? '', signal), page);
   const all = await paths({ limit: maxOrdered });
   const isOrdered = all.total <= maxOrdered;
   const page = isOrdered ? all : await paths(asked);
@@ -156,7 +157,7 @@ async function blamedFields(
       items.push({ name, isSecret, isRoutine, managers, writes: fieldWrites(timeline), notes: fieldNotes(timeline) });
     }
   }
-  return isOrdered ? pageOf(items.sort(byImportance), asked) : { ...page, items };
+  return isOrdered ? collectPage(items.sort(byImportance), asked) : { ...page, items };
 }
 
 function byImportance(a: BlamedField, b: BlamedField): number {

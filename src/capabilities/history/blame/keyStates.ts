@@ -86,7 +86,7 @@ export async function readKeyStates(own: Source, key: Uint8Array, options: State
     async file => (newest ? await fileValues(file, newest, signal) : []).map(recordedWriteOf),
     signal,
   );
-  const states = await statesOf(writes.map(({ found }) => found).reverse(), options);
+  const states = await readStates(writes.map(({ found }) => found).reverse(), options);
   const sought = states.map(({ keyValue: { modRevision: revision }, replaced, writer, time }) => {
     const { name, subresource } = typeof writer === 'object' ? writer : { name: writer, subresource: undefined };
     return {
@@ -191,7 +191,7 @@ async function decodeStates(
   return objects;
 }
 
-async function statesOf(values: readonly FoundValue[], options: StateOptions): Promise<readonly WrittenState[]> {
+async function readStates(values: readonly FoundValue[], options: StateOptions): Promise<readonly WrittenState[]> {
   const { signal, isBrief, earlier = [] } = options;
   const objects = await decodeStates(values, options);
   const states: WrittenState[] = [];

@@ -53,7 +53,11 @@ function findAlarmingLine(
   const [first] = lines;
   // A deleted namespace is worse than a warning, and leaves nothing behind that could be unhealthy.
   const isFirstWorse =
-    first && !focus && !first.role && levelOf(first) === 'warning' && (problems[0]?.symptom ?? 'warning') === 'warning';
+    first &&
+    !focus &&
+    !first.role &&
+    chooseLevel(first) === 'warning' &&
+    (problems[0]?.symptom ?? 'warning') === 'warning';
   // Running Pods do not miss it, but the next one will.
   const lost = isUnhealthy ? undefined : lines.find(({ cause }) => cause.neededBy);
   return isFirstWorse && !(lost && first.cause.existsAgain) ? first : lost;
@@ -84,7 +88,7 @@ export function isLoss({ cause: { action, object }, effects }: TimelineLine): bo
   );
 }
 
-export function levelOf(line: TimelineLine): Level {
+export function chooseLevel(line: TimelineLine): Level {
   const { role, cause } = line;
   const isSerious =
     isLoss(line) || (isAlarming({ cause, size: 0, times: Number.POSITIVE_INFINITY }) && !cause.existsAgain);

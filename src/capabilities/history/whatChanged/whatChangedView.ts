@@ -28,7 +28,7 @@ import {
 import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import { type SourceFacts, sourceHeader } from '../../sourceFacts';
 import { utcTimeText } from '../timeSpanTexts';
-import { chooseHeadline, type Headline, isLoss, isSame, levelOf } from './chooseHeadline';
+import { chooseHeadline, chooseLevel, type Headline, isLoss, isSame } from './chooseHeadline';
 import { type JournalEntry, journalSection } from './journal';
 
 export interface Timeline extends ChangeTimeline, Waiting {
@@ -129,7 +129,7 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
       ...(day !== undefined && otherDays.length === 0 ? [`${day} UTC`] : []),
     ],
     ...(notice !== '' && { notice: [notice] }),
-    verdict: verdictOf(timeline),
+    verdict: decideVerdict(timeline),
     sections: sections.filter(section => section !== false),
     actions: [],
   };
@@ -169,7 +169,7 @@ export function wholeTimeline(timeline: Timeline): ReportView {
 }
 
 /** The headline is the worst problem. */
-function verdictOf(timeline: Timeline): ReportView['verdict'] {
+function decideVerdict(timeline: Timeline): ReportView['verdict'] {
   const { problems, focus } = timeline;
   const headline = chooseHeadline(timeline);
   const { alarming, worst, isDrain } = headline;
@@ -415,7 +415,7 @@ function findingOf(
     ...groupBy([...problems, ...(through ? [through] : [])].filter(isFirst), ({ symptom }) => symptom).values(),
   ];
   return {
-    level: levelOf(line),
+    level: chooseLevel(line),
     title: `${whenText(timeline, line, timeText)} · ${causeText(line)}`,
     items: [],
     paragraphs: [

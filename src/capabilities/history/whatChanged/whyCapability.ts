@@ -4,7 +4,7 @@ import type { ShapeType } from '../../../core/base/shape';
 import { restoredRevision } from '../../../core/health/checks/kubernetes';
 import { collectFacts } from '../../../core/health/collectFacts';
 import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
-import { waitingOf } from '../../../core/inspection/whatChanged/focus';
+import { findWaiting } from '../../../core/inspection/whatChanged/focus';
 import { ObjectReader } from '../../../core/inspection/whatChanged/objectReader';
 import { readKey } from '../../../core/keyspace/readKey';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
@@ -61,7 +61,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
     return {
       isFocusUnread: !state,
       followsRestore: (until === undefined && (await followsRestore(source, timeline, context))) || undefined,
-      ...(state && until === undefined && (await waitingOf(objects, registry, state, timeline.until))),
+      ...(state && until === undefined && (await findWaiting(objects, registry, state, timeline.until))),
       ...timeline,
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };

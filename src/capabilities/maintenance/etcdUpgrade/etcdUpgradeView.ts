@@ -47,7 +47,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
   const findings = obstacles
     .map(obstacle => obstacleFinding(obstacle, report))
     .sort((a, b) => levelRanks[a.level] - levelRanks[b.level]);
-  const own = verdictOf(check, findings);
+  const own = decideVerdict(check, findings);
   return {
     title: isDowngrade ? l10n.t('etcd Downgrade to {to}', { to }) : l10n.t('etcd Upgrade to {to}', { to }),
     facts: [
@@ -95,7 +95,7 @@ function uncheckedOf({ report }: EtcdUpgradeCheck): readonly ('flags' | 'records
  * Returns the worst thing that is true.
  * @param findings The worst first.
  */
-function verdictOf(check: EtcdUpgradeCheck, findings: readonly ReportFinding[]): ReportView['verdict'] {
+function decideVerdict(check: EtcdUpgradeCheck, findings: readonly ReportFinding[]): ReportView['verdict'] {
   const { to, isDowngrade } = check.report;
   const [worst, ...others] = findings.filter(({ level }) => level === 'bad');
   const warnings = findings.filter(({ level }) => level === 'warning').length;

@@ -48,7 +48,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
       dateTimeText(time, textLanguage),
     ],
     ...notice(check),
-    verdict: verdictOf(check, parts),
+    verdict: decideVerdict(check, parts),
     sections: [
       ...(findings.length > 0 ? [findingSection(findings)] : []),
       ...(unused.length > 0
@@ -97,7 +97,7 @@ function notice({ stored, isPartial, isCurrent, hasOtherRegistries }: UpgradeChe
 }
 
 /** Returns the worst thing that is true. */
-function verdictOf(
+function decideVerdict(
   {
     stored: { release, resources, isIncomplete, withoutValue },
     isPartial,

@@ -92,7 +92,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
       dateTimeText(time, textLanguage),
     ],
     ...(notes.length > 0 && { notice: [notes.join(' ')] }),
-    verdict: verdictOf(check),
+    verdict: decideVerdict(check),
     ...(report.encrypted.count > 0 && {
       verdictActions: [{ id: leftoverActions.setConfiguration, label: l10n.t('Set EncryptionConfiguration…') }],
     }),
@@ -136,7 +136,7 @@ export function uncheckedText(encrypted: number): string {
 }
 
 /** Returns the worst thing that is true. */
-function verdictOf(check: LeftoverCheck): ReportView['verdict'] {
+function decideVerdict(check: LeftoverCheck): ReportView['verdict'] {
   const { terminating, encrypted, keys } = check.report;
   const leftovers = certainLeftovers(check);
   const total = (some: readonly Leftover[]) => some.reduce((sum, { count }) => sum + count, 0);

@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { equalBytes } from '../../../core/base/bytes';
 import { findLeftovers, type LeftoverOptions } from '../../../core/inspection/leftovers/findLeftovers';
 import type { Leftover, LeftoverReport } from '../../../core/inspection/leftovers/leftoverReport';
-import { pagesOf } from '../../../core/writes/changePages';
+import { readPages } from '../../../core/writes/changePages';
 import { counted } from '../../../report/foundObjects';
 import type { AtRest } from '../../encryption/atRest/atRestValues';
 import type { Source } from '../../source';
@@ -26,7 +26,7 @@ export async function findLeftoversIn(
   }
   const keys: Uint8Array[] = [];
   const keyNames = new Set<string>();
-  for await (const page of pagesOf(
+  for await (const page of readPages(
     reader,
     encrypted.keys.map(key => ({ key })),
     { signal },

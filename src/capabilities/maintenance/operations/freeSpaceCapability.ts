@@ -5,7 +5,7 @@ import { type FreeSpaceOptions, type FreeSpacePlan, planFreeSpace } from '../../
 import { field, inputOf } from '../../capability';
 import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
 import { freeSpaceView, isAlarmOnly } from './freeSpaceView';
-import { historyFields, type Retention, retentionOf } from './retention';
+import { historyFields, type Retention, resolveRetention } from './retention';
 import { stepsQuestion } from './stepCapabilities';
 import { planWarnings } from './stepTexts';
 
@@ -58,7 +58,7 @@ export const freeSpaceCapability = planCapability({
     quotaBytes: field.count(l10n.t('The smallest --quota-backend-bytes of the members, if they do not report it.')),
   }),
   run: async (source, input, { signal }) => {
-    const kept = await retentionOf(source.store, input, signal);
+    const kept = await resolveRetention(source.store, input, signal);
     const made = await makeFreeSpacePlan(source.store, { kept, quota: input.quotaBytes || undefined }, signal);
     return changeOfPlan(source, made, freeSpaceTexts);
   },

@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
 import type { EtcdStore } from '../../../core/etcd';
-import { type ClusterFacts, factOf, type HealthFacts } from '../../../core/health/healthFacts';
+import { type ClusterFacts, type HealthFacts, settleAsFact } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import type { MemberChange } from '../../../core/operations/memberStart';
@@ -28,7 +28,7 @@ export type ChangeFacts = ClusterFacts & Pick<HealthFacts, 'membersWithoutNode'>
 export async function collectChangeFacts(store: EtcdStore, signal: AbortSignal | undefined): Promise<ChangeFacts> {
   const facts = await collectMembers(store, { signal });
   // Without a quorum or the permission to read Nodes, this fact is omitted.
-  const { value } = await factOf(membersWithoutNode(store, facts.members, { signal }));
+  const { value } = await settleAsFact(membersWithoutNode(store, facts.members, { signal }));
   return { ...facts, ...(value && { membersWithoutNode: value }) };
 }
 

@@ -31,7 +31,7 @@ export const historyFields = {
  * Returns the history that the input wants to keep: undefined if it does not say, and the revision 0n if there is nothing older to remove.
  * @throws {EtcdscopeError} `operation.badInput`.
  */
-export async function retentionOf(
+export async function resolveRetention(
   store: EtcdStore,
   { revision, keepMinutes }: { readonly revision?: number | undefined; readonly keepMinutes?: number | undefined },
   signal: AbortSignal | undefined,

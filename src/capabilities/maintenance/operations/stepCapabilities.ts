@@ -17,7 +17,7 @@ import { memberNamed } from '../../health/members/memberFacts';
 import type { ClusterSource } from '../../source';
 import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';
 import { forgottenView, operationView } from './operationView';
-import { historyFields, retentionOf } from './retention';
+import { historyFields, resolveRetention } from './retention';
 import { type DescribedPlan, doneText, memberName, planWarnings } from './stepTexts';
 
 /** The steps to carry out, or the reason why there are none. */
@@ -171,7 +171,7 @@ export const compactCapability = planCapability({
   description: l10n.t('Removes the history before a revision.'),
   input: inputOf({ ...historyFields, revision: argument(historyFields.revision) }),
   run: async (source, input, { signal }) => {
-    const kept = await retentionOf(source.store, input, signal);
+    const kept = await resolveRetention(source.store, input, signal);
     if (!kept) {
       throw new EtcdscopeError('operation.badInput', { reason: 'history' });
     }

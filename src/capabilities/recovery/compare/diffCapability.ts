@@ -20,7 +20,7 @@ import { type Capability, field, inputOf, type RunContext } from '../../capabili
 import { resolveRevision } from '../../history/resolveRevision';
 import { atField, describeWrite, isNamed, namedKey, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
-import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { collectPage, type Listed, pageFields, pageText } from '../../listed';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
 import { areDifferentClusters } from '../../sameCluster';
 import { type Source, sourceAt } from '../../source';
@@ -118,7 +118,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
         yield difference;
       }
     }
-    const listed = await pageOf(wanted(), input);
+    const listed = await collectPage(wanted(), input);
     const { prefix = '', namespace } = input;
     // A misspelled prefix or namespace must not be reported as "No differences".
     if (listed.total + routine + restored === 0) {

@@ -16,7 +16,7 @@ import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
 import { isNamed } from '../../keyContent';
 import { prefixesOfSources } from '../../knownRegistries';
-import { type Listed, pageFields, pageOf, pageText } from '../../listed';
+import { collectPage, type Listed, pageFields, pageText } from '../../listed';
 import { nameField, namespaceFields, prefixOption } from '../../nameFields';
 import { keyQuery } from '../../search/keyQuery';
 import { noMatchReason } from '../../search/noMatchReason';
@@ -96,7 +96,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
     if (!searched.isComplete) {
       context.completeness?.omit(l10n.t('There can be more: not all deletions were read.'));
     }
-    const keys = await pageOf(
+    const keys = await collectPage(
       all.sort((a, b) => Number(a.revision - b.revision)),
       input,
     );

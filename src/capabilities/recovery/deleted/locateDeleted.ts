@@ -14,8 +14,8 @@ import { numberText } from '../../../report/messageText';
 import { gapSentence } from '../../completeness';
 import { type AuditContext, usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../history/revisionTimes';
-import { pageOf } from '../../listed';
-import { type ClusterRelation, relationOf } from '../../sameCluster';
+import { collectPage } from '../../listed';
+import { type ClusterRelation, findRelation } from '../../sameCluster';
 import { keyQuery } from '../../search/keyQuery';
 import type { Source } from '../../source';
 import { sourceGaps } from '../../sourceGaps';
@@ -72,7 +72,7 @@ export async function locateDeleted(
       compared = progress;
     },
   });
-  const { items: found, total } = await pageOf<LinkedDeletion>(keys, { limit: maxListed });
+  const { items: found, total } = await collectPage<LinkedDeletion>(keys, { limit: maxListed });
   const names = new Set(found.map(({ key }) => keyText(key)));
   const kept = earlier.filter(({ key, leftRevision }) => !names.has(keyText(key)) && held.find(key, leftRevision));
   for await (const [each, now] of withCurrentStates(source.reader, kept, { signal, keysOnly: true })) {
@@ -91,7 +91,7 @@ export async function locateDeleted(
       )
     : [];
   const hasDiverged = compared?.basis === 'values';
-  const known = source === missingIn ? 'same' : await relationOf(source, missingIn);
+  const known = source === missingIn ? 'same' : await findRelation(source, missingIn);
   const [oldest] = source.kind === 'wal' ? await readKnownTimes(source.file, { signal }) : [];
   // The latest possible time, in whole seconds: nothing is known about a deletion before it.
   const start = oldest?.time ?? (await timeOfRevision(source.reader, searched.since, { signal, isExact: true }))?.to;

@@ -143,7 +143,7 @@ export function logActivityView(content: LogActivityContent): ReportView {
     }))
     .filter(({ revision }, index, all) => all.findIndex(each => each.revision === revision) === index);
   const who = requested.length > 0 ? [l10n.t('Only the audit log of the API server records by whom.')] : [];
-  const verdict = verdictOf(content);
+  const verdict = decideVerdict(content);
   const notice = [content.unconfirmed?.text, content.estimates].filter(Boolean).join(' ');
   const omitted = [
     ...(expired > 0
@@ -174,7 +174,11 @@ export function logActivityView(content: LogActivityContent): ReportView {
   };
 }
 
-function verdictOf({ timeline: { lost, known }, isPartial, unconfirmed }: LogActivityContent): ReportView['verdict'] {
+function decideVerdict({
+  timeline: { lost, known },
+  isPartial,
+  unconfirmed,
+}: LogActivityContent): ReportView['verdict'] {
   const doubt = l10n.t(
     'The log lacks keys that were last written before it begins. If many were deleted at once, it does not show which.',
   );

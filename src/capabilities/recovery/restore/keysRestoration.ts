@@ -128,7 +128,10 @@ export async function keysRestoration(
     listed.map(difference => listedText(cluster, source, difference, restoration, context)),
   );
   const planned = { cluster, source, compared, plan, restoration, names };
-  const change = { ...(await changeOf(planned, await findObstacles(from, to, restoration, { signal }))), override };
+  const change = {
+    ...(await prepareChange(planned, await findObstacles(from, to, restoration, { signal }))),
+    override,
+  };
   const writes = writesOfRestoration(from.reader, to.reader, restoration);
   const without = (isBlocked: (key: Uint8Array) => boolean) =>
     keysRestoration(
@@ -167,7 +170,7 @@ async function listedText(
   return `${l10n.t('{0} (overwritten)', quoted(key))}: ${words}`;
 }
 
-async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = false): Promise<KeysRestoration> {
+async function prepareChange(planned: Planned, obstacles: Obstacles, isAskedAgain = false): Promise<KeysRestoration> {
   const { cluster, source, compared, plan, restoration, names } = planned;
   const { deleted, changed } = plan;
   const wanted = [...changed, ...deleted];
@@ -203,7 +206,7 @@ async function changeOf(planned: Planned, obstacles: Obstacles, isAskedAgain = f
       const now = await findObstacles(from, to, restoration, { signal: context.signal });
       if (!isDeepStrictEqual(restoreObstacleTexts(now, to.reader.etcdPrefixes).lines, obstacleLines)) {
         const sentence = l10n.t('Nothing was written: volumes or addresses have changed in the meantime.');
-        return { level: 'warning', sentence, changedQuestion: await changeOf(planned, now, true) };
+        return { level: 'warning', sentence, changedQuestion: await prepareChange(planned, now, true) };
       }
       const held = plan.held.map(({ key }) => key);
       const outcome = withHeld(await restore(planned, chosen, now, context), held);
@@ -311,7 +314,7 @@ async function restore(
       withoutOwnerText(withoutOwner, l10n.t('Check their ownerReferences.')),
   ];
   const { uids } = restoration;
-  const rest = async () => ({ ...compared, differences: await restOf(cluster, chosen, written), notes: [], uids });
+  const rest = async () => ({ ...compared, differences: await findRest(cluster, chosen, written), notes: [], uids });
   return {
     level: done === wanted.size && withoutOwner.length === 0 ? 'good' : 'warning',
     sentence: withReason(cluster, sentences, reason),
@@ -344,7 +347,7 @@ export function writtenText(
 }
 
 /** Returns the differences that an interrupted restoration has left: keys that were not written, and objects without their owners. */
-async function restOf(
+async function findRest(
   cluster: ChangedCluster,
   differences: readonly ListedDifference[],
   written: readonly AppliedChange[],

@@ -16,7 +16,7 @@ import { type ChangedCluster, writableCluster } from '../../keys/changedCluster'
 import { changeLine } from '../../keys/changeLines';
 import { overwriteLeasedField } from '../../keys/runningProcesses';
 import { skipValidationField } from '../../keys/writeGate';
-import { pageOf } from '../../listed';
+import { collectPage } from '../../listed';
 import { nameField, namespaceFields } from '../../nameFields';
 import type { Source } from '../../source';
 import { hasGap } from '../../sourceGaps';
@@ -80,7 +80,7 @@ export const restoreCapability: Capability<'cluster', Input, ClusterChange> = {
     if ((input.prefix || input.onlyDeleted) && input.field !== undefined) {
       return refusedChange(l10n.t('Nothing was written: a field can only be restored in one key that exists.'));
     }
-    const source = await sourceOf(cluster, input.from, context);
+    const source = await openRestoreSource(cluster, input.from, context);
     return planRestore(await resolveScope(cluster, source, input, context), input, context);
   },
   report: change => changeReport(restoreCapability.title, change),
@@ -183,7 +183,7 @@ async function findDifferences(
       (count === 0 || (namespace !== undefined && !(await readKey(source.reader, key)))) &&
       !compared?.listed.some(({ kind }) => kind === 'deleted'));
   const deleted = findsDeletedKeys ? await findDeleted(source, { ...selection, missingIn: cluster }) : undefined;
-  const { items: found, total } = await pageOf(deleted?.keys ?? [], { limit: maxListed });
+  const { items: found, total } = await collectPage(deleted?.keys ?? [], { limit: maxListed });
   const { keys: missing, note } = namespace ? await deletedWith(key, found, source, context) : { keys: found };
   const searchedHistory = isState ? undefined : deleted?.searched;
   const differences = [...(compared?.listed ?? []), ...missing]
@@ -288,7 +288,7 @@ async function deletedWith(
   };
 }
 
-async function sourceOf(
+async function openRestoreSource(
   cluster: ChangedCluster,
   name: string | undefined,
   { openSource }: RunContext,

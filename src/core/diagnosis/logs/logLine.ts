@@ -122,7 +122,7 @@ function readDay(date: string): string {
 
 function jsonLine(fields: string, { origin, program, time, clock, day, prefix }: Wrapper): LogLine {
   const own = timeIn(fields);
-  const level = levelOf(fields[jsonStart.length]);
+  const level = chooseLevel(fields[jsonStart.length]);
   // A search stops at each first character of its text, and commas are frequent.
   const message = fieldOf(fields, 'msg":');
   return {
@@ -175,7 +175,7 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
     clock: wrapper.clock,
     day: wrapper.day,
     prefix: wrapper.prefix,
-    level: levelOf(level?.[0]?.toLowerCase()),
+    level: chooseLevel(level?.[0]?.toLowerCase()),
     message: message.slice(0, maxMessage),
     fields,
   });
@@ -219,7 +219,7 @@ function textLine(text: string, wrapper: Wrapper): LogLine {
   return (rest.startsWith(jsonStart) ? jsonLine : textLine)(rest, { ...wrapper, prefix });
 }
 
-function levelOf(letter: string | undefined): LogLine['level'] {
+function chooseLevel(letter: string | undefined): LogLine['level'] {
   switch (letter) {
     case undefined:
       return 'unknown';

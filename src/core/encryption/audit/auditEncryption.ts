@@ -205,11 +205,11 @@ function reportOf(
     ...(policy && { policy }),
     resources,
     findings,
-    verdict: verdictOf(total, plaintext, findings),
+    verdict: decideVerdict(total, plaintext, findings),
   };
 }
 
-function verdictOf(total: number, plaintext: number, findings: readonly AuditFinding[]): AuditVerdict {
+function decideVerdict(total: number, plaintext: number, findings: readonly AuditFinding[]): AuditVerdict {
   const status = judgeStatus(total, plaintext);
   const gravest = findings[0]?.severity;
   return { status, severity: gravest === undefined || gravest === 'notice' ? 'ok' : gravest };

@@ -28,7 +28,7 @@ const maxCharacters = 200;
  *
  * @throws {EtcdscopeError} `connection.…`, `tls.other` with fact `reason`, `cancelled` after the signal fires.
  */
-export async function certificateOf(
+export async function readCertificate(
   endpoint: Target,
   tls: TlsMaterial,
   signal: AbortSignal,
@@ -46,8 +46,8 @@ export interface PeerCertificate extends CertificateDetails {
   readonly hasHost: boolean;
 }
 
-/** @throws {EtcdscopeError} as {@link certificateOf} does. */
-export async function peerCertificateOf(endpoint: Target, signal: AbortSignal): Promise<PeerCertificate | undefined> {
+/** @throws {EtcdscopeError} as {@link readCertificate} does. */
+export async function readPeerCertificate(endpoint: Target, signal: AbortSignal): Promise<PeerCertificate | undefined> {
   // Without the client certificate, which is not meant for this port. TLS 1.3 shows that of the server before it asks for one.
   const { certificate } = await shakeHands(endpoint, {}, signal);
   if (!certificate) {

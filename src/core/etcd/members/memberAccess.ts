@@ -16,10 +16,10 @@ import type { Method } from '../wire';
 import { advertisedAddress, type UnusableAddress, usualMetricsAddresses } from './advertisedAddress';
 import {
   type CertificateDetails,
-  certificateOf,
   clientCertificate,
   type PeerCertificate,
-  peerCertificateOf,
+  readCertificate,
+  readPeerCertificate,
 } from './handshake';
 import { type HttpAnswer, HttpReader } from './httpGet';
 import { Intermediaries, type Intermediary } from './intermediaries';
@@ -246,7 +246,7 @@ export class MemberAccess {
   certificate(endpoint: string, options: MemberCallOptions): Promise<CertificateDetails | undefined> {
     const target = this.endpointOf(endpoint);
     return withinDeadline(endpoint, options, async signal =>
-      certificateOf(await this.routed(target), this.channelOptions.tls, signal),
+      readCertificate(await this.routed(target), this.channelOptions.tls, signal),
     );
   }
 
@@ -266,7 +266,7 @@ export class MemberAccess {
   async peerCertificate(url: string, options: MemberCallOptions): Promise<PeerCertificate | undefined> {
     const target = url.startsWith('https:') ? this.advertised(url) : undefined;
     return typeof target === 'object'
-      ? withinDeadline(url, options, async signal => peerCertificateOf(await this.routed(target), signal))
+      ? withinDeadline(url, options, async signal => readPeerCertificate(await this.routed(target), signal))
       : undefined;
   }
 

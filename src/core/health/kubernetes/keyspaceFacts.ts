@@ -12,11 +12,11 @@ import { largestField } from '../../kubernetes/largestField';
 import { registryPrefixes } from '../../kubernetes/registryPath';
 import {
   type Fact,
-  factOf,
   type HealthFacts,
   type KubernetesFacts,
   type LargeObject,
   type ResourceFacts,
+  settleAsFact,
   type ValueSizeFacts,
 } from '../healthFacts';
 import type { Deadline } from '../members/deadline';
@@ -55,12 +55,12 @@ export async function sampleKeyspace(
 ): Promise<SampledKeyspace> {
   const enough = deadline.usedShare + (1 - deadline.usedShare) * shareForSampling;
   const isOver = () => deadline.usedShare > enough;
-  const measuring = factOf(kubernetesFacts(reader, { signal, isOver }));
+  const measuring = settleAsFact(kubernetesFacts(reader, { signal, isOver }));
   const registries = measuring.then(({ value }) => value?.prefixes ?? []);
   const [kubernetes, others, sizes] = await Promise.all([
     measuring,
-    factOf(otherPrefixes(reader, registries, { signal, isOver })),
-    measuring.then(({ value }) => factOf(valueSizes(reader, value, { signal, isOver, maxBytes }))),
+    settleAsFact(otherPrefixes(reader, registries, { signal, isOver })),
+    measuring.then(({ value }) => settleAsFact(valueSizes(reader, value, { signal, isOver, maxBytes }))),
   ]);
   // Without the registries, Kubernetes is among the others.
   const { problem } = kubernetes;
@@ -89,12 +89,12 @@ export async function withKeyspace(
   const registries = kubernetes.value.prefixes.map(prefix => prefix.slice(0, -1));
   const [{ value: withoutNode }, compaction, { value: apis = [] }, sizes, webhooks, since] = await Promise.all([
     // Not permitted for every user.
-    factOf(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
+    settleAsFact(membersWithoutNode(reader, known.members, { ...(registry && { registry }), signal })),
     withAge(facts.compaction, reader, kubernetes.value.prefixes, signal),
-    factOf(unavailableApis(reader, registries, { signal })),
+    settleAsFact(unavailableApis(reader, registries, { signal })),
     withLargestFields(sampled.valueSizes, reader, signal),
-    registry && !known.isLight ? factOf(deadWebhooks(reader, registry, { signal })) : undefined,
-    factOf(readOldestRegistration(reader, registries, signal)),
+    registry && !known.isLight ? settleAsFact(deadWebhooks(reader, registry, { signal })) : undefined,
+    settleAsFact(readOldestRegistration(reader, registries, signal)),
   ]);
   return {
     ...facts,
@@ -157,7 +157,7 @@ async function withLargestFields(
   const explained = async (object: LargeObject, index: number): Promise<LargeObject> => {
     const { key, resource, size } = object;
     const isNear = resource !== '' && size >= nearRequestLimit && index < maxExplained;
-    const [stored] = (isNear && (await factOf(reader.range({ key }, { signal }))).value?.keyValues) || [];
+    const [stored] = (isNear && (await settleAsFact(reader.range({ key }, { signal }))).value?.keyValues) || [];
     const field = stored && largestField(decodeValue(key, stored.value).object);
     return field ? { ...object, largestField: field } : object;
   };
@@ -178,7 +178,7 @@ async function withAge(
   }
   const oldest = value.compactRevision > 0n ? value.compactRevision : 1n;
   // The age is optional. The revision may have just been compacted.
-  const written = await factOf(revisionWrittenAt(reader, registries, oldest, signal));
+  const written = await settleAsFact(revisionWrittenAt(reader, registries, oldest, signal));
   return written.value === undefined ? compaction : { value: { ...value, oldestRevisionAt: written.value } };
 }
 

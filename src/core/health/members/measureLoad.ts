@@ -4,7 +4,7 @@ import { throwIfAborted } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
 import type { EtcdStore } from '../../etcd';
 import { currentRevision } from '../../keyspace/countKeys';
-import { type Fact, factOf, type MemberFacts, notAsked } from '../healthFacts';
+import { type Fact, type MemberFacts, notAsked, settleAsFact } from '../healthFacts';
 import { fetchMetrics } from '../metrics/fetchMetrics';
 import { type LoadCounters, type MemberCounters, type MethodCounters, readLoadCounters } from '../metrics/loadCounters';
 import { collectMembers } from './collectMembers';
@@ -55,11 +55,11 @@ const timeoutMilliseconds = 5000;
 export async function beginLoad(store: EtcdStore, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
   const { members } = await collectMembers(store, { signal, isBrief: true });
   const readAll = () => Promise.all(members.map(member => readMember(store, member, signal)));
-  const from = await factOf(currentRevision(store, { signal }));
+  const from = await settleAsFact(currentRevision(store, { signal }));
   const first = await readAll();
   return async () => {
     const second = await readAll();
-    const written = from.value === undefined ? from : await factOf(writtenSince(store, from.value, signal));
+    const written = from.value === undefined ? from : await settleAsFact(writtenSince(store, from.value, signal));
     throwIfAborted(signal);
     return {
       members: members.map((member, index) => ({

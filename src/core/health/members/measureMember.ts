@@ -3,7 +3,15 @@ import { bytesFromText } from '../../base/bytes';
 import { hasCode } from '../../base/errors';
 import type { CertificateDetails, HttpAnswer, MemberStatus } from '../../etcd';
 import { waitedSince } from '../../etcd/members/roundTrips';
-import { type ClockOffset, type Fact, factOf, known, type MemberFacts, notAsked, type Problem } from '../healthFacts';
+import {
+  type ClockOffset,
+  type Fact,
+  known,
+  type MemberFacts,
+  notAsked,
+  type Problem,
+  settleAsFact,
+} from '../healthFacts';
 import { fetchMetrics } from '../metrics/fetchMetrics';
 import { readMemberMetrics } from '../metrics/readMemberMetrics';
 import { type DeadlineOptions, sleep } from './deadline';
@@ -74,7 +82,7 @@ async function withProbe(
   { access, endpoint, deadline, signal }: MeasureOptions,
   reading: Promise<Fact<number>>,
 ): Promise<Fact<number>> {
-  const probe = factOf(access.members(endpoint, { timeoutMilliseconds: deadline.left, signal }));
+  const probe = settleAsFact(access.members(endpoint, { timeoutMilliseconds: deadline.left, signal }));
   const [read] = await Promise.all([reading, probe]);
   return read;
 }
@@ -116,7 +124,7 @@ async function timeRead(
   } catch (error) {
     // etcd checks the user and its permissions only after it has confirmed that it is up to date (server/etcdserver/v3_server.go, Range).
     if (!hasCode(error, 'auth.permissionDenied', 'auth.required')) {
-      return factOf(Promise.reject(error));
+      return settleAsFact(Promise.reject(error));
     }
   }
   return known(waitedSince(started));
@@ -145,7 +153,7 @@ function clockOf(answer: HttpAnswer, endpoint: string): Fact<ClockOffset> {
 }
 
 async function byHandshake({ access, endpoint, deadline, signal }: MeasureOptions): Promise<Fact<CertificateDetails>> {
-  const asked = await factOf(access.certificate(endpoint, { timeoutMilliseconds: deadline.left, signal }));
+  const asked = await settleAsFact(access.certificate(endpoint, { timeoutMilliseconds: deadline.left, signal }));
   return asked.problem ? { problem: asked.problem } : shown(asked.value, endpoint);
 }
 

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../base/collections';
 import type { ClusterMember, Intermediary, MemberAccess, MemberCallOptions, MemberStatus, Members } from '../../etcd';
 import { isListOfProxies } from '../../etcd/members/intermediaries';
-import { type EndpointFacts, type Fact, factOf, notAsked, type Problem } from '../healthFacts';
+import { type EndpointFacts, type Fact, notAsked, type Problem, settleAsFact } from '../healthFacts';
 import { metricsOwnerAt } from '../metrics/fetchMetrics';
 import { type Deadline, firstThat, sleep } from './deadline';
 
@@ -121,7 +121,7 @@ export class EndpointAnswers {
   /** Returns the member list of the member at this address. Rejects with `cancelled` only. */
   members(url: string): Promise<Fact<Members>> {
     return getOrCreate(this.lists, url, () => {
-      const members = factOf(this.access.members(url, this.options)).then(list =>
+      const members = settleAsFact(this.access.members(url, this.options)).then(list =>
         list.value && isListOfProxies(list.value) ? notAsked('grpcProxy') : list,
       );
       members.catch(() => undefined);
@@ -130,7 +130,7 @@ export class EndpointAnswers {
   }
 
   private async question(url: string): Promise<EndpointAnswer> {
-    const first = await factOf(this.access.status(url, this.options));
+    const first = await settleAsFact(this.access.status(url, this.options));
     const intermediary =
       first.value || /^auth\./.test(first.problem.code)
         ? await this.access.intermediaryAt(url, this.options, first.value?.header.memberId)
@@ -164,7 +164,7 @@ export class EndpointAnswers {
       if (status.value.header.memberId === (owner ?? status.value.leader)) {
         return status;
       }
-      status = await factOf(this.access.status(url, this.options));
+      status = await settleAsFact(this.access.status(url, this.options));
     }
     return first;
   }

@@ -1,5 +1,5 @@
 import type { HttpAnswer } from '../../etcd';
-import { type Fact, factOf, known, type MemberFacts, notAsked, type ProbeFacts } from '../healthFacts';
+import { type Fact, known, type MemberFacts, notAsked, type ProbeFacts, settleAsFact } from '../healthFacts';
 import type { DeadlineOptions } from './deadline';
 import { clockOffset, narrowedOffset } from './measureMember';
 
@@ -29,7 +29,9 @@ async function probeMember(
   const get = async (path: string) =>
     isEndpointShared && metricsUrl === undefined
       ? notAsked('sharedEndpoint')
-      : factOf(access.httpGet(metricsUrl ?? endpoint, path, { timeoutMilliseconds: deadline.left, signal, maxBytes }));
+      : settleAsFact(
+          access.httpGet(metricsUrl ?? endpoint, path, { timeoutMilliseconds: deadline.left, signal, maxBytes }),
+        );
   const [{ livez, readyz, health }, acceptsNoCertificate] = await Promise.all([
     askProbes(get),
     withoutCertificate(endpoint, options),
@@ -71,7 +73,7 @@ async function withoutCertificate(
   }
   // If the connection has no client certificate, the fact that it works is the proof.
   return access.hasClientCertificate
-    ? factOf(access.acceptsNoCertificate(endpoint, { timeoutMilliseconds: deadline.left, signal }))
+    ? settleAsFact(access.acceptsNoCertificate(endpoint, { timeoutMilliseconds: deadline.left, signal }))
     : known(true);
 }
 

@@ -2,7 +2,7 @@
 
 import type { HttpAnswer } from '../../etcd/members/httpGet';
 import { listAt, tryParseJson } from '../../kubernetes/json';
-import { factOf, type GatewayState, type MemberFacts } from '../healthFacts';
+import { type GatewayState, type MemberFacts, settleAsFact } from '../healthFacts';
 import type { DeadlineOptions } from './deadline';
 
 /** A firewall usually drops connections to a peer port, which must not delay the whole check. */
@@ -24,8 +24,8 @@ export async function probeOtherPorts(
   const hasHttp =
     endpoint !== undefined && !isEndpointShared && member.metricsUrl === undefined && member.metrics.value;
   const [answer, peer] = await Promise.all([
-    hasHttp ? factOf(access.gatewayStatus(endpoint, options)) : undefined,
-    isStarted && peerUrl !== undefined ? factOf(access.peerCertificate(peerUrl, options)) : undefined,
+    hasHttp ? settleAsFact(access.gatewayStatus(endpoint, options)) : undefined,
+    isStarted && peerUrl !== undefined ? settleAsFact(access.peerCertificate(peerUrl, options)) : undefined,
   ]);
   const gateway = answer?.problem?.code === 'call.timeout' ? 'silent' : answer?.value && gatewayState(answer.value);
   return { ...(gateway && { gateway }), ...(peer?.value && { peerCertificate: peer.value }) };
@@ -44,7 +44,7 @@ export async function readStartFlags(
     return {};
   }
   const read = async (path: string) => {
-    const { value } = await factOf(
+    const { value } = await settleAsFact(
       access.httpGet(endpoint, path, { timeoutMilliseconds: deadline.atMost(maxMilliseconds), signal }),
     );
     return value && tryParseJson(value.body.toString());

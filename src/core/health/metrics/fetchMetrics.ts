@@ -1,7 +1,7 @@
 /** Fetches the /metrics of one member from wherever it serves them, and makes sure that they are its own. */
 import { getOrCreate } from '../../base/collections';
 import type { HttpAnswer, MemberAccess, MemberCallOptions } from '../../etcd';
-import { type Fact, factOf, notAsked } from '../healthFacts';
+import { type Fact, notAsked, settleAsFact } from '../healthFacts';
 import { type DeadlineOptions, firstThat } from '../members/deadline';
 
 export interface MetricsRequest extends DeadlineOptions {
@@ -31,7 +31,7 @@ const maxAttempts = 12;
 export async function fetchMetrics(request: MetricsRequest): Promise<FetchedMetrics> {
   const { access, id, endpoint, deadline, signal } = request;
   const get = (url: string, isFresh = false) =>
-    factOf(access.httpGet(url, '/metrics', { timeoutMilliseconds: deadline.left, signal, isFresh }));
+    settleAsFact(access.httpGet(url, '/metrics', { timeoutMilliseconds: deadline.left, signal, isFresh }));
   const isForeign = ({ value }: Fact<HttpAnswer>) => value !== undefined && id !== 0n && (ownerOf(value) ?? id) !== id;
   let first = await get(endpoint);
   for (let attempt = 1; attempt < maxAttempts && isForeign(first); attempt++) {
@@ -72,7 +72,7 @@ export async function metricsOwnerAt(
 ): Promise<bigint | undefined> {
   const known = getOrCreate(owners, access, () => new Map());
   if (!known.has(url)) {
-    const { value } = await factOf(access.httpGet(url, '/metrics', options));
+    const { value } = await settleAsFact(access.httpGet(url, '/metrics', options));
     known.set(url, value && ownerOf(value));
   }
   return known.get(url);

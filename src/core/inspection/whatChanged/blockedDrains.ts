@@ -4,7 +4,7 @@ import { isBeingDeleted, type JsonObject, numberAt, objectAt, textAt } from '../
 import { matchesSelector } from '../../kubernetes/references/selectors';
 import { type Change, inOrder } from './change';
 import type { ObjectReader } from './objectReader';
-import { idOf, keyOf, nameObject, ownerOf, placeOf, rootOf, type TimelineFacts } from './timelineFacts';
+import { findRoot, idOf, keyOf, nameObject, ownerOf, placeOf, type TimelineFacts } from './timelineFacts';
 import { conditionOf, podLabelsOf } from './writtenObject';
 
 const maxBudgets = 20;
@@ -33,7 +33,7 @@ export async function addBlockedDrains(facts: TimelineFacts, objects: ObjectRead
     const [pod = {}] = kept;
     const [cordon, key] = [findCordon(pod), keyOf(registry, nameObject(pod))];
     const place = key && placeOf(key, facts.source.etcdPrefixes);
-    const object = place && rootOf(place, 'Pod', pod);
+    const object = place && findRoot(place, 'Pod', pod);
     const root = object && idOf(registry, object);
     if (
       cordon &&

@@ -56,7 +56,7 @@ export function isReload({ cause: { fields, isVague } }: Pick<Change, 'cause'>):
 }
 
 /** Returns how likely a change of this sort is to break something, between 0 and 1. */
-export function riskOf(change: Change): number {
+export function rateRisk(change: Change): number {
   const { action, object, fields, writer = '' } = change.cause;
   const kind = object?.kind ?? '';
   if (change.isUndone) {
@@ -155,7 +155,7 @@ export function isAlarming({ cause, size, times }: Pick<Change, 'cause' | 'size'
 }
 
 /** Returns the concern of each change: its risk, less for what happens often and more for what affects much. Up to about 2. */
-export function concernOf(changes: readonly Change[]): ReadonlyMap<Change, number> {
+export function rateConcerns(changes: readonly Change[]): ReadonlyMap<Change, number> {
   const habitOf = ({ cause: { action, object, writer, fields, key } }: Change) =>
     object
       ? `${object.kind} ${action} ${writer} ${fields[0]?.path.replace(/^(data|binaryData)\b.*/, '')}`
@@ -188,7 +188,7 @@ export function concernOf(changes: readonly Change[]): ReadonlyMap<Change, numbe
       const size = Math.min(0.5, Math.log2(1 + change.size) / (isOrdinary ? 200 : 20));
       return [
         change,
-        riskOf(change) * rarity * (reverts.get(change) ?? 1) * (change.isUnused ? 0.5 : 1) +
+        rateRisk(change) * rarity * (reverts.get(change) ?? 1) * (change.isUnused ? 0.5 : 1) +
           size +
           (change.cause.trafficRisk ? 0.2 : 0) +
           (isAlarming(change) && !isCounter ? 0.5 : 0),

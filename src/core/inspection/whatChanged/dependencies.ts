@@ -7,7 +7,7 @@ import { matchesSelector } from '../../kubernetes/references/selectors';
 import { shownMessage } from '../../kubernetes/secrets/shownValue';
 import type { TimelineObject } from './changeTimeline';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
-import { findPodSpec, includesAccount, listAliases, subjectsOf, type Traits, traitsOf } from './objectTraits';
+import { findPodSpec, includesAccount, listAliases, readTraits, subjectsOf, type Traits } from './objectTraits';
 import { hasEndpoints } from './signs';
 import { idOf, keyOf, nameObject, type ObjectProblem, placeOf, type TimelineFacts } from './timelineFacts';
 import { addRewritten } from './untracedChanges';
@@ -116,7 +116,7 @@ async function readDependent(
     ...problem,
     text,
     words,
-    message: shownOf(problem, used.filter(each => each.kind === 'Secret').flatMap(listSecretValues)),
+    message: redactMessage(problem, used.filter(each => each.kind === 'Secret').flatMap(listSecretValues)),
     state: state ?? undefined,
     labels: podLabelsOf(state ?? undefined),
     own: { ...describeObject(reading, state ?? {}, others, sample.key), id: problem.root, object },
@@ -302,7 +302,7 @@ function describeObject(
   return {
     id: idOf(registry, object),
     object,
-    traits: traitsOf(object.kind, undefined, state),
+    traits: readTraits(object.kind, undefined, state),
     references,
     constraints,
   };
@@ -354,7 +354,7 @@ export function needs(object: JsonObject, reference: Reference): boolean {
 }
 
 /** A program that crashes can print the Secrets that it uses, and its last output becomes the message. */
-function shownOf({ messages, object }: ObjectProblem, secrets: readonly string[]): string | undefined {
+function redactMessage({ messages, object }: ObjectProblem, secrets: readonly string[]): string | undefined {
   // The first message is often only that of the next restart.
   const message = messages.find(each => !/^back-off|^containers with unready/i.test(each)) ?? messages[0];
   const values = secrets.flatMap(each => [

@@ -8,11 +8,11 @@ import { ObjectGraph, type Route } from './causes/objectGraph';
 import type { Change } from './change';
 import { type Dependent, readDependencies } from './dependencies';
 import type { ObjectReader } from './objectReader';
-import { idOf, kindOf, placeOf, rootOf, type TimelineFacts } from './timelineFacts';
+import { findRoot, idOf, kindOf, placeOf, type TimelineFacts } from './timelineFacts';
 import { podLabelsOf, serviceSelectors, without } from './writtenObject';
 
 /** Returns the workload of the object that was asked about, and what it uses. */
-export async function focusOf(
+export async function readFocus(
   facts: TimelineFacts,
   objects: ObjectReader,
   key: Uint8Array,
@@ -21,7 +21,7 @@ export async function focusOf(
   const sample = { key, revision: facts.until };
   const state = (await objects.read(sample, without.content)) ?? undefined;
   const known = facts.changes.find(({ cause }) => equalBytes(cause.key, key))?.cause.object?.kind;
-  const object = place && rootOf(place, kindOf(place, known ?? textAt(state, 'kind')), state);
+  const object = place && findRoot(place, kindOf(place, known ?? textAt(state, 'kind')), state);
   if (!place || !object) {
     return undefined;
   }
@@ -39,7 +39,11 @@ export async function focusOf(
 }
 
 /** Returns the nodes of the workload or the namespace that was asked about. A drain that is stuck has written nothing but its cordon. */
-export async function nodesOf({ options, until }: TimelineFacts, objects: ObjectReader, focus: Dependent | undefined) {
+export async function readNodes(
+  { options, until }: TimelineFacts,
+  objects: ObjectReader,
+  focus: Dependent | undefined,
+) {
   const namespace = focus?.labels ? focus.object.namespace : options.namespace;
   const ofRegistry = async (registry: string) => {
     const workload = { registry, namespace, name: focus?.object.name };
@@ -51,7 +55,7 @@ export async function nodesOf({ options, until }: TimelineFacts, objects: Object
 }
 
 /** Returns the Services of a workload. If one is broken, the workload is down for its clients, although its Pods are ready. */
-export async function servicesOf(
+export async function readServices(
   { changes, until }: TimelineFacts,
   objects: ObjectReader,
   { registry, object: { namespace, name }, labels }: Dependent,
@@ -104,7 +108,7 @@ export interface Waiting {
 }
 
 /** Returns what a rollout or a drain waits for. etcd has no trace of a refused eviction, but it has the conditions for one. */
-export async function waitingOf(
+export async function findWaiting(
   objects: ObjectReader,
   registry: string,
   object: JsonObject,

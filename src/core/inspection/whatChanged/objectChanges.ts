@@ -13,11 +13,12 @@ import { type ObjectClass, resourceNameOf } from '../../kubernetes/registryPath'
 import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary, periodicTimes, spanning } from './change';
 import { isOnlyMetadata, personalWriter, systemWriter } from './concern';
-import { traitsOf } from './objectTraits';
+import { readTraits } from './objectTraits';
 import { observe, observeContest } from './symptoms';
 import {
   anonymous,
   authorOf,
+  findRoot,
   idOf,
   kindOf,
   kindOfReference,
@@ -25,7 +26,6 @@ import {
   ownerOf,
   type Place,
   remember,
-  rootOf,
   type Subject,
   type TimelineFacts,
 } from './timelineFacts';
@@ -71,7 +71,7 @@ export function takeObject(facts: TimelineFacts, subject: Subject, write: Write)
   const object = after ?? before;
   const kind = kindOf(place, textAt(object, 'kind'));
   const id = idOf(place.registry, { kind, namespace: place.namespace, name: place.name });
-  const root = idOf(place.registry, rootOf(place, kind, object));
+  const root = idOf(place.registry, findRoot(place, kind, object));
   const seen = { facts, subject, place, write, kind, id, root, before, after, object };
   const isRequested = fieldAt(after, ['metadata', 'deletionTimestamp']) !== undefined;
   if (isDerived(seen)) {
@@ -152,7 +152,7 @@ function withTraits({ place, write, kind, root, before, after }: ObjectWrite, op
     ...opening,
     kind,
     root,
-    traits: traitsOf(kind, before, isPartial ? objectIn(write.value(), without.status) : after),
+    traits: readTraits(kind, before, isPartial ? objectIn(write.value(), without.status) : after),
   };
 }
 
@@ -340,7 +340,7 @@ function attributeChange(seen: ObjectWrite, part: ChangedPart, described: Openin
   const isSystem = systemWriter.test(writer);
   const own = facts.active(facts.marks.get(id)?.change, write);
   const cause = findCause(seen, described, writer);
-  const removals = removalsOf(seen);
+  const removals = countRemovals(seen);
   // Kubernetes taints a node that has failed or was cordoned, and removes the taints of a new one.
   const isReaction = own && (isSystem || writer === '') && (own.cause.action !== 'created' || removals === 0);
   if (cause && (isSystem || cause.cause.action !== 'created')) {
@@ -370,7 +370,7 @@ function findCause(seen: ObjectWrite, described: Opening, writer: string): Chang
   const { facts, write, kind, id, before, after } = seen;
   const isSystem = systemWriter.test(writer);
   const isScaled =
-    (isSystem || /^(keda.*|)$/.test(described.writer ?? '')) && traitsOf(kind, before, after).scaled !== undefined;
+    (isSystem || /^(keda.*|)$/.test(described.writer ?? '')) && readTraits(kind, before, after).scaled !== undefined;
   const leaders = [...ownerIds(seen), ...(isScaled ? [`scaled ${id}`] : [])].map(each => facts.marks.get(each)?.change);
   return personalWriter.test(writer) || kind === 'Pod' ? undefined : facts.latest(write, leaders);
 }
@@ -405,7 +405,7 @@ function canHaveEffects(change: Change, earlier: Change | undefined): boolean {
 }
 
 /** Returns how many deletions of dependents a change explains. */
-function removalsOf({ kind, before, after }: ObjectWrite): number {
+function countRemovals({ kind, before, after }: ObjectWrite): number {
   const differs = (...path: string[]) => !equalJson(fieldAt(before, path), fieldAt(after, path));
   if (kind === 'Node') {
     const repels =

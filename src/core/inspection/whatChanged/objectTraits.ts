@@ -71,7 +71,7 @@ export function subjectsOf(binding: JsonObject | undefined): readonly string[] {
   });
 }
 
-export function traitsOf(kind: string, before: JsonObject | undefined, after: JsonObject | undefined): Traits {
+export function readTraits(kind: string, before: JsonObject | undefined, after: JsonObject | undefined): Traits {
   const both = <T extends JsonValue>(read: (object: JsonObject) => readonly (T | undefined)[]) =>
     [before, after]
       .flatMap(object => (object ? read(object).slice(0, maxTraits) : []))

@@ -15,7 +15,7 @@ import {
 import { ObjectGraph } from './causes/objectGraph';
 import { type Change, canPrecede, elapsed, inOrder, undoes } from './change';
 import type { Role, Symptom } from './changeTimeline';
-import { concernOf, isAlarming, riskOf, systemWriter, workloadKinds } from './concern';
+import { isAlarming, rateConcerns, rateRisk, systemWriter, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
 import { maxPause, type ObjectProblem, type TimelineFacts } from './timelineFacts';
 
@@ -36,7 +36,7 @@ const factors = { ongoing: 3, ended: 1.4, old: 0.2 } as const;
 const maxAgeAtStart = 60_000;
 
 /** Returns how much a problem matters: about 3 for one Pod that is unhealthy now. */
-export function weightOf(problem: WeighedProblem, spanStart?: number): number {
+export function weighProblem(problem: WeighedProblem, spanStart?: number): number {
   const isOld = (problem.start.time ?? Number.NaN) < (spanStart ?? 0) - maxAgeAtStart;
   const weight = weighSymptom(problem);
   // Whatever has ended weighs less than one Pod that is unhealthy now.
@@ -90,9 +90,9 @@ export async function rank(
       problem => hasStarted(facts, change) && !hasFailedSince(change, problem),
     ) &&
     pendingFor(change) === undefined;
-  const concerns = new Map(concernOf(changes));
+  const concerns = new Map(rateConcerns(changes));
   for (const change of changes.filter(each => (pendingFor(each) ?? 0) >= usualStart && hasLeftNoTrouble(each, true))) {
-    concerns.set(change, (concerns.get(change) ?? 0) + riskOf(change));
+    concerns.set(change, (concerns.get(change) ?? 0) + rateRisk(change));
   }
   return ordered(changes, { relations, concerns }, each => weighRelation(each, spanStart), isHealthy, canShareLine);
 }
@@ -132,7 +132,7 @@ async function findRelations(
 
 /** Returns how far up a role moves a line. It decides nothing about causes: the first suspect of a problem comes before its second. */
 function weighRelation({ role, problem, place }: Relation, spanStart: number | undefined): number {
-  const ofProblem = weightOf(problem, spanStart);
+  const ofProblem = weighProblem(problem, spanStart);
   return {
     likely: ofProblem,
     possible: ofProblem * (place === 0 ? 0.7 : 0.15 / place),
@@ -207,7 +207,7 @@ function isMerged(first: Change, change: Change): boolean {
   if (action === 'changed') {
     return object !== undefined && first.cause.object?.name !== object.name && !trafficRisk;
   }
-  return !(action === 'created' && riskOf(change) > 0.5) && Boolean(neededBy) === Boolean(first.cause.neededBy);
+  return !(action === 'created' && rateRisk(change) > 0.5) && Boolean(neededBy) === Boolean(first.cause.neededBy);
 }
 
 /** The number of objects from which the work of a controller is no routine. */

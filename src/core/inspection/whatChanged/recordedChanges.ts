@@ -17,7 +17,7 @@ import { pathText } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary } from './change';
 import { systemWriter } from './concern';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
-import { type Traits, traitsOf } from './objectTraits';
+import { readTraits, type Traits } from './objectTraits';
 import { PodCounts } from './podCounts';
 import { takeWarning } from './routineWrites';
 import { requestedScalings, rollbackTime, type Scaling, takeScaling } from './scalings';
@@ -25,6 +25,7 @@ import { signsOf } from './signs';
 import { addStart, observeLostPods, observeState } from './symptoms';
 import { renewalTime } from './timelineClock';
 import {
+  findRoot,
   idOf,
   kindOf,
   maxName,
@@ -32,7 +33,6 @@ import {
   ownerOf,
   type Place,
   placeOf,
-  rootOf,
   type Sample,
   type Subject,
   type TimelineFacts,
@@ -108,7 +108,7 @@ export async function addRecorded(
   facts.pruned += Math.max(0, recent - maxCandidates);
   const found = await mapAtOnce(newest().slice(0, recent), objectsAtOnce, async candidate => {
     const object = await objects.read(candidate, without.nothing);
-    const openings = object ? await openingsOf(facts, objects, candidate, object, scaledAt(candidate)) : [];
+    const openings = object ? await readOpenings(facts, objects, candidate, object, scaledAt(candidate)) : [];
     return openings.map(opening => [candidate, opening] as const);
   });
   const isCompacted = (time = 0) => time >= from - 1000 && time <= (facts.clock.first ?? time) + tolerance;
@@ -237,7 +237,7 @@ function takeState(
     observeLostPods(facts, subject, write, object, lost);
   }
   if (isHealthy && deleted === undefined) {
-    addStart(facts, idOf(place.registry, rootOf(place, 'Pod', object)), { time: created }, { time: created });
+    addStart(facts, idOf(place.registry, findRoot(place, 'Pod', object)), { time: created }, { time: created });
   } else if (
     !subject.problem &&
     (deleted !== undefined || isReady || signsOf(place)?.(object)) &&
@@ -273,7 +273,7 @@ function ownEntries(object: JsonObject): readonly FieldsEntry[] {
   );
 }
 
-async function openingsOf(
+async function readOpenings(
   facts: TimelineFacts,
   objects: ObjectReader,
   candidate: Candidate,
@@ -284,13 +284,13 @@ async function openingsOf(
   const kind = kindOf(place, textAt(object, 'kind'));
   const common = {
     kind,
-    root: idOf(place.registry, rootOf(place, kind, object)),
-    traits: traitsOf(kind, undefined, object),
+    root: idOf(place.registry, findRoot(place, kind, object)),
+    traits: readTraits(kind, undefined, object),
   };
   const [created, deleted] = ['creationTimestamp', 'deletionTimestamp'].map(name => timeAt(object, 'metadata', name));
   const grace = (numberAt(object, 'metadata', 'deletionGracePeriodSeconds') ?? 0) * 1000;
   const failure = failureOf(place, object);
-  const sets = kind === 'Deployment' ? await replicaSetsOf(facts, objects, place, object) : [];
+  const sets = kind === 'Deployment' ? await readReplicaSets(facts, objects, place, object) : [];
   const exact: Opening[] = [
     ...(ownerOf(object) ? [] : [{ action: 'created' as const, time: created }]),
     ...templateChanges(facts, candidate, object, { own: sets, scalings }),
@@ -386,7 +386,7 @@ const numberOf = (object: JsonObject) => Number(annotationOf(object, 'revision')
 const earlierNumbersOf = (set: JsonObject) => annotationOf(set, 'revision-history')?.split(',').map(Number) ?? [];
 
 /** Returns the ReplicaSets of a Deployment, the current one last; none if it has had only one. */
-async function replicaSetsOf(facts: TimelineFacts, objects: ObjectReader, place: Place, deployment: JsonObject) {
+async function readReplicaSets(facts: TimelineFacts, objects: ObjectReader, place: Place, deployment: JsonObject) {
   if (!(numberOf(deployment) > 1)) {
     return [];
   }
@@ -427,7 +427,7 @@ function templateChanges(
     const former = own.findIndex(set => [numberOf(set), ...earlierNumbersOf(set)].includes(number - 1));
     const [before, after] = [templates[former], templates[index]];
     const traits = {
-      ...traitsOf('Deployment', before, after),
+      ...readTraits('Deployment', before, after),
       isStuck: lastReady >= 0 && lastReady < index,
       isPartOfRollback: rollbacks.includes(number) || rollbacks.includes(number + 1),
     };

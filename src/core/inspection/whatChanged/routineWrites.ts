@@ -8,7 +8,7 @@ import type { Write } from '../../keyspace/history/writeHistory';
 import { childOf, textAt, timeAt } from '../../kubernetes/json';
 import { type Change, canPrecede } from './change';
 import { systemWriter } from './concern';
-import { traitsOf } from './objectTraits';
+import { readTraits } from './objectTraits';
 import { renewalTime } from './timelineClock';
 import {
   idOf,
@@ -56,7 +56,7 @@ export function takeHot(facts: TimelineFacts, subject: Subject, write: Write): b
     const described = facts.describe(write.key, write.before(), write.value());
     const writer =
       described.writer ?? earlier.find(({ cause }) => cause.writer === described.lastManager)?.cause.writer;
-    const traits = traitsOf(described.kind ?? '', undefined, place && objectIn(write.value()));
+    const traits = readTraits(described.kind ?? '', undefined, place && objectIn(write.value()));
     const opening = { ...described, traits, writer, action: 'hot', time: undefined, earliest: burstStart } as const;
     const group = `hot ${place?.resource ?? write.id.slice(0, write.id.lastIndexOf('/') + 1)} ${writer ?? described.lastManager}`;
     subject.hot = facts.open(subject, write, group, () => opening, described.kind);

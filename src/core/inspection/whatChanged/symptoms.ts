@@ -20,12 +20,12 @@ import {
 import { renewalTime } from './timelineClock';
 import type { Opening } from './timelineFacts';
 import {
+  findRoot,
   idOf,
   kindOf,
   type ObjectProblem,
   ownerOf,
   type Place,
-  rootOf,
   type Subject,
   type TimelineFacts,
 } from './timelineFacts';
@@ -239,7 +239,7 @@ function addProblem(
     earlier.count -= Number(earlier.symptom === 'notReady');
     endProblem(subject, start);
   }
-  const about = rootOf(place, kindOf(place, textAt(object, 'kind')), object);
+  const about = findRoot(place, kindOf(place, textAt(object, 'kind')), object);
   const root = idOf(place.registry, about);
   const last = facts.lastProblems.get(`${root} ${symptom}`);
   let problem = last && (!last.end || (elapsed(last.end, start) ?? 0) <= maxRelief) ? last : undefined;
@@ -341,7 +341,7 @@ export function observeState(
   if ((isLasting || !sign.isPending) && !isUnused) {
     addProblem(facts, subject, write, object, sign, start);
   } else if (place && sign.symptom !== 'terminating' && !isUnused) {
-    const root = idOf(place.registry, rootOf(place, kindOf(place, textAt(object, 'kind')), object));
+    const root = idOf(place.registry, findRoot(place, kindOf(place, textAt(object, 'kind')), object));
     facts.pending.set(root, Math.max(age ?? 0, facts.pending.get(root) ?? 0));
   }
 }

@@ -26,7 +26,7 @@ import type {
   TimelineObject,
   TimelineOptions,
 } from './changeTimeline';
-import { concernOf } from './concern';
+import { rateConcerns } from './concern';
 import type { Traits } from './objectTraits';
 import { TimelineClock } from './timelineClock';
 
@@ -351,7 +351,7 @@ export class TimelineFacts {
   private prune(): void {
     if (this.changes.length >= maxChanges) {
       const all = this.changes.filter(({ isDropped }) => !isDropped);
-      const concerns = concernOf(all);
+      const concerns = rateConcerns(all);
       const concern = (change: Change) => (concerns.get(change) ?? 0) + Number(change.isWanted);
       all.sort((a, b) => concern(b) - concern(a) || b.number - a.number);
       for (const change of all.splice(maxChanges / 2)) {
@@ -427,7 +427,7 @@ export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
  * Returns the workload that people know a Pod, a ReplicaSet or a Job by, the Service of an EndpointSlice, and any other object itself.
  * Controllers name a ReplicaSet after its Deployment and its template hash, and a Job after its CronJob and the minutes since 1970.
  */
-export function rootOf({ namespace, name }: Place, kind: string, object: JsonObject | undefined): TimelineObject {
+export function findRoot({ namespace, name }: Place, kind: string, object: JsonObject | undefined): TimelineObject {
   const ownerKind = kindOfReference(ownerOf(object));
   const owner = textAt(ownerOf(object), 'name')?.slice(0, maxName);
   if (!ownerKind || !owner || ownerKind === 'Node' || !/^(Pod|ReplicaSet|Job|EndpointSlice)$/.test(kind)) {

@@ -26,11 +26,15 @@ export async function markTrafficRisks(facts: TimelineFacts, objects: ObjectRead
       .map(({ id, cause }) => [id, cause]),
   );
   await mapAtOnce([...last.values()].slice(-maxChecked), objectsAtOnce, async cause => {
-    cause.trafficRisk = await trafficRiskOf(facts, objects, cause);
+    cause.trafficRisk = await findTrafficRisk(facts, objects, cause);
   });
 }
 
-async function trafficRiskOf({ source, until }: TimelineFacts, objects: ObjectReader, { key, object }: TimelineCause) {
+async function findTrafficRisk(
+  { source, until }: TimelineFacts,
+  objects: ObjectReader,
+  { key, object }: TimelineCause,
+) {
   const state = await objects.read({ key, revision: until });
   if (!state) {
     return undefined;

@@ -8,12 +8,12 @@ import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { signsOf } from './signs';
 import { addMessage } from './symptoms';
 import {
+  findRoot,
   idOf,
   keyOf,
   kindOf,
   type ObjectProblem,
   placeOf,
-  rootOf,
   type TimelineFacts,
   type Warning,
 } from './timelineFacts';
@@ -191,7 +191,7 @@ export async function rootAt(
   const place = placeOf(key, facts.source.etcdPrefixes);
   const object = await objects.read({ key, revision }, without.content);
   if (place && object) {
-    return rootOf(place, kindOf(place, textAt(object, 'kind')), object);
+    return findRoot(place, kindOf(place, textAt(object, 'kind')), object);
   }
   if (place?.what !== 'pod') {
     return about;
@@ -201,7 +201,7 @@ export async function rootAt(
     const ownerKey = keyOf(place.registry, owner);
     const state = ownerKey && (await objects.read({ key: ownerKey, revision }, without.content));
     if (state) {
-      return rootOf({ ...place, name: owner.name }, kind, state);
+      return findRoot({ ...place, name: owner.name }, kind, state);
     }
   }
   return undefined;

@@ -7,21 +7,21 @@ import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import { mapAtOnce } from '../../base/limiter';
 import type { Write, WriteHistory } from '../../keyspace/history/writeHistory';
-import { type EntriesById, idOfEntry, userOf } from '../../kubernetes/audit/auditLog';
+import { type EntriesById, findUser, idOfEntry } from '../../kubernetes/audit/auditLog';
 import { objectAt, textAt } from '../../kubernetes/json';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { addBlockedDrains } from './blockedDrains';
 import { isCauseRole, type Relation } from './causes/assignRoles';
 import { type Change, canPrecede, elapsed } from './change';
 import type { ChangeTimeline, Symptom, TimelineLine, TimelineOptions, TimelineProblem } from './changeTimeline';
-import { isAlarming, isStoppedController, riskOf, systemWriter } from './concern';
+import { isAlarming, isStoppedController, rateRisk, systemWriter } from './concern';
 import { type Dependent, readDependencies } from './dependencies';
-import { focusOf, listGoverning, nodesOf, servicesOf } from './focus';
+import { listGoverning, readFocus, readNodes, readServices } from './focus';
 import { markUsers } from './markUsers';
 import { takeObject } from './objectChanges';
 import { ObjectReader, objectsAtOnce } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
-import { type RankedChange, rank, weightOf } from './ranking';
+import { type RankedChange, rank, weighProblem } from './ranking';
 import { addAudited, addRecorded } from './recordedChanges';
 import { findSilentLeases, takeEvent, takeHot, takeInternal, takeLease } from './routineWrites';
 import { settle } from './symptoms';
@@ -77,8 +77,8 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
   await addWarnings(facts, objects);
   await Promise.all(registries.map(each => addBlockedDrains(facts, objects, each)));
   // A question about a namespace is about all of its objects, which the filter selects.
-  const focus = options.focus && !options.namespace ? await focusOf(facts, objects, options.focus) : undefined;
-  const services = new Set(focus && (await servicesOf(facts, objects, focus)));
+  const focus = options.focus && !options.namespace ? await readFocus(facts, objects, options.focus) : undefined;
+  const services = new Set(focus && (await readServices(facts, objects, focus)));
   const isWanted = ({ root, registry, object, sample, end, alsoOf = [] }: ObjectProblem) =>
     focus
       ? [root, ...alsoOf].includes(focus.root) || (services.has(root) && !end)
@@ -88,7 +88,7 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
     !end && (root === focus?.root || (options.focus && equalBytes(sample.key, options.focus)));
   const isSummary = ({ symptom }: ObjectProblem) => symptom === 'warning' || symptom === 'stalled';
   const weight = (problem: ObjectProblem) =>
-    weightOf(problem, spanStart) + (isWanted(problem) ? 100 : 0) + (isOfQuestion(problem) ? 100 : 0);
+    weighProblem(problem, spanStart) + (isWanted(problem) ? 100 : 0) + (isOfQuestion(problem) ? 100 : 0);
   const unhealthy = new Set(
     facts.problems.filter(problem => !isSummary(problem) && problem.open > 0).map(({ root }) => root),
   );
@@ -104,7 +104,7 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
   );
   await markExisting(facts, objects, deletions.slice(-maxExplained));
   const byId = entries && groupBy(entries, idOfEntry);
-  const nodes = await nodesOf(facts, objects, focus);
+  const nodes = await readNodes(facts, objects, focus);
   const governing = focus && listGoverning(facts.listWithEffects(), focus);
   const isAskedFor = (change: Change) =>
     (nodes.has(change.id) && change.cause.fields.some(({ path }) => path === 'spec.unschedulable')) ||
@@ -178,7 +178,7 @@ function linesOf(
   const isBySystem = ({ cause }: Change) => systemWriter.test(cause.writer ?? '');
   // Without a problem, the question is what people have done: that comes before new objects and the work of Kubernetes itself.
   const isMinor = ({ change }: RankedChange) =>
-    !hasProblem && !isAlarming(change) && (riskOf(change) <= 0.1 || isBySystem(change));
+    !hasProblem && !isAlarming(change) && (rateRisk(change) <= 0.1 || isBySystem(change));
   const linesWith = (test: (each: RankedChange) => boolean) =>
     ranked
       .filter(test)
@@ -341,7 +341,7 @@ function finish(
     ...span,
     revision: isRecorded || facts.isDifference ? undefined : revision,
   };
-  const found = entries && times === 1 ? userOf(entries, write, facts.source.etcdPrefixes) : undefined;
+  const found = entries && times === 1 ? findUser(entries, write, facts.source.etcdPrefixes) : undefined;
   // A request makes one change. If that has recorded its writer, a restore just after it is not from the same request.
   const isNamedBefore = (other: Change) => other.id === change.id && other.number < change.number && other.cause.writer;
   const before = found?.time && !writer && !isRecorded ? facts.changes.findLast(isNamedBefore) : undefined;

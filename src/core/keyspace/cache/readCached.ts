@@ -10,7 +10,7 @@ import { isInRange, reaches, type Span } from '../partition';
 import { type ValuesPage, walkSpans } from '../walkValues';
 import { type CachedKey, CachedPage } from './cachedPage';
 import { type CachedReading, type DatedPage, spanAfter } from './keyCache';
-import { cachedKeysOf, type PageContext, type Summarizer, updatePage } from './updatePage';
+import { type PageContext, readCachedKeys, type Summarizer, updatePage } from './updatePage';
 
 export interface ReadCachedOptions extends CallOptions {
   readonly summarizer?: Summarizer;
@@ -185,7 +185,7 @@ class RevisionRead {
       freesValues: true,
     };
     for await (const { keyValues, walked, total } of walkSpans(reader, [gap], walk)) {
-      const keys = await cachedKeysOf(keyValues, summarizer);
+      const keys = await readCachedKeys(keyValues, summarizer);
       unread = total - walked + keys.length;
       for (const [index, { key, value }] of keyValues.entries()) {
         if (draft.keys.length >= maxKeys || draft.keyBytes >= maxKeyBytes || draft.valueBytes >= maxValueBytes) {

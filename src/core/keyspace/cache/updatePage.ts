@@ -4,7 +4,7 @@ import { throwUnless } from '../../base/errors';
 import type { KeyValue } from '../../base/keyValue';
 import { checkOrder, checkSameCount } from '../countedRead';
 import type { KeyspaceReader } from '../keyspaceReader';
-import { partsOf } from '../walkValues';
+import { splitPage } from '../walkValues';
 import { type CachedKey, CachedPage, type Summary } from './cachedPage';
 import type { DatedPage } from './keyCache';
 
@@ -50,8 +50,8 @@ export async function updatePage(
     return page;
   }
   const written: CachedKey[] = [];
-  for await (const part of partsOf(changed)) {
-    written.push(...(await cachedKeysOf(part, summarizer)));
+  for await (const part of splitPage(changed)) {
+    written.push(...(await readCachedKeys(part, summarizer)));
   }
   let keys = merged(page.keys(), written);
   if (keys.length > count) {
@@ -63,7 +63,7 @@ export async function updatePage(
   return keys.length === count ? new CachedPage(page.span, keys) : undefined;
 }
 
-export async function cachedKeysOf(
+export async function readCachedKeys(
   keyValues: readonly KeyValue[],
   summarizer: Summarizer | undefined,
 ): Promise<readonly CachedKey[]> {

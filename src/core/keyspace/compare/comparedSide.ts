@@ -122,8 +122,8 @@ export class ValueComparison {
       const batch = keys.slice(differ.length, differ.length + this.size.limit);
       try {
         const [left, right] = await Promise.all([
-          valuesOf(this.left, batch, signal),
-          valuesOf(this.right, batch, signal),
+          readValues(this.left, batch, signal),
+          readValues(this.right, batch, signal),
         ]);
         for (const [index, one] of left.entries()) {
           const other = right[index] as KeyValue;
@@ -141,7 +141,7 @@ export class ValueComparison {
   }
 }
 
-async function valuesOf(
+async function readValues(
   side: ComparedSide,
   keys: readonly Uint8Array[],
   signal: AbortSignal | undefined,

@@ -79,7 +79,7 @@ export class AuditLog {
       this.isCut = true;
     };
     for await (const { content } of this.files(omit)) {
-      for await (const lines of linesOf(content, omit)) {
+      for await (const lines of readLines(content, omit)) {
         throwIfAborted(signal);
         await yieldIfDue();
         for (const line of lines.filter(each => each.includes(auditMark))) {
@@ -111,7 +111,7 @@ function canBeWrite(line: Buffer): boolean {
 }
 
 /** Yields the lines of each chunk. @param omit Called for a line that is too long, and if the file is cut off. */
-async function* linesOf(
+async function* readLines(
   content: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
   omit: () => void,
 ): AsyncGenerator<readonly Buffer[]> {
@@ -245,7 +245,7 @@ const tolerance = 1000;
 const maxNames = 3;
 
 /** Returns who has made a write; undefined if no entry matches, as for a direct write to etcd. */
-export function userOf(entries: EntriesById, write: SoughtWrite, etcdPrefixes: EtcdPrefixes): FoundUser | undefined {
+export function findUser(entries: EntriesById, write: SoughtWrite, etcdPrefixes: EtcdPrefixes): FoundUser | undefined {
   const { action, revision, writer, from = 0, to: end = Number.POSITIVE_INFINITY, isStatus = false } = write;
   // Kubernetes cuts off the fractions of a second.
   const to = end === from ? end + 999 : end;

@@ -64,7 +64,7 @@ function completes(job: () => void, milliseconds: number): boolean {
   }
 }
 
-async function findingsOf(
+async function collectFindings(
   checker: Checker,
   object: JsonObject,
   stored: JsonObject | undefined,
@@ -104,8 +104,9 @@ export async function validateObject(
   milliseconds = definition ? maxMilliseconds.custom : maxMilliseconds.builtIn,
 ): Promise<Validation> {
   const checker = checkerOf(object, definition);
-  const { refusals, unchecked, isComplete } = await findingsOf(checker, object, stored, milliseconds);
-  const before = stored && refusals.length > 0 ? await findingsOf(checker, stored, stored, milliseconds) : undefined;
+  const { refusals, unchecked, isComplete } = await collectFindings(checker, object, stored, milliseconds);
+  const before =
+    stored && refusals.length > 0 ? await collectFindings(checker, stored, stored, milliseconds) : undefined;
   const candidates = before?.isComplete === false ? refusals.filter(({ field }) => field.isChanged) : refusals;
   return {
     refusals: distinct(newRefusals(candidates, before?.refusals ?? []), ({ code, facts }) =>

@@ -180,7 +180,7 @@ async function* zipEntries(file: number, progress: ArchiveProgress): AsyncGenera
       throw notUnpacked(entry.isEncrypted() ? 'encrypted' : 'unknownMethod');
     }
     const name = entry.fileNameRaw.toString('utf8');
-    const content = limited(contentOf(archive, entry), unpacked);
+    const content = limited(readContent(archive, entry), unpacked);
     yield {
       name,
       isFile: !name.endsWith('/'),
@@ -194,7 +194,7 @@ async function* zipEntries(file: number, progress: ArchiveProgress): AsyncGenera
   }
 }
 
-async function* contentOf(archive: ZipFile, entry: Entry): AsyncGenerator<Uint8Array, void> {
+async function* readContent(archive: ZipFile, entry: Entry): AsyncGenerator<Uint8Array, void> {
   const stream = await archive.openReadStreamPromise(entry);
   try {
     yield* stream as AsyncIterable<Uint8Array>;

@@ -85,11 +85,11 @@ export async function lossCauses(
     // The user may not be permitted to read the namespace or the owners. That the objects are gone is certain without them.
     throwIfUnexpected(error, 'cancelled', 'cluster.replaced');
   }
-  return new Map([...explanations].map(([name, explanation]) => [name, rootOf(explanation, explanations)]));
+  return new Map([...explanations].map(([name, explanation]) => [name, findRoot(explanation, explanations)]));
 }
 
 /** Returns the cause for which the owners of an object were lost, if they were restored as well. */
-function rootOf(explanation: Explanation, all: ReadonlyMap<string, Explanation>): ExplainedLoss {
+function findRoot(explanation: Explanation, all: ReadonlyMap<string, Explanation>): ExplainedLoss {
   const seen = new Set<Explanation>();
   let root: Explanation | undefined = explanation;
   while (root && !seen.has(root)) {
@@ -213,10 +213,12 @@ async function readObjects(
   { signal, plaintextOf }: CheckOptions,
 ): Promise<readonly (PastObject | undefined)[]> {
   const states = await readPastKeys(store, places, { signal });
-  return Promise.all(states.map(state => (state && state !== 'compacted' ? objectOf(state, plaintextOf) : undefined)));
+  return Promise.all(
+    states.map(state => (state && state !== 'compacted' ? readObject(state, plaintextOf) : undefined)),
+  );
 }
 
-async function objectOf(state: KeyValue, plaintextOf: CheckOptions['plaintextOf']): Promise<PastObject> {
+async function readObject(state: KeyValue, plaintextOf: CheckOptions['plaintextOf']): Promise<PastObject> {
   const value = (await plaintextOf?.(state.key, state.value)) ?? state.value;
   const decoded = decodeValue(state.key, value);
   return { ...linksOf(value), object: decoded.object, isBeingDeleted: isBeingDeleted(decoded.object) };

@@ -124,7 +124,7 @@ export async function carryOutRestoration(
   try {
     for (const parts of batchesOf(plan.parts, together)) {
       throwIfAborted(signal);
-      const next = await changesOf(source, store, parts.flat(), { ...plan, signal });
+      const next = await listChanges(source, store, parts.flat(), { ...plan, signal });
       compacted = [...compacted, ...next.compacted];
       applied = [...applied, ...next.conflicts];
       const done = applied.length;
@@ -146,7 +146,7 @@ export async function carryOutRestoration(
   }
 }
 
-async function changesOf(
+async function listChanges(
   { reader, codec }: RestorationSource,
   store: EtcdStore,
   batch: readonly PlannedKey[],

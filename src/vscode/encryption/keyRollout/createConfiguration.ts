@@ -169,7 +169,7 @@ async function newDraft(own?: Connection): Promise<Draft | undefined> {
   // Throws before a file is written if the API server would reject the configuration, for example for a resource after a wildcard
   // that covers it.
   parseEncryptionConfiguration(created.text);
-  return draftOf(created, own);
+  return chooseDraft(created, own);
 }
 
 /** @param own The cluster for which the file is, if that is known. */
@@ -190,7 +190,7 @@ async function rotationDraft(own?: Connection): Promise<Draft | undefined> {
     providers.flatMap(each => (each.kind === 'kms' ? [each.name] : [])),
   );
   const provider = await askProvider(previous.entries[0]?.providers[0]?.kind, taken);
-  return provider && draftOf(createEncryptionConfiguration({ previous, provider }), own);
+  return provider && chooseDraft(createEncryptionConfiguration({ previous, provider }), own);
 }
 
 /** Returns a draft in which a key encrypts that could only decrypt before. */
@@ -245,7 +245,7 @@ async function isInUse(
 }
 
 /** Returns the draft for one or for several API servers. Asks which, unless the cluster shows it. Undefined if the user closed the list. */
-async function draftOf(
+async function chooseDraft(
   { text, firstText, keyName }: CreatedConfiguration,
   own: Connection | undefined,
 ): Promise<Draft | undefined> {

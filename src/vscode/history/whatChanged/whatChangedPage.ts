@@ -38,7 +38,7 @@ import {
 import { causeText, effectTexts } from '../../../report/whatChangedTexts';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { fetchLog } from '../../../sources/tunnels/fetchLog';
-import { auditLogOf } from '../../shared/connections/auditLogs';
+import { findAuditLog } from '../../shared/connections/auditLogs';
 import { connectedSource, otherFiles, readableParts } from '../../shared/connections/connectedSource';
 import { programTools } from '../../shared/connections/remotePrompts';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
@@ -281,7 +281,7 @@ async function read(
       signal,
       progress: share => report({ share }),
       openSource: other => connectedSource(services.connections, other),
-      auditLog: await auditLogOf(id, signal),
+      auditLog: await findAuditLog(id, signal),
     };
     return object === undefined
       ? whatChangedCapability.run(source, ...(await withResolvedPrefix(source, input, context)))

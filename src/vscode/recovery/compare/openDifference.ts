@@ -35,8 +35,8 @@ export async function openDifference(
   options: vscode.TextDocumentShowOptions = {},
 ): Promise<OpenedDifference> {
   const [left, right] = await Promise.all([
-    documentOf(services, request, difference, 'left'),
-    documentOf(services, request, difference, 'right'),
+    readDocument(services, request, difference, 'left'),
+    readDocument(services, request, difference, 'right'),
   ]);
   await showDiff(difference.key, left, right, options);
   if (left.exists && right.exists) {
@@ -62,7 +62,7 @@ export async function closeDifference({ left, right }: OpenedDifference): Promis
   }
 }
 
-async function documentOf(
+async function readDocument(
   { connections }: Pick<Services, 'connections'>,
   request: ComparisonRequest,
   difference: ListedDifference,

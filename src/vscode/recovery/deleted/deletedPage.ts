@@ -29,7 +29,7 @@ import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { commands } from '../../../manifest/commands';
 import { isFile } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { auditLogOf } from '../../shared/connections/auditLogs';
+import { findAuditLog } from '../../shared/connections/auditLogs';
 import { connectedSource, isSample, otherFiles } from '../../shared/connections/connectedSource';
 import { type Connection, type Connections, isLive, isReadOnly } from '../../shared/connections/connection';
 import { chooseConnection, pickWritableConnection } from '../../shared/dialogs/chooseConnection';
@@ -124,7 +124,7 @@ async function search(
   const earlier = source.store && before?.generation === generation ? before : undefined;
   const held = earlier?.held ?? new HeldStates(maxReadBytes);
   return withCancellableProgress(l10n.t('Searching for deleted keys'), async (_report, signal) => {
-    const options = { prefix: selection.prefix, held, signal, auditLog: await auditLogOf(connectionId, signal) };
+    const options = { prefix: selection.prefix, held, signal, auditLog: await findAuditLog(connectionId, signal) };
     const sources = [
       await locateDeleted(source, cluster ?? source, { ...options, earlier: earlier?.sources[0]?.keys }),
     ];

@@ -81,7 +81,7 @@ export function deletedView(content: DeletedContent): ReportView {
     facts: [filter ? `${name} · ${shortened(filter)}` : name],
     takenAt: content.takenAt,
     ...(notice.length > 0 && { notice }),
-    verdict: withLimitOfFiles(verdictOf(content), sources),
+    verdict: withLimitOfFiles(decideVerdict(content), sources),
     verdictActions: offeredActions(
       [isOneSource && restorable.length > 1, 'restore', l10n.t('Restore All…')],
       [existing?.count === 1, 'existing', l10n.t('Open Existing Key')],
@@ -189,7 +189,7 @@ function withLimitOfFiles(verdict: ReportView['verdict'], sources: readonly Sear
 }
 
 /** The level is never `good`, because no source shows that it has every deletion. */
-function verdictOf(content: DeletedContent): ReportView['verdict'] {
+function decideVerdict(content: DeletedContent): ReportView['verdict'] {
   const { rows, sources, isPartlyHeld } = content;
   const [own] = sources;
   const since = own?.since ? localTime(own.since) : l10n.t('the last compaction');

@@ -62,7 +62,7 @@ export async function followRestoration(
       etcdPrefixesOf(services.connections, connectionId),
     );
     if (objects) {
-      end = await endOf(services, write, disposables);
+      end = await findEnd(services, write, disposables);
       const followed = { ...objects, generation, range };
       await follow(services, followed, { delays, signal: signal ? AbortSignal.any([signal, end]) : end });
     }
@@ -144,7 +144,7 @@ async function report(services: Services, followed: FollowedKeys, check: Restora
 }
 
 /** Returns a signal that fires when there is nothing left to check: the connection was closed, or the write undone. */
-async function endOf(
+async function findEnd(
   { connections, keyChanges, recentWrites }: Services,
   write: RecentWrite,
   disposables: DisposableStore,

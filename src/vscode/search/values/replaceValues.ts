@@ -8,11 +8,11 @@ import { readableReader } from '../../shared/connections/connectedSource';
 import { canWriteKey, readWritePermissions } from '../../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import {
+  createReplacer,
   type LeftOut,
   type PlannedReplacements,
   planReplacements,
   type ReplacementRequest,
-  replacerOf,
   wantedIn,
   withoutInvalid,
 } from '../../shared/replacements/planReplacements';
@@ -101,7 +101,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     void showInformationMessage([nothing, ...skippedSentences(planned.kept)].join(' '));
     return false;
   }
-  const replacer = await replacerOf(wanted, reader.etcdPrefixes);
+  const replacer = await createReplacer(wanted, reader.etcdPrefixes);
   const plan = { planned, wanted, replacer, reader, generation };
   const apply = async (leftOut: LeftOut) => isSaved() && askAndWrite(services, plan, leftOut);
   return reviewReplacements(services, { connectionId, title, planned, replacer, apply });

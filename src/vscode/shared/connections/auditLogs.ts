@@ -10,7 +10,7 @@ export function setAuditLogs(connectionId: string, paths: readonly string[]): vo
 }
 
 /** Returns undefined if the connection has none. */
-export async function auditLogOf(
+export async function findAuditLog(
   connectionId: string,
   signal = new AbortController().signal,
 ): Promise<RunContext['auditLog']> {

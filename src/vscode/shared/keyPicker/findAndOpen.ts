@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { prefixRange } from '../../../core/base/keyValue';
-import { factOf } from '../../../core/health/healthFacts';
+import { settleAsFact } from '../../../core/health/healthFacts';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { commands } from '../../../manifest/commands';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
@@ -30,7 +30,7 @@ export async function findAndOpen(
 /** Returns true if other keys begin with a key that does not exist, or that the user cannot read. Opening a key reports any error. */
 async function isOnlyPrefix(reader: KeyspaceReader, key: Uint8Array): Promise<boolean> {
   const [own, below] = await Promise.all(
-    [{ key }, prefixRange(key)].map(range => factOf(reader.range({ ...range, countOnly: true }))),
+    [{ key }, prefixRange(key)].map(range => settleAsFact(reader.range({ ...range, countOnly: true }))),
   );
   return !own?.value?.count && Boolean(below?.value?.count);
 }

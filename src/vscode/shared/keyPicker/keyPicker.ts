@@ -31,7 +31,7 @@ import type { Services } from '../services';
 import { delimiterOf } from '../settings';
 import type { KeyTarget, PrefixTarget } from '../targets/keyTarget';
 import { type KeyListState, KeyListTitle } from './keyListTitle';
-import { type Completions, completionsOf, informationItem, itemOfMatch, type PickerItem } from './pickerItems';
+import { type Completions, informationItem, itemOfMatch, listCompletions, type PickerItem } from './pickerItems';
 import { whileUnavailable } from './whileUnavailable';
 
 export interface KeyQuestion {
@@ -308,7 +308,7 @@ class KeyPicker {
     const { reader } = await this.currentKeyspace();
     const kept = keyCacheOf(reader).keys;
     const complete = async (from: KeyspaceReader) =>
-      completes ? completionsOf(from, text, delimiterOf(this.configuration), signal) : undefined;
+      completes ? listCompletions(from, text, delimiterOf(this.configuration), signal) : undefined;
     const span = prefixRange(prefixFromInput(text));
     const pages = kept.covers(span) ? kept.pagesIn(span) : [];
     const earlier = new RankedKeys(text, reader.etcdPrefixes);

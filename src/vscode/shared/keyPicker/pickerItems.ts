@@ -35,7 +35,7 @@ export interface Completions {
 }
 
 /** Returns the keys and directories that begin with a text. @throws what the reader throws. */
-export async function completionsOf(
+export async function listCompletions(
   reader: KeyspaceReader,
   text: string,
   delimiter: string,

@@ -5,7 +5,7 @@ import { RawFilter } from '../../../core/inspection/search/rawFilter';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { MessageTypeOf } from '../../../core/kubernetes/messages/messageType';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { pagesBelow, pagesOf } from '../../../core/writes/changePages';
+import { pagesBelow, readPages } from '../../../core/writes/changePages';
 import type { CopyRewrite } from '../../../core/writes/moveKeys';
 import type { RewriteRequest } from '../../../core/writes/rewriteValues';
 import { type Excerpt, excerptsOf } from './excerpts';
@@ -75,7 +75,7 @@ export async function planReplacements(
   { signal, onProgress }: PlanOptions = {},
 ): Promise<PlannedReplacements> {
   const { source, isConcerned = () => true, canWrite = () => true } = request;
-  const replacer = await replacerOf(request, reader.etcdPrefixes);
+  const replacer = await createReplacer(request, reader.etcdPrefixes);
   const prefix = 'prefix' in source ? source.prefix : undefined;
   const wanted = 'keys' in source ? source.keys.map(key => ({ key })) : [];
   const first = prefix ? prefixRange(prefix) : { key: wanted[0]?.key ?? Uint8Array.of(0) };
@@ -109,7 +109,7 @@ export async function planReplacements(
       values.push({ key, places: result.replacements.length, excerpts: excerptsOf(result) });
     }
   };
-  for await (const page of prefix ? pagesBelow(reader, prefix, options) : pagesOf(reader, wanted, options)) {
+  for await (const page of prefix ? pagesBelow(reader, prefix, options) : readPages(reader, wanted, options)) {
     for (const keyValue of page) {
       await yieldIfDue();
       const result = isConcerned(keyValue.key) ? await replacer.replace(keyValue) : undefined;
@@ -126,7 +126,7 @@ export async function planReplacements(
 }
 
 /** Returns a replacer that skips values whose bytes show that they do not have the text, which is a hundred times faster. */
-export async function replacerOf(
+export async function createReplacer(
   { connectionId, changes, messageTypeOf }: Pick<ReplacementRequest, 'connectionId' | 'changes' | 'messageTypeOf'>,
   etcdPrefixes: EtcdPrefixes,
 ): Promise<ValueReplacer> {
@@ -197,7 +197,7 @@ export async function withoutInvalid(
   const partly = planned.keys.filter(({ key }) => typeof chosen.get(hexFromBytes(key)) === 'object');
   const leftOut = new Map(chosen);
   const invalid: Uint8Array[] = [];
-  for await (const page of pagesOf(reader, partly, {})) {
+  for await (const page of readPages(reader, partly, {})) {
     for (const keyValue of page) {
       const { key } = keyValue;
       if ((await replacer.replace(keyValue, wantedIn(chosen, key))) === 'refused') {

@@ -1,8 +1,8 @@
 /** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
 
 import {
+  chooseEditMode,
   type EditMode,
-  editModeOf,
   isKubernetesObject,
   type ObjectForm,
 } from '../../../capabilities/values/documentFormat';
@@ -97,7 +97,7 @@ async function replaceInValue(
   }
   const { content, layers } = unpackValue(value);
   const decoded = decodeValue(key, content);
-  const mode = editModeOf(key, decoded, etcdPrefixes);
+  const mode = chooseEditMode(key, decoded, etcdPrefixes);
   // Also finds the text in an object that cannot be edited, to report it.
   const isObject = mode ? mode === 'object' : isKubernetesObject(decoded) && decoded.object !== undefined;
   const messageType = messageTypeOf?.(key);

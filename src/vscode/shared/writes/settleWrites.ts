@@ -106,7 +106,7 @@ async function settle(services: Services, lost: Lost): Promise<void> {
     return;
   }
   const sentence = l10n.t('This went through after all: {0}.', nameOf(write, found.deleted));
-  const undo = await undoOf(store, write, found.revision);
+  const undo = await prepareUndo(store, write, found.revision);
   if (undo) {
     void recentWrites.announce({ connectionId, generation, sentence, ...undo });
   } else {
@@ -159,7 +159,7 @@ function prefixOf({ key, rangeEnd }: KeyRange): Uint8Array | undefined {
 }
 
 /** Returns what Undo requires; undefined if the former state is not known. */
-async function undoOf(
+async function prepareUndo(
   store: EtcdStore,
   { ranges: [range], writes }: LostWrite,
   revision: bigint,
@@ -180,7 +180,7 @@ async function undoOfKey(
   store: EtcdStore,
   { key, value, expectedModRevision, expectedValue }: GuardedWrite,
   revision: bigint,
-): ReturnType<typeof undoOf> {
+): ReturnType<typeof prepareUndo> {
   const written = value && { value };
   if (expectedModRevision === 0n) {
     return singleWrite(key, { ...written, revision });

@@ -125,7 +125,7 @@ export class BlameMarks extends DisposableOwner {
     const show = async (found: KeyStates | undefined, fields: ParsedFields | undefined) => {
       const marks =
         found && fields && isLatest()
-          ? await (kind === 'column' ? columnOf(document, found, fields) : endOf(document, found, fields, line))
+          ? await (kind === 'column' ? buildColumn(document, found, fields) : findEnd(document, found, fields, line))
           : [];
       if (isLatest()) {
         editor.setDecorations(this[kind], marks);
@@ -143,7 +143,7 @@ export class BlameMarks extends DisposableOwner {
   }
 }
 
-async function endOf(
+async function findEnd(
   document: vscode.TextDocument,
   found: KeyStates,
   fields: ParsedFields,
@@ -168,7 +168,7 @@ function endText({ timeline, isSaved }: BlamedLine): string | undefined {
 }
 
 /** Every line has a cell, so that the text stays aligned. */
-async function columnOf(
+async function buildColumn(
   document: vscode.TextDocument,
   found: KeyStates,
   fields: ParsedFields,

@@ -19,7 +19,7 @@ import { type FieldLine, fieldLines } from '../../../core/kubernetes/blame/field
 import { valueOfNode } from '../../../core/kubernetes/encode/textNode';
 import { fieldAt, type JsonValue } from '../../../core/kubernetes/json';
 import { readNodesInThread } from '../../../core/kubernetes/thread';
-import { auditLogOf } from '../../shared/connections/auditLogs';
+import { findAuditLog } from '../../shared/connections/auditLogs';
 import { otherFiles } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
 import { targetFromUri } from '../../shared/targets/keyUri';
@@ -208,7 +208,7 @@ async function readStatesOfUri(
     [own, ...files].map(each => [each, decrypting(services, each.configuration.id, options.signal)]),
   );
   const decrypt = async (source: Source, keyValue: KeyValue) => decrypts.get(source)?.(keyValue);
-  const auditLog = options.isBrief ? undefined : await auditLogOf(connectionId, options.signal);
+  const auditLog = options.isBrief ? undefined : await findAuditLog(connectionId, options.signal);
   return readKeyStates(own, key, { ...options, revision, files, decrypt, auditLog });
 }
 

@@ -43,7 +43,7 @@ export async function provideCompletion(
   { line, character }: vscode.Position,
 ): Promise<vscode.CompletionList | undefined> {
   const cursor = cursorAt(shown.document.getText(), line, character);
-  const root = cursor && (await shapeOf(shown, cursor.text));
+  const root = cursor && (await readShape(shown, cursor.text));
   if (!cursor || !root) {
     return undefined;
   }
@@ -87,7 +87,7 @@ export async function provideFieldHover(
   { line, character }: vscode.Position,
 ): Promise<vscode.Hover | undefined> {
   const cursor = cursorAt(shown.document.getText(), line, character);
-  const root = cursor?.isAtName && !cursor.isNew ? await shapeOf(shown, cursor.text) : undefined;
+  const root = cursor?.isAtName && !cursor.isNew ? await readShape(shown, cursor.text) : undefined;
   const field = cursor && root && shapeAtCursor(root, cursor);
   return field && new vscode.Hover(fieldText(String(cursor.path.at(-1)), field), rangeOf(cursor.place));
 }
@@ -126,7 +126,7 @@ export async function provideQuickFixes(
   diagnostics: readonly vscode.Diagnostic[],
 ): Promise<vscode.CodeAction[]> {
   const text = new ObjectText(shown.document.getText());
-  const root = await shapeOf(shown, text);
+  const root = await readShape(shown, text);
   const actions = new Map<string, vscode.CodeAction>();
   for (const diagnostic of diagnostics.slice(0, maxFixed)) {
     const fixes = findFixes(text, root, diagnostic);
@@ -172,7 +172,7 @@ function titleOf({ kind, text }: QuickFix): string {
   }
 }
 
-async function shapeOf(shown: ObjectDocument, { typeMeta }: ObjectText): Promise<FieldShape | undefined> {
+async function readShape(shown: ObjectDocument, { typeMeta }: ObjectText): Promise<FieldShape | undefined> {
   const source = { reader: readerOf(shown), atRest: shown.services.atRest };
   return typeMeta && shapeOfKind(typeMeta.apiVersion, typeMeta.kind, await readDefinition(source, shown.target));
 }

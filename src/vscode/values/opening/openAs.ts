@@ -2,8 +2,8 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import { errorAbout } from '../../../capabilities/errorAbout';
 import {
+  chooseEditMode,
   type EditMode,
-  editModeOf,
   hasEncodedData,
   isEditableAsBytes,
 } from '../../../capabilities/values/documentFormat';
@@ -79,7 +79,7 @@ async function listFormats(services: Services, parts: FormParts, target: KeyTarg
   const { language, isStored } = parts.forms.formOf(uri);
   const decoded = isStored ? decodeValue(key, plaintext) : content;
   const etcdPrefixes = etcdPrefixesOf(services.connections, uri.authority);
-  const mode = editModeOf(key, decoded, etcdPrefixes);
+  const mode = chooseEditMode(key, decoded, etcdPrefixes);
   const type = isStored ? undefined : await loadMessageType(key, etcdPrefixes);
   const message = type && (await textOfMessageInThread(plaintext, type));
   const own = message ? undefined : chooseOwnFormat(mode, decoded, language);

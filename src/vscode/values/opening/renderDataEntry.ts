@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import { editModeOf } from '../../../capabilities/values/documentFormat';
+import { chooseEditMode } from '../../../capabilities/values/documentFormat';
 import { bytesFromText, emptyBytes } from '../../../core/base/bytes';
 import type { DecodedValue } from '../../../core/kubernetes';
 import { entriesOf, isEditableAsText, type ShownEntry } from '../../../core/kubernetes/dataEntries';
@@ -33,7 +33,7 @@ export function renderDataEntry(
       : l10n.t("This value has no entry '{0}' that can be read.", name);
     return { ...aboutValue(decoded, false), entry, content: bytesFromText(`${sentence}\n`), language: binaryLanguage };
   }
-  const about = { ...aboutValue(decoded, editModeOf(key, decoded, etcdPrefixes) === 'object'), entry };
+  const about = { ...aboutValue(decoded, chooseEditMode(key, decoded, etcdPrefixes) === 'object'), entry };
   if (isBinary) {
     return { ...about, content: bytesFromText(textOfBytes(bytes, 'hex')), language: binaryLanguage };
   }

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import {
-  editModeOf,
+  chooseEditMode,
   isEditableAsBytes,
   isKubernetesObject,
   maxShown,
@@ -46,7 +46,7 @@ export async function renderValue(
   decodeText?: typeof fromEncoding,
 ): Promise<RenderedValue> {
   const { format, value } = decoded;
-  const mode = editModeOf(key, decoded, etcdPrefixes);
+  const mode = chooseEditMode(key, decoded, etcdPrefixes);
   const isSecret = mode !== undefined && (await hasSecretInThread(key, value, etcdPrefixes));
   const about = { ...aboutValue(decoded, mode !== undefined), ...(isSecret && { isSecret }) };
   const mismatches = identityMismatches(key, decoded, etcdPrefixes);

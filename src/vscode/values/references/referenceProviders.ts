@@ -60,7 +60,7 @@ async function provideHover(
   if (!pointed) {
     return undefined;
   }
-  const states = await statesOf(services, pointed, token);
+  const states = await readStates(services, pointed, token);
   const shown = states.filter(({ reference, state }) => state.kind === 'exists' || !reference.isGuess);
   if (token.isCancellationRequested || shown.length === 0) {
     return undefined;
@@ -68,7 +68,7 @@ async function provideHover(
   return new vscode.Hover(referenceHover(shown, Date.now()), rangeOf(document, pointed));
 }
 
-async function statesOf(
+async function readStates(
   services: Services,
   pointed: PointedReferences,
   token: vscode.CancellationToken,

@@ -155,7 +155,7 @@ async function offerCommand(
 
 /** Never offers to delete the key: an API server can keep objects of the namespace in a different etcd. */
 async function explainNamespace(services: Services, object: SavedObject, isLast: boolean): Promise<void> {
-  const content = await contentOf(services, object);
+  const content = await readContent(services, object);
   if (content?.count !== 0) {
     await warnAboutContent(object, content);
   } else if (isLast) {
@@ -164,7 +164,7 @@ async function explainNamespace(services: Services, object: SavedObject, isLast:
 }
 
 /** Returns what is left in a namespace; undefined if that is unknown. */
-async function contentOf(services: Services, { saved, write }: SavedObject): Promise<NamespaceContent | undefined> {
+async function readContent(services: Services, { saved, write }: SavedObject): Promise<NamespaceContent | undefined> {
   const { connectionId } = write;
   try {
     const reader = await services.connections.reader(connectionId);

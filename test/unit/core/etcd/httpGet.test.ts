@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { createServer as createTlsServer } from 'node:tls';
-import { certificateOf } from '../../../../src/core/etcd/members/handshake';
+import { readCertificate } from '../../../../src/core/etcd/members/handshake';
 import { HttpReader } from '../../../../src/core/etcd/members/httpGet';
 import { makeCertificates, type TestCertificates } from '../../../support/etcd/certificates';
 
@@ -59,11 +59,11 @@ describe('reading over HTTP from a member', () => {
     const reader = new HttpReader(tls);
     await assert.rejects(reader.get(endpoint, '/', { maxBytes: 100, signal: never }), { code: 'connection.lost' });
     reader.close();
-    assert.equal((await certificateOf(endpoint, tls, never))?.subject, 'server');
-    await assert.rejects(certificateOf(endpoint, { ca: Buffer.from(certificates.otherCa) }, never), {
+    assert.equal((await readCertificate(endpoint, tls, never))?.subject, 'server');
+    await assert.rejects(readCertificate(endpoint, { ca: Buffer.from(certificates.otherCa) }, never), {
       code: 'tls.other',
     });
-    await assert.rejects(certificateOf(endpoint, tls, AbortSignal.abort()), { code: 'cancelled' });
+    await assert.rejects(readCertificate(endpoint, tls, AbortSignal.abort()), { code: 'cancelled' });
     alone.close();
   });
 

@@ -2,7 +2,7 @@
 
 import { type Change, canPrecede, inOrder, undoes } from '../change';
 import type { Role } from '../changeTimeline';
-import { riskOf } from '../concern';
+import { rateRisk } from '../concern';
 import type { Dependent } from '../dependencies';
 import { findCreation } from './changeConditions';
 import { isRoutine, type Suspect } from './findSuspects';
@@ -26,7 +26,7 @@ export function isCauseRole(role: Role | undefined): boolean {
 const maxPossible = 3;
 /** Milliseconds from a request to its Pods. A rollout that is stuck creates them later. */
 const [maxPodDelay, maxStuckDelay] = [15_000, 60_000];
-/** See `riskOf`: that of an annotation, and of a restart. */
+/** See `rateRisk`: that of an annotation, and of a restart. */
 const [noRisk, lowRisk] = [0.05, 0.1];
 
 /** @param triggers The changes of the workload and those that have displaced its Pods, in their order. */
@@ -40,7 +40,7 @@ export function assignRoles(
   const inRole = (role: Role, change: Change | undefined) => (change ? [{ change, role, problem, place: 0 }] : []);
   if (!first || first.evidence === 'nearby') {
     const before = suspects.filter(
-      ({ change }) => riskOf(change) > lowRisk || areWithin(change.moment, problem.start, maxStuckDelay),
+      ({ change }) => rateRisk(change) > lowRisk || areWithin(change.moment, problem.start, maxStuckDelay),
     );
     return [
       ...before.map(({ change }, place): Relation => ({ change, role: 'before', problem, place })),
@@ -102,7 +102,7 @@ function findTrigger(
   return triggers.findLast(
     each =>
       each !== cause &&
-      riskOf(each) > noRisk &&
+      rateRisk(each) > noRisk &&
       canPrecede(cause.moment, each.moment) &&
       canPrecede(each.moment, asked) &&
       !isTooEarly(each),

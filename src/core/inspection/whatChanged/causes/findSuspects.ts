@@ -9,7 +9,7 @@ import { groupBy } from '../../../base/collections';
 import type { FieldChange } from '../../../kubernetes/diff/lineChanges';
 import { type Change, canPrecede, inOrder, type Moment, undoes } from '../change';
 import { type EvidenceClass, evidenceClasses, type PathStep } from '../changeTimeline';
-import { isOnlyMetadata, riskOf } from '../concern';
+import { isOnlyMetadata, rateRisk } from '../concern';
 import type { Dependent } from '../dependencies';
 import type { TimelineFacts } from '../timelineFacts';
 import { type CauseRow, selectRows } from './causeTable';
@@ -55,7 +55,7 @@ const [maxDepth, maxSources] = [3, 5];
 const maxNearby = 15 * minute;
 /** Without a probe, a Pod is ready until it crashes. */
 const maxEarlyCrash = minute / 2;
-/** See `riskOf`. */
+/** See `rateRisk`. */
 const minorRisk = 0.2;
 
 export const rankEvidence = ({ evidence }: Pick<Suspect, 'evidence'>) => evidenceClasses.indexOf(evidence);
@@ -147,7 +147,7 @@ export function isRoutine({ change }: Suspect): boolean {
  * come fewer doubts, what is no routine, the riskier, and the closer.
  */
 function keepBest(suspects: readonly Suspect[]): readonly Suspect[] {
-  const risks = new Map(suspects.map(({ change }) => [change, riskOf(change)]));
+  const risks = new Map(suspects.map(({ change }) => [change, rateRisk(change)]));
   const sorted = suspects.toSorted(
     (a, b) =>
       rankEvidence(a) - rankEvidence(b) ||
@@ -224,7 +224,7 @@ function judgeChange(
         hasWorked(findings, change, problem) &&
         'worked',
       isOld(change, problem) && 'old',
-      !isNamed && change.cause.action === 'changed' && !change.origin && riskOf(change) === minorRisk && 'minor',
+      !isNamed && change.cause.action === 'changed' && !change.origin && rateRisk(change) === minorRisk && 'minor',
     ] as const
   ).flatMap(each => each || []);
   const evidence = order === 'after' ? 'related' : (evidenceClasses[rankEvidence(row) + doubts.length] ?? 'nearby');
@@ -245,7 +245,7 @@ function supersedes(later: Change, earlier: Change): boolean {
       later.cause.object?.kind !== 'ServiceAccount'
     );
   }
-  return undoes(later, earlier) || (earlier.cause.action === 'created' && riskOf(later) > minorRisk);
+  return undoes(later, earlier) || (earlier.cause.action === 'created' && rateRisk(later) > minorRisk);
 }
 
 function hasWorked(findings: Findings, change: Change, problem: Dependent): boolean {

@@ -21,7 +21,7 @@ export async function followFile(store: SnapshotStore, path: string, follower: F
   const opened = await stat(path);
   let isLooking = false;
   const look = async (): Promise<void> => {
-    const change = await changeOf(store, path, opened);
+    const change = await prepareChange(store, path, opened);
     if (change) {
       clearInterval(timer);
       follower.changed(change);
@@ -47,7 +47,7 @@ export async function followFile(store: SnapshotStore, path: string, follower: F
   return toDisposable(() => clearInterval(timer));
 }
 
-async function changeOf(
+async function prepareChange(
   store: SnapshotStore,
   path: string,
   opened: { readonly ino: number; readonly dev: number },
