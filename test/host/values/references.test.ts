@@ -96,7 +96,7 @@ describe('references', function () {
     const owner = await hover(document, /ownerReferences/);
     assert.match(owner, /\*\*ReplicaSet\*\* web/);
     assert.match(owner, /\/registry\/replicasets\/shop\/web-/);
-    assert.match(owner, /Exists · Created .*ago/);
+    assert.match(owner, /Exists · Status\\: 3\/3 · Created .*ago/);
     assert.match(owner, /Controlled by Deployment\/web/);
     assert.doesNotMatch(await hover(document, /containers:/), /Exists|does not exist/);
   });
