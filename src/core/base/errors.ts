@@ -5,6 +5,7 @@
 
 import type { ContextFact, FactsByCode, FactTypes } from './errorFacts';
 
+/** What has failed, as `area.reason` or `cancelled`. `errorFacts.ts` lists the facts of the codes. */
 export type ErrorCode =
   // Connections to members
   | 'connection.refused'
@@ -135,6 +136,7 @@ export class EtcdscopeError<Code extends ErrorCode = ErrorCode> extends Error {
   }
 }
 
+/** Returns true for an {@link EtcdscopeError}, even if it comes from a different bundle. */
 export function isEtcdscopeError(error: unknown): error is EtcdscopeError {
   return error instanceof Error && (error as Partial<EtcdscopeError>).isEtcdscopeError === true;
 }
@@ -168,6 +170,7 @@ export function describeError(error: unknown): string {
   return error.cause === undefined ? error.message : `${error.message}, caused by ${describeError(error.cause)}`;
 }
 
+/** Returns true for an {@link EtcdscopeError} with one of these codes. */
 export function hasCode(error: unknown, ...codes: readonly ErrorCode[]): error is EtcdscopeError {
   return isEtcdscopeError(error) && codes.includes(error.code);
 }

@@ -10,6 +10,7 @@ export interface KeyRange {
   readonly rangeEnd?: Uint8Array;
 }
 
+/** A key with its value at one revision (etcd-io/etcd, api/mvccpb/kv.proto). */
 export interface KeyValue {
   readonly key: Uint8Array;
   /** Empty if only keys were requested. */
@@ -26,6 +27,7 @@ export interface KeyValue {
   readonly isLikely?: true;
 }
 
+/** A read of one key or a range, modeled on that of etcd (etcd-io/etcd, api/etcdserverpb/rpc.proto). */
 export interface RangeRequest extends KeyRange {
   /** The maximum number of keys to return; 0 or absent for all. The count is always that of the whole range. */
   readonly limit?: number;
@@ -54,6 +56,7 @@ export interface RangeRequest extends KeyRange {
   readonly sharesMemory?: boolean;
 }
 
+/** The response to a {@link RangeRequest}. */
 export interface RangeResult {
   /** In key order. */
   readonly keyValues: readonly KeyValue[];
@@ -67,6 +70,7 @@ export interface RangeResult {
   readonly memory?: Uint8Array | undefined;
 }
 
+/** The options of a call that can be cancelled. */
 export interface CallOptions {
   readonly signal?: AbortSignal;
 }

@@ -29,6 +29,7 @@ export function pause(milliseconds: number, signal: AbortSignal | undefined): Pr
   });
 }
 
+/** The options of a call to one member, which always has a timeout. */
 export interface MemberCallOptions extends CallOptions {
   /** The time limit for the whole call, including the connection setup. After it, `call.timeout` is thrown. */
   readonly timeoutMilliseconds: number;

@@ -8,6 +8,7 @@ import { authStatusMethod } from './members/memberMessages';
 import { namesMethod, roleGetMethod, rootRole, userGetMethod } from './userPermissions';
 import { BinaryWriter, type Method, writeBytes, writeFlag, writeMessage, writeNumber, writeText } from './wire';
 
+/** The users and roles of a cluster, and whether authentication is enabled. */
 export interface Access {
   readonly isEnabled: boolean;
   /** The user of the connection: the configured one, otherwise the name in the client certificate. */

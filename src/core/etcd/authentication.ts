@@ -1,6 +1,7 @@
 import { hasCode, throwUnless } from '../base/errors';
 import { withSignal } from './abort';
 
+/** The name and password of an etcd user. */
 export interface Credentials {
   readonly username: string;
   readonly password: string;

@@ -13,6 +13,7 @@ import {
   writeText,
 } from './wire';
 
+/** What a member reports about itself (`StatusResponse` in rpc.proto). */
 export interface MemberStatus {
   readonly header: ResponseHeader;
   /** The version of the server, for example 3.5.30. */
@@ -37,12 +38,14 @@ export interface MemberStatus {
   readonly downgrade?: DowngradeInfo;
 }
 
+/** The state of a downgrade of the cluster (`DowngradeInfo` in rpc.proto). */
 export interface DowngradeInfo {
   readonly isEnabled: boolean;
   /** For example 3.5.0; empty for none. */
   readonly targetVersion: string;
 }
 
+/** An entry of the member list (`Member` in rpc.proto). */
 export interface ClusterMember {
   readonly id: bigint;
   /** Empty until the member has started for the first time. */
@@ -52,6 +55,7 @@ export interface ClusterMember {
   readonly isLearner: boolean;
 }
 
+/** The member list (`MemberListResponse` in rpc.proto). */
 export interface Members {
   readonly header: ResponseHeader;
   readonly members: readonly ClusterMember[];

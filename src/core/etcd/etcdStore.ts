@@ -66,11 +66,13 @@ export interface ExpectedState extends Pick<GuardedWrite, 'expectedValue'> {
   readonly expectedModRevision?: bigint;
 }
 
+/** The state that a key must have to be written, and its lease. */
 export interface PutOptions extends CallOptions, ExpectedState {
   /** Attaches the key to this lease, 0n for none. If omitted, the key keeps its current lease. */
   readonly lease?: bigint;
 }
 
+/** The result of a successful write of one key. */
 export interface PutResult {
   /** The new mod revision of the key. */
   readonly revision: bigint;
@@ -78,8 +80,10 @@ export interface PutResult {
   readonly isNew: boolean;
 }
 
+/** The state that a key must have to be deleted. */
 export interface DeleteOptions extends CallOptions, ExpectedState {}
 
+/** The condition for deleting a range, and its expected size. */
 export interface DeleteRangeOptions extends CallOptions {
   /**
    * Delete only if no key of the range was created or modified after this revision: that of the response on which the
@@ -90,12 +94,14 @@ export interface DeleteRangeOptions extends CallOptions {
   readonly count?: number;
 }
 
+/** The number of deleted keys, and the revision of the deletion. */
 export interface DeleteResult {
   readonly deleted: number;
   /** The keys are deleted at this revision, and can be read at the one before. */
   readonly revision: bigint;
 }
 
+/** Selects the member for {@link EtcdStore.status}. */
 export interface StatusOptions extends CallOptions {
   /** One of the store's {@link EtcdStore.endpoints}. Defaults to any member. */
   readonly endpoint?: string;

@@ -17,6 +17,7 @@ import { readSystemAuthorities } from './systemAuthorities';
 import { checkTlsMaterial, type TlsOptions } from './tlsMaterial';
 import type { Transport } from './transport';
 
+/** How {@link openEtcd} reaches a cluster and authenticates. */
 export interface EtcdOptions extends CallOptions {
   /** One or more members of one cluster, as `http(s)://host:port`. */
   readonly endpoints: readonly string[];

@@ -2,6 +2,7 @@
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { EtcdscopeError } from '../base/errors';
 
+/** The certificates and the key of a TLS connection: their contents, not file paths. */
 export interface TlsOptions {
   /** The certificates of the trusted authorities, in PEM format. Defaults to those of the system. */
   readonly ca?: Uint8Array | string;

@@ -8,6 +8,7 @@ import { EtcdscopeError } from '../base/errors';
 import type { KeyPermission } from '../keyspace/readableKeyspace';
 import { decoderOf, encoded, field, listField, type Method, readBytesToKeep, writeText } from './wire';
 
+/** The keys that a user can read and write through its roles. */
 export interface UserPermissions {
   readonly user: string;
   /** True for role `root`: etcd then checks no permissions. */

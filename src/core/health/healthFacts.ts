@@ -53,6 +53,7 @@ export interface HashFacts {
   readonly compactRevision: bigint;
 }
 
+/** What is known about one member, from the member list and from its own responses. */
 export interface MemberFacts {
   /** 0n if the member list is unknown and the user has no permission to read the id of the member that answered. */
   readonly id: bigint;

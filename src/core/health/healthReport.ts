@@ -279,6 +279,7 @@ export type HealthCheck = { readonly [Id in CheckId]: CheckOf<Id> }[CheckId];
 /** The two questions of a health check: whether the cluster works, and what is wrong with its security and its versions. */
 export type HealthArea = 'operation' | 'security';
 
+/** The result of `evaluateHealth`: each check, and the verdicts that follow from them. */
 export interface HealthReport {
   /** The worst status of all checks; `unknown` if there is no problem, but `notChecked` is not empty. */
   readonly verdict: CheckStatus;

@@ -52,6 +52,7 @@ export const defaultThresholds = {
 } as const satisfies Readonly<Record<string, Limit>>;
 
 export type ThresholdName = keyof typeof defaultThresholds;
+/** The warning and critical limits of the health checks. Each limit has its own unit. */
 export type HealthThresholds = Readonly<Record<ThresholdName, Limit>>;
 /** The parts of a limit that settings can change: the numbers, not their meaning. */
 export type ThresholdChanges = {

@@ -41,6 +41,7 @@ export interface InspectOptions extends ReadOptions {
   readonly collectors: readonly Collector[];
 }
 
+/** How much of the keyspace {@link inspect} has read, and at which revision. */
 export interface Inspection {
   readonly revision: bigint;
   /** The number of keys that were read. */

@@ -42,6 +42,7 @@ export interface KeySample {
 /**
  * Returns the first `most` keys that begin with `prefix`, and the number of all such keys. Both come from one response at
  * one revision, so that they are consistent in a confirmation.
+ * @throws EtcdscopeError whatever the reader throws, including `revision.compacted`.
  */
 export async function sampleKeys(
   reader: KeyspaceReader,

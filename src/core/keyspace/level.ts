@@ -6,6 +6,7 @@ import { type Delimiters, delimitersFrom, nextDelimiter } from './delimiters';
 import { keyText } from './keyText';
 import { type CountedSpan, reaches, type Span } from './partition';
 
+/** A key or a directory directly below a prefix. */
 export interface LevelChild {
   /** The segment as display text, see `keyText`. Empty for a key that equals the prefix, and for an empty segment. */
   readonly name: string;

@@ -12,6 +12,7 @@ import {
 } from './level';
 import { findParts, type LevelHints, resolveParts } from './resolveParts';
 
+/** How {@link listLevel} splits keys, and which page it returns. */
 export interface ListLevelOptions extends CallOptions, LevelHints {
   /** The delimiter of segments. Defaults to `/`. In a string, spaces separate several. If empty, all keys are listed flat. */
   readonly delimiter?: Uint8Array | string;
@@ -25,6 +26,7 @@ export interface ListLevelOptions extends CallOptions, LevelHints {
   readonly revision?: bigint;
 }
 
+/** One page of the children of a prefix. */
 export interface LevelPage {
   /** In key order. */
   readonly children: readonly LevelChild[];

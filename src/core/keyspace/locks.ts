@@ -16,6 +16,7 @@ export interface Lock {
   readonly keys: readonly KeyValue[];
 }
 
+/** The result of {@link findLocks}. */
 export interface Locks {
   /** In key order. */
   readonly locks: readonly Lock[];

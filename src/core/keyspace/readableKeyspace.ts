@@ -20,6 +20,7 @@ export interface PermittingReader extends KeyspaceReader {
   permissions(options?: CallOptions): Promise<Permissions | undefined>;
 }
 
+/** The access that a role grants to a key or a range (etcd-io/etcd, api/authpb/auth.proto). */
 export interface KeyPermission extends KeyRange {
   readonly canRead: boolean;
   readonly canWrite: boolean;

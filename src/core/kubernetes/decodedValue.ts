@@ -27,6 +27,7 @@ export type ValueFormat =
   | 'text'
   | 'binary';
 
+/** A stored value with its detected format, and the content that could be decoded. */
 export interface DecodedValue {
   readonly format: ValueFormat;
   /** Set for Kubernetes objects in any format. */

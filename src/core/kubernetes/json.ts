@@ -1,10 +1,12 @@
 /** A JSON value. Whole numbers that a double would round are exact. */
 export type JsonValue = null | boolean | number | bigint | string | readonly JsonValue[] | JsonObject;
 
+/** A JSON object. It can contain bigint values, which `JSON.stringify` rejects. */
 export interface JsonObject {
   readonly [name: string]: JsonValue;
 }
 
+/** Returns true for an object that is neither null nor an array. */
 export function isJsonObject(value: JsonValue | undefined): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

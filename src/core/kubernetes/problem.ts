@@ -32,6 +32,7 @@ export const corruptions: ReadonlySet<ProblemCode> = new Set<ProblemCode>([
   'badEnvelope',
 ]);
 
+/** Why a value could not be decoded completely, and at which position. */
 export interface Problem {
   readonly code: ProblemCode;
   /** In bytes from the beginning of the value. */

@@ -27,6 +27,7 @@ export type ObjectClass =
   | 'customResource'
   | 'other';
 
+/** The Kubernetes object or directory that a key names. */
 export interface RegistryKey {
   /** The plural that kubectl uses: `nodes` for keys under `minions`. */
   readonly resource: string;

@@ -29,6 +29,7 @@ export type PlanStep =
   | { readonly kind: 'removeMember'; readonly member: bigint }
   | { readonly kind: 'updateMember'; readonly member: bigint; readonly peerUrls: readonly string[] };
 
+/** A member as a plan expects to find it. */
 export interface PlanMember {
   readonly id: bigint;
   readonly name: string;
@@ -40,6 +41,7 @@ export interface PlanMember {
   readonly isAbsent?: boolean;
 }
 
+/** The steps of a guided operation in order, with the cluster for which they were planned. */
 export interface Plan {
   readonly clusterId: bigint;
   /** The members of the cluster. If one is added or removed, the plan is outdated. */

@@ -7,6 +7,7 @@ import { spaceConcern } from '../health/spaceConcern';
 import { defaultThresholds } from '../health/thresholds';
 import { type Plan, type PlanMember, type PlanStep, roomyQuotaUse } from './plan';
 
+/** How far {@link planFreeSpace} compacts, and which quota it assumes. */
 export interface FreeSpaceOptions {
   /**
    * The revisions before this one are removed; 0n removes none. Defaults to the current revision, unless the cluster was
@@ -60,6 +61,7 @@ export interface PlanObstacle {
   readonly member?: bigint;
 }
 
+/** A plan that frees database space, with a forecast of its effect. */
 export interface FreeSpacePlan extends Plan {
   /** What takes the largest part of the largest database. */
   readonly cause: SpaceCause;

@@ -35,6 +35,7 @@ export interface MemberObstacle {
   readonly member?: bigint;
 }
 
+/** A plan that changes the membership of a cluster. */
 export interface MemberPlan extends Plan {
   readonly change: MemberChange;
   /** True if the members run on the nodes of the Kubernetes cluster that they serve, so that `kubeadm` can manage them. */

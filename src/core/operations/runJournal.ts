@@ -9,6 +9,7 @@ import { EtcdscopeError, hasCode } from '../base/errors';
 import { count, record, text } from '../base/shape';
 import { readContent, sharedFolder, writeContent } from '../base/workNotes';
 
+/** The progress of a guided operation. `steps` is the number of all its steps. */
 export interface JournalEntry {
   /** Milliseconds since 1970. */
   readonly startedAt: number;
@@ -89,7 +90,7 @@ export class RunJournal {
   }
 }
 
-/** Returns where the last run on a cluster ended, if its process ended in the middle. */
+/** Returns where the last run on a cluster ended, if its process ended in the middle. Never throws: an unreadable journal counts as none. */
 export async function interruptedRun(
   clusterId: bigint,
   folder = sharedFolder('operations'),

@@ -8,6 +8,7 @@ import { membersAfter, type Plan, type PlanMember, type PlanStep } from './plan'
 import { RunJournal } from './runJournal';
 import { compact, endpointOf, runStep, soon, spaceIn } from './runStep';
 
+/** How the caller of {@link runPlan} confirms, follows and cancels a run. */
 export interface RunPlanOptions {
   /** Called once, after the first check and before the first change. The plan is cancelled if it resolves with false. */
   readonly confirm?: (plan: Plan) => boolean | Promise<boolean>;
@@ -21,6 +22,7 @@ export interface RunPlanOptions {
   readonly patienceMilliseconds?: number;
 }
 
+/** The progress of one step, for {@link RunPlanOptions.onEvent}. */
 export interface PlanEvent {
   /** The index of the step in the plan. */
   readonly index: number;
@@ -29,6 +31,7 @@ export interface PlanEvent {
   readonly report: StepReport;
 }
 
+/** The state or result of a step that has begun. */
 export interface StepReport {
   readonly step: PlanStep;
   /**
@@ -38,9 +41,11 @@ export interface StepReport {
   readonly outcome?: 'done' | 'fulfilled' | 'failed' | 'unknown';
   /** Milliseconds since 1970. */
   readonly startedAt: number;
+  /** Milliseconds since 1970. */
   readonly endedAt?: number;
   /** The size of the member's database in bytes; only for a defragmentation. */
   readonly sizeBefore?: number;
+  /** In bytes. */
   readonly sizeAfter?: number;
   /** The milliseconds of the step in which it waited for the member to finish sending a snapshot. */
   readonly snapshotWait?: number;
@@ -52,6 +57,7 @@ export interface StepReport {
   readonly waitingFor?: Surprise;
 }
 
+/** The result of {@link runPlan}, even if the run ended early. */
 export interface PlanReport {
   /** `stopped`: something was not as expected. Nothing was changed after that, and stopping there is safe. */
   readonly outcome: 'done' | 'stopped' | 'cancelled';
@@ -60,6 +66,7 @@ export interface PlanReport {
   readonly members: readonly PlanMember[];
   /** Milliseconds since 1970. */
   readonly startedAt: number;
+  /** Milliseconds since 1970. */
   readonly endedAt: number;
   /** Of the steps that began. */
   readonly steps: readonly StepReport[];

@@ -15,6 +15,7 @@ import { describeSnapshot, digestBytes, type SnapshotStatus, snapshotStatus } fr
 import { beginSnapshot } from './runningSnapshots';
 import { snapshotSources } from './snapshotSources';
 
+/** Which member {@link saveSnapshot} reads from, and how it handles the file. */
 export interface SaveSnapshotOptions {
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: SaveProgress) => void;
@@ -31,13 +32,16 @@ export interface SaveSnapshotOptions {
   readonly silentMilliseconds?: number;
 }
 
+/** The progress of the current step of {@link saveSnapshot}. */
 export interface SaveProgress {
   readonly step: 'receive' | 'check' | 'compress';
   /** Bytes of the uncompressed snapshot. */
   readonly done: number;
+  /** In bytes. */
   readonly total: number;
 }
 
+/** A snapshot file that was saved and verified. */
 export interface SavedSnapshot {
   readonly path: string;
   /** The size of the file in bytes. */

@@ -16,6 +16,7 @@ import { registryPrefixes } from '../kubernetes/registryPath';
 import { fileWrites } from './fileWrites';
 import type { KeyIndex } from './keyIndex/keyIndex';
 
+/** A put or a deletion in the history of a file. */
 export interface SnapshotEvent {
   readonly type: 'put' | 'delete';
   readonly key: Uint8Array;
@@ -26,6 +27,7 @@ export interface SnapshotEvent {
   readonly isLikely?: boolean;
 }
 
+/** Where to start reading the events of a file. */
 export interface EventOptions extends CallOptions {
   /** The first revision to include; by default the oldest readable one. */
   readonly startRevision?: bigint;

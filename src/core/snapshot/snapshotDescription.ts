@@ -22,6 +22,7 @@ export interface SnapshotStatus {
   readonly version: string;
 }
 
+/** A bbolt bucket, with the number of its entries. */
 export interface SnapshotBucket {
   readonly name: string;
   readonly entries: number;
@@ -29,6 +30,7 @@ export interface SnapshotBucket {
   readonly bytes: number;
 }
 
+/** The metadata, bbolt layout and integrity of a snapshot. `pages` and `freePages` are numbers of pages. */
 export interface SnapshotDescription extends SnapshotFacts, DigestCheck {
   /** If the file is corrupted, covers only the readable parts. */
   readonly status: SnapshotStatus;

@@ -37,6 +37,7 @@ export interface AppliedChange {
   readonly lacksOwner?: boolean;
 }
 
+/** The result of {@link applyChanges}, for the whole plan and for each change. */
 export interface ChangeReport {
   /** `stopped`: an error has ended it. The changes before are done, those after it `notReached`. */
   readonly outcome: 'done' | 'stopped' | 'cancelled';

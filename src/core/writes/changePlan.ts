@@ -31,6 +31,7 @@ export interface PlannedChange {
 /** Returns a planned change as it applies to a newer state of its key; undefined if that state is a conflict. */
 export type Rebase = (change: PlannedChange, current: KeyValue) => Promise<PlannedChange | undefined>;
 
+/** The changes that `applyChanges` writes, and how it can group them into transactions. */
 export interface ChangePlan {
   /** Each key at most once. */
   readonly changes: readonly PlannedChange[];

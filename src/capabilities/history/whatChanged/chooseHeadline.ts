@@ -66,7 +66,7 @@ function findAlarmingLine(
 function findWorstProblem({ problems, lines, focus, writer }: AskedTimeline, isUnhealthy: boolean): Headline['worst'] {
   // An object is unhealthy because of what continues, even if what has ended was worse.
   const current = problems.filter(({ isOver }) => !(isOver && isUnhealthy && focus !== undefined));
-  // Above the changes of one writer, the problem of a different one would accuse the wrong person.
+  // Above the changes of one writer, a problem caused by a different writer would accuse the wrong person.
   const own = current.filter(problem => writer === undefined || findCause(lines, problem));
   // Of equal problems, the headline takes that of the first line.
   const equals = own.filter(each => (['symptom', 'isOver', 'pods'] as const).every(by => each[by] === own[0]?.[by]));

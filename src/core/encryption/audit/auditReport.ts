@@ -268,6 +268,7 @@ export interface AuditVerdict {
   readonly severity: 'ok' | 'warning' | 'critical';
 }
 
+/** The result of `auditEncryption`. `total`, `plaintext`, `stale` and `unreadable` are numbers of objects. */
 export interface AuditReport {
   /** The revision at which the values were read. */
   readonly revision: bigint;

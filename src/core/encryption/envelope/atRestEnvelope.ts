@@ -12,6 +12,7 @@ export interface EncryptedObject {
   readonly annotations: ReadonlyMap<string, Uint8Array>;
 }
 
+/** The layout of an encrypted value. Positions are in bytes from the beginning of the value. */
 export interface AtRestEnvelope extends AtRestNames {
   /** The position after the names. */
   readonly bodyStart: number;

@@ -13,6 +13,7 @@ import {
   writeText,
 } from '../wire';
 
+/** What a plugin reports about itself (`StatusResponse` in api.proto). */
 export interface KmsStatus {
   /** The version of the plugin's API, for example v2. */
   readonly version: string;
@@ -22,6 +23,7 @@ export interface KmsStatus {
   readonly keyId: string;
 }
 
+/** What a plugin returns when it encrypts, and requires to decrypt (`EncryptResponse` in api.proto). */
 export interface KmsCiphertext {
   readonly ciphertext: Uint8Array;
   /** The plugin's id of the key that it encrypted with. */

@@ -12,6 +12,7 @@ import { withSignal } from '../abort';
 import type { Method } from '../wire';
 import { type KmsCiphertext, type KmsStatus, kmsDecryptMethod, kmsEncryptMethod, kmsStatusMethod } from './kmsMessages';
 
+/** How to reach the plugin of a `kms` provider. */
 export interface KmsPluginOptions {
   /** The name of the provider, as in the values that it encrypted. */
   readonly name: string;

@@ -9,6 +9,7 @@ import type { TlsMaterial } from '../tlsMaterial';
 import { identityCheckOf, nameToAskFor, requestAddressOf, type Target } from '../transport';
 import { type CertificateDetails, httpProblem, serverCertificate } from './handshake';
 
+/** The HTTP response of a member, with its timing and the server certificate. */
 export interface HttpAnswer {
   readonly status: number;
   readonly body: Buffer;
@@ -16,6 +17,7 @@ export interface HttpAnswer {
   readonly date?: number;
   /** The local time in milliseconds since 1970, before the request was sent and after the response headers were received. */
   readonly sentAt: number;
+  /** Milliseconds since 1970. */
   readonly answeredAt: number;
   /** Absent without TLS. */
   readonly certificate?: CertificateDetails;

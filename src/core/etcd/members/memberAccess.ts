@@ -34,6 +34,7 @@ import {
 import { RoundTrips } from './roundTrips';
 import { type SnapshotChunk, type SnapshotStreamOptions, streamSnapshot } from './snapshotStream';
 
+/** The options of an HTTP GET request to a member. */
 export interface HttpOptions extends MemberCallOptions {
   /** The maximum size of the body. Defaults to 4 MiB. */
   readonly maxBytes?: number;

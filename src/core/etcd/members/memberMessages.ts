@@ -3,12 +3,14 @@ import { emptyBytes } from '../../base/bytes';
 import { headerField, type ResponseHeader } from '../header';
 import { decoderOf, encoded, field, listField, type Method, readInt64, readUint64, writeInt64 } from '../wire';
 
+/** An active alarm of a member (`AlarmMember` in rpc.proto). */
 export interface MemberAlarm {
   readonly memberId: bigint;
   /** AlarmType: 1 NOSPACE, 2 CORRUPT; newer versions can add others. */
   readonly type: number;
 }
 
+/** The hash of a member's keys and their history up to a revision (`HashKVResponse` in rpc.proto). */
 export interface KeyspaceHash {
   readonly header: ResponseHeader;
   /** A 32-bit CRC-32C. */
@@ -17,6 +19,7 @@ export interface KeyspaceHash {
   readonly compactRevision: bigint;
 }
 
+/** `AuthStatusResponse` in rpc.proto. `revision` is that of the users and roles, not of the keyspace. */
 export interface AuthenticationStatus {
   readonly isEnabled: boolean;
   readonly revision: bigint;

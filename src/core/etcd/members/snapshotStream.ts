@@ -5,6 +5,7 @@ import type { MemberChannel } from '../memberChannel';
 import { ServerStream } from '../serverStream';
 import { decoderOf, field, readUint64 } from '../wire';
 
+/** A part of a snapshot (etcd-io/etcd, api/etcdserverpb/rpc.proto, `SnapshotResponse`). */
 export interface SnapshotChunk {
   /** In memory that the consumer can free. */
   readonly bytes: Uint8Array;
@@ -12,6 +13,7 @@ export interface SnapshotChunk {
   readonly remaining: number;
 }
 
+/** When to stop waiting for a member that sends a snapshot. */
 export interface SnapshotStreamOptions extends CallOptions {
   /** The maximum time without any data while the consumer waits for it. */
   readonly silentMilliseconds: number;

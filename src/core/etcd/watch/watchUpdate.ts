@@ -37,8 +37,10 @@ export type WatchStateChange =
       readonly delayMilliseconds: number;
     };
 
+/** What a watch yields: an event of a key, or a change of the state of the watch. */
 export type WatchUpdate = WatchEvent | WatchStateChange;
 
+/** The keys to watch, the revision to start from, and what the events contain. */
 export interface WatchOptions extends KeyRange, CallOptions {
   /** The first revision to return. Defaults to the next revision. */
   readonly startRevision?: bigint;

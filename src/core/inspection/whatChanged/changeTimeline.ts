@@ -16,7 +16,7 @@ export interface TimelineOptions extends WriteSpan {
   readonly resource?: string | undefined;
   /** A part of the name of a field manager or a user. */
   readonly writer?: string | undefined;
-  /** The key of an object. Only its problem is explained, and only changes of what it depends on are listed. */
+  /** The key of an object. Only its problems are explained, and only changes of what it depends on are listed. */
   readonly focus?: Uint8Array | undefined;
   /**
    * The start of the span in milliseconds since 1970, if no revision is known for it. Without this and `since`, the span begins an hour
@@ -202,7 +202,7 @@ export interface PathStep {
 export const evidenceClasses = ['named', 'fitting', 'related', 'nearby'] as const;
 export type EvidenceClass = (typeof evidenceClasses)[number];
 
-/** What a change is to the problem of the timeline. All of these are inferred: etcd records no causes. */
+/** The role of a change in the problems of the timeline. All of these are inferred: etcd records no causes. */
 export type Role = 'likely' | 'possible' | 'trigger' | 'repair' | 'before';
 
 export type TimelineWrite = Pick<Write, 'key' | 'revision' | 'action'>;
@@ -227,7 +227,7 @@ export interface TimelineLine {
   readonly evidence?: EvidenceClass | undefined;
   readonly path?: readonly PathStep[] | undefined;
   readonly field?: FieldChange | undefined;
-  /** Set if `path` leads through a different problem, from which its own ones follow. */
+  /** Set if `path` leads through a different problem, from which its own problems follow. */
   readonly through?: TimelineProblem | undefined;
   /** The problems for which it has its role, the worst first. */
   readonly problems: readonly TimelineProblem[];
@@ -241,6 +241,7 @@ export interface TimelineLine {
 /** The kinds of writes that belong to no line. `unread` means that the source lacks a value that is needed to classify the write. */
 export type RoutineKind = 'leases' | 'events' | 'status' | 'bookkeeping' | 'unread';
 
+/** The problems and changes of a span of time. The `omitted` fields count those that are not listed. */
 export interface ChangeTimeline extends ReadWrites {
   /** What is or was unhealthy, the worst first. `isExplained` is true if a line is its likely or possible cause. */
   readonly problems: readonly (TimelineProblem & { readonly isExplained: boolean })[];

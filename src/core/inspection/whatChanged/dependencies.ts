@@ -58,7 +58,7 @@ const maxSearched = 256 * 1024;
 /** Adds a change to the facts. */
 type Addition = () => void | Promise<void>;
 
-/** Returns the problems with what they depend on, except those that turn out to be none. Adds missing and rewritten objects to the facts. */
+/** Returns the problems with what they depend on, except those that turn out to be harmless. Adds missing and rewritten objects to the facts. */
 export async function readDependencies(
   facts: TimelineFacts,
   objects: ObjectReader,

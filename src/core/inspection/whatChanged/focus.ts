@@ -137,7 +137,7 @@ export async function findWaiting(
     : {};
 }
 
-/** Returns a state that is no problem, but can be what somebody is waiting for. */
+/** Returns a state that is not a problem, but can be what somebody is waiting for. */
 function waitingState(object: JsonObject | undefined): Waiting['focusState'] {
   const count = (...path: string[]) => numberAt(object, ...path) ?? 0;
   switch (object?.kind) {

@@ -201,7 +201,7 @@ function ordered(
   return lines.sort((a, b) => b.score - a.score || b.change.number - a.change.number);
 }
 
-/** A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: no problem may point to them. */
+/** A new policy, a needed object and a change of a key outside of Kubernetes keep their own lines: they can matter even if no problem points to them. */
 function isMerged(first: Change, change: Change): boolean {
   const { action, object, neededBy, trafficRisk } = change.cause;
   if (action === 'changed') {

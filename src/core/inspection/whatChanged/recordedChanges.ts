@@ -186,7 +186,7 @@ function takeLeader(facts: TimelineFacts, place: Place, write: Write): void {
 
 const maxPending = 5000;
 
-/** Notes the problem in one object. Returns the latest time at which somebody may have changed it. */
+/** Records any problem of one object. Returns the latest time at which somebody may have changed it. */
 function takeState(
   facts: TimelineFacts,
   place: Place,

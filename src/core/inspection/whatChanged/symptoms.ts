@@ -39,7 +39,7 @@ const maxMessage = 1024;
 const [patience, controllerPatience] = [20_000, 10_000];
 /** The same symptom within this many milliseconds after its end is the same problem: a Pod that crashes is ready in between. */
 const maxRelief = 60_000;
-/** For how many milliseconds a Service that never had an endpoint is a problem. */
+/** How long a Service that never had an endpoint counts as unhealthy, in milliseconds. */
 const maxNewService = 3600_000;
 
 /**
@@ -287,7 +287,7 @@ export function addMessage({ messages }: ObjectProblem, message: string | undefi
   }
 }
 
-/** Adds the problem that only the end of the span shows: what has been pending for too long. */
+/** Adds the problems that only the end of the span shows: what has been pending for too long. */
 export async function settle(facts: TimelineFacts): Promise<void> {
   for (const problem of facts.problems.filter(({ symptom }) => symptom === 'contested')) {
     problem.end = areWithin(problem.end ?? {}, { time: facts.clock.now() }, maxRelief) ? undefined : problem.end;
@@ -368,7 +368,7 @@ export function observeLostPods(
 /** The minimum pause of a node's Lease that is reported, in milliseconds. By default, a kubelet renews its Lease every ten seconds. */
 const minSilence = 5000;
 
-/** A node that fails is a change: it explains the problem of its Pods, and nothing in etcd explains it. */
+/** A node that fails is a change: it explains the problems of its Pods, and nothing in etcd explains it. */
 function observeNode(facts: TimelineFacts, subject: Subject, place: Place, write: Write, value: Uint8Array): boolean {
   const id = idOf(place.registry, { ...place, kind: 'Node' });
   const failure = subject.changes?.find(({ cause }) => cause.action === 'failed');
@@ -393,7 +393,7 @@ function observeNode(facts: TimelineFacts, subject: Subject, place: Place, write
   const renewed = facts.leases.get(leaseId)?.renewals?.last;
   const [time, last] = [timeAt(condition, 'lastTransitionTime'), renewed && renewalTime(renewed)];
   const pause = (time ?? facts.clock.now() ?? 0) - (last ?? Number.POSITIVE_INFINITY);
-  // `Unknown` means that the kubelet is silent. A kubelet that reports a problem itself sets `False`.
+  // `Unknown` means that the kubelet is silent. A kubelet that reports a failure itself sets `False`.
   const silence = textAt(condition, 'status') === 'Unknown' && pause >= minSilence ? pause : undefined;
   const change = facts.open(subject, write, 'failed Node', () => ({ action: 'failed', time, silence }), 'Node');
   addProblem(facts, subject, write, node, signOfCondition('notReady', condition), change.moment);

@@ -1,5 +1,5 @@
 /**
- * Explains a span of time in three steps. One pass over the writes collects the changes and the problem (`timelineFacts.ts`). Then the objects
+ * Explains a span of time in three steps. One pass over the writes collects the changes and the problems (`timelineFacts.ts`). Then the objects
  * around each problem are read (`dependencies.ts`), and a table of rules finds the changes among them that can explain it (`ranking.ts`).
  */
 
@@ -36,7 +36,7 @@ const [maxExplained, maxListed] = [100, 20];
 const maxLines = 10;
 
 /**
- * Returns what is or was unhealthy, and a few lines: each a change with its problem and what followed from it. The memory does not depend on the
+ * Returns what is or was unhealthy, and a few lines: each a change with its problems and what followed from it. The memory does not depend on the
  * number of writes.
  * @throws EtcdscopeError whatever the source and the audit log throw; `cancelled`.
  */
@@ -309,7 +309,7 @@ function countPods({ symptom, count, open, missing, end, state }: Dependent): nu
   if (state?.kind !== 'Pod' && symptom !== 'preempted') {
     return 0;
   }
-  // The number of a problem that continues reads as the current one.
+  // The count shown for a problem that continues reads as the current one.
   return end || symptom === 'preempted' || symptom === 'evicted' ? count : open;
 }
 

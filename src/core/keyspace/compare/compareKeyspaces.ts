@@ -6,6 +6,7 @@ import type { KeyspaceReader } from '../keyspaceReader';
 import { ComparedSide, KeySequence, ValueComparison } from './comparedSide';
 import { hasEqualRevisions, isContradiction, type KeyNumbers, NewestKeys } from './sharedHistory';
 
+/** The keys and revisions that {@link compareKeyspaces} compares. */
 export interface CompareOptions extends CallOptions {
   /** Compares only keys with this prefix. Defaults to all keys. */
   readonly prefix?: Uint8Array;
@@ -20,6 +21,7 @@ export interface CompareOptions extends CallOptions {
   readonly onProgress?: (progress: CompareProgress) => void;
 }
 
+/** The state of a comparison. `found` counts the keys that differ so far. */
 export interface CompareProgress {
   readonly leftRevision: bigint;
   readonly rightRevision: bigint;
@@ -296,6 +298,7 @@ function keyOf([left, right]: Pair): Uint8Array {
 /** How a key changed from the left side to the right one. */
 export type DifferenceKind = 'created' | 'changed' | 'deleted';
 
+/** A key that differs between two keyspaces, without its values. */
 export interface KeyDifference {
   readonly kind: DifferenceKind;
   readonly key: Uint8Array;

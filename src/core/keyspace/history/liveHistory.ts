@@ -29,6 +29,7 @@ export interface HistorySource extends KeyspaceReader {
   }): AsyncIterable<readonly HistoryUpdate[]>;
 }
 
+/** Limits on how much {@link liveHistory} reads. */
 export interface LiveHistoryOptions extends CallOptions {
   /** The maximum number of revisions of the key to return. Defaults to {@link maxRevisions}. */
   readonly most?: number;
@@ -231,6 +232,7 @@ export interface KeyRevision {
  */
 export type HistoryEnd = 'beginning' | 'compacted' | 'limit';
 
+/** The known revisions of one key. `end` says why no older ones are listed. */
 export interface KeyHistory {
   /** Oldest first, deletions included. */
   readonly revisions: readonly KeyRevision[];

@@ -36,6 +36,7 @@ export type ValueChange =
   /** The bytes differ, and there are no details: the values are not objects, are secret, or are too large to compare. */
   | { readonly what: 'bytes' };
 
+/** What one write changed in a value, and who wrote it. */
 export interface DescribedChange {
   readonly change: ValueChange;
   /** The kind of the object after the write, or before it if it was deleted. */
@@ -44,6 +45,7 @@ export interface DescribedChange {
   readonly origin?: WriteOrigin;
 }
 
+/** How much detail {@link describeChange} returns. */
 export interface DescribeOptions {
   /** Maximum number of changed fields to list, 20 by default. The others are only counted. */
   readonly most?: number;

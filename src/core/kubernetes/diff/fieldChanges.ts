@@ -21,6 +21,7 @@ import {
   newMatchingBudget,
 } from './lineChanges';
 
+/** The fields that differ between two states of an object. */
 export interface FieldChanges {
   /** The most informative fields first. */
   readonly fields: readonly FieldChange[];

@@ -51,6 +51,7 @@ export type WriteOrigin =
   /** The write recorded no manager, and the owner of the changed fields is unknown. */
   | { readonly kind: 'unknown'; readonly notBefore?: number };
 
+/** The value of a key before and after one write. */
 export interface WrittenValue {
   /** Absent if there was no value, or if it is no longer known. */
   readonly before?: DecodedValue | undefined;
@@ -135,6 +136,7 @@ export function managerOf(object: JsonObject, path: ChangePath): string | undefi
   return newest(fieldsEntries(object).filter(entry => ownsField(entry, path)))?.manager.name;
 }
 
+/** A client that wrote fields of an object, as named in `metadata.managedFields`. */
 export interface FieldManager {
   readonly name: string;
   /** Such as `status` or `scale`; absent for the object itself. */

@@ -4,6 +4,7 @@ import { startsOfLines } from '../../base/lines';
 import { pathText } from '../problem';
 import type { TextRange } from './textNode';
 
+/** Why an edited text cannot be encoded. */
 export type EditProblemCode =
   /** Invalid YAML or JSON, or YAML that no API server reads: tags, merge keys, keys that are not text. */
   | 'syntax'

@@ -30,6 +30,7 @@ import { entryOf, type MapNode, type TextNode, valueOfNode } from './textNode';
 
 const editableFormats = new Set<ValueFormat>(['kubernetes-protobuf', 'json', 'yaml', 'cbor']);
 
+/** How {@link encodeEdit} treats the identity and the managed fields of an object. */
 export interface EditOptions {
   /** True if the text was rendered without `metadata.managedFields`. If the edited text has none, the stored ones are kept. */
   readonly hideManagedFields?: boolean;

@@ -153,6 +153,7 @@ class YamlReader {
   }
 }
 
+/** The syntax of an edited text. */
 export type EditLanguage = 'yaml' | 'json';
 
 /**

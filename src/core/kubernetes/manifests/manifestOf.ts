@@ -36,6 +36,7 @@ export type OmissionReason =
   | 'deceptive'
   | 'compacted';
 
+/** The reason why a value has no manifest. */
 export interface Omission {
   readonly omitted: OmissionReason;
 }

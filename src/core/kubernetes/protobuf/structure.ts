@@ -6,10 +6,12 @@ import { textFromBytes } from '../../base/bytes';
 import { type Problem, ProblemError, problemOf } from '../problem';
 import { WireReader, wireType } from './wireReader';
 
+/** A protobuf field that was read without a schema. `text`, `message` and `bytes` are guessed from its content. */
 export type WireField = {
   readonly number: number;
   /** In bytes from the beginning of the value, starting with the field's tag. */
   readonly start: number;
+  /** In bytes from the beginning of the value, exclusive. */
   readonly end: number;
 } & (
   | { readonly wire: 'varint'; readonly value: number | bigint }

@@ -56,6 +56,7 @@ const width = 16;
 /** Default for {@link HexOptions.limit}, in bytes. */
 const defaultLimit = 64 * 1024;
 
+/** Limits the output of {@link renderHex}. */
 export interface HexOptions {
   /** Maximum number of bytes to show. The last line says how many are omitted. */
   readonly limit?: number;

@@ -8,6 +8,7 @@ import { explainPackedFields } from './packedNotes';
 import { renderHex, structureLines } from './renderStructure';
 import { beginDocument, takeIndentation, writeYaml } from './writeYaml';
 
+/** What to omit when a value is rendered as text. */
 export interface RenderOptions {
   /** Omits `metadata.managedFields`, which are longer than the rest of most objects. */
   readonly hideManagedFields?: boolean;

@@ -38,6 +38,7 @@ export type UpgradeObstacle =
   | { readonly id: 'flags'; readonly source: string; readonly flags: readonly RefusedFlag[] }
   | ({ readonly id: 'records'; readonly source: string } & RecordDifferences);
 
+/** The obstacles to an upgrade or downgrade of etcd, and what was checked to find them. */
 export interface EtcdUpgradeReport {
   /** The minor releases. */
   readonly from: string;

@@ -58,6 +58,7 @@ const addedFlags: Readonly<Record<string, string>> = {
     watch-progress-notify-interval=experimental-watch-progress-notify-interval`,
 };
 
+/** A configured flag that the target release does not accept. */
 export interface RefusedFlag {
   /** Without hyphens at its beginning. */
   readonly name: string;

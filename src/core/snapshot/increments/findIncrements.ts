@@ -11,6 +11,7 @@ const backupName = /^(Full|Incr)-(\d{8,18})-(\d{8,18})-\d{1,12}(?:\.\w+)*$/;
 /** A full backup a day, and an incremental one every five minutes, for a month. */
 const maxIncrements = 10_000;
 
+/** A chain of backup files of gardener/etcd-backup-restore. */
 export interface IncrementalBackup {
   /** The paths of the incremental backups, oldest first, without a missing one in between. */
   readonly increments: readonly string[];
@@ -27,7 +28,7 @@ interface Backup {
 
 /**
  * Finds the backups that lead to an incremental one, or to the last one in a folder. Returns undefined if there is none, but accepts any name
- * for a single file.
+ * for a single file. Throws no file errors: a path that cannot be listed is treated as a single file.
  */
 export async function findIncrements(path: string): Promise<IncrementalBackup | undefined> {
   const names = await readdir(fullPath(path)).catch(() => undefined);

@@ -7,6 +7,7 @@ import type { JobFile } from '../pages/fileReads';
 import { type Job, type JobInputs, type JobName, type JobResults, startJob } from './jobs';
 import { JobThread } from './snapshotWorker';
 
+/** The options of a long read of a file. */
 export interface JobOptions {
   /** Called periodically with the progress from 0 to 1. */
   readonly onProgress?: (share: number) => void;

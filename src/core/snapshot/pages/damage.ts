@@ -26,11 +26,13 @@ export type DamageReason =
   /** Neither reachable nor free, or both. */
   | 'lostPage';
 
+/** The id of a corrupted bbolt page, and what is wrong with it. */
 export interface DamagedPage {
   readonly page: number;
   readonly reason: DamageReason;
 }
 
+/** The corrupted pages that were found in a database file. */
 export interface DamageReport {
   /** The number of pages with unreadable content. */
   readonly unreadablePages: number;

@@ -10,6 +10,7 @@ import { revisionIn } from '../keyIndex/buildKeyIndex';
 import type { BucketEntry } from '../pages/buckets';
 import { protobufFields } from '../smallMessages';
 
+/** An entry of the `members` bucket. */
 export interface SnapshotMember {
   readonly id: bigint;
   readonly name?: string;
@@ -18,6 +19,7 @@ export interface SnapshotMember {
   readonly isLearner: boolean;
 }
 
+/** An entry of the `lease` bucket. */
 export interface SnapshotLease {
   readonly id: bigint;
   /** Seconds, as originally granted. */
@@ -26,12 +28,14 @@ export interface SnapshotLease {
   readonly remaining: bigint;
 }
 
+/** An entry of the `alarm` bucket. */
 export interface SnapshotAlarm {
   readonly memberId: bigint;
   /** NOSPACE, CORRUPT, or the number of an alarm from a newer release. */
   readonly alarm: string;
 }
 
+/** The state of the cluster that a database file records in addition to the keys. */
 export interface SnapshotFacts {
   readonly clusterVersion?: string;
   /** The target version of a downgrade in progress. */

@@ -10,6 +10,7 @@ import { maxCompared } from './replay';
 import type { ReplayedLog } from './replayLog';
 import { type DatedRevision, WriteAheadLog } from './writeAheadLog';
 
+/** Additional files that complete a write-ahead log. */
 export interface WriteAheadLogOptions extends Omit<JobOptions, 'isSequential'> {
   /** Snapshots, or `db` files of members, for what was written before the log begins. The `db` file beside the log is always used. */
   readonly databases?: readonly string[];

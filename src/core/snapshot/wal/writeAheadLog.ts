@@ -6,6 +6,7 @@ import { LoggedValues, type ValueFiles } from './loggedValues';
 import type { LogProblems, ReplayedLog } from './replayLog';
 import type { UnconfirmedWrites } from './unconfirmedWrites';
 
+/** A revision with its approximate time, see {@link LogReport.times}. */
 export interface DatedRevision {
   readonly revision: bigint;
   readonly time: Date;

@@ -57,7 +57,7 @@ export interface ReportKind<T> {
     readonly formats?: readonly DataFormat<T>[] | undefined;
   };
   /**
-   * Runs any other action that the report offers, except those of `pageAction`. `change` replaces what the tab shows; `row` is the
+   * Runs the actions that the report offers, except those for `run` and `exported`. `change` replaces what the tab shows; `row` is the
    * id of a row of its list. In a page of the kind `overview`, the pages that it opens appear in the same tab.
    */
   readonly act?: (action: string, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
