@@ -115,7 +115,7 @@ export class OpenedSources {
     }).catch(error => Promise.reject(isElsewhere(name) ? withPath(error, name === pipeName ? 'stdin' : name) : error));
     return this.own({
       ...opened,
-      configuration: this.known({ ...opened.configuration, id: `file-${++this.count}`, name }),
+      configuration: this.register({ ...opened.configuration, id: `file-${++this.count}`, name }),
     });
   }
 
@@ -146,7 +146,7 @@ export class OpenedSources {
     }
     let passphrase = process.env.ETCDSCOPE_KEY_PASSPHRASE;
     const open = async (wanted: ConnectionConfiguration) => {
-      const configuration = this.known(wanted);
+      const configuration = this.register(wanted);
       const opened = await openClusterSource(
         isReadOnly ? { ...configuration, readOnly: true } : configuration,
         { password, passphrase },
@@ -176,8 +176,11 @@ export class OpenedSources {
 
   /** Closes all sources, and deletes the files that were unpacked for them. */
   async close(): Promise<void> {
-    await Promise.all([...this.closers].map(close => close()));
-    await Promise.allSettled([...this.copies.values()].map(async copy => (await copy).remove()));
+    try {
+      await Promise.all([...this.closers].map(close => close()));
+    } finally {
+      await Promise.allSettled([...this.copies.values()].map(async copy => (await copy).remove()));
+    }
   }
 
   private own(source: Source & { close(): unknown }): OpenedSource {
@@ -186,7 +189,8 @@ export class OpenedSources {
     return { ...source, close };
   }
 
-  private known(given: ConnectionConfiguration): ConnectionConfiguration {
+  /** Adds the global options to a connection, and remembers it for the texts of errors. */
+  private register(given: ConnectionConfiguration): ConnectionConfiguration {
     const { encryptionConfiguration: file, metricsEndpoints } = this.options;
     const configuration =
       (file ?? metricsEndpoints) === undefined

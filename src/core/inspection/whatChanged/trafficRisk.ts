@@ -23,9 +23,9 @@ export async function markTrafficRisks(facts: TimelineFacts, objects: ObjectRead
     changes
       .filter(isChecked)
       .sort(inOrder)
-      .map(({ id, cause }) => [id, cause]),
+      .map(change => [change.id, change]),
   );
-  await mapAtOnce([...last.values()].slice(-maxChecked), objectsAtOnce, async cause => {
+  await mapAtOnce([...last.values()].sort(inOrder).slice(-maxChecked), objectsAtOnce, async ({ cause }) => {
     cause.trafficRisk = await findTrafficRisk(facts, objects, cause);
   });
 }

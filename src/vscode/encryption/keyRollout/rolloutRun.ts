@@ -5,7 +5,7 @@ import {
   type RolloutFile,
   runningServers,
 } from '../../../capabilities/encryption';
-import { isOutage } from '../../../core/base/errors';
+import { isOutage, throwIfAborted } from '../../../core/base/errors';
 import { fileVersion } from '../../../core/base/regularFile';
 import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
 import { currentKeyIds } from '../../../core/encryption/audit/pluginSample';
@@ -43,7 +43,7 @@ export class RolloutRun {
   /** Also runs after an error, which is often one of the file. */
   private filePoller: Poller | undefined;
   private isCounted = false;
-  /** That of the last write without the new key from an unknown API server. */
+  /** The revision of the last write without the new key from an unknown API server. */
   private earlierRevision = 0n;
 
   constructor(
@@ -95,6 +95,7 @@ export class RolloutRun {
         configuration,
         await findRegistries(store, { signal }),
       );
+      throwIfAborted(signal);
       this.prefixes = prefixes;
       this.hasOtherRegistries = !registries.isComplete;
       this.poller = new Poller({
