@@ -123,7 +123,7 @@ export async function describeWrite(
   context: RunContext,
   options: DescribeOptions = {},
 ): Promise<DescribedChange> {
-  const stored = describing(context)({ key, before, after }, etcdPrefixes, { most: maxFields, ...options });
+  const stored = describing(context)({ key, before, after }, etcdPrefixes, { max: maxFields, ...options });
   const [old, current] = await Promise.all(
     [before, after].map(value => (value && isEncryptedAtRest(value) ? context.decrypt?.({ key, value }) : undefined)),
   );

@@ -15,7 +15,7 @@ export function measureColumns({ head, rows }: ObjectTable): readonly number[] {
   return head.map((name, column) =>
     Math.min(
       maxPaddedLength,
-      rows.reduce((most, { cells }) => Math.max(most, cells[column]?.length ?? 0), name.length),
+      rows.reduce((max, { cells }) => Math.max(max, cells[column]?.length ?? 0), name.length),
     ),
   );
 }

@@ -23,7 +23,7 @@ export class BoundedMap<T> {
   private overflow: T | undefined;
 
   constructor(
-    private readonly most: number,
+    private readonly max: number,
     private readonly make: (name: string) => T,
     private readonly overflowName: string,
   ) {}
@@ -33,7 +33,7 @@ export class BoundedMap<T> {
     if (known !== undefined) {
       return known;
     }
-    if (this.entries.size < this.most) {
+    if (this.entries.size < this.max) {
       const made = this.make(name);
       this.entries.set(name, made);
       return made;

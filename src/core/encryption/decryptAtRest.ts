@@ -108,8 +108,12 @@ export function provenPlaintext(candidate: LocalCandidate, key: Uint8Array, valu
 }
 
 /** Decrypts with a key from the configuration, never through a plugin. */
-function openLocally({ kind, key, prefix }: LocalCandidate, etcdKey: Uint8Array, value: Uint8Array): OpenResult {
-  return localProviders[kind].open(key.secret(), value.subarray(prefix.length), etcdKey);
+function openLocally(
+  { kind, key: encryptionKey, prefix }: LocalCandidate,
+  key: Uint8Array,
+  value: Uint8Array,
+): OpenResult {
+  return localProviders[kind].open(encryptionKey.secret(), value.subarray(prefix.length), key);
 }
 
 function plainValue(value: Uint8Array, { writesPlain }: ResourceKeys): DecryptedValue {

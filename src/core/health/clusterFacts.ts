@@ -72,7 +72,7 @@ export async function hashMembers(members: readonly MemberStanding[], options: H
       ...each,
       revision: answers[index]?.value?.header.revision ?? each.revision,
     }));
-    const newest = asked.reduce((most, each) => (each.revision > most ? each.revision : most), 0n);
+    const newest = asked.reduce((max, each) => (each.revision > max ? each.revision : max), 0n);
     asked = asked.map((each, index) => (answers[index]?.value ? each : { ...each, revision: newest }));
   }
 }
@@ -197,7 +197,7 @@ export function compactionFacts(
 
 function newest(revisions: readonly bigint[]): bigint | undefined {
   return revisions.reduce<bigint | undefined>(
-    (most, revision) => (most === undefined || revision > most ? revision : most),
+    (max, revision) => (max === undefined || revision > max ? revision : max),
     undefined,
   );
 }

@@ -200,7 +200,7 @@ export interface CheckMeasures {
   /** Days until the connection's own certificate expires; negative after it has expired. */
   readonly clientCertificate: { readonly days: number };
   /** The minimum and maximum possible difference between two clocks, in milliseconds. */
-  readonly clockSkew: { readonly least: number; readonly most: number };
+  readonly clockSkew: { readonly least: number; readonly max: number };
   readonly authentication: { readonly isEnabled: boolean; readonly acceptsNoCertificate: boolean };
   readonly plainHttp: { readonly endpoints: readonly string[] };
   readonly secretsEncryption: KubernetesFacts['secrets'] & Pick<KubernetesFacts, 'hasEncrypted' | 'hasOtherRegistries'>;

@@ -40,18 +40,18 @@ export interface KeySample {
 }
 
 /**
- * Returns the first `most` keys that begin with `prefix`, and the number of all such keys. Both come from one response at
+ * Returns the first `max` keys that begin with `prefix`, and the number of all such keys. Both come from one response at
  * one revision, so that they are consistent in a confirmation.
  * @throws EtcdscopeError whatever the reader throws, including `revision.compacted`.
  */
 export async function sampleKeys(
   reader: KeyspaceReader,
   prefix: Uint8Array,
-  most: number,
+  max: number,
   options: ReadAtOptions & { readonly withValues?: boolean } = {},
 ): Promise<KeySample> {
   const { revision, signal, withValues = false } = options;
-  const limit = Math.max(1, Math.floor(most));
+  const limit = Math.max(1, Math.floor(max));
   const result = await reader.range({ ...prefixRange(prefix), limit, keysOnly: !withValues, revision }, { signal });
   return {
     keys: result.keyValues.map(({ key }) => key),

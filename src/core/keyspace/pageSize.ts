@@ -15,12 +15,12 @@ export class PageSize {
   private average = 0;
 
   /**
-   * @param most The maximum number of keys of a page, however small they are.
+   * @param max The maximum number of keys of a page, however small they are.
    * @param current The number of keys of the first page.
    * @param neighbor What was learned from a different range.
    */
   constructor(
-    readonly most = maxKeys,
+    readonly max = maxKeys,
     private current = firstLimit,
     private readonly neighbor = { limit: 0, average: 0 },
   ) {}
@@ -40,7 +40,7 @@ export class PageSize {
 
   /** Returns the size for a range that is read at the same time. It begins with a few keys, because its values can be much larger. */
   forOtherRange(): PageSize {
-    return new PageSize(this.most, Math.min(keysOfProbe, this.current), { limit: this.current, average: this.average });
+    return new PageSize(this.max, Math.min(keysOfProbe, this.current), { limit: this.current, average: this.average });
   }
 
   /** @param bytes The size of all values of a page. */
@@ -48,7 +48,7 @@ export class PageSize {
     const average = Math.max(1, bytes / Math.max(1, keys));
     this.average = Math.max(average, this.average === 0 ? average : (this.average + average) / 2);
     const wanted = Math.floor(pageBytes / this.average);
-    this.current = Math.max(1, Math.min(wanted, this.most, Math.max(this.neighbor.limit, this.current) * maxGrowth));
+    this.current = Math.max(1, Math.min(wanted, this.max, Math.max(this.neighbor.limit, this.current) * maxGrowth));
   }
 
   /**

@@ -101,17 +101,17 @@ async function readInParallel(context: ReadContext, reads: readonly CountedRead[
   ];
 }
 
-/** Resolves parts from the front until the first `most` items are children, or all items are. */
+/** Resolves parts from the front until the first `max` items are children, or all items are. */
 export async function resolveParts(
   context: ReadContext,
   level: Level,
   given: readonly Item[],
-  most: number,
+  max: number,
 ): Promise<readonly Item[]> {
   const limiter = new Limiter(maxCallsAtOnce);
   let items = given;
   for (;;) {
-    const steps = nextSteps(level, items, most);
+    const steps = nextSteps(level, items, max);
     if (steps.length === 0) {
       return items;
     }
@@ -145,18 +145,18 @@ export async function resolveParts(
   }
 }
 
-/** Returns steps for the parts that are expected to contain the first `most` children. */
-function nextSteps(level: Level, items: readonly Item[], most: number): Step[] {
+/** Returns steps for the parts that are expected to contain the first `max` children. */
+function nextSteps(level: Level, items: readonly Item[], max: number): Step[] {
   const steps: Step[] = [];
   const isAlmostDone = items.reduce((sum, item) => sum + (isPart(item) ? item.count : 0), 0) <= maxKeysOfLastRound;
   let expected = 0;
   for (const item of items) {
-    if (expected >= most) {
+    if (expected >= max) {
       break;
     }
     if (isPart(item)) {
       steps.push(
-        item.way === 'split' && !isAlmostDone ? splitStep(level, item) : readStep(level, item, most - expected),
+        item.way === 'split' && !isAlmostDone ? splitStep(level, item) : readStep(level, item, max - expected),
       );
       expected += item.expected;
     } else {

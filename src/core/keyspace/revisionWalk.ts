@@ -179,7 +179,7 @@ export class RevisionWalk {
   private async readOrCut(lane: Lane): Promise<void> {
     const { rest, size } = lane;
     const known = rest.behind ?? rest.first;
-    const isLong = known !== undefined && rest.count > maxPagesOfLane * (size.isKnown ? size.limit : size.most);
+    const isLong = known !== undefined && rest.count > maxPagesOfLane * (size.isKnown ? size.limit : size.max);
     if ((lane.stream || (isLong && this.canStream)) && (await this.readStream(lane))) {
       return;
     }
@@ -257,11 +257,11 @@ export class RevisionWalk {
 }
 
 /** Joins neighbors up to a number of keys, because each range costs a round trip. No key is between them. */
-function joined(rests: readonly Rest[], most: number): Rest[] {
+function joined(rests: readonly Rest[], max: number): Rest[] {
   const all: Rest[] = [];
   for (const rest of rests) {
     const last = all.at(-1);
-    if (last && last.count + rest.count <= most) {
+    if (last && last.count + rest.count <= max) {
       const probe =
         last.count < keysOfProbe && rest.probe ? { ...rest.probe, count: last.count + rest.probe.count } : last.probe;
       all[all.length - 1] = { key: last.key, probe, rangeEnd: rest.rangeEnd, count: last.count + rest.count };

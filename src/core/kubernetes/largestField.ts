@@ -22,9 +22,9 @@ export function largestField(object: JsonValue | undefined): LargestField | unde
       child,
       share: writeJson(child).length / whole,
     }));
-    const most = sizes.find(({ share }) => share > 0.5);
-    found = most ? { path: [...(found?.path ?? []), most.name], share: most.share } : found;
-    value = most?.child;
+    const max = sizes.find(({ share }) => share > 0.5);
+    found = max ? { path: [...(found?.path ?? []), max.name], share: max.share } : found;
+    value = max?.child;
   }
   return found;
 }

@@ -5,7 +5,7 @@ import { type NodeStep, type SnapshotNeeds, stepsOn } from './nodeStep';
 import { joinExisting } from './planRejoin';
 
 export interface Restore {
-  /** Those of the voting members, all with the same system. */
+  /** The nodes of the voting members, all with the same system. */
   readonly nodes: readonly [NodeSetup, ...NodeSetup[]];
   /** The nodes that can run an API server of this cluster. */
   readonly apiServers: readonly NodeSetup[];

@@ -48,7 +48,7 @@ export interface SavedSnapshot {
   readonly size: number;
   /** The SHA-256 digest of the database, in hexadecimal digits. */
   readonly digest: string;
-  /** That of the whole file, as `sha256sum` prints it. */
+  /** The SHA-256 of the whole file, as `sha256sum` prints it. */
   readonly checksum: string;
   readonly status: SnapshotStatus;
   /**

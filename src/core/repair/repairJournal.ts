@@ -86,7 +86,7 @@ export function findEarlierRepair(journals: ReadonlyMap<string, RepairJournal>):
   const isUnique = ({ host }: RepairJournal) => same.filter(([, each]) => each.host === host).length === 1;
   const hosts = new Map(same.filter(([, each]) => isUnique(each)).map(([given, { host }]) => [host, given]));
   const marks = same.flatMap(([, each]) => each.marks);
-  const finalStepsDone = marks.reduce((most, mark) => Math.max(most, Number(mark) || 0), 0);
+  const finalStepsDone = marks.reduce((max, mark) => Math.max(max, Number(mark) || 0), 0);
   const missing = [...listNodes(plan).keys()].filter(host => !hosts.has(host));
   return { plan, hosts, missing, finalStepsDone, state: judgeMarks(marks, finalStepsDone >= plan.final.length) };
 }

@@ -42,10 +42,10 @@ export interface PagesReport {
   /** The number of keys that were written. */
   readonly changed: number;
   readonly left: readonly LeftKeys[];
-  /** Those of the writes. With them, the keys are recognized again. */
+  /** The revisions of the writes. With them, the keys are recognized again. */
   readonly revisions: ReadonlySet<bigint>;
   readonly reason?: EtcdscopeError;
-  /** Those of the keys left as `unknown`. `settleChanges` finds out whether they were written. */
+  /** The changes of the keys left as `unknown`. `settleChanges` finds out whether they were written. */
   readonly unknown: readonly AppliedChange[];
 }
 

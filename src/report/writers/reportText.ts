@@ -155,7 +155,7 @@ class Page {
   private table({ head, rows, numbers = [] }: ReportTable): void {
     const all = [...(head ? [head] : []), ...rows];
     const widths = (all[0] ?? []).map((_, column) =>
-      all.reduce((most, row) => Math.max(most, terminalWidth(plain(row[column] ?? []))), 0),
+      all.reduce((max, row) => Math.max(max, terminalWidth(plain(row[column] ?? []))), 0),
     );
     const start = widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 2);
     if (start + Math.min(widths.at(-1) ?? 0, minLastColumn) > this.columns) {

@@ -339,13 +339,13 @@ export class ConnectionTree implements Disposable {
   }
 
   private trim(kept: LoadedLevel): void {
-    const most = this.options.maxRowsKept ?? maxRowsKept;
+    const max = this.options.maxRowsKept ?? maxRowsKept;
     let rows = 0;
     for (const level of this.levels.values()) {
       rows += level.rows.length + 1;
     }
     for (const [id, level] of this.levels) {
-      if (rows <= most) {
+      if (rows <= max) {
         return;
       }
       if (level !== kept && level.parent.kind !== 'connection' && level.loading === undefined) {

@@ -30,13 +30,16 @@ export class KnownProblems {
     const before = this.known.get(connectionId);
     const found = statusesOf(outcome);
     const worst = Math.max(0, ...[...(before?.statuses.values() ?? [])].map(status => ranks[status]));
-    const isNew = ([id, status]: readonly [CheckId, CheckStatus]) =>
-      before?.hasReport
-        ? ranks[status] > ranks[before.statuses.get(id) ?? 'ok'] &&
-          // A warning does not matter if the verdict was already as bad, unless the cluster may be about to fail.
-          (ranks[status] > worst || status === 'critical' || threatsToService.has(id))
-        : // Findings about security have usually been there for long, and wait for whoever opens the report.
-          status === 'critical' && before?.statuses.get(id) !== 'critical' && !securityChecks.has(id);
+    const isNew = ([id, status]: readonly [CheckId, CheckStatus]) => {
+      const former = before?.statuses.get(id) ?? 'ok';
+      if (!before?.hasReport) {
+        // Findings about security have usually been there for long, and wait for whoever opens the report.
+        return status === 'critical' && former !== 'critical' && !securityChecks.has(id);
+      }
+      // A warning does not matter if the verdict was already as bad, unless the cluster may be about to fail.
+      const matters = ranks[status] > worst || status === 'critical' || threatsToService.has(id);
+      return ranks[status] > ranks[former] && matters;
+    };
     this.unannounced.set(connectionId, new Set([...found].filter(isNew).map(([id]) => id)));
     this.known.set(connectionId, {
       statuses: withUnknown(found, before?.statuses),

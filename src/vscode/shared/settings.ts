@@ -18,7 +18,7 @@ export function delimiterOf(configuration: ConnectionConfiguration): string {
 
 /** Number of tree items that a level loads at once. */
 export function pageSize(): number {
-  return wholeNumber(value(settings.pageSize), { least: 10, most: 5000, fallback: 500 });
+  return wholeNumber(value(settings.pageSize), { least: 10, max: 5000, fallback: 500 });
 }
 
 /** Returns true if the tree items of objects show more than their names. */
@@ -42,17 +42,17 @@ export function showsBlame(): boolean {
 }
 
 export function callTimeoutSeconds(): number {
-  return wholeNumber(value(settings.callTimeoutSeconds), { least: 1, most: 300, fallback: 10 });
+  return wholeNumber(value(settings.callTimeoutSeconds), { least: 1, max: 300, fallback: 10 });
 }
 
 /** Seconds between two updates of an open dashboard. */
 export function dashboardIntervalSeconds(): number {
-  return wholeNumber(value(settings.dashboardIntervalSeconds), { least: 1, most: 60, fallback: 2 });
+  return wholeNumber(value(settings.dashboardIntervalSeconds), { least: 1, max: 60, fallback: 2 });
 }
 
 /** Minutes between two health checks of every connected cluster; 0 disables them. */
 export function healthIntervalMinutes(): number {
-  return wholeNumber(value(settings.healthIntervalMinutes), { least: 0, most: 24 * 60, fallback: 0 });
+  return wholeNumber(value(settings.healthIntervalMinutes), { least: 0, max: 24 * 60, fallback: 0 });
 }
 
 /** Returns the thresholds for health checks as the user wrote them, unchecked. */
@@ -62,7 +62,7 @@ export function healthThresholds(): unknown {
 
 /** Maximum number of events that a watch keeps. */
 export function watchEvents(): number {
-  return wholeNumber(value(settings.watchEvents), { least: 100, most: 100_000, fallback: 10_000 });
+  return wholeNumber(value(settings.watchEvents), { least: 100, max: 100_000, fallback: 10_000 });
 }
 
 function value(name: string): unknown {
@@ -71,12 +71,12 @@ function value(name: string): unknown {
 
 function wholeNumber(
   given: unknown,
-  { least, most, fallback }: { readonly least: number; readonly most: number; readonly fallback: number },
+  { least, max, fallback }: { readonly least: number; readonly max: number; readonly fallback: number },
 ): number {
   if (typeof given !== 'number' || !Number.isFinite(given)) {
     return fallback;
   }
-  return Math.min(most, Math.max(least, Math.round(given)));
+  return Math.min(max, Math.max(least, Math.round(given)));
 }
 
 /** Calls a listener when one of these settings of the extension changes. */

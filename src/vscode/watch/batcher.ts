@@ -4,7 +4,7 @@ export interface BatcherOptions {
   /** The minimum number of milliseconds between the starts of two runs. */
   readonly interval: number;
   /** The maximum number of batches that are sent and not acknowledged. */
-  readonly most: number;
+  readonly max: number;
   /** Milliseconds after which batches without an acknowledgement count as lost. */
   readonly patience: number;
 }
@@ -55,7 +55,7 @@ export class Batcher implements Disposable {
   }
 
   private plan(): void {
-    if (this.isWanted && this.underWay < this.options.most && this.timer === undefined) {
+    if (this.isWanted && this.underWay < this.options.max && this.timer === undefined) {
       this.timer = setTimeout(() => this.run(), Math.max(0, this.nextRun - performance.now()));
     }
   }

@@ -29,12 +29,12 @@ export function originOf(
 export function describeEntry(
   { key, change, before, after, hasDroppedValues }: EventEntry,
   { describeChange }: DescribeTools,
-  most: number,
+  max: number,
   etcdPrefixes: EtcdPrefixes,
 ): DescribedChange | undefined {
   // If the previous revision has been compacted in the meantime, the event has no previous value (WatchCreateRequest.prev_kv).
   const isKnown = !hasDroppedValues && (change !== 'updated' || before !== undefined);
-  return !isKnown ? undefined : describeChange({ key, before, after }, etcdPrefixes, { most });
+  return !isKnown ? undefined : describeChange({ key, before, after }, etcdPrefixes, { max });
 }
 
 /** Returns true if an event came without its previous value, like most events of a long history. */
@@ -77,11 +77,11 @@ export function isEncrypted({ before, after, hasDroppedValues }: EventEntry): bo
 export async function describeOpened(
   entry: EventEntry,
   tools: DescribeTools,
-  most: number,
+  max: number,
   etcdPrefixes: EtcdPrefixes,
   options: OpenOptions = {},
 ): Promise<DescribedChange | undefined> {
-  const stored = describeEntry(entry, tools, most, etcdPrefixes);
+  const stored = describeEntry(entry, tools, max, etcdPrefixes);
   const { openValue } = tools;
   if (!stored || !openValue || !isEncrypted(entry)) {
     return stored;
@@ -90,5 +90,5 @@ export async function describeOpened(
   const open = async (value: Uint8Array | undefined) => value && (await openValue(key, value, options)).plaintext;
   const [before, after] = [await open(entry.before), await open(entry.after)];
   const value = { key, ...(before && { before }), ...(after && { after }) };
-  return describeDecryptedChange(stored, value, most, etcdPrefixes);
+  return describeDecryptedChange(stored, value, max, etcdPrefixes);
 }

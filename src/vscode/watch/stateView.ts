@@ -47,12 +47,15 @@ export function stateView(state: RunState, { sentence, summary, now, isEmpty }: 
           state.compactRevision === undefined
             ? sentence(state.error)
             : compactedText(state.error, state.compactRevision + 1n),
-        next: nextOf(state),
+        next: chooseNextAction(state),
       };
   }
 }
 
-function nextOf({ error, compactRevision }: Extract<RunState, { readonly kind: 'ended' }>): StateView['next'] {
+function chooseNextAction({
+  error,
+  compactRevision,
+}: Extract<RunState, { readonly kind: 'ended' }>): StateView['next'] {
   if (compactRevision !== undefined) {
     return 'continueFromOldest';
   }

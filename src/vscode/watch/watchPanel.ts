@@ -34,7 +34,7 @@ import { bytesOfScope, isWithinLeases, scopeName, scopeText, type WatchScope } f
 import { watchView } from './watchView';
 
 /** The pace of batches of rows: about one per frame, fewer for a slower page. */
-const pace = { interval: 20, most: 2, patience: 1000 };
+const pace = { interval: 20, max: 2, patience: 1000 };
 /** Milliseconds between updates of the figures. */
 const figuresInterval = 1000;
 /** The maximum size of the values that one watch stores for comparisons, in bytes. */

@@ -93,12 +93,12 @@ export async function painted({ rate, seconds }: PaintedOptions): Promise<void> 
 
 /** Puts at an even pace, some together in a transaction; each key carries the moment before it was sent. */
 async function load(endpoint: string, rate: number, seconds: number): Promise<number> {
-  const most = rate * seconds;
+  const max = rate * seconds;
   const began = performance.now();
   const underWay: Promise<void>[] = [];
   let sent = 0;
-  while (sent < most) {
-    const due = Math.min(most, sent + maxTogether, Math.ceil(((performance.now() - began) / 1000) * rate));
+  while (sent < max) {
+    const due = Math.min(max, sent + maxTogether, Math.ceil(((performance.now() - began) / 1000) * rate));
     const now = Date.now();
     underWay.push(
       putTogether(
@@ -179,5 +179,5 @@ function recordPainted(body: PageElement): void {
 function quantiles(delays: readonly number[]): Readonly<Record<string, number>> {
   const sorted = [...delays].sort((a, b) => a - b);
   const at = (part: number) => sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * part))] ?? Number.NaN;
-  return { p50: at(0.5), p99: at(0.99), most: at(1) };
+  return { p50: at(0.5), p99: at(0.99), max: at(1) };
 }

@@ -131,7 +131,7 @@ describe('the history of a key in a live cluster', function () {
     for (let index = 0; index < 6; index++) {
       await put(String(index));
     }
-    const few = await liveHistory(store, key, { most: 3 });
+    const few = await liveHistory(store, key, { max: 3 });
     assert.deepEqual(told(few), { revisions: expected().slice(-3), end: 'limit' });
     await remove();
     await others(10);

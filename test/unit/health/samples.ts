@@ -52,7 +52,7 @@ export const sampleMeasures: CheckMeasures = {
   versionKnownBad: { advisories: ['GHSA-xg4h-6gfc-h4m8'], notes: [], checkedOn: '2026-04-06', age: 30 },
   certificateExpiry: { worst: 5.5 },
   clientCertificate: { days: 5.5 },
-  clockSkew: { least: 1500, most: 2600 },
+  clockSkew: { least: 1500, max: 2600 },
   authentication: { isEnabled: false, acceptsNoCertificate: true },
   plainHttp: { endpoints: ['http://10.0.0.1:2379'] },
   memberNodes: { missing: 1 },

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Batcher } from '../../../src/vscode/watch/batcher';
 import { eventually } from '../../support/eventually';
 
-const pace = { interval: 5, most: 1, patience: 60_000 };
+const pace = { interval: 5, max: 1, patience: 60_000 };
 
 describe('a batcher', () => {
   it('runs once for all that was asked meanwhile, and again for what is asked later', async () => {
@@ -46,7 +46,7 @@ describe('a batcher', () => {
       batcher.ask();
       return true;
     };
-    const batcher = new Batcher(send, { interval: 0, most: 1, patience: 1 });
+    const batcher = new Batcher(send, { interval: 0, max: 1, patience: 1 });
     batcher.ask();
     await eventually('three runs', () => runs >= 3);
     batcher.dispose();

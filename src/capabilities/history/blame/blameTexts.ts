@@ -121,16 +121,16 @@ export function whenText(write: FieldWrite, timeText: (time: TimeSpan) => string
 
 /** Returns "3 hours ago", or "between 5 minutes and 3 hours ago" if the time is not known more exactly. */
 export function agoText({ from, to }: TimeSpan): string {
-  const [least, most] = [Date.now() - to, Date.now() - from];
+  const [least, max] = [Date.now() - to, Date.now() - from];
   if (least < -60_000) {
     return l10n.t('{0} in the future', durationText(-least));
   }
-  if (most < 60_000) {
+  if (max < 60_000) {
     return l10n.t('just now');
   }
-  return durationText(least) === durationText(most) || most - least < most / 4
+  return durationText(least) === durationText(max) || max - least < max / 4
     ? l10n.t('{0} ago', durationText(least))
-    : l10n.t('between {0} and {1} ago', durationText(least), durationText(most));
+    : l10n.t('between {0} and {1} ago', durationText(least), durationText(max));
 }
 
 export function valueText({ value, isSet }: FieldWrite, { isSecret }: Pick<BlameHistory, 'isSecret'>): string {

@@ -245,7 +245,7 @@ function isStatusWrite(earlier: ObjectState | undefined, { decoded, fields: afte
     before,
     after: { ...after, status: before.status ?? null },
     isSecret: false,
-    most: 10,
+    max: 10,
   });
   return fields.every(({ path }) => isCompanion(path));
 }

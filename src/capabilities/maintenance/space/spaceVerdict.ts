@@ -106,7 +106,7 @@ const [warningShare, badShare] = [0.8, 0.95];
 
 /** If a part has at least this share of its parent, the part is named instead. */
 const nearlyAll = 0.9;
-const most = 0.75;
+const max = 0.75;
 /** Below this share of a resource, its largest part is not named. */
 const few = 0.1;
 /** The share of everything from which a part is worth a headline. */
@@ -130,7 +130,7 @@ function mainArea(root: Area): Area | undefined {
     return undefined;
   }
   area = main;
-  for (let next = largestIn(area); next && next.bytes >= area.bytes * most; next = largestIn(area)) {
+  for (let next = largestIn(area); next && next.bytes >= area.bytes * max; next = largestIn(area)) {
     area = next;
   }
   return area;

@@ -92,7 +92,7 @@ export async function fieldRestoration(
       ),
     );
   }
-  const { fields, omitted } = compareObjects({ before, after: now, isSecret: true, most: maxCompared });
+  const { fields, omitted } = compareObjects({ before, after: now, isSecret: true, max: maxCompared });
   const [only, other] = fields.filter(({ path }) => path.endsWith(`.${field}`) && !path.startsWith('status.'));
   const isPath = [before, now].some(object => Object.hasOwn(object, field.split(/[.[]/)[0] ?? ''));
   const whole = only && !other && omitted === 0 && !isPath ? only.path : field;

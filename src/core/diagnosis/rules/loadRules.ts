@@ -183,8 +183,8 @@ export function costsOf(
   const sums = new Map<string, Cost>();
   for (const [name, cost] of members.flatMap(({ runs }) => runs).flatMap(run => [...costs(run)])) {
     const { count = 0, total = 0, maxBytes = 0, maxKeys = 0 } = sums.get(name) ?? {};
-    const most = { maxBytes: Math.max(maxBytes, cost.maxBytes), maxKeys: Math.max(maxKeys, cost.maxKeys) };
-    sums.set(name, { ...cost, ...most, count: count + cost.count, total: total + cost.total });
+    const max = { maxBytes: Math.max(maxBytes, cost.maxBytes), maxKeys: Math.max(maxKeys, cost.maxKeys) };
+    sums.set(name, { ...cost, ...max, count: count + cost.count, total: total + cost.total });
   }
   return [...sums].map(([name, cost]) => ({ name, ...cost })).sort((a, b) => b.total - a.total);
 }
@@ -245,13 +245,13 @@ export function slowMembers(cluster: Cluster): readonly { readonly member: Membe
 
 /** The most frequent refusal that clients report, unless it can follow from trouble of a member. */
 export const refusedRequests: Rule = (cluster, causes) => {
-  const [most] = cluster.reports.filter(({ kind }) => kind === 'clientRefused').sort((a, b) => b.count - a.count);
+  const [max] = cluster.reports.filter(({ kind }) => kind === 'clientRefused').sort((a, b) => b.count - a.count);
   const hasTrouble =
     slowMembers(cluster).length > 0 ||
     [...cluster.states.values()].some(state => state === 'down' || state === 'leaderless');
   // These two are about a member that is down.
-  const isAboutMembers = most?.detail === 'tooManyLearners' || most?.detail === 'memberExists';
-  return most && causes.length === 0 && (isAboutMembers || !hasTrouble)
-    ? [likely('request-refused', [], [most.last], { subject: most.detail })]
+  const isAboutMembers = max?.detail === 'tooManyLearners' || max?.detail === 'memberExists';
+  return max && causes.length === 0 && (isAboutMembers || !hasTrouble)
+    ? [likely('request-refused', [], [max.last], { subject: max.detail })]
     : [];
 };

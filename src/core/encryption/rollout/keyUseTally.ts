@@ -32,7 +32,7 @@ export interface KeyUse {
   readonly isNew: boolean;
   /** True if an API server with the configuration writes objects like this. */
   readonly isFirst: boolean;
-  /** That of the object that was written last. */
+  /** The revision of the object that was written last. */
   readonly newestRevision: bigint;
   /**
    * False if an API server with the configuration cannot read the objects: no key decrypts them, or there is no `identity` for

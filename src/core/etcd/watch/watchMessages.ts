@@ -161,11 +161,11 @@ export class WatchResponseReader {
   }
 
   /** Returns the next events, up to a number of events or of bytes, whichever is reached first. Throws like the constructor. */
-  read(most: number, maxBytes: number): readonly WatchEvent[] {
+  read(max: number, maxBytes: number): readonly WatchEvent[] {
     const { reader } = this;
     const end = Math.min(reader.len, reader.pos + maxBytes);
     const events: WatchEvent[] = [];
-    while (reader.pos < end && events.length < most) {
+    while (reader.pos < end && events.length < max) {
       const tag = reader.uint32();
       if (tag === eventsTag) {
         events.push(readEvent(reader, this.bytes));

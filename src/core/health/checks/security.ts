@@ -43,12 +43,12 @@ export const clockSkew: Check<'clockSkew'> = ({ members }, thresholds) => {
       notAsked('nothingToCompare').problem;
     return { id: 'clockSkew', theme: 'consensus', status: 'unknown', threshold, problem: reported(problem) };
   }
-  const { least, most } = skewOf(clocks);
+  const { least, max } = skewOf(clocks);
   return {
     id: 'clockSkew',
     theme: 'consensus',
     status: grade(least, threshold),
-    measured: { least, most },
+    measured: { least, max },
     threshold,
     members: members.map(member => {
       const { value, problem } = member.clock;
@@ -59,12 +59,12 @@ export const clockSkew: Check<'clockSkew'> = ({ members }, thresholds) => {
   };
 };
 
-function skewOf(clocks: readonly ClockOffset[]): { readonly least: number; readonly most: number } {
+function skewOf(clocks: readonly ClockOffset[]): { readonly least: number; readonly max: number } {
   const lowest = clocks.map(clock => clock.lowest);
   const highest = clocks.map(clock => clock.highest);
   return {
     least: Math.max(0, Math.max(...lowest) - Math.min(...highest)),
-    most: Math.max(...highest) - Math.min(...lowest),
+    max: Math.max(...highest) - Math.min(...lowest),
   };
 }
 

@@ -57,10 +57,10 @@ interface Sample {
 function packed(directories: readonly Directory[]): readonly (readonly Sample[])[] {
   const largest = directories.toSorted((a, b) => b.count - a.count).slice(0, maxSpread);
   const samples = directories.map((directory): Sample => {
-    const most = largest.includes(directory) || isSecrets(directory) ? objectsTogether : objectsAtOnePlace;
-    const isSpread = most === objectsTogether && directory.count > most;
+    const max = largest.includes(directory) || isSecrets(directory) ? objectsTogether : objectsAtOnePlace;
+    const isSpread = max === objectsTogether && directory.count > max;
     // A limit of 0 would be none.
-    return { directory, limit: Math.max(1, Math.min(most, directory.count)), isSpread };
+    return { directory, limit: Math.max(1, Math.min(max, directory.count)), isSpread };
   });
   const rank = ({ directory, isSpread }: Sample) => {
     if (isSecrets(directory)) {
@@ -207,8 +207,8 @@ export class Sampling {
   }
 
   /** Reads the first objects of a range; fewer if together they exceed the message size limit. */
-  private async readUpTo(range: KeyRange, most: number): Promise<readonly KeyValue[]> {
-    for (let limit = most; ; limit = Math.floor(limit / 2)) {
+  private async readUpTo(range: KeyRange, max: number): Promise<readonly KeyValue[]> {
+    for (let limit = max; ; limit = Math.floor(limit / 2)) {
       try {
         return (await this.reader.range({ ...range, limit }, { signal: this.options.signal })).keyValues;
       } catch (error) {

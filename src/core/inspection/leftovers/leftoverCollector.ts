@@ -323,9 +323,9 @@ export class LeftoverCollector {
     }
   }
 
-  private hasRoom(count: number, most = maxWaiting): boolean {
-    this.hasSkipped ||= count >= most;
-    return count < most;
+  private hasRoom(count: number, max = maxWaiting): boolean {
+    this.hasSkipped ||= count >= max;
+    return count < max;
   }
 
   private remember<T>(known: { readonly size: number; add(value: T): void }, value: T): void {

@@ -47,7 +47,7 @@ export interface Leftover extends FoundObjects {
   readonly cause: string;
   /** Pods that still use these deleted claims. There can be more. */
   readonly usingPods?: readonly Uint8Array[];
-  /** Those of these deleted Pods whose Node object was not found. */
+  /** The keys of these deleted Pods whose Node object was not found. */
   readonly podsWithoutNode?: readonly Uint8Array[];
 }
 

@@ -132,7 +132,7 @@ interface Reading {
   readonly facts: TimelineFacts;
   readonly objects: ObjectReader;
   readonly problem: ObjectProblem;
-  /** Those of its messages. */
+  /** The words of its messages. */
   readonly words: ReadonlySet<string>;
   readonly additions: Addition[];
 }

@@ -103,7 +103,7 @@ export function listGoverning(changes: readonly Change[], focus: Dependent): Rea
 
 export interface Waiting {
   readonly focusState?: 'blocking' | 'blocksDrain' | 'cordoned' | 'rollingOut' | undefined;
-  /** Those of the first 500 PodDisruptionBudgets that allow no eviction: those of a workload, or all for a cordoned node. Absent if none was read. */
+  /** The names of the first 500 PodDisruptionBudgets that allow no eviction: those of a workload, or all for a cordoned node. Absent if none was read. */
   readonly blockingBudgets?: readonly string[] | undefined;
 }
 

@@ -7,7 +7,7 @@ const maxOwners = 200_000;
 export class PodCounts {
   private readonly byOwner = new Map<string | undefined, number>();
   private isComplete = true;
-  /** That of the last Pod. */
+  /** The registry of the last Pod. */
   private registry: string | undefined;
 
   /**

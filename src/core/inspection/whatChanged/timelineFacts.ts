@@ -310,7 +310,7 @@ export class TimelineFacts {
   describe(key: Uint8Array, before: Uint8Array | undefined, after: Uint8Array | undefined): Opening {
     const [old, current] = [before, after].map(value => value && (this.options.conceal?.(key, value) ?? value));
     const { change, kind, origin } = describeChange({ key, before: old, after: current }, this.source.etcdPrefixes, {
-      most: 4 * maxFields,
+      max: 4 * maxFields,
       namesManagers: this.isDifference,
       showsNewText: true,
     });

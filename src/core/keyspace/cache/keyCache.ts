@@ -67,10 +67,10 @@ export class CachedReading {
 
   constructor(private readonly makeRoom: (bytes: number) => boolean) {}
 
-  /** Returns the pages that overlap a span, at most `most`. */
-  pagesIn(span: Span, most = Number.POSITIVE_INFINITY): readonly DatedPage[] {
+  /** Returns the pages that overlap a span, at most `maxPages`. */
+  pagesIn(span: Span, maxPages = Number.POSITIVE_INFINITY): readonly DatedPage[] {
     const [from, to] = this.indexesOf(span);
-    return this.pages.slice(from, Math.min(to, from + most));
+    return this.pages.slice(from, Math.min(to, from + maxPages));
   }
 
   /** Returns true if the pages cover a span without a gap. */

@@ -32,7 +32,7 @@ export interface HistorySource extends KeyspaceReader {
 /** Limits on how much {@link liveHistory} reads. */
 export interface LiveHistoryOptions extends CallOptions {
   /** The maximum number of revisions of the key to return. Defaults to {@link maxRevisions}. */
-  readonly most?: number;
+  readonly max?: number;
   /** The number of revisions of the store whose events are requested at once. Defaults to {@link maxEvents}. */
   readonly window?: bigint;
 }
@@ -60,9 +60,9 @@ export async function liveHistory(
   key: Uint8Array,
   options: LiveHistoryOptions = {},
 ): Promise<KeyHistory> {
-  const { signal, most = maxRevisions, window = maxEvents } = options;
+  const { signal, max = maxRevisions, window = maxEvents } = options;
   const { revision } = await source.range({ key, countOnly: true }, { signal });
-  const walk = new HistoryWalk(source, key, most, window, signal);
+  const walk = new HistoryWalk(source, key, max, window, signal);
   const end = await walk.run(revision);
   return { revisions: walk.found.reverse(), end, revision };
 }
@@ -74,7 +74,7 @@ class HistoryWalk {
   constructor(
     private readonly source: HistorySource,
     private readonly key: Uint8Array,
-    private readonly most: number,
+    private readonly max: number,
     private readonly window: bigint,
     private readonly signal: AbortSignal | undefined,
   ) {}
@@ -84,7 +84,7 @@ class HistoryWalk {
     const oldestSearched = later(1n, from - maxPastRevisions);
     let at = from;
     for (let windows = 0; at > 0n; ) {
-      if (this.found.length >= this.most) {
+      if (this.found.length >= this.max) {
         return 'limit';
       }
       throwIfAborted(this.signal);
@@ -165,7 +165,7 @@ class HistoryWalk {
       for await (const updates of this.source.watch({ key: this.key, startRevision, isBrief: true, signal })) {
         for (const update of updates) {
           if (isPast(update, last)) {
-            return { events: newestFirst(events, this.most), isProven: true };
+            return { events: newestFirst(events, this.max), isProven: true };
           }
           if (update.type === 'put' || update.type === 'delete') {
             events.push(revisionOfEvent(update));
@@ -186,7 +186,7 @@ class HistoryWalk {
     }
     throwIfAborted(this.signal);
     if (isLive && !hasLaterEvent) {
-      return { events: newestFirst(events, this.most), isProven: false };
+      return { events: newestFirst(events, this.max), isProven: false };
     }
     throw new EtcdscopeError('call.timeout', { milliseconds: maxMilliseconds });
   }
@@ -197,8 +197,8 @@ function isPast(update: HistoryUpdate, last: bigint): boolean {
   return (update.type === 'put' || update.type === 'delete') && update.modRevision > last;
 }
 
-function newestFirst(events: readonly KeyRevision[], most: number): readonly KeyRevision[] {
-  return [...events].reverse().slice(0, most);
+function newestFirst(events: readonly KeyRevision[], max: number): readonly KeyRevision[] {
+  return [...events].reverse().slice(0, max);
 }
 
 function revisionOf({ modRevision, createRevision, version, lease }: KeyValue, readRevision: bigint): KeyRevision {

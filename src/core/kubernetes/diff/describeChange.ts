@@ -48,7 +48,7 @@ export interface DescribedChange {
 /** How much detail {@link describeChange} returns. */
 export interface DescribeOptions {
   /** Maximum number of changed fields to list, 20 by default. The others are only counted. */
-  readonly most?: number;
+  readonly max?: number;
   /** Shows only which fields changed, without any values. Used for values that were encrypted. */
   readonly hidesValues?: boolean;
   /** Sets `FieldChange.manager`. Used between two states that are many writes apart, where the last writer says nothing. */
@@ -91,10 +91,10 @@ export function describeChange(
 export function describeDecryptedChange(
   stored: DescribedChange,
   value: ChangedValue,
-  most: number,
+  max: number,
   etcdPrefixes: EtcdPrefixes,
 ): DescribedChange {
-  const decrypted = describeChange(value, etcdPrefixes, { most, hidesValues: true });
+  const decrypted = describeChange(value, etcdPrefixes, { max, hidesValues: true });
   const { what } = decrypted.change;
   // One of the values cannot be decrypted, or the same value was encrypted with a different key, for example during a
   // rotation: then how both are stored is the change.
@@ -116,7 +116,7 @@ interface DecodedPair {
 function changeOf(
   { key, before, after }: ChangedValue,
   decoded: DecodedPair,
-  { most = 20, hidesValues = false, namesManagers, showsNewText }: DescribeOptions,
+  { max = 20, hidesValues = false, namesManagers, showsNewText }: DescribeOptions,
   etcdPrefixes: EtcdPrefixes,
 ): ValueChange {
   if (showsNewText && !hidesValues && before === undefined && after !== undefined) {
@@ -157,7 +157,7 @@ function changeOf(
       after: objects.after,
       isSecret,
       hidesAll: hidesValues,
-      most,
+      max,
     });
     const current = objects.after;
     const named = fields.map((field, index) => {
@@ -171,13 +171,13 @@ function changeOf(
   // The same text can be packed in different bytes.
   return isSecret || texts.before === undefined || texts.after === undefined || texts.before === texts.after
     ? { what: 'bytes' }
-    : textChange(texts.before, texts.after, most);
+    : textChange(texts.before, texts.after, max);
 }
 
-function textChange(before: string, after: string, most: number): ValueChange {
+function textChange(before: string, after: string, max: number): ValueChange {
   if (hasLines(before) || hasLines(after)) {
     const lines = changedLines(before, after);
-    const fields = lines.slice(0, most).map(describe => ({ path: '', ...describe() }));
+    const fields = lines.slice(0, max).map(describe => ({ path: '', ...describe() }));
     return { what: 'fields', fields, omitted: lines.length - fields.length };
   }
   const shown = shownPair(...withoutLastBreaks(before, after));

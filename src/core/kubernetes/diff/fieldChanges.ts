@@ -42,7 +42,7 @@ export interface ComparedObjects {
   /** True if no value may be shown, not even as the name of a list element. */
   readonly hidesAll?: boolean;
   /** Maximum number of fields to list. */
-  readonly most: number;
+  readonly max: number;
 }
 
 /** Maximum number of changed fields to collect. The others are only counted. */
@@ -82,7 +82,7 @@ interface Walk {
  * Compares two objects field by field. List elements are matched by the fields that identify them in Kubernetes, so an
  * element of `status` or `metadata` that only moved is not a change. `metadata.managedFields` is omitted: it changes with everything else.
  */
-export function compareObjects({ before, after, isSecret, hidesAll = false, most }: ComparedObjects): ComparedFields {
+export function compareObjects({ before, after, isSecret, hidesAll = false, max }: ComparedObjects): ComparedFields {
   const walk: Walk = {
     found: [],
     omitted: 0,
@@ -95,10 +95,10 @@ export function compareObjects({ before, after, isSecret, hidesAll = false, most
   compareMembers(walk, [], before, after);
   const ordered = [...walk.found].sort((a, b) => a.rank - b.rank);
   return {
-    fields: ordered.slice(0, most).map(({ rank: _rank, parts: _parts, ...field }) => withoutCopies(field, walk.hidden)),
-    omitted: walk.omitted + Math.max(0, ordered.length - most),
+    fields: ordered.slice(0, max).map(({ rank: _rank, parts: _parts, ...field }) => withoutCopies(field, walk.hidden)),
+    omitted: walk.omitted + Math.max(0, ordered.length - max),
     places: ordered
-      .slice(0, most)
+      .slice(0, max)
       .map(({ parts, line, what }) => ({ path: parts, what: line === undefined ? what : 'changed' })),
   };
 }

@@ -9,7 +9,7 @@ export interface MergedChanges {
   readonly object: JsonObject;
   /** The fields that both changed, to different values. */
   readonly conflicts: readonly string[];
-  /** Those of the conflicts that the other client removed. They return as a whole. */
+  /** The paths of the conflicts that the other client removed. They return as a whole. */
   readonly removed: readonly string[];
   readonly mine: readonly string[];
 }
@@ -37,7 +37,7 @@ export function mergeChanges(before: JsonObject, mine: JsonObject, theirs: JsonO
 }
 
 function changedFields(before: JsonObject, after: JsonObject): readonly string[] {
-  const { fields } = compareObjects({ before, after, isSecret: true, most: maxNamed });
+  const { fields } = compareObjects({ before, after, isSecret: true, max: maxNamed });
   return [...new Set(fields.map(({ path }) => path))];
 }
 

@@ -124,7 +124,7 @@ function newestManager(entries: readonly FieldsEntry[]): LastManager | undefined
 
 /** Returns the owner of the most informative changed field. If the field was removed, returns its previous owner. */
 export function lastManager(before: JsonObject, after: JsonObject): LastManager | undefined {
-  const [first] = compareObjects({ before, after, isSecret: true, most: 1 }).places;
+  const [first] = compareObjects({ before, after, isSecret: true, max: 1 }).places;
   const owner =
     first &&
     newest(fieldsEntries(first.what === 'removed' ? before : after).filter(entry => ownsField(entry, first.path)));

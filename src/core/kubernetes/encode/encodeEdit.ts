@@ -39,7 +39,7 @@ export interface EditOptions {
    * to that of the key.
    */
   readonly key?: Uint8Array;
-  /** Those of the store that has the key. */
+  /** The prefixes of the store that has the key. */
   readonly etcdPrefixes?: EtcdPrefixes;
   /** The uid and creation time for an object that is stored without a uid, so that it gets one with its next change. */
   readonly creation?: Creation;

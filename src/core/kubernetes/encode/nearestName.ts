@@ -3,12 +3,12 @@ const maxEdits = 3;
 
 /** Returns the candidate with the fewest edits, or undefined if none is close. Ignores case. */
 export function nearestName(name: string, candidates: readonly string[], edits = maxEdits): string | undefined {
-  const most = Math.min(edits, Math.ceil(name.length / 3));
+  const max = Math.min(edits, Math.ceil(name.length / 3));
   let nearest: string | undefined;
-  let fewest = most + 1;
+  let fewest = max + 1;
   for (const candidate of candidates) {
     const distance =
-      Math.abs(candidate.length - name.length) > most
+      Math.abs(candidate.length - name.length) > max
         ? Number.POSITIVE_INFINITY
         : editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (distance < fewest) {

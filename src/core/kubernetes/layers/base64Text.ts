@@ -32,9 +32,9 @@ export const base64: LayerFormat = {
   pack: (content, before) => packLike(latin1FromBytes(before), Buffer.from(content)),
 };
 
-function hasOnlyBase64(bytes: Uint8Array, most = bytes.length): boolean {
+function hasOnlyBase64(bytes: Uint8Array, max = bytes.length): boolean {
   // An expression for the whole text overflows the stack if it has a million lines.
-  for (let index = 0; index < Math.min(bytes.length, most); index++) {
+  for (let index = 0; index < Math.min(bytes.length, max); index++) {
     if (isBase64[bytes[index] as number] === 0) {
       return false;
     }

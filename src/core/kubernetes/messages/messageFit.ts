@@ -162,11 +162,11 @@ function fitsScalar(bytes: Uint8Array, span: WireSpan, field: Content): boolean 
     demand(wire === wireType.bytes || content.length % (wire === wireType.fixed32 ? 4 : 8) === 0);
     return true;
   }
-  const [least, most] = varintRanges[scalar] ?? [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+  const [least, max] = varintRanges[scalar] ?? [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
   let isKnown = true;
   for (const reader = new WireReader(content); reader.hasMore; ) {
     const value = Number(reader.int64());
-    demand(value >= least && value <= most);
+    demand(value >= least && value <= max);
     isKnown &&= !field.enum || field.enum.open || value in field.enum.value;
   }
   return isKnown;

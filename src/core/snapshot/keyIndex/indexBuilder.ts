@@ -57,9 +57,9 @@ export class IndexBuilder implements LeafVisitor {
   }
 
   private reserve(rows: number): void {
-    const most = Math.min(maxRows, rows);
-    this.columns.reserve(most);
-    this.keys.reserve(most);
+    const max = Math.min(maxRows, rows);
+    this.columns.reserve(max);
+    this.keys.reserve(max);
   }
 
   readonly element: ElementVisitor = (leaf, index, isBucket, start, end, valueEnd) => {

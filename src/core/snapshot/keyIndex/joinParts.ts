@@ -70,16 +70,16 @@ export function joinDirectories(first: GroupedKeys, second: GroupedKeys | undefi
   const b = second?.directories ?? { bytes: new Uint8Array(0), starts: new Uint32Array(1) };
   const orderB = second?.sortedDirectories ?? noDirectories;
   const orderA = first.sortedDirectories;
-  const most = orderA.length + orderB.length;
+  const max = orderA.length + orderB.length;
   const keyBytes = a.bytes.length + b.bytes.length;
   if (keyBytes > maxBytes) {
     throw new EtcdscopeError('snapshot.tooLarge', { keyBytes, limit: maxBytes });
   }
   const bytes = new Uint8Array(keyBytes);
-  const starts = new Uint32Array(most + 1);
-  const inFirst = new Uint32Array(most);
-  const inSecond = new Uint32Array(most);
-  const rowsBefore = new Uint32Array(most + 1);
+  const starts = new Uint32Array(max + 1);
+  const inFirst = new Uint32Array(max);
+  const inSecond = new Uint32Array(max);
+  const rowsBefore = new Uint32Array(max + 1);
   let count = 0;
   for (let atA = 0, atB = 0; atA < orderA.length || atB < orderB.length; count++) {
     const inA = orderA[atA];

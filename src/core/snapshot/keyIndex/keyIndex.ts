@@ -164,10 +164,10 @@ class RevisionView {
     return rows;
   }
 
-  /** Returns the first `most` existing keys in a range of places, each with its row. */
-  take(from: number, to: number, most: number): { readonly place: number; readonly row: number }[] {
+  /** Returns the first `maxKeys` existing keys in a range of places, each with its row. */
+  take(from: number, to: number, maxKeys: number): { readonly place: number; readonly row: number }[] {
     const found: { readonly place: number; readonly row: number }[] = [];
-    for (let place = from - this.first; place < to - this.first && found.length < most; place++) {
+    for (let place = from - this.first; place < to - this.first && found.length < maxKeys; place++) {
       const block = place / blockSize;
       if (Number.isInteger(block) && this.before[block] === this.before[block + 1]) {
         // The block contains only rows that were overwritten.

@@ -27,10 +27,10 @@ export class SortingRoom {
   readonly halves: Uint32Array;
   readonly before: Uint32Array;
 
-  constructor(most: number) {
-    this.numbers = new BigUint64Array(most);
+  constructor(max: number) {
+    this.numbers = new BigUint64Array(max);
     this.halves = new Uint32Array(this.numbers.buffer);
-    this.before = new Uint32Array(most);
+    this.before = new Uint32Array(max);
   }
 }
 
@@ -64,9 +64,9 @@ function sharedBytes({ bytes, starts }: KeyList, range: Uint32Array, depth: numb
   for (let index = 1; index < range.length && shared > 0; index++) {
     const key = range[index] as number;
     const start = (starts[key] as number) + depth;
-    const most = Math.min(shared, (starts[key + 1] as number) - start);
+    const max = Math.min(shared, (starts[key + 1] as number) - start);
     shared = 0;
-    while (shared < most && bytes[start + shared] === bytes[modelStart + shared]) {
+    while (shared < max && bytes[start + shared] === bytes[modelStart + shared]) {
       shared++;
     }
   }

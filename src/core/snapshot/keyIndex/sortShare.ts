@@ -26,18 +26,18 @@ export function sortShare(parts: readonly [SharedPart, SharedPart?], share: RowS
     from++;
   }
   let to = from;
-  let most = 0;
+  let max = 0;
   let maxBytes = 0;
   while (isBefore(to, share.to)) {
     const bytes = nameBytes(first.keys, inFirst[to] as number) + nameBytes(second?.keys, inSecond[to] as number);
-    most = Math.max(most, (rowsBefore[to + 1] as number) - (rowsBefore[to] as number));
+    max = Math.max(max, (rowsBefore[to + 1] as number) - (rowsBefore[to] as number));
     maxBytes = Math.max(maxBytes, bytes);
     to++;
   }
   const offset = rowsBefore[from] as number;
   const rows = new Uint32Array((rowsBefore[to] as number) - offset);
-  const names = new JoinedNames(most, maxBytes);
-  const room = new SortingRoom(most);
+  const names = new JoinedNames(max, maxBytes);
+  const room = new SortingRoom(max);
   const firstOfSecond = first.keys.directory.length;
   for (let directory = from; directory < to; directory++) {
     const start = (rowsBefore[directory] as number) - offset;
@@ -71,17 +71,17 @@ class JoinedNames implements KeyList {
   private count = 0;
 
   /**
-   * @param most The maximum number of names in one directory.
+   * @param max The maximum number of names in one directory.
    * @param maxBytes The maximum size of these names in bytes.
    * @throws EtcdscopeError `snapshot.tooLarge`.
    */
-  constructor(most: number, maxBytes: number) {
+  constructor(max: number, maxBytes: number) {
     if (maxBytes > maxNameBytes) {
       throw new EtcdscopeError('snapshot.tooLarge', { keyBytes: maxBytes, limit: maxNameBytes });
     }
     this.bytes = new Uint8Array(maxBytes);
-    this.starts = new Uint32Array(most + 1);
-    this.rows = new Uint32Array(most);
+    this.starts = new Uint32Array(max + 1);
+    this.rows = new Uint32Array(max);
   }
 
   /** Starts the next directory. */

@@ -304,14 +304,14 @@ export interface BucketEntry {
 const maxEntryBytes = 1024 * 1024;
 
 /**
- * Returns copies of the first `most` entries of a bucket. Omits nested buckets, and entries that are larger than any that
+ * Returns copies of the first `max` entries of a bucket. Omits nested buckets, and entries that are larger than any that
  * etcd writes.
  */
-export function* entriesOf(walk: Walk, bucket: Bucket, most: number): Generator<void, readonly BucketEntry[]> {
+export function* entriesOf(walk: Walk, bucket: Bucket, max: number): Generator<void, readonly BucketEntry[]> {
   const entries: BucketEntry[] = [];
   yield* walkBucket(walk, bucket, {
     element: ({ bytes }, _, isBucket, start, end, valueEnd) => {
-      if (!isBucket && entries.length < most && valueEnd - start <= maxEntryBytes) {
+      if (!isBucket && entries.length < max && valueEnd - start <= maxEntryBytes) {
         entries.push({ key: bytes.slice(start, end), value: bytes.slice(end, valueEnd) });
       }
     },

@@ -36,10 +36,10 @@ class PagesAhead {
   private readonly starts: Uint32Array;
   private readonly ends: Uint32Array;
 
-  constructor(readonly most: number) {
-    this.ids = new Uint32Array(most);
-    this.starts = new Uint32Array(most);
-    this.ends = new Uint32Array(most);
+  constructor(readonly max: number) {
+    this.ids = new Uint32Array(max);
+    this.starts = new Uint32Array(max);
+    this.ends = new Uint32Array(max);
   }
 
   clear(): void {
@@ -139,7 +139,7 @@ export class PageReader {
       return ids.length - from;
     }
     const { pageSize } = this.layout;
-    const wanted = Math.min(ids.length - from, this.ahead.most);
+    const wanted = Math.min(ids.length - from, this.ahead.max);
     this.ahead.clear();
     const ascending = this.ascendingInFile(ids, from, wanted);
     let used = 0;

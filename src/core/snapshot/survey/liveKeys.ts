@@ -21,6 +21,8 @@ export interface LiveKeys {
 /** The number of rows to reserve before an estimate is possible, and the number of pages after which it is. */
 const firstRows = 512;
 const pagesToEstimateFrom = 512;
+/** Factors. The first pages may not be typical, and a table that is slightly too small must be copied. */
+const [maxExtrapolation, estimateMargin] = [1000, 1.05];
 
 /**
  * Counts the existing keys in a separate pass over the `key` bucket. It takes as long as the rest of a survey, so both can run
@@ -66,7 +68,9 @@ export class LiveKeyCounter implements LeafVisitor {
     this.pagesRead += (leaf.end - leaf.start) / pageSize;
     if (!this.hasEstimated && this.pagesRead >= pagesToEstimateFrom) {
       this.hasEstimated = true;
-      this.reserve(Math.ceil(this.keys.count * Math.min(1000, (1.05 * pageCount) / this.pagesRead)));
+      this.reserve(
+        Math.ceil(this.keys.count * Math.min(maxExtrapolation, (estimateMargin * pageCount) / this.pagesRead)),
+      );
     }
   }
 
@@ -138,12 +142,12 @@ class LastRows {
   private readonly hashes: Int32Array;
   private mask = 0;
 
-  /** @param most The number of rows in the largest directory. */
+  /** @param max The number of rows in the largest directory. */
   constructor(
     private readonly names: KeyList,
-    most: number,
+    max: number,
   ) {
-    this.slots = new Int32Array(2 * slotsFor(most));
+    this.slots = new Int32Array(2 * slotsFor(max));
     this.hashes = hashesOf(names);
   }
 

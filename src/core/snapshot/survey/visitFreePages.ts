@@ -72,14 +72,14 @@ export function* visitFreePages(walk: Walk, visit: ElementVisitor): Generator<nu
 /** Returns the length of a free run of pages, up to the first page that is in use again or begins a different run. */
 function pagesLeft({ reader, reached }: Walk, id: number, claimed: number): number {
   const { pageCount, pageSize } = reader.layout;
-  const most = Math.min(claimed, pageCount - id, Math.floor(largestRun / pageSize));
-  for (let next = 1; next < most; next++) {
+  const max = Math.min(claimed, pageCount - id, Math.floor(largestRun / pageSize));
+  for (let next = 1; next < max; next++) {
     const start = readExactly(reader.file, (id + next) * pageSize, 8);
     if (reached.pages.has(id + next) || start === undefined || readUint64(start, 0) === id + next) {
       return next;
     }
   }
-  return most;
+  return max;
 }
 
 function readLeaf({ reader }: Walk, id: number, pages: number, head: Uint8Array): Page | undefined {

@@ -17,7 +17,7 @@ import { restoreKeys } from '../restore/restoreKeys';
 
 export interface Compared extends ListedComparison {
   readonly request: ComparisonRequest;
-  /** That of the right side: see `Connection.generation`. */
+  /** The generation of the right side: see `Connection.generation`. */
   readonly generation: number | undefined;
   /** True if the sides are known to be of different clusters. */
   readonly areOthers: boolean;

@@ -61,7 +61,7 @@ interface Found
   readonly connectionId: string;
   /** The cluster in which the keys are missing; absent for a file without one. */
   readonly clusterId: string | undefined;
-  /** That of the cluster. A restored one uses the same revisions for other values. */
+  /** The generation of the cluster. A restored one uses the same revisions for other values. */
   readonly generation: number | undefined;
   readonly held: HeldStates;
 }

@@ -112,7 +112,7 @@ interface Plan {
   readonly wanted: ReplacementRequest;
   readonly replacer: ValueReplacer;
   readonly reader: KeyspaceReader;
-  /** That of the connection when the values were read. */
+  /** The generation of the connection when the values were read. */
   readonly generation: number | undefined;
 }
 

@@ -64,7 +64,7 @@ export interface Connections {
    */
   allowChanges(id: string, saveLines?: readonly string[]): Promise<boolean>;
 
-  /** @param options without `mayAsk`, throws `cancelled` instead of asking the user for a secret. */
+  /** @param options With `mayAsk: false`, it throws `cancelled` instead of asking the user for a secret. */
   connect(id: string, options?: ConnectOptions): Promise<void>;
   disconnect(id: string): Promise<void>;
 

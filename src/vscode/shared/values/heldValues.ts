@@ -41,7 +41,7 @@ export class HeldValues {
   }
 }
 
-/** Those of this window. They are not in `Services`, so that activation does not load lru-cache. */
+/** The values of this window. They are not in `Services`, so that activation does not load lru-cache. */
 export const heldValues = new HeldValues();
 
 function nameOf({ connectionId, key }: KeyTarget, revision: bigint): string {

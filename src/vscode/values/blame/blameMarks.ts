@@ -180,7 +180,7 @@ async function buildColumn(
     const [write] = isSaved && timeline?.isLeaf ? fieldWrites(timeline) : [];
     // A write that is only known as "or earlier" gets no color, because it can have any age.
     const age = write?.isExact && write.time ? Date.now() - write.time.from : Number.POSITIVE_INFINITY;
-    const [, color = 'editorIndentGuide.background1'] = ages.find(([most]) => age <= most) ?? [];
+    const [, color = 'editorIndentGuide.background1'] = ages.find(([max]) => age <= max) ?? [];
     const placeholder = isSaved ? ' ' : l10n.t('not saved');
     const before = {
       contentText: unbroken(write ? cellText(write) : placeholder),

@@ -305,8 +305,8 @@ async function putLarge(etcd: RunningEtcd, key: Uint8Array, value: Uint8Array): 
   assert.ok(response.ok, await response.text());
 }
 
-/** The first `most` events from a revision on, from the server's own watch. */
-async function watchedEvents(etcd: RunningEtcd, revision: bigint, most: number) {
+/** The first `max` events from a revision on, from the server's own watch. */
+async function watchedEvents(etcd: RunningEtcd, revision: bigint, max: number) {
   const [endpoint] = etcd.endpoints;
   const controller = new AbortController();
   const response = await fetch(`${endpoint}/v3/watch`, {
@@ -328,7 +328,7 @@ async function watchedEvents(etcd: RunningEtcd, revision: bigint, most: number) 
         events.push({ type: type === 'DELETE' ? 'delete' : 'put', key: kv.key, modRevision: BigInt(kv.mod_revision) });
       }
     }
-    if (events.length >= most) {
+    if (events.length >= max) {
       break;
     }
   }

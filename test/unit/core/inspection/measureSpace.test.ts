@@ -95,8 +95,8 @@ describe('measureSpace', () => {
       const { root, largest } = await measureSpace(reader);
       assertAddsUp(root);
       assert.equal(root.keys, values.size);
-      const most = Math.max(0, ...[...values].map(([name, size]) => Buffer.byteLength(name) + size));
-      assert.equal(largest[0]?.bytes ?? 0, most);
+      const max = Math.max(0, ...[...values].map(([name, size]) => Buffer.byteLength(name) + size));
+      assert.equal(largest[0]?.bytes ?? 0, max);
     }
   });
 

@@ -23,13 +23,13 @@ async function read(
   kept: CachedReading,
   {
     prefix = '',
-    most = Number.POSITIVE_INFINITY,
+    max = Number.POSITIVE_INFINITY,
     ...options
-  }: ReadCachedOptions & { prefix?: string; most?: number } = {},
+  }: ReadCachedOptions & { prefix?: string; max?: number } = {},
 ): Promise<string[]> {
   const texts: string[] = [];
   for await (const { page } of readCached(reader, kept, [prefixRange(bytesFromText(prefix))], options)) {
-    if (texts.push(...page.keys().map(({ key }) => keyText(key))) >= most) {
+    if (texts.push(...page.keys().map(({ key }) => keyText(key))) >= max) {
       break;
     }
   }
@@ -62,7 +62,7 @@ describe('kept keys', () => {
       }
       reader.compact(revision);
       const prefixes = [0, 1].map(() => anyKey().slice(0, random.below(6)));
-      await read(reader, kept, { prefix: anyKey().slice(0, random.below(4)), most: random.below(3000) });
+      await read(reader, kept, { prefix: anyKey().slice(0, random.below(4)), max: random.below(3000) });
       const results = await Promise.all(prefixes.map(prefix => read(reader, kept, { prefix })));
       assert.deepEqual(results, await Promise.all(prefixes.map(prefix => stored(reader, prefix))), `round ${round}`);
     }
@@ -108,7 +108,7 @@ describe('kept keys', () => {
   it('continue at a later revision if theirs is compacted during a read', async () => {
     const reader = new MemoryReader(numbered(5000, number => `/app/${number}`));
     const { keys: kept } = new KeyCache();
-    await read(reader, kept, { most: 2000 });
+    await read(reader, kept, { max: 2000 });
     reader.put(['/app/000001']);
     const at = reader.work.calls + 3;
     reader.beforeCall = calls => calls === at && reader.compact(reader.put(['/app/last']));
@@ -119,7 +119,7 @@ describe('kept keys', () => {
     const reader = new MemoryReader(numbered(10_000, number => `/app/${number}`));
     const readings = new KeyCache(50_000);
     const other = readings.named('other');
-    await read(reader, other, { most: 1 });
+    await read(reader, other, { max: 1 });
     assert.equal(other.count, 1000);
     for (const _ of [1, 2]) {
       assert.deepEqual(await read(reader, readings.keys), await stored(reader));

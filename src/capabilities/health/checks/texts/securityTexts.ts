@@ -61,9 +61,9 @@ export const securityTexts: TextsOf<
   },
   clockSkew: {
     name: l10n.t('Clocks'),
-    found: ({ least, most }, { status }) =>
+    found: ({ least, max }, { status }) =>
       status === 'ok' || least <= 0
-        ? l10n.t('The clocks differ by less than {time}', { time: millisecondsText(most) })
+        ? l10n.t('The clocks differ by less than {time}', { time: millisecondsText(max) })
         : l10n.t('Two clocks differ by at least {time}', { time: millisecondsText(least) }),
     said: ({ value = 0 }) =>
       value < 0

@@ -60,9 +60,9 @@ describe('a mapping between two prefixes', () => {
 
   it('shows exactly the pairs in any range, whatever bytes the prefixes have', async () => {
     const random = seededRandom(5);
-    const word = (least: number, most: number) =>
+    const word = (least: number, max: number) =>
       Uint8Array.from(
-        { length: least + random.below(most - least + 1) },
+        { length: least + random.below(max - least + 1) },
         () => [0, 0x2f, 0x61, 0xff][random.below(4)] ?? 0,
       );
     for (let trial = 0; trial < 10_000; trial++) {
