@@ -5,7 +5,10 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 
 describe('the documentation', () => {
   const read = (path: string) => readFileSync(join(repositoryRoot, path), 'utf8');
-  const inDocs = (suffix: string) => readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' }).filter(name => name.endsWith(suffix));
+  const inDocs = (suffix: string) =>
+    readdirSync(join(repositoryRoot, 'docs'), { recursive: true, encoding: 'utf8' }).filter(name =>
+      name.endsWith(suffix),
+    );
 
   it('shows every picture in docs/, and no other', () => {
     const shown = new Set([...read('docs/views.md').matchAll(/\((pictures\/[\w-]+\.png)\)/g)].map(([, name]) => name));
