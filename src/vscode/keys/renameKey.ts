@@ -14,7 +14,7 @@ import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { readWriter } from '../shared/connections/writePermissions';
+import { requireWriter } from '../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
@@ -59,7 +59,7 @@ async function move(
   try {
     // Fails before the user types anything. A copy can have any name that the user may write.
     const ranges = [isCopy ? prefixRange(emptyBytes) : rangeOfRow(target)];
-    await readWriter(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
+    await requireWriter(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
     const isPrefix = 'prefix' in target;
     const from = isPrefix ? target.prefix : target.key;
     const to = given ?? (await askName(services, connectionId, { from, isPrefix, isCopy }));

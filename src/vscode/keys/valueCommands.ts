@@ -19,7 +19,7 @@ import { quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { connectedSource } from '../shared/connections/connectedSource';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { readWriter } from '../shared/connections/writePermissions';
+import { requireWriter } from '../shared/connections/writePermissions';
 import {
   setStatusBarMessage,
   showInformationMessage,
@@ -94,7 +94,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
   const { connectionId } = target;
   try {
     // Fails before the user chooses a file.
-    await readWriter(connections, connectionId, [{ key: target.key }]);
+    await requireWriter(connections, connectionId, [{ key: target.key }]);
     const title = l10n.t('Load Value from File');
     const [file] = (await vscode.window.showOpenDialog({ title, openLabel: l10n.t('Load Value') })) ?? [];
     const configuration = connections.find(connectionId)?.configuration;

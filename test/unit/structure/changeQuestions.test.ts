@@ -5,7 +5,7 @@ import { repositoryRoot } from '../../support/repositoryRoot';
 
 /** How code outside `core` changes a cluster, or makes sure that it may. */
 const writer =
-  /\b(connections\.writer|writerOf|leases\.revoke|runPlan|clusterToChange|applyChanges|carryOutRestoration)\(/;
+  /\b(connections\.writer|requireWriter|leases\.revoke|runPlan|clusterToChange|applyChanges|carryOutRestoration)\(/;
 /** What asks for the text that must be typed. */
 const question = /\b(askAndDelete|askAndMove|askToMove|confirmAndApply|confirmChange|confirmed|writeKeys)\(/;
 

@@ -68,8 +68,8 @@ export async function measureSpace(reader: KeyspaceReader, options: SpaceOptions
   }
   const { largest, mostWritten, ...rest } = collector.result();
   const at = readerAtRevision(reader, inspection.revision);
-  const writerOfKey = ({ key }: RankedKey) => readWriter(at, { key }, options);
-  const writerOfPrefix = ({ prefix }: RankedPrefix) => readWriter(at, prefixRange(prefix), options);
+  const writerOfKey = ({ key }: RankedKey) => readFieldManager(at, { key }, options);
+  const writerOfPrefix = ({ prefix }: RankedPrefix) => readFieldManager(at, prefixRange(prefix), options);
   const ranked = await Promise.all([
     withWriters(largest, writerOfKey),
     withWriters(mostWritten, writerOfKey),
@@ -174,7 +174,7 @@ function classifyKey(key: Uint8Array, etcdPrefixes: EtcdPrefixes): SpaceCause | 
 }
 
 /** Returns the last known field manager of an object; undefined if it has none, or if the key or its revision is gone. */
-async function readWriter(
+async function readFieldManager(
   reader: KeyspaceReader,
   request: RangeRequest,
   { signal, decrypt }: ReadOptions,

@@ -25,7 +25,7 @@ export function canWriteKey(connection: Connection | undefined, key: Uint8Array)
  * @param extent `any` if it is enough to write one key of each range, because the command asks for the key.
  * @throws EtcdscopeError as `Connections.writer`; `auth.permissionDenied`.
  */
-export async function readWriter(
+export async function requireWriter(
   connections: Connections,
   connectionId: string,
   ranges: readonly KeyRange[],

@@ -13,7 +13,7 @@ import { shortenedKey } from '../../../report/keyInput';
 import { showError } from '../commandRegistry';
 import { connectedCluster, liveStore } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
-import { readWriter, requireWritable } from '../connections/writePermissions';
+import { requireWritable, requireWriter } from '../connections/writePermissions';
 import { confirmByTyping } from '../dialogs/confirmation';
 import { showInformationMessage, showQuickPick, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
@@ -21,7 +21,7 @@ import type { RecentWrite } from './recentWrites';
 
 /**
  * Returns the cluster of a connection, after checking that its user may write the keys. Call it before the first question.
- * @throws EtcdscopeError as `readWriter` does.
+ * @throws EtcdscopeError as `requireWriter` does.
  */
 export async function clusterToChange(
   { atRest, connections }: Services,
@@ -29,7 +29,7 @@ export async function clusterToChange(
   ranges: readonly KeyRange[] = [],
   extent: 'all' | 'any' = 'all',
 ): Promise<ChangedCluster> {
-  await readWriter(connections, connectionId, ranges, extent);
+  await requireWriter(connections, connectionId, ranges, extent);
   const source = await connectedCluster(connections, connectionId);
   const currentStore = async () => {
     // Connecting again reveals whether the cluster was replaced.
