@@ -31,5 +31,7 @@ export async function renewTour(frames: readonly string[], steps: readonly strin
 
 /** Writes a screenshot to a path in the repository. With a palette, it has a third of its size. */
 export async function writePicture(screenshot: string, path: string, colors: number): Promise<void> {
-  await convert(screenshot, '+dither', '-colors', String(colors), '-strip', `PNG8:${join(repositoryRoot, path)}`);
+  // For a PNG, the digits of the quality mean zlib's level 9 and no filter.
+  const smallest = ['-strip', '-quality', '90'];
+  await convert(screenshot, '+dither', '-colors', String(colors), ...smallest, `PNG8:${join(repositoryRoot, path)}`);
 }
