@@ -218,7 +218,8 @@ describe('facts of members @newEtcd', function () {
   it('measure what a slow network between members costs', () =>
     withEtcd({ members: 3, hasPeerProxies: true }, async ({ etcd, open }) => {
       const store = await open();
-      const delay = 40;
+      // The time in which this process is busy does not count, so the delay must outlast a garbage collection.
+      const delay = 250;
       await collectMembers(store);
       for (const proxy of etcd.peerProxies) {
         proxy.delay(delay);
