@@ -75,15 +75,14 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
   formats: whatChangedCapability.formats,
 };
 
-/** No write shows a restore. The members are asked only if no message points to a change. */
+/** No write shows a restore. The members are asked only if the changes leave a doubt. */
 async function followsRestore(source: Source, { problems, lines }: Timeline, { signal }: RunContext): Promise<boolean> {
   const store = currentStore(source);
-  if (
-    !store ||
-    store.isKine ||
-    problems.every(({ isOver }) => isOver) ||
-    lines.some(({ evidence }) => evidence === 'named')
-  ) {
+  const ongoing = problems.filter(({ isOver }) => !isOver);
+  // A restore has effects that explain each other, such as a Node that is not ready and its Pods.
+  const isUnderstood =
+    ongoing.every(({ isExplained }) => isExplained) && lines.some(({ evidence }) => evidence === 'named');
+  if (!store || store.isKine || ongoing.length === 0 || isUnderstood) {
     return false;
   }
   return restoredRevision(await collectFacts(store, { signal, isLight: true })) !== undefined;
