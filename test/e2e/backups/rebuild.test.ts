@@ -73,7 +73,10 @@ describe('a member whose database is corrupted', () => {
     await press('Plan a Restore…');
     await pick(page, 'kubeadm');
     await pick(page, /^No Member/);
-    await panel().getByText('etcdutl snapshot restore ./rebuilt.db').waitFor();
+    await panel()
+      .getByText(/^etcdscope repair .* --from .*rebuilt\.db/)
+      .waitFor();
+    await panel().getByText('etcdutl snapshot restore ').waitFor();
     await screenshot('plan for a rebuilt snapshot');
   });
 

@@ -12,7 +12,7 @@ import { clickRow } from '../support/pointer';
 import { enterText, pick, quickInput, runCommand } from '../support/quickInput';
 import {
   chooseFromContextMenu,
-  chooseFromMenu,
+  chooseFromRowMenu,
   expandRow,
   lostRowAlert,
   openViewContainer,
@@ -128,7 +128,7 @@ describe('a tree that follows what others write', () => {
     await clickRow(treeRow(page, 'secrets'), { button: 'right' });
     await somebodyElse.delete(bytesFromText('/registry/secrets/shop/token'));
     await treeRow(page, 'secrets').waitFor({ state: 'detached' });
-    await chooseFromMenu(page, 'Duplicate…');
+    await chooseFromRowMenu(page, 'Duplicate…');
     await lostRowAlert(page).or(dialog(page)).waitFor();
     assert.deepEqual(await dialog(page).allInnerTexts(), []);
   });

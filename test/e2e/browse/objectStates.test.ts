@@ -57,7 +57,7 @@ describe('from a login to the state of the Pods in a backup', () => {
     await checkPage('object table');
     await panelPage(page).getByRole('textbox', { name: 'Filter' }).fill('oomkilled');
     await panelPage(page).getByText('ContainerCreating').waitFor({ state: 'hidden' });
-    await panelPage(page).getByText('killed', { exact: true }).click();
+    await panelPage(page).getByText('killed', { exact: true }).filter({ visible: true }).click();
     await waitForEditorText(page, 'name: killed');
   });
 });

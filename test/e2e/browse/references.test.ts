@@ -59,7 +59,7 @@ describe('from a pod to what it depends on', () => {
     },
   }));
 
-  it('says in the rows of pods how old they are and who controls them', async () => {
+  it('says in the rows of pods what their status is and how old they are', async () => {
     const { page, pictures } = workbench();
     await openViewContainer(page, 'etcd');
     await expandRow(treeRow(page, 'Lab'));
@@ -71,7 +71,7 @@ describe('from a pod to what it depends on', () => {
       .waitFor();
     const texts = await treeTexts(page);
     web = texts.find(({ label }) => label.startsWith('web-'))?.label ?? '';
-    await waitForDescription(page, web, /^\d+\w+ · .*ReplicaSet\/web-/);
+    await waitForDescription(page, web, /^Running.* · \d+\w+/);
     await pictures('row details');
   });
 

@@ -94,9 +94,13 @@ export function lostRowAlert(page: Page): Locator {
 
 /** Chooses an entry of a row's context menu or of one of its submenus by its title. */
 export async function chooseFromContextMenu(row: Locator, title: string): Promise<void> {
-  const page = row.page();
-  const submenu = submenus.find(({ titles }) => titles.includes(title));
   await clickRow(row, { button: 'right' });
+  await chooseFromRowMenu(row.page(), title);
+}
+
+/** Does the same in a context menu that is already open. */
+export async function chooseFromRowMenu(page: Page, title: string): Promise<void> {
+  const submenu = submenus.find(({ titles }) => titles.includes(title));
   if (submenu) {
     // Other kinds of row have the entry in the menu itself. The pointer opens a submenu after a moment.
     await menuEntry(page, title, submenu.label).hover();
