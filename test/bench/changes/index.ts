@@ -2,18 +2,18 @@
  * Tells the timeline of a write-ahead log, beside replaying it alone. The log has the values of a recorded cluster, for 1,000 nodes: of each
  * 1,000 writes, 35 are a rollout, 100 are Events and the status of Pods and nodes, and the others renew Leases.
  *
- *   npm run bench -- changes [WRITES]
+ *   npm run bench -- changes [WRITES] [--beside FOLDER]
  */
-import { execFile } from 'node:child_process';
+
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { decodeValue } from '../../../src/core/kubernetes';
 import { type AnyObject, type RecordedWrite, recordedWrites } from '../../support/recordedIncidents';
+import { compare, inOwnProcess, type Work } from '../../support/sideBySide';
 import { guardedPut, LogWriter, message } from '../../unit/core/snapshot/logWriter';
 
-const rounds = 3;
+const rounds = 5;
 const nodes = 1000;
 const writesAFile = 50_000;
 /** Each node renews its Lease every ten seconds. */
@@ -80,24 +80,13 @@ export async function run([size = '1000000']: readonly string[]): Promise<void> 
   try {
     await mkdir(join(folder, 'wal'));
     await writeLog(join(folder, 'wal'), Number(size));
-    const measured: Record<'replay' | 'timeline' | 'replayMegabytes' | 'megabytes' | 'writes', number>[] = [];
-    for (let round = 0; round < rounds; round++) {
-      const { stdout } = await promisify(execFile)(process.execPath, [join(__dirname, 'timelineOnce.js'), folder]);
-      measured.push(JSON.parse(stdout));
-    }
-    const best = (name: keyof (typeof measured)[number]) => Math.round(Math.min(...measured.map(each => each[name])));
-    console.log(
-      JSON.stringify({
-        bench: 'changes',
-        writes: best('writes'),
-        replayMilliseconds: best('replay'),
-        timelineMilliseconds: best('timeline'),
-        bothToReplay: Number((1 + best('timeline') / best('replay')).toFixed(2)),
-        replayMegabytes: best('replayMegabytes'),
-        bothMegabytes: best('megabytes'),
-        aim: { bothToReplay: 1.5, bothMegabytes: 200 },
-      }),
-    );
+    const script = join(__dirname, 'timelineOnce.js');
+    const work: Work = {
+      name: 'replay and timeline',
+      aim: { bothToReplay: 1.5, megabytes: 200 },
+      run: build => inOwnProcess(script, build, folder),
+    };
+    await compare({ bench: 'changes', works: [work], rounds });
   } finally {
     await rm(folder, { recursive: true });
   }

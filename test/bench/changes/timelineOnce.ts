@@ -1,9 +1,5 @@
-/** Replays a log and tells its timeline, in a process with its own memory: `node timelineOnce.js FOLDER`. Prints one line of JSON. */
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
-import { repositoryRoot } from '../../support/repositoryRoot';
-
-const core = createRequire(__filename)(join(repositoryRoot, 'dist/core.cjs')) as typeof import('../../../src/core');
+/** Replays a log and builds its timeline, in a process with its own memory. */
+import { measureOnce } from '../../support/sideBySide';
 
 let peak = 0;
 /** Sampled, because `maxRSS` begins with that of the parent process, which has written the log. */
@@ -13,7 +9,7 @@ const peakMegabytes = (): number => {
 };
 setInterval(peakMegabytes, 10).unref();
 
-async function measure(folder = ''): Promise<object> {
+measureOnce(async (core, folder = '') => {
   const [before, start] = [peakMegabytes(), performance.now()];
   const log = await core.openWriteAheadLog(folder);
   const [replayMegabytes, replayed] = [peakMegabytes() - before, performance.now()];
@@ -23,13 +19,8 @@ async function measure(folder = ''): Promise<object> {
   if (!lines.some(({ cause }) => cause.fields.some(({ path }) => path.endsWith('.image')))) {
     throw new Error('The timeline has no rollout');
   }
-  return { writes, replay: replayed - start, timeline, replayMegabytes, megabytes: peakMegabytes() - before };
-}
-
-measure(...process.argv.slice(2)).then(
-  result => console.log(JSON.stringify(result)),
-  (error: unknown) => {
-    console.error(error);
-    process.exitCode = 1;
-  },
-);
+  const replay = replayed - start;
+  const milliseconds = replay + timeline;
+  const megabytes = peakMegabytes() - before;
+  return { writes, milliseconds, timeline, bothToReplay: milliseconds / replay, replayMegabytes, megabytes };
+});
