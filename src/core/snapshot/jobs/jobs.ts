@@ -3,17 +3,16 @@
  * thread or interleaved with other work.
  */
 
-import { type LogArchive, unpackLogFiles } from '../archive/unpackLogFiles';
-import { type IncrementFiles, type ReplayedIncrements, replayIncrements } from '../increments/replayIncrements';
-import { buildIndexPart, buildKeyIndex } from '../keyIndex/buildKeyIndex';
-import { joinParts } from '../keyIndex/joinParts';
+import type { LogArchive } from '../archive/unpackLogFiles';
+import type { IncrementFiles, ReplayedIncrements } from '../increments/replayIncrements';
+import { buildKeyIndex } from '../keyIndex/buildKeyIndex';
 import type { KeyIndexData, ReadPart, SharedPart, SortedShare } from '../keyIndex/keyIndexData';
 import { type RecoveredIndex, recoverKeyIndex } from '../keyIndex/recoverKeyIndex';
-import { type RowShare, sortShare } from '../keyIndex/sortShare';
-import { convertKine, type KineFiles, type KineOrigin } from '../kine/convertKine';
+import type { RowShare } from '../keyIndex/sortShare';
+import type { KineFiles, KineOrigin } from '../kine/convertKine';
 import type { BucketShare } from '../pages/buckets';
 import type { JobFile } from '../pages/fileReads';
-import { type RebuildAccount, type RebuildFiles, rebuildFile } from '../rebuild/rebuildFile';
+import type { RebuildAccount, RebuildFiles } from '../rebuild/rebuildFile';
 import { countPastValues, type PastValuesFilter, type StoredValues } from '../survey/countPastValues';
 import { countLiveKeys, type LiveKeys } from '../survey/liveKeys';
 import { findRemnants, type Remnants } from '../survey/remnants';
@@ -67,14 +66,25 @@ export interface JobInputs {
 
 export type Job<Result> = Generator<number, Result> | AsyncGenerator<number, Result>;
 
-type Jobs = { readonly [Name in JobName]: (input: JobInputs[Name]) => Job<JobResults[Name]> };
+export type Jobs<Names extends JobName> = {
+  readonly [Name in Names]: (input: JobInputs[Name]) => Job<JobResults[Name]>;
+};
 
-const jobs: Jobs = {
+/** The jobs whose work depends only on the size of a file. For a small one, they run in the calling thread. */
+export type FileJobName =
+  | 'index'
+  | 'recoveredIndex'
+  | 'survey'
+  | 'liveKeys'
+  | 'digest'
+  | 'pastValues'
+  | 'remnants'
+  | 'log'
+  | 'logState';
+
+export const fileJobs: Jobs<FileJobName> = {
   index: ({ file, fileSize }) => buildKeyIndex(file, databaseSize(fileSize)),
   recoveredIndex: ({ file, fileSize }) => recoverKeyIndex(file, databaseSize(fileSize)),
-  indexPart: ({ file, fileSize, share }) => buildIndexPart(file, databaseSize(fileSize), share),
-  sortedShare: ({ parts, share }) => atOnce(() => sortShare(parts, share)),
-  joinedIndex: ({ parts, shares }) => atOnce(() => joinParts(parts, shares)),
   survey: ({ file, fileSize, countsKeys }) => surveyFile(file, databaseSize(fileSize), countsKeys),
   liveKeys: ({ file, fileSize }) => countLiveKeys(file, databaseSize(fileSize)),
   digest: ({ file, fileSize }) => checkDigest(file, fileSize),
@@ -82,18 +92,4 @@ const jobs: Jobs = {
   remnants: ({ file, fileSize }) => findRemnants(file, databaseSize(fileSize)),
   log: replayLog,
   logState: ({ segments }) => readLogState(segments),
-  increments: replayIncrements,
-  unpackedLog: unpackLogFiles,
-  rebuild: rebuildFile,
-  kine: convertKine,
 };
-
-/** Runs a job without intermediate steps. Such jobs run only in worker threads, where they do not need to be interrupted. */
-function* atOnce<Result>(job: () => Result): Generator<number, Result> {
-  yield 0;
-  return job();
-}
-
-export function startJob<Name extends JobName>(name: Name, input: JobInputs[Name]): Job<JobResults[Name]> {
-  return jobs[name](input);
-}

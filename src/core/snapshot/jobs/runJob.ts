@@ -4,8 +4,8 @@ import { EtcdscopeError, throwIfAborted } from '../../base/errors';
 import { follow, sharedPart } from '../keyIndex/joinParts';
 import type { KeyIndexData } from '../keyIndex/keyIndexData';
 import type { JobFile } from '../pages/fileReads';
-import { type Job, type JobInputs, type JobName, type JobResults, startJob } from './jobs';
-import { JobThread } from './snapshotWorker';
+import { type FileJobName, fileJobs, type Job, type JobInputs, type JobName, type JobResults } from './jobs';
+import { JobThread } from './jobThread';
 
 /** The options of a long read of a file. */
 export interface JobOptions {
@@ -32,21 +32,14 @@ const longestTurn = 8;
  * Runs a job on an open file without blocking the calling thread. The file must remain open until the promise settles.
  * @throws EtcdscopeError any error of the job, and `cancelled`.
  */
-export async function runJob<
-  Name extends
-    | 'index'
-    | 'recoveredIndex'
-    | 'survey'
-    | 'liveKeys'
-    | 'digest'
-    | 'pastValues'
-    | 'remnants'
-    | 'log'
-    | 'logState',
->(name: Name, input: JobInputs[Name] & Pick<JobFile, 'fileSize'>, options: JobOptions): Promise<JobResults[Name]> {
+export async function runJob<Name extends FileJobName>(
+  name: Name,
+  input: JobInputs[Name] & Pick<JobFile, 'fileSize'>,
+  options: JobOptions,
+): Promise<JobResults[Name]> {
   throwIfAborted(options.signal);
   return input.fileSize < worthAThread
-    ? await inTurns(startJob(name, input), options)
+    ? await inTurns(fileJobs[name](input), options)
     : await runInThread(name, input, options);
 }
 
