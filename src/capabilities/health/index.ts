@@ -14,6 +14,7 @@ export { healthSummary } from './checks/healthSummary';
 export { verdictReason, verdictWord } from './checks/healthVerdict';
 export { type CheckView, checkViews, securityChecks, threatsToService, type Wording } from './checks/healthView';
 export { isThresholdName, parseThresholds, type ThresholdProblem } from './checks/thresholdSetting';
+export { hasUnraisedRestore } from './checks/unraisedRestore';
 export { loadCapability } from './load/loadCapability';
 export { type ClusterView, clusterView, type KnownMember } from './members/dashboardView';
 export { inOrderOfNames, memberKey, memberName } from './members/memberFacts';

@@ -1,8 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
-import { restoredRevision } from '../../../core/health/checks/kubernetes';
-import { collectFacts } from '../../../core/health/collectFacts';
 import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import { findWaiting } from '../../../core/inspection/whatChanged/focus';
 import { ObjectReader } from '../../../core/inspection/whatChanged/objectReader';
@@ -85,5 +83,6 @@ async function followsRestore(source: Source, { problems, lines }: Timeline, { s
   if (!store || store.isKine || ongoing.length === 0 || isUnderstood) {
     return false;
   }
-  return restoredRevision(await collectFacts(store, { signal, isLight: true })) !== undefined;
+  const { hasUnraisedRestore } = await import('../../health');
+  return hasUnraisedRestore(store, signal);
 }
