@@ -37,6 +37,7 @@ export async function fileWrites(
   const until = asked.until !== undefined && asked.until < revision ? asked.until : revision;
   const [from, to] = [index.rowsUpTo(since), index.rowsUpTo(until)];
   const { places, earlier } = linkRows(index);
+  const rows = { ...source, valueOf: keepLastValue(source.valueOf) };
   const kept = new Array<NamedKey | undefined>(keptKeys).fill(undefined);
   for (let row = from; row < to; row++) {
     if ((row - from) % rowsAStep === 0) {
@@ -54,11 +55,22 @@ export async function fileWrites(
       kept[slot] = key.length > maxKeptKey ? undefined : named;
     }
     if (named.isWanted) {
-      take(new RowWrite(source, named, row, earlier[row] as number));
+      take(new RowWrite(rows, named, row, earlier[row] as number));
     }
   }
   const isCompacted = compactRevision > 1n && (asked.since ?? since) < since;
   return { since, until, gap: isCompacted ? 'compacted' : undefined };
+}
+
+/** Several rules ask for the value of the same write. A write does not keep it, because callers keep thousands of writes. */
+function keepLastValue(read: RowSource['valueOf']): RowSource['valueOf'] {
+  let last: { readonly row: number; readonly value: Uint8Array | undefined } | undefined;
+  return row => {
+    if (last?.row !== row) {
+      last = { row, value: read(row) };
+    }
+    return last.value;
+  };
 }
 
 /** Returns, for each row, the position of its key, and the previous row of that key or -1. */

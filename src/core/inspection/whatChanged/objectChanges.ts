@@ -13,7 +13,7 @@ import { type ObjectClass, resourceNameOf } from '../../kubernetes/registryPath'
 import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type Change, elapsed, maxTemporary, periodicTimes, spanning } from './change';
 import { isOnlyMetadata, personalWriter, systemWriter } from './concern';
-import { readTraits } from './objectTraits';
+import { classifyScaling, readTraits } from './objectTraits';
 import { observe, observeContest } from './symptoms';
 import {
   anonymous,
@@ -370,7 +370,7 @@ function findCause(seen: ObjectWrite, described: Opening, writer: string): Chang
   const { facts, write, kind, id, before, after } = seen;
   const isSystem = systemWriter.test(writer);
   const isScaled =
-    (isSystem || /^(keda.*|)$/.test(described.writer ?? '')) && readTraits(kind, before, after).scaled !== undefined;
+    (isSystem || /^(keda.*|)$/.test(described.writer ?? '')) && classifyScaling(before, after) !== undefined;
   const leaders = [...ownerIds(seen), ...(isScaled ? [`scaled ${id}`] : [])].map(each => facts.marks.get(each)?.change);
   return personalWriter.test(writer) || kind === 'Pod' ? undefined : facts.latest(write, leaders);
 }

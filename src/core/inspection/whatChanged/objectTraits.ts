@@ -76,8 +76,6 @@ export function readTraits(kind: string, before: JsonObject | undefined, after: 
     [before, after]
       .flatMap(object => (object ? read(object).slice(0, maxTraits) : []))
       .filter((each): each is T => each !== undefined && jsonOf(each).length <= maxTrait);
-  const [from, to] = [before, after].map(each => fieldAt(each, ['spec', 'replicas']));
-  const isScaled = typeof from === 'number' && typeof to === 'number' && from !== to;
   const labels = both(object => [kind === 'Node' ? objectAt(object, 'metadata', 'labels') : podLabelsOf(object)]);
   const [targetKind, target] = ['kind', 'name'].map(field =>
     textAt(after, 'spec', 'scaleTargetRef', field)?.slice(0, maxObjectName),
@@ -106,12 +104,16 @@ export function readTraits(kind: string, before: JsonObject | undefined, after: 
     owner: ownerKind && owner ? { kind: ownerKind, name: owner } : undefined,
     // KEDA omits the kind for a Deployment.
     target: target ? { kind: targetKind ?? 'Deployment', name: target } : undefined,
-    scaled: isScaled ? classifyScaling(from, to) : undefined,
+    scaled: classifyScaling(before, after),
   };
 }
 
 /** See `Traits.scaled`. */
-function classifyScaling(from: number, to: number): Traits['scaled'] {
+export function classifyScaling(before: JsonObject | undefined, after: JsonObject | undefined): Traits['scaled'] {
+  const [from, to] = [before, after].map(each => fieldAt(each, ['spec', 'replicas']));
+  if (typeof from !== 'number' || typeof to !== 'number' || from === to) {
+    return undefined;
+  }
   if (to === 0) {
     return 'toZero';
   }

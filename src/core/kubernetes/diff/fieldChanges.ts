@@ -154,7 +154,11 @@ function compareMembers(walk: Walk, path: Path, before: JsonObject, after: JsonO
     walk.secretDepth = path.length;
   }
   for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
-    const [old, current] = [before, after].map(each => childOf(each, name));
+    const old = childOf(before, name);
+    const current = childOf(after, name);
+    if (old === current) {
+      continue;
+    }
     const isSecret = () =>
       [before, after].some(
         each => Object.hasOwn(each, name) && typeof each[name] !== 'boolean' && isSecretField(each, name, true),

@@ -81,7 +81,7 @@ function* eachCredential(given: string, isDecoded = false): Generator<string, vo
   yield* findAssignedSecrets(text);
   yield* findSeparatedSecrets(text);
   for (const format of formats) {
-    for (const [, credential = ''] of text.matchAll(format)) {
+    for (const [, credential = ''] of findMatches(text, format)) {
       yield credential;
     }
   }
@@ -105,10 +105,15 @@ function* eachCredential(given: string, isDecoded = false): Generator<string, vo
   }
 }
 
+/** `matchAll` copies its pattern, which takes much longer than searching a short text. Most texts have no match. */
+function findMatches(text: string, pattern: RegExp): Iterable<RegExpExecArray> {
+  return text.search(pattern) < 0 ? [] : text.matchAll(pattern);
+}
+
 function* findAssignedSecrets(text: string): Generator<string, void, undefined> {
   let isSecretPair = false;
   let valueBefore: string | undefined;
-  for (const { 0: all, 1: name = '', 2: value = '', index } of text.matchAll(assignment)) {
+  for (const { 0: all, 1: name = '', 2: value = '', index } of findMatches(text, assignment)) {
     const isSecret = (isSecretName(name) && name !== 'secretName') || (isSecretPair && name === 'value');
     // An error such as "failed to fetch token: timed out".
     const isProse = () =>
@@ -127,7 +132,7 @@ function* findAssignedSecrets(text: string): Generator<string, void, undefined> 
 
 function* findSeparatedSecrets(text: string): Generator<string, void, undefined> {
   for (const pattern of separated) {
-    for (const [, name = '', value = ''] of text.matchAll(pattern)) {
+    for (const [, name = '', value = ''] of findMatches(text, pattern)) {
       // `proxy_pass` of nginx is followed by a URL.
       if (isSecretName(name) && !noValue.test(value) && !value.includes('://') && !refersToSecret(name, value)) {
         yield value;
@@ -144,7 +149,7 @@ const secretWord =
 
 /** Yields what looks like a password among the two words after a secret word: `PASSWORD 'x'`, `auth-pass mymaster x`, `stats auth admin:x`. */
 function* followingSecretWords(text: string): Generator<string, void, undefined> {
-  for (const [, passwordWord, first = '', second = ''] of text.matchAll(secretWord)) {
+  for (const [, passwordWord, first = '', second = ''] of findMatches(text, secretWord)) {
     for (const word of [first, second].filter(each => !each.includes('://') && !each.startsWith('-'))) {
       const value = word.replace(/^["']|["';,]{1,2}$/g, '');
       // Names of Kubernetes have no capitals, and words have no digits.
