@@ -2,26 +2,9 @@
 
 import type { Write } from '../../keyspace/history/writeHistory';
 import type { CauseAction, TimelineCause, TimelineEffect, TimelineLine, TimelineWrite } from './changeTimeline';
+import { type Moment, measureDelay } from './moment';
 import type { Traits } from './objectTraits';
 import type { RenewalsAround, TimelineClock } from './timelineClock';
-
-/** When something happened. What is known only from the state of an object has no revision, and a plain etcd has no times. */
-export interface Moment {
-  readonly revision?: bigint | undefined;
-  /** Milliseconds since 1970. */
-  readonly time?: number | undefined;
-}
-
-/** Kubernetes records whole seconds, from the clocks of several machines. */
-const timeTolerance = 2000;
-
-/** Returns false only if `a` is known to be after `b`. */
-export function canPrecede(a: Moment, b: Moment): boolean {
-  if (a.revision !== undefined && b.revision !== undefined) {
-    return a.revision <= b.revision;
-  }
-  return a.time === undefined || b.time === undefined || a.time <= b.time + timeTolerance;
-}
 
 /** Returns true if some fields can have been set before the time of a change: a manager records only its last write. */
 export function canBeEarlier({ isVague, fields }: TimelineCause): boolean {
@@ -31,20 +14,7 @@ export function canBeEarlier({ isVague, fields }: TimelineCause): boolean {
 /** Orders changes by time. Their numbers do not: what only objects or an audit log record is added last, but is older. */
 export function inOrder(a: Change, b: Change): number {
   const [isA, isB] = [a.cause.isRecorded === true, b.cause.isRecorded === true];
-  return Number(isB) - Number(isA) || (isA && elapsed(b.moment, a.moment)) || a.number - b.number;
-}
-
-/** The number of revisions that count as one second if no time is known. */
-const revisionsASecond = 5;
-
-/** Returns the milliseconds from one moment to another; undefined if they cannot be compared. */
-export function elapsed(from: Moment, to: Moment): number | undefined {
-  if (from.time !== undefined && to.time !== undefined) {
-    return to.time - from.time;
-  }
-  return from.revision === undefined || to.revision === undefined
-    ? undefined
-    : (Number(to.revision - from.revision) / revisionsASecond) * 1000;
+  return Number(isB) - Number(isA) || (isA && measureDelay(b.moment, a.moment)) || a.number - b.number;
 }
 
 /** A change that happens this many times counts as periodic. */

@@ -11,8 +11,9 @@ import { writeOrigin } from '../../kubernetes/diff';
 import { equalJson, fieldAt, type JsonObject, listAt, objectsAt, textAt, timeAt } from '../../kubernetes/json';
 import { type ObjectClass, resourceNameOf } from '../../kubernetes/registryPath';
 import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
-import { type Change, elapsed, maxTemporary, periodicTimes, spanning } from './change';
+import { type Change, maxTemporary, periodicTimes, spanning } from './change';
 import { isOnlyMetadata, personalWriter, systemWriter } from './concern';
+import { areWithin } from './moment';
 import { classifyScaling, readTraits } from './objectTraits';
 import { observe, observeContest } from './symptoms';
 import {
@@ -264,7 +265,7 @@ function openDeletion(seen: ObjectWrite, isOwned: boolean): Change {
     creation.size === 0 &&
     (place.what === 'configMap' || place.what === 'customResource')
   ) {
-    creation.isUndone = change.isUndone = (elapsed(creation.moment, change.moment) ?? 0) <= maxTemporary;
+    creation.isUndone = change.isUndone = areWithin(creation.moment, change.moment, maxTemporary);
   }
   return change;
 }

@@ -13,10 +13,11 @@ import {
   type Suspect,
 } from './causes/findSuspects';
 import { ObjectGraph } from './causes/objectGraph';
-import { type Change, canPrecede, elapsed, inOrder, undoes } from './change';
+import { type Change, inOrder, undoes } from './change';
 import type { Role, Symptom } from './changeTimeline';
 import { isAlarming, rateConcerns, rateRisk, systemWriter, workloadKinds } from './concern';
 import type { Dependent } from './dependencies';
+import { canPrecede, hasPause, isLongBefore } from './moment';
 import { maxPause, type ObjectProblem, type TimelineFacts } from './timelineFacts';
 
 export interface RankedChange {
@@ -60,6 +61,9 @@ function weighSymptom({ object, symptom, count, isStopped, hasNeverWorked }: Wei
 /** A rollout without a ready Pod after this many milliseconds is not a problem yet, but more suspect than other changes. */
 const usualStart = 5000;
 
+/** A rollout is not called healthy if a Pod fails within this many milliseconds. */
+const maxFailureDelay = 60_000;
+
 type SharesLine = (first: Change, change: Change) => boolean;
 
 /** Returns the changes with a role first, then the others by their concern. Changes of one group and one role are merged, if they can share a line. */
@@ -77,7 +81,8 @@ export async function rank(
   const pendingFor = (change: Change) => (hasStarted(facts, change) ? undefined : facts.pending.get(change.root));
   // A Pod can fail seconds after it was ready, and scaling up a stuck rollout adds failing Pods beside ready ones.
   const hasFailedSince = (change: Change, { start, end }: ObjectProblem) =>
-    !end && (canPrecede(change.moment, start) ? (elapsed(change.moment, start) ?? 0) <= 60_000 : isScaledUp(change));
+    !end &&
+    (canPrecede(change.moment, start) ? !isLongBefore(change.moment, start, maxFailureDelay) : isScaledUp(change));
   // Folded, the reversal of a cause would leave the reader to believe that the cause is still in place.
   const causes = groupBy([...relations.keys()], ({ id }) => id);
   const isReversal = (change: Change) =>
@@ -180,9 +185,9 @@ function ordered(
       (Math.abs(earlier.score - line.score) < 0.08 || role !== undefined || change.cause.action !== 'changed');
     if (
       isSimilar &&
-      (elapsed(earlier.change.last, change.moment) ?? 0) <= maxPause &&
+      !hasPause(earlier.change.last, change.moment, maxPause) &&
       // What only the objects record is added last, but is older.
-      (elapsed(change.moment, earlier.change.moment) ?? 0) <= maxPause &&
+      !hasPause(change.moment, earlier.change.moment, maxPause) &&
       isMerged(earlier.change, change) &&
       canShareLine(earlier.change, change)
     ) {

@@ -14,8 +14,9 @@ import { type FieldChange, isCompanion } from '../../kubernetes/diff';
 import { type FieldsEntry, fieldsEntries, timeOf } from '../../kubernetes/diff/writeOrigin';
 import { fieldAt, isJsonObject, type JsonObject, numberAt, objectAt, textAt, timeAt } from '../../kubernetes/json';
 import { pathText } from '../../kubernetes/secrets/shownValue';
-import { type Change, elapsed, maxTemporary } from './change';
+import { type Change, maxTemporary } from './change';
 import { systemWriter } from './concern';
+import { areWithin, measureDelay } from './moment';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { readTraits, type Traits } from './objectTraits';
 import { PodCounts } from './podCounts';
@@ -160,8 +161,8 @@ function followControllers({ changes, reached }: TimelineFacts): void {
     const leader = leaders
       .flatMap(each => each || [])
       .findLast(({ moment }) => {
-        const delay = elapsed(moment, change.moment) ?? -1;
-        return delay >= 0 && delay <= maxDelay;
+        const delay = measureDelay(moment, change.moment);
+        return delay !== undefined && delay >= 0 && delay <= maxDelay;
       });
     if (leader && leader !== change && !leader.isDropped) {
       change.drop();
@@ -480,7 +481,7 @@ export function addAudited(facts: TimelineFacts, entries: readonly AuditEntry[],
       const change = facts.record(place, { key, revision: facts.until }, { ...opening, traits: known[0]?.traits });
       const creation = known.find(({ cause }) => cause.action === 'created' && cause.isVague);
       if (creation && action === 'deleted' && place.what === 'configMap') {
-        creation.isUndone = change.isUndone = (elapsed(creation.moment, change.moment) ?? 0) <= maxTemporary;
+        creation.isUndone = change.isUndone = areWithin(creation.moment, change.moment, maxTemporary);
       }
       byId.set(id, [...known, change].slice(-20));
     }

@@ -6,8 +6,9 @@
 import { equalBytes, indexOfBytes } from '../../base/bytes';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { childOf, textAt, timeAt } from '../../kubernetes/json';
-import { type Change, canPrecede } from './change';
+import type { Change } from './change';
 import { systemWriter } from './concern';
+import { canPrecede } from './moment';
 import { readTraits } from './objectTraits';
 import { renewalTime } from './timelineClock';
 import {

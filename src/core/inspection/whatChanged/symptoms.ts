@@ -3,9 +3,8 @@
 import { yieldIfDue } from '../../base/yieldIfDue';
 import type { Write } from '../../keyspace/history/writeHistory';
 import { type JsonObject, listAt, textAt, timeAt } from '../../kubernetes/json';
-import { areWithin } from './causes/timeOrder';
-import { canPrecede, elapsed, type Moment } from './change';
 import { personalWriter, systemWriter } from './concern';
+import { areWithin, canPrecede, estimateDelay, hasPause, isLongBefore, type Moment } from './moment';
 import {
   hasEndpoints,
   type Sign,
@@ -37,6 +36,8 @@ const maxMessages = 4;
 const maxMessage = 1024;
 /** How long a Pod can take to start or to stop before that is a problem, and how long a controller can take to act, in milliseconds. */
 const [patience, controllerPatience] = [20_000, 10_000];
+/** Milliseconds in which a controller usually writes the status for a new spec. */
+const usualReaction = 5000;
 /** The same symptom within this many milliseconds after its end is the same problem: a Pod that crashes is ready in between. */
 const maxRelief = 60_000;
 /** How long a Service that never had an endpoint counts as unhealthy, in milliseconds. */
@@ -242,7 +243,7 @@ function addProblem(
   const about = findRoot(place, kindOf(place, textAt(object, 'kind')), object);
   const root = idOf(place.registry, about);
   const last = facts.lastProblems.get(`${root} ${symptom}`);
-  let problem = last && (!last.end || (elapsed(last.end, start) ?? 0) <= maxRelief) ? last : undefined;
+  let problem = last && (!last.end || !hasPause(last.end, start, maxRelief)) ? last : undefined;
   if (!problem && facts.problems.length >= maxProblems) {
     facts.prunedProblems++;
     return;
@@ -322,12 +323,12 @@ export function observeState(
   }
   const written = lastWritten(object);
   // A ReplicaSet whose status is much newer than its spec has lost its Pods then, as in a namespace that is being deleted.
-  const hasLostPods = object.kind === 'ReplicaSet' && (elapsed(changedAt ?? {}, { time: written }) ?? 0) > 5000;
+  const hasLostPods = object.kind === 'ReplicaSet' && isLongBefore(changedAt ?? {}, { time: written }, usualReaction);
   const start =
     sign.time !== undefined && (sign.symptom !== 'notReady' || !sign.isPending)
       ? { time: sign.time }
       : (!hasLostPods && changedAt) || { time: sign.time ?? written };
-  const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
+  const age = estimateDelay(start, { time: facts.clock.now(), revision: facts.until });
   const isOfController =
     sign.symptom === 'notCreated' ||
     (sign.symptom === 'terminating' && place?.what !== 'pod' && place?.what !== 'namespace');
@@ -359,7 +360,7 @@ export function observeLostPods(
 ): void {
   const { place, problem } = subject;
   const start = (place && facts.podRemovals.get(podOwnerId(place, place.name))) ?? {};
-  const age = elapsed(start, { time: facts.clock.now(), revision: facts.until });
+  const age = estimateDelay(start, { time: facts.clock.now(), revision: facts.until });
   if (!problem && (age ?? controllerPatience) >= controllerPatience) {
     addProblem(facts, subject, write, workload, { symptom: 'notCreated', missing, isUnnoticed: true }, start);
   }

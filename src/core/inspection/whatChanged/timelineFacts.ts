@@ -17,7 +17,7 @@ import { distinctKind, kindOfKey, placesOf } from '../../kubernetes/references/o
 import { describeGroupedKey, objectOfKey } from '../../kubernetes/registryObjects';
 import { type EtcdPrefixes, type RegistryKey, registryOfKey } from '../../kubernetes/registryPath';
 import { type KindReading, parseObjectQuery } from '../../kubernetes/search/objectQuery';
-import { Change, elapsed, type Moment, periodicTimes } from './change';
+import { Change, periodicTimes } from './change';
 import type {
   CauseAction,
   RoutineKind,
@@ -27,6 +27,7 @@ import type {
   TimelineOptions,
 } from './changeTimeline';
 import { rateConcerns } from './concern';
+import { hasPause, type Moment } from './moment';
 import type { Traits } from './objectTraits';
 import { TimelineClock } from './timelineClock';
 
@@ -227,7 +228,7 @@ export class TimelineFacts {
 
   /** Returns the change if it can still explain a write. */
   active(change: Change | undefined, write: Write, delay = maxDelay): Change | undefined {
-    const isActive = change && (this.isDifference || (elapsed(change.last, this.momentOf(write)) ?? 0) <= delay);
+    const isActive = change && (this.isDifference || !hasPause(change.last, this.momentOf(write), delay));
     return isActive && !change.isDropped ? change : undefined;
   }
 

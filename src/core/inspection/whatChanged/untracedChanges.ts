@@ -1,9 +1,11 @@
 /** Infers changes that neither the history nor `managedFields` have: a deletion, a restore, the removal of a field. */
+
 import { bytesFromText, equalBytes } from '../../base/bytes';
 import { textAt, timeAt } from '../../kubernetes/json';
-import { type Change, canPrecede } from './change';
+import type { Change } from './change';
 import type { CauseAction } from './changeTimeline';
 import { isOnlyMetadata } from './concern';
+import { canPrecede } from './moment';
 import type { ObjectReader } from './objectReader';
 import { type ObjectProblem, placeOf, type Sample, type TimelineFacts } from './timelineFacts';
 

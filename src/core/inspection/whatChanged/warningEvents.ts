@@ -2,8 +2,8 @@ import { equalBytes } from '../../base/bytes';
 import { groupBy } from '../../base/collections';
 import { mapAtOnce } from '../../base/limiter';
 import { listAt, textAt } from '../../kubernetes/json';
-import { canPrecede, elapsed, type Moment } from './change';
 import type { Symptom, TimelineObject } from './changeTimeline';
+import { canPrecede, hasPause, isLongBefore, type Moment, measureDelay } from './moment';
 import { type ObjectReader, objectsAtOnce } from './objectReader';
 import { signsOf } from './signs';
 import { addMessage } from './symptoms';
@@ -110,12 +110,18 @@ function findProblem(
     return problem;
   }
   // The Event can be written after its Pod is gone.
-  return problems.find(each => each.symptom === symptom && Math.abs(elapsed(each.start, first) ?? 0) <= maxWarningAge);
+  return problems.find(
+    each =>
+      each.symptom === symptom &&
+      !isLongBefore(each.start, first, maxWarningAge) &&
+      !isLongBefore(first, each.start, maxWarningAge),
+  );
 }
 
 function isProblemItself(warning: Warning): boolean {
   const { reason, first, last } = warning;
-  return reason === 'Preempted' || (canBeOnlySign(warning) && (elapsed(first, last) ?? 0) >= minWarning);
+  const duration = measureDelay(first, last);
+  return reason === 'Preempted' || (canBeOnlySign(warning) && duration !== undefined && duration >= minWarning);
 }
 
 /** Returns true if a warning can be about a problem that nothing else shows. */
@@ -130,7 +136,7 @@ async function hasEnded(
   now: Moment,
 ): Promise<boolean> {
   const { reason, last } = warning;
-  const isRecent = (elapsed(last, now) ?? 0) <= maxWarningAge;
+  const isRecent = !hasPause(last, now, maxWarningAge);
   // A workload that has been failing since before the span has no write in it.
   const place = canBeOnlySign(warning) ? placeOf(key, facts.source.etcdPrefixes) : undefined;
   const current = place && (await objects.read({ key, revision: facts.until }, without.templates));
@@ -167,17 +173,18 @@ function addToProblem({ warning, key, symptom }: ResolvedWarning, problem: Objec
 
 /** Returns true if a warning is about a different Pod or ReplicaSet, and had ended when the problem began. Events stay for an hour. */
 function isOfEarlierIncident({ last }: Warning, key: Uint8Array, { sample, start }: ObjectProblem): boolean {
-  return !equalBytes(key, sample.key) && (elapsed(last, start) ?? 0) > minWarning;
+  return !equalBytes(key, sample.key) && isLongBefore(last, start, minWarning);
 }
 
 /** Returns true if a warning can describe a problem of its workload. */
 function fits({ about, last, reason }: Warning, problem: ObjectProblem, symptom: Symptom | undefined): boolean {
   const isOfPods = podSymptoms.has(problem.symptom);
   // A kubelet reports a failed probe shortly before the Pod stops being ready.
-  const age = elapsed(last, problem.start) ?? 0;
   return about.kind === 'Pod'
-    ? age <= maxWarningAge && isOfPods && (symptom ?? 'configuration') === 'configuration'
-    : age <= minWarning && !symptom && (problem.symptom !== 'noEndpoints' || reason.includes('Endpoint'));
+    ? !isLongBefore(last, problem.start, maxWarningAge) && isOfPods && (symptom ?? 'configuration') === 'configuration'
+    : !isLongBefore(last, problem.start, minWarning) &&
+        !symptom &&
+        (problem.symptom !== 'noEndpoints' || reason.includes('Endpoint'));
 }
 
 /** Returns the workload of an object. For a Pod that is gone, that is an existing owner whose name fits. */

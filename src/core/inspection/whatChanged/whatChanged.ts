@@ -12,12 +12,13 @@ import { objectAt, textAt } from '../../kubernetes/json';
 import { internalRecords } from '../../kubernetes/registryObjects';
 import { addBlockedDrains } from './blockedDrains';
 import { isCauseRole, type Relation } from './causes/assignRoles';
-import { type Change, canPrecede, elapsed } from './change';
+import type { Change } from './change';
 import type { ChangeTimeline, Symptom, TimelineLine, TimelineOptions, TimelineProblem } from './changeTimeline';
 import { isAlarming, isStoppedController, rateRisk, systemWriter } from './concern';
 import { type Dependent, readDependencies } from './dependencies';
 import { listGoverning, readFocus, readNodes, readServices } from './focus';
 import { markUsers } from './markUsers';
+import { canPrecede, estimateDelay, isLongBefore } from './moment';
 import { takeObject } from './objectChanges';
 import { ObjectReader, objectsAtOnce } from './objectReader';
 import { checkEndedLeases, takePlain } from './plainChanges';
@@ -96,7 +97,7 @@ export async function whatChanged(source: WriteHistory, options: TimelineOptions
     .filter(problem => isProblem(problem) && !(isSummary(problem) && unhealthy.has(problem.root)))
     // Events stay for an hour, also those of an earlier incident.
     .filter(({ end }) => !end || canPrecede({ time: recordedSince }, end))
-    .sort((a, b) => weight(b) - weight(a) || (elapsed(b.start, a.start) ?? 0));
+    .sort((a, b) => weight(b) - weight(a) || (estimateDelay(b.start, a.start) ?? 0));
   const problems = (await readDependencies(facts, objects, found.slice(0, maxExplained))).filter(isProblem);
   await markUsers(facts, objects);
   const deletions = facts.changes.filter(
@@ -224,7 +225,7 @@ function replaces(line: TimelineLine, earlier: TimelineLine): boolean {
   const isRecorded = line.cause.isRecorded || earlier.cause.isRecorded;
   return (
     line.cause.object !== undefined &&
-    (isRecorded ? (elapsed(earlier, line) ?? 0) > 0 : line.revision > earlier.revision) &&
+    (isRecorded ? isLongBefore(earlier, line, 0) : line.revision > earlier.revision) &&
     equalBytes(line.cause.key, earlier.cause.key) &&
     earlier.cause.fields.some(({ path }) => line.cause.fields.some(each => each.path === path))
   );
@@ -281,7 +282,7 @@ const rolloutSymptoms: ReadonlySet<Symptom> = new Set(['notReady', 'unschedulabl
 function isProblem({ symptom, count, start, end, created }: ObjectProblem): boolean {
   // A Pod that was ready fails in no rollout.
   const minDuration = symptom === 'notReady' && !created ? minProblem / 5 : minProblem;
-  const isBrief = end !== undefined && (elapsed(start, end) ?? 0) < minDuration;
+  const isBrief = end !== undefined && (estimateDelay(start, end) ?? 0) < minDuration;
   return count > 0 && !(isBrief && rolloutSymptoms.has(symptom));
 }
 

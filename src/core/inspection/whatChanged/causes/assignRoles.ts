@@ -1,13 +1,13 @@
 /** Says what each suspect is to a problem. A likely cause is alone in the best class, and that is one of the first two. */
 
-import { type Change, canPrecede, inOrder, undoes } from '../change';
+import { type Change, inOrder, undoes } from '../change';
 import type { Role } from '../changeTimeline';
 import { rateRisk } from '../concern';
 import type { Dependent } from '../dependencies';
+import { areWithin, canPrecede, isLongBefore } from '../moment';
 import { findCreation } from './changeConditions';
 import { isRoutine, type Suspect } from './findSuspects';
 import type { ObjectGraph } from './objectGraph';
-import { areWithin, isLongBefore } from './timeOrder';
 
 /** What a change is to one problem. */
 export interface Relation extends Partial<Omit<Suspect, 'change'>> {

@@ -3,14 +3,14 @@
 import { fieldAt, listAt, numberAt, objectAt, textAt, timeAt } from '../../../kubernetes/json';
 import { quantityNumber } from '../../../kubernetes/protobuf/quantity';
 import { matchesSelector } from '../../../kubernetes/references/selectors';
-import { type Change, canPrecede, type Moment } from '../change';
+import type { Change } from '../change';
 import type { CauseAction } from '../changeTimeline';
 import { isOnlyMetadata, isReload } from '../concern';
 import type { Dependent } from '../dependencies';
+import { areWithin, canPrecede, isLongBefore, type Moment, measureDelay } from '../moment';
 import { sumRequests } from '../objectTraits';
 import { isAddress, jsonOf } from '../writtenObject';
 import { isNamedIn } from './edgeTypes';
-import { areWithin, isLongBefore, measureDelay } from './timeOrder';
 
 export type Edit = Pick<Change, 'cause' | 'traits' | 'moment' | 'size'>;
 export type Condition = (edit: Edit, problem: Dependent) => boolean;

@@ -7,15 +7,16 @@
 
 import { groupBy } from '../../../base/collections';
 import type { FieldChange } from '../../../kubernetes/diff/lineChanges';
-import { type Change, canPrecede, inOrder, type Moment, undoes } from '../change';
+import { type Change, inOrder, undoes } from '../change';
 import { type EvidenceClass, evidenceClasses, type PathStep } from '../changeTimeline';
 import { isOnlyMetadata, rateRisk } from '../concern';
 import type { Dependent } from '../dependencies';
+import { areWithin, canPrecede, isLongBefore, type Moment } from '../moment';
 import type { TimelineFacts } from '../timelineFacts';
 import { type CauseRow, selectRows } from './causeTable';
 import { closesNode, findCreation, isScaledUp } from './changeConditions';
 import type { ObjectGraph, Reached } from './objectGraph';
-import { areWithin, findInterval, findOrder, isLongBefore } from './timeOrder';
+import { findInterval, findOrder } from './timeOrder';
 import { traceOrigin } from './traceOrigin';
 
 export interface Suspect {

@@ -1,6 +1,7 @@
 /** Stage 1: the interval in which a change was made. An order that is unknown stays unknown. */
 
-import { type Change, canBeEarlier, canPrecede, type Moment } from '../change';
+import { type Change, canBeEarlier } from '../change';
+import { canPrecede, type Moment, measureDelay } from '../moment';
 
 /** A bound without a time and a revision is unknown. */
 export interface Interval {
@@ -37,21 +38,4 @@ export function findOrder({ earliest, latest }: Interval, moment: Moment): 'befo
   }
   const hasRevisions = latest.revision !== undefined && moment.revision !== undefined;
   return hasRevisions || measureDelay(latest, moment) !== undefined ? 'before' : 'unknown';
-}
-
-/** Returns the milliseconds from one moment to another; undefined unless both have a time. */
-export function measureDelay(from: Moment, to: Moment): number | undefined {
-  return from.time === undefined || to.time === undefined ? undefined : to.time - from.time;
-}
-
-/** Returns true only if two moments are known to be at most some milliseconds apart. */
-export function areWithin(a: Moment, b: Moment, milliseconds: number): boolean {
-  const delay = measureDelay(a, b);
-  return delay !== undefined && Math.abs(delay) <= milliseconds;
-}
-
-/** Returns true only if `a` is known to be more than some milliseconds before `b`. */
-export function isLongBefore(a: Moment, b: Moment, milliseconds: number): boolean {
-  const delay = measureDelay(a, b);
-  return delay !== undefined && delay > milliseconds;
 }

@@ -1,13 +1,12 @@
 /** An effect never outranks its cause: a write of a controller is replaced by the change that it has carried out. */
 
 import type { FieldChange } from '../../../kubernetes/diff/lineChanges';
-import type { Moment } from '../change';
-import { type Change, canPrecede } from '../change';
+import type { Change } from '../change';
 import type { PathStep } from '../changeTimeline';
 import { isOnlyMetadata, personalWriter, systemWriter } from '../concern';
+import { areWithin, canPrecede, type Moment } from '../moment';
 import { resemblesProgram } from './edgeTypes';
 import type { ObjectGraph } from './objectGraph';
-import { areWithin } from './timeOrder';
 
 interface Traced {
   readonly change: Change;
