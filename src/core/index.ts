@@ -1,5 +1,8 @@
 /** The public API of `core`: what the extension, the benchmarks and outside checks call. Built alone to dist/core.cjs. */
 
+// With this, the bundle can run as its own thread if it is copied without its folder.
+import './snapshot/jobs/snapshotWorker';
+
 export { type ErrorCode, type ErrorFacts, EtcdscopeError, hasCode, isEtcdscopeError } from './base/errors';
 export type { CallOptions, KeyRange, KeyValue, RangeRequest, RangeResult } from './base/keyValue';
 export { endOfKeyspace, nextKey, prefixEnd, prefixRange } from './base/keyValue';

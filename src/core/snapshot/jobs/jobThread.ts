@@ -24,15 +24,18 @@ const settleTime = 100;
  */
 const resourceLimits = { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 4 };
 
-/** Returns the bundle that scripts/build.mjs creates, or the module itself if the code is not bundled. */
+/** Identifies these threads by their `workerData`. */
+export const threadMark = 'etcdscope.snapshotJobs';
+
+/** Returns the bundle that scripts/build.mjs creates, or the module if the code is not bundled. A lone `core.cjs` runs itself. */
 function workerFile(): string {
-  const bundle = join(__dirname, 'snapshot.js');
-  return existsSync(bundle) ? bundle : join(__dirname, 'snapshotWorker.js');
+  return ['snapshot.js', 'snapshotWorker.js'].map(name => join(__dirname, name)).find(existsSync) ?? __filename;
 }
 
 /** Must be terminated with {@link end}, which also stops a running job. */
 export class JobThread {
   private readonly worker = new Worker(workerFile(), {
+    workerData: threadMark,
     resourceLimits,
     // The options with which VS Code starts its own process must not apply to this thread.
     execArgv: [],

@@ -1,5 +1,5 @@
 /** The entry point of a `JobThread`. */
-import { parentPort } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import { isEtcdscopeError, withoutMessage } from '../../base/errors';
 import { unpackLogFiles } from '../archive/unpackLogFiles';
 import { replayIncrements } from '../increments/replayIncrements';
@@ -10,7 +10,7 @@ import { convertKine } from '../kine/convertKine';
 import { rebuildFile } from '../rebuild/rebuildFile';
 import { databaseSize } from './digest';
 import { fileJobs, type Job, type JobName, type Jobs } from './jobs';
-import { buffersIn, type JobMessage, type JobOrder } from './jobThread';
+import { buffersIn, type JobMessage, type JobOrder, threadMark } from './jobThread';
 
 /** Milliseconds between two progress reports. */
 const reportInterval = 100;
@@ -62,6 +62,7 @@ async function drive<Result>(job: Job<Result>, send: Send): Promise<Result> {
   }
 }
 
-parentPort?.on('message', (order: JobOrder) =>
-  doOrder(order, (message, transfer) => parentPort?.postMessage(message, transfer)),
-);
+const port = parentPort;
+if (port && workerData === threadMark) {
+  port.on('message', (order: JobOrder) => doOrder(order, (message, transfer) => port.postMessage(message, transfer)));
+}
