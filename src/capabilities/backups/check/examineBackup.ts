@@ -146,7 +146,7 @@ function judgeRelease(description: SnapshotDescription, { cluster }: Expectation
         level: 'warning',
         sentence: l10n.t('It requires etcd {0} or newer, but the cluster runs {1}.', release, running),
       }
-    : { level: 'good', sentence: l10n.t('etcd {0} restores it. An older release does not.', release) };
+    : { level: 'good', sentence: l10n.t('etcd {0} restores it. An older release may not.', release) };
 }
 
 function judgeAlarms({ alarms }: SnapshotDescription): Judgment {
