@@ -41,6 +41,6 @@ export {
   possibleLeaders,
 } from './operations/stepCapabilities';
 export { type DescribedPlan, planWarnings, stepView } from './operations/stepTexts';
+export { findSpaceTarget, parseSpaceAction } from './space/spaceActions';
 export { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './space/spaceAnalysis';
 export { spaceCapability } from './space/spaceCapability';
-export { spaceActions, targetOf } from './space/spaceView';

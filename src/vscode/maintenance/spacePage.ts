@@ -3,11 +3,11 @@ import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
 import {
   type EarlierAnalysis,
+  findSpaceTarget,
   minInterval,
+  parseSpaceAction,
   type SpaceAnalysis,
-  spaceActions,
   spaceCapability,
-  targetOf,
 } from '../../capabilities/maintenance';
 import type { Source } from '../../capabilities/source';
 import type { Area } from '../../core/inspection/space/spaceTree';
@@ -42,16 +42,17 @@ export function spacePage(services: Services): ReportKind<SpaceAnalysis> {
       }
       return { ...analysis, ...(before && { before }) };
     },
-    act: async (action, { connectionId, content }, change) => {
-      if (action === spaceActions.freeSpace) {
+    act: async (id, { connectionId, content }, change) => {
+      const action = parseSpaceAction(id);
+      if (action?.kind === 'freeSpace') {
         await vscode.commands.executeCommand(commands.freeSpace, { connectionId });
-      } else if (action === spaceActions.compare) {
+      } else if (action?.kind === 'compare') {
         const before = await chooseEarlier(services, connectionId);
         if (before) {
           change({ ...content, before });
         }
       } else {
-        const target = targetOf(content.report, action);
+        const target = action && findSpaceTarget(content.report, action);
         if (target) {
           await offerActions(services, connectionId, target);
         }

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
+import { findSpaceTarget, parseSpaceAction } from '../../../src/capabilities/maintenance/space/spaceActions';
 import {
   type EarlierAnalysis,
   type SpaceAnalysis,
   timeLeft,
 } from '../../../src/capabilities/maintenance/space/spaceAnalysis';
-import { spaceView, targetOf } from '../../../src/capabilities/maintenance/space/spaceView';
+import { spaceView } from '../../../src/capabilities/maintenance/space/spaceView';
 import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import type { ReportArea } from '../../../src/report/reportView';
@@ -136,8 +137,12 @@ describe('the analysis of space in words', () => {
   it('finds the key behind each area and each row', async () => {
     const { report } = await analysisOf(sizes);
     const view = viewOf(await analysisOf(sizes));
+    const findTarget = (id: string) => {
+      const action = parseSpaceAction(id);
+      return action && findSpaceTarget(report, action);
+    };
     const check = ({ name, action, parts = [] }: ReportArea): void => {
-      const target = action === undefined ? undefined : targetOf(report, action);
+      const target = action === undefined ? undefined : findTarget(action);
       assert.ok(target, name);
       assert.ok(name === 'All Keys' || keyText(target.key).replace(/\/$/, '').endsWith(name), name);
       parts.forEach(check);
@@ -145,9 +150,9 @@ describe('the analysis of space in words', () => {
     const map = view.sections.find(({ treemap }) => treemap)?.treemap;
     assert.ok(map);
     check(map.root);
-    assert.equal(keyText(targetOf(report, 'largest.0')?.key ?? new Uint8Array()), '/registry/events/shop/a');
-    for (const action of ['area.99', 'largest.99', 'other', 'area.x', 'largest.__proto__']) {
-      assert.equal(targetOf(report, action), undefined, action);
+    assert.equal(keyText(findTarget('largest.0')?.key ?? new Uint8Array()), '/registry/events/shop/a');
+    for (const action of ['area.99', 'largest.99', 'other.0', 'area.x', 'largest.__proto__']) {
+      assert.equal(findTarget(action), undefined, action);
     }
   });
 

@@ -16,19 +16,10 @@ import {
   type ReportTable,
   type ReportView,
 } from '../../../report/reportView';
+import { formatSpaceAction } from './spaceActions';
 import type { SpaceAnalysis } from './spaceAnalysis';
 import { changesSection, grownPrefixes } from './spaceChanges';
 import { spaceVerdict } from './spaceVerdict';
-
-/** Actions of a report. An area has the positions of its ancestors, and what is in a ranking its position there. */
-export const spaceActions = {
-  compare: 'compare',
-  freeSpace: 'freeSpace',
-  area: 'area',
-  prefix: 'prefix',
-  largest: 'largest',
-  written: 'written',
-} as const;
 
 const maxRows = 20;
 /** Returns the text of an analysis. */
@@ -64,7 +55,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
                 ],
                 root: areaView(root, analysis.registries && new Set(analysis.registries), {
                   name: l10n.t('All Keys'),
-                  action: spaceActions.area,
+                  path: [],
                   grown: grownPrefixes(analysis),
                 }),
               },
@@ -72,7 +63,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
             ...changesSection(analysis),
             causeSection(report),
             prefixSection(report),
-            { title: l10n.t('Largest Keys'), table: rankingTable(report.largest, spaceActions.largest) },
+            { title: l10n.t('Largest Keys'), table: rankingTable(report.largest, 'largest') },
             ...(report.mostWritten.length > 0
               ? [
                   {
@@ -82,42 +73,27 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
                         'Writes since each key was created. Every write keeps its own copy of the value until the next compaction.',
                       ),
                     ],
-                    table: rankingTable(report.mostWritten, spaceActions.written),
+                    table: rankingTable(report.mostWritten, 'written'),
                   },
                 ]
               : []),
           ],
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
-      { id: spaceActions.compare, label: l10n.t('Compare With…') },
-      ...(analysis.database ? [{ id: spaceActions.freeSpace, label: l10n.t('Free Space…') }] : []),
+      { id: formatSpaceAction('compare'), label: l10n.t('Compare With…') },
+      ...(analysis.database ? [{ id: formatSpaceAction('freeSpace'), label: l10n.t('Free Space…') }] : []),
       { id: againAction, label: l10n.t('Analyze Again'), isRefresh: true },
     ],
   };
 }
 
-/** Returns the key or the prefix behind an action. */
-export function targetOf(report: SpaceReport, action: string): Pick<Area, 'key' | 'isPrefix'> | undefined {
-  const [kind, ...path] = action.split('.');
-  const place = Number(path[0]);
-  if (kind === spaceActions.area) {
-    return path.reduce<Area | undefined>((area, index) => area?.parts[Number(index)], report.root);
-  }
-  if (kind === spaceActions.prefix) {
-    const found = report.largestPrefixes[place];
-    return found && { key: found.prefix, isPrefix: true };
-  }
-  const ranked = (kind === spaceActions.largest ? report.largest : report.mostWritten)[place];
-  return ranked && { key: ranked.key, isPrefix: false };
-}
-
 interface AreaContext {
   readonly name: string;
-  readonly action: string;
+  readonly path: readonly number[];
   readonly grown: ReadonlySet<string>;
 }
 
-function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, action, grown }: AreaContext): ReportArea {
+function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, path, grown }: AreaContext): ReportArea {
   const { key, parts, rest, isPrefix } = area;
   const names = parts.map(part => partName(part, key.length, etcdPrefixes));
   const views = parts.map((part, index) => {
@@ -125,7 +101,7 @@ function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, action, grown 
     // The resource `nodes` has the keys below `minions`, and a key can have the name of a prefix.
     const isUnique = names.indexOf(own) === names.lastIndexOf(own);
     const shown = isUnique ? own : shownKey(part.key.subarray(key.length));
-    return areaView(part, etcdPrefixes, { name: shown, action: `${action}.${index}`, grown });
+    return areaView(part, etcdPrefixes, { name: shown, path: [...path, index], grown });
   });
   const others =
     rest.keys === 0
@@ -134,7 +110,7 @@ function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, action, grown 
   return {
     name,
     values: valuesOf(area),
-    action,
+    action: formatSpaceAction('area', ...path),
     ...(isPrefix && grown.size > 0 && grown.has(keyText(key)) && { hasGrown: true }),
     ...(isPrefix &&
       parts.length > 0 && {
@@ -179,7 +155,7 @@ function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection {
       ]),
       numbers: [1, 2, 3],
       rowActions: largestPrefixes.map(({ prefix }, index) => ({
-        id: `${spaceActions.prefix}.${index}`,
+        id: formatSpaceAction('prefix', index),
         label: l10n.t('Actions for {name}', { name: shownKey(prefix) }),
       })),
     },
@@ -219,7 +195,7 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
   return { title, table: { head, rows, numbers: [1, 2, 3, 4] } };
 }
 
-function rankingTable(ranked: readonly RankedKey[], action: string): ReportTable {
+function rankingTable(ranked: readonly RankedKey[], kind: 'largest' | 'written'): ReportTable {
   const shown = ranked.slice(0, maxRows);
   return {
     head: [[l10n.t('Key')], [l10n.t('Size')], [l10n.t('Writes')], [l10n.t('Last written by')]],
@@ -232,7 +208,7 @@ function rankingTable(ranked: readonly RankedKey[], action: string): ReportTable
     ]),
     numbers: [1, 2],
     rowActions: shown.map(({ key }, index) => ({
-      id: `${action}.${index}`,
+      id: formatSpaceAction(kind, index),
       label: l10n.t('Actions for {name}', { name: shownKey(key) }),
     })),
   };
