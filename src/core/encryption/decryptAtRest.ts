@@ -50,7 +50,7 @@ export interface DecryptedValue {
 
 /**
  * Decrypts a value with the keys of a configuration. Tries the keys for the value's own resource first, in the API server's
- * order, then those of all other entries, which the API server would not try.
+ * order. If none of them has the name in the value, tries those of all other entries, which the API server would not.
  *
  * @param key the full etcd key. AES-GCM and kms authenticate it, so a value that was copied to a different key cannot be
  * decrypted.
