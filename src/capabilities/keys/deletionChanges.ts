@@ -34,6 +34,8 @@ import { outcomeSentences } from './outcomeSentences';
 import { lockLine } from './runningProcesses';
 import type { UndoableWrite } from './undoableWrite';
 
+const resourcesWithEntries: ReadonlySet<string> = new Set(['secrets', 'configmaps']);
+
 /** The maximum number of keys to delete one by one. Each needs about 300 bytes of memory. */
 const maxObjects = 500_000;
 /** The number of keys of a prefix among which holders of locks are found. */
@@ -52,7 +54,7 @@ export async function keyDeletionQuestion(
   const { key, modRevision, lease } = current;
   const revision = numberText(modRevision);
   // In Kubernetes, an entry of these objects is also called a key.
-  const hasEntries = /^(secrets|configmaps)$/.test(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
+  const hasEntries = resourcesWithEntries.has(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
   return questionOf(configuration, {
     question: l10n.t('Delete the key {0}?', quoted(key)),
     confirmLabel: l10n.t('Delete Key'),

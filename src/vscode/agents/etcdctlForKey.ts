@@ -29,10 +29,10 @@ export function shellOf(path: string): Shell {
   if (/^(?:pwsh|powershell)/.test(name)) {
     return 'powershell';
   }
-  if (/^(?:bash|zsh)$/.test(name)) {
+  if (name === 'bash' || name === 'zsh') {
     return 'bash';
   }
-  return /^(?:sh|dash|ash|ksh|fish)$/.test(name) ? 'posix' : 'other';
+  return ['sh', 'dash', 'ash', 'ksh', 'fish'].includes(name) ? 'posix' : 'other';
 }
 
 /** Returns a command for a shell. Undefined if none is certain to do exactly this. */

@@ -117,7 +117,7 @@ function tooltipOf(row: RevisionRow): string[] {
     l10n.t('Written at revision {0}', numberText(modRevision)),
     ...(details?.origin ? writerLines(details.origin) : []),
     ...restoreNotes([row]),
-    ...(/^(lastManager|unknown)$/.test(details?.origin?.kind ?? '') && details?.change
+    ...((details?.origin?.kind === 'lastManager' || details?.origin?.kind === 'unknown') && details.change
       ? [unrecordedReason(changedFields(row))]
       : []),
     // The write-ahead log can begin after the key was created.

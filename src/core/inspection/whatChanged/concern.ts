@@ -2,6 +2,9 @@
 import { type Change, periodicTimes } from './change';
 import type { CauseAction, TimelineCause } from './changeTimeline';
 
+/** The kinds whose deletion takes other objects with it. */
+export const containerKinds: ReadonlySet<string> = new Set(['Namespace', 'CustomResourceDefinition', 'Node']);
+
 /** The field managers of Kubernetes itself. An API server writes as `kube` if its binary has that name. */
 export const systemWriter =
   /^(kube(let|-controller-manager|-scheduler|-apiserver)?|k3s|api-priority-and-fairness-.*|clusterrole-aggregation-controller)$/;
@@ -73,7 +76,9 @@ export function rateRisk(change: Change): number {
       return rateCreation(kind, writer);
     case 'deleted':
     case 'missing':
-      return change.root !== change.id || /^(Pod|Job)$/.test(kind) ? risks.deletion.replaceable : risks.deletion.other;
+      return change.root !== change.id || kind === 'Pod' || kind === 'Job'
+        ? risks.deletion.replaceable
+        : risks.deletion.other;
     case 'changed':
       return rateEdit(change, kind, writer);
     default:
@@ -148,7 +153,7 @@ export function isAlarming({ cause, size, times }: Pick<Change, 'cause' | 'size'
     // Kubernetes reports each outage with many Events.
     return times >= minSystemFlood;
   }
-  const isContainer = /^(Namespace|CustomResourceDefinition|Node)$/.test(object?.kind ?? '');
+  const isContainer = containerKinds.has(object?.kind ?? '');
   // An audit log does not show what a deletion has taken along.
   const isLoss = action === 'deleted' && isContainer && (size > 0 || isRecorded === true);
   return alarmingActions.has(action) || isLoss || neededBy !== undefined || isStoppedController(cause);

@@ -170,7 +170,13 @@ function classifyUse({ kind, path }: Reference): Use {
   return uses.find(([, applies]) => applies)?.[0] ?? 'other';
 }
 
-const readKinds = /^(ConfigMap|Secret|PersistentVolumeClaim|PersistentVolume|StorageClass)$/;
+const readKinds: ReadonlySet<string> = new Set([
+  'ConfigMap',
+  'Secret',
+  'PersistentVolumeClaim',
+  'PersistentVolume',
+  'StorageClass',
+]);
 
 /** Returns the settings and the storage of an object, and notes those that are missing or were rewritten. */
 async function readUsed(
@@ -187,7 +193,7 @@ async function readUsed(
       // Only the object that was asked about has no count. Its running Pods do not miss anything, but the next one will.
       const isNeeded = problem.count === 0 && needs(visit.state, reference);
       const isMissed = words.has(name) || isNeeded;
-      if (found.has(id) || path[0] === 'metadata' || use === 'node' || !(readKinds.test(kind) || isMissed)) {
+      if (found.has(id) || path[0] === 'metadata' || use === 'node' || !(readKinds.has(kind) || isMissed)) {
         continue;
       }
       const state = await objects.read({ key, revision: problem.sample.revision });
@@ -198,7 +204,7 @@ async function readUsed(
         visits.push({ key, state });
       } else if (
         state &&
-        settingKinds.test(kind) &&
+        settingKinds.has(kind) &&
         use !== 'pull' &&
         problem.symptom === 'crash' &&
         first.state.kind === 'Pod'
@@ -343,13 +349,18 @@ function listSecretValues(secret: JsonObject): readonly string[] {
     .map(each => Buffer.from(textAt(each)?.slice(0, maxSecretLength) ?? '', 'base64').toString());
 }
 
-export const settingKinds = /^(ConfigMap|Secret)$/;
-export const neededKinds = /^(ConfigMap|Secret|ServiceAccount|PersistentVolumeClaim)$/;
+export const settingKinds: ReadonlySet<string> = new Set(['ConfigMap', 'Secret']);
+export const neededKinds: ReadonlySet<string> = new Set([
+  'ConfigMap',
+  'Secret',
+  'ServiceAccount',
+  'PersistentVolumeClaim',
+]);
 
 /** Returns true if an object requires what it refers to. Images are often pulled without their Secret. */
 export function needs(object: JsonObject, reference: Reference): boolean {
   return (
-    neededKinds.test(reference.kind) && !reference.path.includes('imagePullSecrets') && isExpected(object, reference)
+    neededKinds.has(reference.kind) && !reference.path.includes('imagePullSecrets') && isExpected(object, reference)
   );
 }
 

@@ -18,7 +18,7 @@ export async function markUsers({ changes, until, source }: TimelineFacts, objec
   const settings = changes.filter(
     ({ isDropped, cause: { object, action } }) =>
       !isDropped &&
-      (action === 'deleted' ? neededKinds : settingKinds).test(object?.kind ?? '') &&
+      (action === 'deleted' ? neededKinds : settingKinds).has(object?.kind ?? '') &&
       (action === 'changed' || action === 'deleted') &&
       !/system$|^openshift/.test(object?.namespace ?? ''),
   );
@@ -43,7 +43,7 @@ export async function markUsers({ changes, until, source }: TimelineFacts, objec
     for (const change of own) {
       const { key, action, object } = change.cause;
       // Every namespace has a service account, so an empty list means that nothing could be read.
-      change.isUnused = settingKinds.test(object?.kind ?? '') && all.length > 0 && !words.has(object?.name ?? '');
+      change.isUnused = settingKinds.has(object?.kind ?? '') && all.length > 0 && !words.has(object?.name ?? '');
       if (action === 'deleted' && users.has(change.id) && (await objects.read({ key, revision: until })) === null) {
         change.cause.neededBy ??= users.get(change.id);
         // However briefly it has existed, the next Pod needs it.

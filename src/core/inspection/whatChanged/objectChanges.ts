@@ -12,7 +12,7 @@ import { equalJson, fieldAt, type JsonObject, listAt, objectsAt, textAt, timeAt 
 import { type ObjectClass, resourceNameOf } from '../../kubernetes/registryPath';
 import { shownValue, wholeObject } from '../../kubernetes/secrets/shownValue';
 import { type Change, maxTemporary, periodicTimes, spanning } from './change';
-import { isOnlyMetadata, personalWriter, systemWriter } from './concern';
+import { containerKinds, isOnlyMetadata, personalWriter, systemWriter } from './concern';
 import { areWithin } from './moment';
 import { classifyScaling, readTraits } from './objectTraits';
 import { observe, observeContest } from './symptoms';
@@ -31,6 +31,14 @@ import {
   type TimelineFacts,
 } from './timelineFacts';
 import { changedPart, decodedIn, differsOnlyInStatus, objectIn, readinessOf, without } from './writtenObject';
+
+const rolloutKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet']);
+
+/** The kinds that Kubernetes deletes routinely, although they have no owner. */
+const transientKinds: ReadonlySet<string> = new Set(['CertificateSigningRequest', 'VolumeAttachment', 'Endpoints']);
+
+/** The kinds that their owners delete routinely. */
+const prunedKinds: ReadonlySet<string> = new Set(['ControllerRevision', 'EndpointSlice', 'Job']);
 
 /** The classes of objects whose third field in protobuf is their status. */
 const classesWithStatus: ReadonlySet<ObjectClass> = new Set(['pod', 'workload', 'job', 'node']);
@@ -240,10 +248,9 @@ function takeDeletion(seen: ObjectWrite, old: Uint8Array | undefined): void {
 function isCleanedUp({ kind, object }: ObjectWrite, old: Uint8Array | undefined): boolean {
   const isOwned = ownerOf(object) !== undefined;
   return (
-    (/^(Pod|Job)$/.test(kind) && old !== undefined && readinessOf(old).isFinished) ||
-    (isOwned &&
-      (/^(ControllerRevision|EndpointSlice|Job)$/.test(kind) || fieldAt(object, ['spec', 'replicas']) === 0)) ||
-    /^(CertificateSigningRequest|VolumeAttachment|Endpoints)$/.test(kind)
+    ((kind === 'Pod' || kind === 'Job') && old !== undefined && readinessOf(old).isFinished) ||
+    (isOwned && (prunedKinds.has(kind) || fieldAt(object, ['spec', 'replicas']) === 0)) ||
+    transientKinds.has(kind)
   );
 }
 
@@ -254,7 +261,7 @@ function openDeletion(seen: ObjectWrite, isOwned: boolean): Change {
   const time = end === undefined ? undefined : end - (typeof grace === 'number' ? grace * 1000 : 0);
   // If two states are compared, there are no times, so only deletions of the same kind are grouped.
   const group = `deleted ${place.namespace} ${isOwned} ${facts.isDifference || !place.namespace ? kind : ''}`;
-  const isContainer = /^(Namespace|CustomResourceDefinition|Node)$/.test(kind);
+  const isContainer = containerKinds.has(kind);
   const change = open(seen, isContainer ? '' : group, { action: 'deleted', time });
   const [creation] = subject.changes ?? [];
   const isTemporary = creation?.cause.action === 'created' && creation.cause.writer !== undefined;
@@ -398,7 +405,7 @@ function markRelated(seen: ObjectWrite, change: Change): void {
 /** Returns false if controllers do nothing about a change. What follows it then only follows in time. */
 function canHaveEffects(change: Change, earlier: Change | undefined): boolean {
   const { object, fields, omittedFields } = change.cause;
-  if (/^(Deployment|StatefulSet|DaemonSet)$/.test(object?.kind ?? '') && fields.length > 0 && !omittedFields) {
+  if (rolloutKinds.has(object?.kind ?? '') && fields.length > 0 && !omittedFields) {
     return fields.some(({ path }) => /^spec\.(template|replicas|paused|updateStrategy|ordinals)/.test(path));
   }
   // An operator can take orders from an annotation, but what is under way remains the work of the edit that has begun it.

@@ -55,6 +55,9 @@ export interface Traits {
   readonly isPartOfRollback?: boolean;
 }
 
+/** See `Traits.isInput`. */
+const inputKinds: ReadonlySet<string> = new Set(['ConfigMap', 'Secret', 'Deployment']);
+
 const maxTraits = 50;
 /** The maximum size of a selector or of labels, in characters of JSON. */
 const maxTrait = 4096;
@@ -98,7 +101,7 @@ export function readTraits(kind: string, before: JsonObject | undefined, after: 
     exclusives: both(listExclusives),
     addedRequests: subtractRequests(before, after),
     operators: both(object => listOperators(kind, object)),
-    isInput: /^(ConfigMap|Secret|Deployment)$/.test(kind) || !isKnownKind(kind),
+    isInput: inputKinds.has(kind) || !isKnownKind(kind),
     mentions: both(object => listMentions(kind, object)),
     isPermissive: kind === 'NetworkPolicy' && after !== undefined && allowsAll(objectAt(after, 'spec')),
     owner: ownerKind && owner ? { kind: ownerKind, name: owner } : undefined,

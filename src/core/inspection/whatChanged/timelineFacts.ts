@@ -33,6 +33,8 @@ import { TimelineClock } from './timelineClock';
 
 export type Place = RegistryKey & { readonly name: string; readonly registry: string };
 
+const kindsKnownByOwner: ReadonlySet<string> = new Set(['Pod', 'ReplicaSet', 'Job', 'EndpointSlice']);
+
 /** Returns undefined for a key outside of Kubernetes. */
 export function placeOf(key: Uint8Array, etcdPrefixes: EtcdPrefixes): Place | undefined {
   const described = describeGroupedKey(key, etcdPrefixes);
@@ -431,7 +433,7 @@ export function ownerOf(object: JsonObject | undefined): JsonValue | undefined {
 export function findRoot({ namespace, name }: Place, kind: string, object: JsonObject | undefined): TimelineObject {
   const ownerKind = kindOfReference(ownerOf(object));
   const owner = textAt(ownerOf(object), 'name')?.slice(0, maxName);
-  if (!ownerKind || !owner || ownerKind === 'Node' || !/^(Pod|ReplicaSet|Job|EndpointSlice)$/.test(kind)) {
+  if (!ownerKind || !owner || ownerKind === 'Node' || !kindsKnownByOwner.has(kind)) {
     return { kind, namespace, name };
   }
   const hash = kind === 'Pod' ? textAt(object, 'metadata', 'labels', 'pod-template-hash') : undefined;

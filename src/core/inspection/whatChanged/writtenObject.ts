@@ -10,6 +10,10 @@ import type { Check } from '../../kubernetes/protobuf/isIntact';
 import { type WireReader, wireType } from '../../kubernetes/protobuf/wireReader';
 import { wholeObject } from '../../kubernetes/secrets/shownValue';
 
+const fieldsWithoutContent: ReadonlySet<string> = new Set(['metadata', 'status', 'apiVersion']);
+
+const templateFields: ReadonlySet<string> = new Set(['template', 'containers', 'volumes']);
+
 /** The maximum size of a value to decode, in bytes. It is the default limit of etcd. */
 const maxDecoded = 1.5 * 1024 * 1024;
 
@@ -19,7 +23,7 @@ export const without = {
   managedFields: name => name === 'managedFields',
   metadata: name => name === 'metadata',
   status: (name, depth) => name === 'fieldsV1' || (depth === 1 && name === 'status'),
-  templates: (name, depth) => name === 'fieldsV1' || (depth === 2 && /^(template|containers|volumes)$/.test(name)),
+  templates: (name, depth) => name === 'fieldsV1' || (depth === 2 && templateFields.has(name)),
   content: (name, depth) => name === 'fieldsV1' || (depth === 1 && name !== 'metadata'),
 } satisfies Record<string, OmitsField>;
 
@@ -43,7 +47,7 @@ export function reasonIn(text: string | undefined): string | undefined {
 /** Returns the most important part that differs, apart from the status and from what the API server maintains. */
 export function changedPart(before: JsonObject, after: JsonObject): 'content' | 'labels' | 'annotations' | undefined {
   const names = [...Object.keys(before), ...Object.keys(after)];
-  if (names.some(name => !/^(metadata|status|apiVersion)$/.test(name) && !equalJson(before[name], after[name]))) {
+  if (names.some(name => !fieldsWithoutContent.has(name) && !equalJson(before[name], after[name]))) {
     return 'content';
   }
   return (['labels', 'annotations'] as const).find(

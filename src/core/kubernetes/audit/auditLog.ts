@@ -47,6 +47,19 @@ export type AuditFiles = (
   omit: () => void,
 ) => AsyncIterable<{ readonly content: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
 
+/** The subresources through which a request writes its object. The empty one is the object itself. */
+const storedSubresources: ReadonlySet<string> = new Set([
+  '',
+  'status',
+  'scale',
+  'binding',
+  'eviction',
+  'finalize',
+  'ephemeralcontainers',
+  'resize',
+  'approval',
+]);
+
 /** The number of entries that are kept: the last ones that were read. */
 const maxEntries = 200_000;
 /** The maximum length of a line in bytes. It can have two objects of 1.5 MiB, in JSON. */
@@ -172,9 +185,7 @@ function entryOf(line: string): AuditEntry | undefined {
   const verb = code === httpStatus.created ? 'created' : actions.get(text('verb'));
   const actionOfSubresource = subresource === 'eviction' ? 'deleted' : 'changed';
   const action = subresource === '' ? verb : actionOfSubresource;
-  const isStored =
-    /^(|status|scale|binding|eviction|finalize|ephemeralcontainers|resize|approval)$/.test(subresource) &&
-    !/^(events|leases|\w*reviews|)$/.test(resource);
+  const isStored = storedSubresources.has(subresource) && !/^(events|leases|\w*reviews|)$/.test(resource);
   const isTimedOut = code === httpStatus.gatewayTimeout;
   const isDone =
     text('stage') === 'ResponseComplete' &&

@@ -163,7 +163,8 @@ function membersOf(
     const keys = names?.map(
       name => [name, childOf(element, name) ?? (name === 'protocol' ? 'TCP' : undefined)] as const,
     );
-    const isScalar = (each: JsonValue | undefined) => /^(string|number|boolean)$/.test(typeof each);
+    const isScalar = (each: JsonValue | undefined) =>
+      typeof each === 'string' || typeof each === 'number' || typeof each === 'boolean';
     if (keys ? keys.length === 0 || !keys.every(([, each]) => isScalar(each)) : !isSet || !isScalar(element)) {
       return undefined;
     }

@@ -70,7 +70,7 @@ function scalarTypeOf(value: DecodedValue | undefined): JsonType {
   if (/^-?\d+(?:\.\d+)?$/.test(text)) {
     return 'number';
   }
-  return /^(?:true|false)$/.test(text) ? 'boolean' : 'string';
+  return text === 'true' || text === 'false' ? 'boolean' : 'string';
 }
 
 function typeChanges(

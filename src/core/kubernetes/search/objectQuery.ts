@@ -2,6 +2,10 @@
 import { pluralOf } from '../references/objectKinds';
 import { knownResources, type RegistryKey } from '../registryPath';
 
+const kubectlVerbs: ReadonlySet<string> = new Set(['get', 'describe', 'edit', 'delete']);
+
+const kubectlNames: ReadonlySet<string> = new Set(['kubectl', 'k', 'oc']);
+
 /** The short names that `kubectl api-resources` lists for Kubernetes and for OpenShift, as `short=resource`. */
 const shortNames = new Map(
   `po=pods svc=services cm=configmaps ns=namespaces no=nodes ep=endpoints ev=events sa=serviceaccounts rc=replicationcontrollers
@@ -48,7 +52,7 @@ const maxKindWords = 8;
 export function parseObjectQuery(text: string): ObjectQuery {
   const matches = [...text.matchAll(/[^ ]+/g)];
   const tokens = matches.map(([token]) => token);
-  const isCommand = /^(kubectl|k|oc)$/.test(tokens[0] ?? '') && /^(get|describe|edit|delete)$/.test(tokens[1] ?? '');
+  const isCommand = kubectlNames.has(tokens[0] ?? '') && kubectlVerbs.has(tokens[1] ?? '');
   const typedWords: string[] = [];
   let start: number | undefined;
   let namespace: string | undefined;

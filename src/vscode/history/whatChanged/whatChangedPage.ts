@@ -319,7 +319,7 @@ function outageView({ sentence, journal }: ShownOutage, name: string): ReportVie
 
 function lineAction({ writes, cause }: TimelineLine, index: number): ReportAction | undefined {
   if (writes === 0) {
-    return /^(deleted|missing)$/.test(cause.action)
+    return cause.action === 'deleted' || cause.action === 'missing'
       ? undefined
       : { id: timelineActions.format({ kind: 'open', index }), label: l10n.t('Open Key') };
   }

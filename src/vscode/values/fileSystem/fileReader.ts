@@ -99,8 +99,10 @@ export async function offerToConnect(connections: Connections, connectionId: str
  */
 export async function waitForConnection(connections: Connections, uri: vscode.Uri): Promise<void> {
   const [id, disposables] = [uri.toString(), new DisposableStore()];
-  const isWaiting = () =>
-    hasEditor(id) && /^(disconnected|connecting)$/.test(connections.find(uri.authority)?.state.kind ?? '');
+  const isWaiting = () => {
+    const state = connections.find(uri.authority)?.state.kind;
+    return hasEditor(id) && (state === 'disconnected' || state === 'connecting');
+  };
   await new Promise<void>(resolve => {
     const check = (isSelected = false) => {
       if (!isWaiting()) {

@@ -42,7 +42,7 @@ const nodesOf = (node: ASTNode): ASTNode[] => [node, ...childrenOf(node).flatMap
 /** Returns the schema of a chain of fields from a variable; undefined if it is unknown, and null if a field does not exist. */
 function schemaAt(node: ASTNode, root: JsonObject, declared: ReadonlySet<string>): JsonObject | undefined | null {
   if (node.op === 'id') {
-    return /^(?:self|oldSelf)$/.test(node.args) && !declared.has(node.args) ? root : undefined;
+    return (node.args === 'self' || node.args === 'oldSelf') && !declared.has(node.args) ? root : undefined;
   }
   if (node.op !== '.' && node.op !== '.?') {
     return undefined;
