@@ -325,7 +325,39 @@ function takeChange(seen: ObjectWrite, old: Uint8Array, value: Uint8Array): void
   if (observe(facts, subject, write)) {
     return;
   }
-  attributeChange(seen, part, facts.describe(write.key, old, value));
+  // Most changes scale a ReplicaSet for its Deployment. They are only counted, so their fields need not be compared.
+  const isOwned = seen.id !== seen.root && !facts.isDifference;
+  if (isOwned && followCause(seen, part, describeAuthor(old, value))) {
+    return;
+  }
+  const described = facts.describe(write.key, old, value);
+  if (isOwned || !followCause(seen, part, described)) {
+    attributeChange(seen, part, described);
+  }
+}
+
+function describeAuthor(old: Uint8Array, value: Uint8Array): Opening {
+  const [before, after] = [old, value].map(each => decodedIn(each, without.nothing));
+  return { action: 'changed', ...authorOf(writeOrigin({ before, after, isNew: false })) };
+}
+
+function guessWriter({ writer, lastManager, managers }: Opening): string {
+  return writer ?? lastManager ?? managers?.[0] ?? '';
+}
+
+/** Records a write as the effect of a change of its owner or its autoscaler. Returns false if it is none. */
+function followCause(seen: ObjectWrite, part: ChangedPart, described: Opening): boolean {
+  const writer = guessWriter(described);
+  const cause = findCause(seen, described, writer);
+  if (!cause || (cause.cause.action === 'created' && !systemWriter.test(writer))) {
+    return false;
+  }
+  follow(seen, cause, { ...described, action: 'changed' });
+  // A ReplicaSet gets the annotations of its Deployment, which do not affect its Pods.
+  if (seen.kind !== 'ReplicaSet' || part !== 'annotations') {
+    mark(seen, cause, countRemovals(seen));
+  }
+  return true;
 }
 
 function countsAsStatus(seen: ObjectWrite, part: ChangedPart): boolean {
@@ -341,23 +373,16 @@ function countsAsStatus(seen: ObjectWrite, part: ChangedPart): boolean {
   );
 }
 
-/** Records a write as the effect of an earlier change, as bookkeeping, or as a new change. */
+/** Records a write as a part of the last change of its node, as bookkeeping, or as a new change. */
 function attributeChange(seen: ObjectWrite, part: ChangedPart, described: Opening): void {
   const { facts, subject, write, kind, id } = seen;
-  const writer = described.writer ?? described.lastManager ?? described.managers?.[0] ?? '';
+  const writer = guessWriter(described);
   const isSystem = systemWriter.test(writer);
   const own = facts.active(facts.marks.get(id)?.change, write);
-  const cause = findCause(seen, described, writer);
   const removals = countRemovals(seen);
   // Kubernetes taints a node that has failed or was cordoned, and removes the taints of a new one.
   const isReaction = own && (isSystem || writer === '') && (own.cause.action !== 'created' || removals === 0);
-  if (cause && (isSystem || cause.cause.action !== 'created')) {
-    follow(seen, cause, { ...described, action: 'changed' });
-    // A ReplicaSet gets the annotations of its Deployment, which do not affect its Pods.
-    if (kind !== 'ReplicaSet' || part !== 'annotations') {
-      mark(seen, cause, removals);
-    }
-  } else if (kind === 'Node' && part === 'content' && isReaction) {
+  if (kind === 'Node' && part === 'content' && isReaction) {
     facts.add(own, subject, write);
   } else if (isBookkeeping(kind, part, writer)) {
     facts.routine.bookkeeping++;
