@@ -76,7 +76,11 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
       {
         class: 'table',
         role: 'grid',
-        attributes: { 'aria-label': options.label, 'aria-colcount': options.columns.length + 1, tabindex: 0 },
+        attributes: {
+          'aria-label': options.label,
+          'aria-colcount': options.columns.length + Math.min(1, options.actions.length),
+          tabindex: 0,
+        },
         on: {
           scroll: () => this.onScroll(),
           keydown: event => this.onKey(event),
@@ -221,7 +225,9 @@ export class Grid<Row extends { readonly id: number }, Id extends string = strin
       'div',
       { class: 'table-row table-header', role: 'row', attributes: { 'aria-rowindex': 1 } },
       ...this.headings.values(),
-      element('div', { class: 'table-cell table-actions', role: 'columnheader' }, actions),
+      ...(this.options.actions.length > 0
+        ? [element('div', { class: 'table-cell table-actions', role: 'columnheader' }, actions)]
+        : []),
     );
   }
 

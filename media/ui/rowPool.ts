@@ -171,7 +171,11 @@ export class RowPool<Row, Id extends string> {
       setAttributes(button, { tabindex: -1 });
       return button;
     });
-    drawn.element.append(...cells, element('div', { class: 'table-cell table-actions', role: 'gridcell' }, ...buttons));
+    drawn.element.append(...cells);
+    // In a narrow window, an empty cell would cover the last column.
+    if (buttons.length > 0) {
+      drawn.element.append(element('div', { class: 'table-cell table-actions', role: 'gridcell' }, ...buttons));
+    }
     drawn.element.addEventListener('mousedown', () => this.onPress(drawn.number));
     drawn.element.addEventListener('dblclick', () => drawn.row !== undefined && onOpen(drawn.row));
     this.body.append(drawn.element);

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { recordedSnapshot } from '../../support/kubectlTables';
@@ -55,6 +56,7 @@ describe('from a login to the state of the Pods in a backup', () => {
     await chooseFromContextMenu(treeRow(page, 'pods'), 'Open as Table');
     await panelPage(page).getByText('ContainerCreating').waitFor();
     await checkPage('object table');
+    assert.equal(await panelPage(page).locator('.table-actions').count(), 0, 'No empty cell covers the ages');
     await panelPage(page).getByRole('textbox', { name: 'Filter' }).fill('oomkilled');
     await panelPage(page).getByText('ContainerCreating').waitFor({ state: 'hidden' });
     await panelPage(page).getByText('killed', { exact: true }).filter({ visible: true }).click();
