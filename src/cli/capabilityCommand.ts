@@ -162,9 +162,10 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     const { wal = [], snapshot = [] } = hasBoth ? session.options : {};
     const files = [...args.slice(positional.length), ...wal, ...snapshot];
     const isJoined = args !== command.args && naming !== 'query';
-    session.exitCode = await withProtectedOutputs(() =>
-      run(capability, values, { command: name, options, files, isJoined, session }),
-    );
+    const start = () => run(capability, values, { command: name, options, files, isJoined, session });
+    // The protection slows down every promise in Node 20, so a command without an output file does not get it.
+    const hasOutputs = capability.effect === 'writesFile' || options.out !== undefined;
+    session.exitCode = await (hasOutputs ? withProtectedOutputs(start) : start());
   });
 }
 
