@@ -124,6 +124,11 @@ const units = [
 export function durationText(milliseconds: number, unitDisplay: 'narrow' | 'long' = 'long'): string {
   const [unit, length] = units.find(([, size]) => milliseconds >= 2 * size) ?? ['second', 1000];
   const count = Math.max(0, Math.floor(milliseconds / length));
+  // As in `numberText`, English does not wait for the data of the locale.
+  if (textLanguage === 'en') {
+    const name = count === 1 ? unit : `${unit}s`;
+    return unitDisplay === 'narrow' ? `${numberText(count)}${unit.charAt(0)}` : `${numberText(count)} ${name}`;
+  }
   const create = () => new Intl.NumberFormat(textLanguage, { style: 'unit', unit, unitDisplay });
   return getOrCreate(durationFormats, `${textLanguage} ${unit} ${unitDisplay}`, create).format(count);
 }
