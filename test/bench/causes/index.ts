@@ -16,7 +16,10 @@ function ask(build: string, question: Question) {
 export function run([only = '']: readonly string[]): void {
   const wanted = listQuestions().filter(({ set }) => set.startsWith(only));
   for (const [set, questions] of groupBy(wanted, each => `${each.set}: ${each.args[0]}`)) {
-    const answers = questions.flatMap(question => builds.map(build => ask(build, question)));
+    // The builds take turns at going first, because the second one finds the recording in the cache.
+    const answers = questions.flatMap((question, index) =>
+      (index % 2 === 0 ? builds : builds.toReversed()).map(build => ask(build, question)),
+    );
     for (const [build, own] of groupBy(answers, each => each.build)) {
       const figures = ['first', 'amongThree', 'rightlyLikely', 'wronglyLikely', 'milliseconds'] as const;
       const sums = Object.fromEntries(
