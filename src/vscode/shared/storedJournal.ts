@@ -1,13 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
 import {
-  conditionSentences,
   type JournalEntry,
   journalEntries,
   maxEntries,
   maxSentence,
-  stepSentence,
 } from '../../capabilities/history/whatChanged/journal';
+import { conditionSentences, stepSentence } from '../../capabilities/history/whatChanged/journalSentences';
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { ClusterCondition } from '../../core/health/members/quorum';
