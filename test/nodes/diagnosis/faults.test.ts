@@ -5,6 +5,7 @@ import { eventually } from '../../support/eventually';
 import {
   allHosts,
   corruptDatabase,
+  emptyAsFollower,
   etcdCertificates,
   etcdctl,
   expireCertificates,
@@ -165,7 +166,7 @@ describe('the diagnosis of real nodes', () => {
     });
 
     it('does not take an emptied first node for the only member', async () => {
-      await nodes.on('cp1', whileDown('rm -r /var/lib/etcd/member'));
+      await nodes.on('cp1', emptyAsFollower);
       await expectCauses(allHosts, 'raft-log-lost cp1');
       assert.doesNotMatch(await expectCauses('--ssh cp1', 'raft-log-lost cp1'), /only member|restore-plan/);
     });

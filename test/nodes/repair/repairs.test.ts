@@ -4,12 +4,14 @@ import { join } from 'node:path';
 import {
   allHosts,
   corruptDatabase,
+  emptyAsFollower,
   etcdctl,
   expireCertificates,
   fillQuota,
   foreignCertificate,
   foundEmptyCluster,
   killEtcd,
+  kubeletPatience,
   manifest,
   moveToSystemd,
   untilKubectlWrites,
@@ -64,7 +66,12 @@ describe('etcdscope repair on real nodes', function () {
     await repair(allHosts, refused('Replace the data of cp2.*Nothing was changed'));
     await onAll('[ ! -e /var/lib/etcdscope ]');
     await repair(`${allHosts} --yes`, repaired);
-    await nodes.on('cp1', whileDown('rm -r /var/lib/etcd/member'));
+    await nodes.on('cp1', emptyAsFollower);
+    // The kubelet first waits 34 s for its API server. A repair refuses a member that starts while it is examined.
+    await nodes.on(
+      'cp1',
+      `timeout ${kubeletPatience / 1000} sh -c 'until grep -rq tocommit /var/log/pods/*_etcd-*; do sleep 1; done'`,
+    );
     await repair('--ssh cp1 --yes --confirm cp1', refused('Nothing was changed'));
     await repair(`${allHosts} --yes`, repaired);
 

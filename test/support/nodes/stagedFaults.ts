@@ -26,6 +26,14 @@ export const foundEmptyCluster = whileDown(
   `sed -i '/initial-cluster-state/d; s#initial-cluster=.*#initial-cluster=cp1=https://10.77.0.11:2380#' ${manifest}; rm -r /var/lib/etcd/member`,
 );
 
+/**
+ * For cp1: it loses its data while it is a follower. A leader that loses it is no fault to find: its successor does not know what it had, and
+ * sends it everything (etcd 3.6.17).
+ */
+export const emptyAsFollower = `while ${etcdctl} endpoint status | grep -qw true; do
+  ${etcdctl} move-leader $(${etcdctl} member list | grep -w cp3 | cut -d, -f1) || sleep 1; done
+  until ${etcdctl} put /follows 1; do sleep 1; done; ${whileDown('rm -r /var/lib/etcd/member')}`;
+
 export const untilKubectlWrites = `timeout 120 sh -c 'until kubectl annotate --overwrite --request-timeout=5s namespace default at=$(date +%s); do sleep 2; done'`;
 
 const expire = (ca: string, names: string) =>
