@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { Etcd3 } from 'etcd3';
+import { Etcd3, type Watcher } from 'etcd3';
 import { runCommandLine } from '../../support/commandLine';
 import { withRestored } from '../../support/etcd/deadMember';
 import { repositoryRoot } from '../../support/repositoryRoot';
@@ -37,12 +37,16 @@ describe('why, after a restore that has not raised the revision', function () {
       assert.doesNotMatch(await explain(), /This cluster was restored/);
 
       const client = new Etcd3({ hosts: [...endpoints] });
+      const watchers: Watcher[] = [];
       try {
         for (let resource = 0; resource < watchesOfApiServer; resource++) {
-          await client.watch().prefix(`/registry/resource-${resource}/`).create();
+          watchers.push(await client.watch().prefix(`/registry/resource-${resource}/`).create());
         }
         assert.match(await explain(), /This cluster was restored/);
       } finally {
+        for (const watcher of watchers) {
+          await watcher.cancel();
+        }
         client.close();
       }
     });
