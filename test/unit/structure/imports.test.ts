@@ -84,6 +84,7 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'revisionTimes',
     'timeSpanTexts',
     'whatChanged/journal',
+    'whatChanged/journalSentences',
   ],
   keys: [
     'changeLines',
