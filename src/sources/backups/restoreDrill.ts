@@ -44,7 +44,7 @@ export async function runDrill(
   if (isOlderRelease(programs.release, release)) {
     return {
       level: 'unknown',
-      sentence: l10n.t('It requires etcd {0}, but the one on the PATH is {1}.', release, programs.release),
+      sentence: l10n.t('It is from etcd {0}, but the one on the PATH is {1}.', release, programs.release),
     };
   }
   if (description.isAuthEnabled && !login.password) {

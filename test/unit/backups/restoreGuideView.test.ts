@@ -100,7 +100,7 @@ describe('a restore plan in words', () => {
     const cluster = { name: 'production', revision: 0n, hasQuorum: true, isOther: false, members, release: '3.6' };
     assert.match(
       textOf({ description: newer, cluster }),
-      /✕ The snapshot requires etcd 3\.7, but the cluster runs 3\.6/,
+      /✕ The snapshot is from etcd 3\.7, but the cluster runs 3\.6/,
     );
     assert.match(
       textOf({ missingKeys: ['key1'] }),

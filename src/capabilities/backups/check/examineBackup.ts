@@ -144,7 +144,7 @@ function judgeRelease(description: SnapshotDescription, { cluster }: Expectation
   return running && isOlderRelease(running, release)
     ? {
         level: 'warning',
-        sentence: l10n.t('It requires etcd {0} or newer, but the cluster runs {1}.', release, running),
+        sentence: l10n.t('It is from etcd {0}, but the cluster runs {1}, which may not restore it.', release, running),
       }
     : { level: 'good', sentence: l10n.t('etcd {0} restores it. An older release may not.', release) };
 }

@@ -3,7 +3,7 @@ import { shellWord } from '../../../core/base/shellWord';
 import { isRancher } from '../../../core/nodes/distributions';
 import type { System } from '../../../core/nodes/nodeSetup';
 import { hostOf } from '../../../core/nodes/urlParts';
-import { findRelease } from '../../../core/snapshot/survey/fileFacts';
+import { findRelease, isOlderRelease } from '../../../core/snapshot/survey/fileFacts';
 import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
 import { untriedText } from '../../../report/printSteps';
 import {
@@ -134,10 +134,10 @@ function obstacleVerdict({
   missingKeys = [],
 }: ClusterRestoreGuide): ReportView['verdict'] | undefined {
   const release = findRelease(description);
-  if (release && cluster?.release && release.localeCompare(cluster.release, 'en', { numeric: true }) > 0) {
+  if (release && cluster?.release && isOlderRelease(cluster.release, release)) {
     return {
       level: 'bad',
-      sentence: l10n.t('The snapshot requires etcd {0}, but the cluster runs {1}', release, cluster.release),
+      sentence: l10n.t('The snapshot is from etcd {0}, but the cluster runs {1}', release, cluster.release),
       detail: l10n.t('Install that release first, or use an older snapshot.'),
     };
   }
