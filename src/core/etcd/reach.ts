@@ -7,7 +7,13 @@
 
 import { X509Certificate } from 'node:crypto';
 import { connect as connectTcp, type Socket } from 'node:net';
-import { connect as connectTls, type DetailedPeerCertificate, type TLSSocket } from 'node:tls';
+import {
+  connect as connectTls,
+  createSecureContext,
+  type DetailedPeerCertificate,
+  type SecureContext,
+  type TLSSocket,
+} from 'node:tls';
 import { type ErrorFacts, EtcdscopeError, throwIfAborted } from '../base/errors';
 import { onAbort } from '../base/onAbort';
 import { isApiServer, type ReachOptions } from './apiServer';
@@ -260,8 +266,19 @@ function flawsOf(pem: Buffer): ErrorFacts {
   };
 }
 
-/** Connects, sends the preface, and waits for the first bytes. Never rejects. The socket is closed when this resolves. */
+const secureContexts = new WeakMap<TlsMaterial, SecureContext>();
+
+/** Parses each TLS material once, because the authorities of a system block the process for about 100 ms. */
+function loadSecureContext(tls: TlsMaterial): SecureContext {
+  const context = secureContexts.get(tls) ?? createSecureContext({ ca: tls.ca, cert: tls.certificate, key: tls.key });
+  secureContexts.set(tls, context);
+  return context;
+}
+
+/** Connects, sends the preface, and waits for the first bytes. A failed connection is an answer too. The socket is closed when this resolves. */
 function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptions): Promise<Answer> {
+  // This comes before the timer, so that our own work is not taken for silence of the server.
+  const secureContext = tls && loadSecureContext(tls);
   return new Promise(resolve => {
     let stage: Stage = 'tcp';
     let secure: TLSSocket | undefined;
@@ -297,9 +314,9 @@ function ask(endpoint: Target, tls: TlsMaterial | undefined, options: ReachOptio
         // `host` is compared with the certificate.
         host: tls.serverName ?? endpoint.host,
         ...nameToAskFor(endpoint, tls.serverName),
+        secureContext,
+        // Node ignores this beside a context. It tells VS Code to add no authorities (microsoft/vscode-proxy-agent, patchTlsConnect).
         ca: tls.ca,
-        cert: tls.certificate,
-        key: tls.key,
         ALPNProtocols: ['h2'],
         // Checked below, while the certificate is still available.
         rejectUnauthorized: false,

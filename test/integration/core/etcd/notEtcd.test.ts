@@ -3,6 +3,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { createServer as createHttpsServer } from 'node:https';
 import { createServer, type Server, type Socket } from 'node:net';
+import { rootCertificates } from 'node:tls';
 import { hasCode } from '../../../../src/core/base/errors';
 import { openEtcd } from '../../../../src/core/etcd';
 import { parseEndpoints } from '../../../../src/core/etcd/endpoint';
@@ -157,6 +158,15 @@ describe('endpoints that are no etcd', function () {
     it('TLS to a plain port', async () => {
       const [endpoint] = etcd.endpoints.map(url => url.replace('http', 'https')) as [string];
       await rejectsWith(openEtcd({ endpoints: [endpoint], timeouts }), 'connection.tlsToPlaintext', { endpoint });
+    });
+
+    it('also if the authorities take longer to parse than the server has to respond', async () => {
+      const [endpoint] = etcd.endpoints.map(url => url.replace('http', 'https')) as [string];
+      const [target = assert.fail()] = parseEndpoints([endpoint], true);
+      const ca = Buffer.from(`${rootCertificates.join('\n')}\n`.repeat(15));
+      await rejectsWith(reach(target, { ca }, { timeoutMilliseconds: timeouts.connect }), 'connection.tlsToPlaintext', {
+        endpoint,
+      });
     });
   });
 });
