@@ -22,7 +22,8 @@ jobs:
       image: node:20-bookworm
       # Nodes require namespaces, and an overlay cannot be written on the container's own overlay.
       options: --init --shm-size=1g ${{ matrix.part == 'nodes' && '--privileged --volume /tmp' || '' }}
-    timeout-minutes: 60
+    # With the build of their disks, the nodes take 65 minutes on two cores.
+    timeout-minutes: ${{ matrix.part == 'nodes' && 100 || 60 }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
