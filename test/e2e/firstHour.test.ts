@@ -5,7 +5,7 @@ import { waitForActiveTab, waitForEditorText } from './support/editor';
 import { useWorkbench } from './support/journey';
 import { dialog, pressDialogButton } from './support/messages';
 import { panelPage } from './support/panel';
-import { renewTour } from './support/pictures';
+import { renewTour, renewWalkthrough } from './support/pictures';
 import { enterText, pick, quickInput, runCommand } from './support/quickInput';
 import { historyRow, openViewContainer, treeRow } from './support/tree';
 
@@ -78,6 +78,7 @@ describe('the first hour, without a cluster', () => {
       .first()
       .waitFor();
     await screenshot('tour timeline');
-    await renewTour(['sample', 'history', 'timeline', 'connect'], ['sample', 'history', 'connect']);
+    await renewTour(['sample', 'history', 'timeline', 'connect']);
+    await renewWalkthrough(['sample', 'history', 'connect']);
   });
 });

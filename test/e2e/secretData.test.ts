@@ -145,6 +145,7 @@ describe('the data of a Secret beside the chat', function () {
     await openSecret('shop-tls');
     await activeEditor(page).getByText('kind', { exact: true }).dblclick();
     await page.locator('.chat-attached-context-attachment').first().waitFor({ state: 'detached' });
+    await runCommand(page, 'View: Toggle Secondary Side Bar Visibility');
     await page.getByRole('tab', { name: /^plain-opaque \(decoded\)/ }).click();
     await panelPage(page).getByRole('button', { name: 'Reveal password' }).click();
     await panelPage(page).getByRole('region', { name: 'password' }).waitFor();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { eventually } from '../../support/eventually';
 import { repositoryRoot } from '../../support/repositoryRoot';
-import { waitForEditorText } from '../support/editor';
+import { activeEditor, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
 import { notificationTexts, waitForNotification } from '../support/messages';
 import { panelPage } from '../support/panel';
@@ -104,6 +104,8 @@ describe('a snapshot file without a cluster', () => {
     await expandRow(treeRow(page, 'shop'));
     await openRow(treeRow(page, 'plain-opaque'));
     await waitForEditorText(page, 'password: UzNjcjN0LXBsYWluIQ==');
+    // The name of a field becomes an element of its own when the grammar has colored it.
+    await activeEditor(page).getByText('password', { exact: true }).waitFor();
     await pictures('snapshot');
   });
 

@@ -9,6 +9,7 @@ import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { activeEditor, waitForActiveTab, waitForEditorText } from '../support/editor';
 import { useWorkbench } from '../support/journey';
+import { withWideSideBar } from '../support/pictures';
 import { enterText, runCommand } from '../support/quickInput';
 import { expandRow, goToDirectory, openViewContainer, treeRow, treeRows, treeTexts } from '../support/tree';
 
@@ -72,7 +73,7 @@ describe('from a pod to what it depends on', () => {
     const texts = await treeTexts(page);
     web = texts.find(({ label }) => label.startsWith('web-'))?.label ?? '';
     await waitForDescription(page, web, /^Running.* · \d+\w+/);
-    await pictures('row details');
+    await withWideSideBar(page, () => pictures('row details'));
   });
 
   it('says of an encrypted Secret who encrypted it', async () => {

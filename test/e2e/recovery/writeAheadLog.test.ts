@@ -13,6 +13,7 @@ import { storedEvents, storedKeys } from '../../support/kubernetesA';
 import { useWorkbench } from '../support/journey';
 import { dialogText, pressDialogButton } from '../support/messages';
 import { panelPage } from '../support/panel';
+import { renewWalkthrough } from '../support/pictures';
 import { pick, runCommand } from '../support/quickInput';
 import { isLeftToControllers, linesWithoutUids } from '../support/restoredObjects';
 import { chooseFromContextMenu, openViewContainer, treeRow } from '../support/tree';
@@ -85,7 +86,7 @@ describe('a namespace that was deleted, after its history was compacted', () => 
   });
 
   it('is in the log', async () => {
-    const { page, folder, checkPage } = workbench();
+    const { page, folder, checkPage, screenshot } = workbench();
     const directory = etcd.members[0]?.dataDirectory ?? '';
     assert.deepEqual(await readdir(directory), ['member']);
     // As the guide says, while the server runs.
@@ -97,6 +98,8 @@ describe('a namespace that was deleted, after its history was compacted', () => 
     await pick(page, 'member.tgz');
     await restoreButton().waitFor();
     await row('kubernetes-a').and(page.locator('.selected')).waitFor();
+    await screenshot('tour deleted');
+    await renewWalkthrough(['deleted']);
     await checkPage('recover deleted keys');
   });
 

@@ -13,7 +13,7 @@ import { closeEditors, closeFiles, connect } from './clearWindow';
 import { installedPackage } from './installedPackage';
 import { inSizes, stickingOut } from './pageSizes';
 import { activeFrame, panelPage, visibleWebview } from './panel';
-import { isRenewingPictures, writePicture } from './pictures';
+import { hideTemporaryFolders, isRenewingPictures, writePicture } from './pictures';
 import { runCommand } from './quickInput';
 import { viewContainerTab } from './tree';
 
@@ -138,6 +138,9 @@ export async function openWorkbench(options: WorkbenchOptions = {}): Promise<Wor
     const pictures = async (name: string) => {
       if (isRenewingPictures) {
         await inThemes(picturedThemes, async theme => {
+          if ((await page.locator(visibleWebview).count()) === 1) {
+            await hideTemporaryFolders(await activeFrame(page));
+          }
           const file = await screenshot(page, `${name} ${theme}`);
           if (theme === 'dark') {
             await writePicture(file, `docs/pictures/${name.replaceAll(' ', '-')}.png`, 256);
