@@ -138,7 +138,7 @@ function obstacleVerdict({
     return {
       level: 'bad',
       sentence: l10n.t('The snapshot is from etcd {0}, but the cluster runs {1}', release, cluster.release),
-      detail: l10n.t('Install that release first, or use an older snapshot.'),
+      detail: l10n.t('Install etcd {0} first, or use an older snapshot.', release),
     };
   }
   return missingKeys.length > 0 ? { level: 'bad', ...missingKeysText(missingKeys) } : undefined;
