@@ -1,4 +1,4 @@
-/** Splits translated texts into sentences. Chinese and Japanese end a sentence with "。", and put no space after it. */
+/** Splits translated texts into sentences. Chinese ends a sentence with "。", and puts no space after it. */
 
 export function sentencesOf(text: string): string[] {
   return text.split(/(?<=\.) |(?<=。)(?! ?$) ?/);

@@ -12,9 +12,11 @@ import { openViewContainer, treeRow } from './support/tree';
 const read = (path: string) => JSON.parse(readFileSync(join(repositoryRoot, path), 'utf8'));
 
 describe('a window in a different language', () => {
-  const language = process.env.ETCDSCOPE_LANGUAGE ?? 'de';
-  const [manifestFile, textsFile] = [`package.nls.${language}.json`, `l10n/bundle.l10n.${language}.json`];
-  const [manifest, texts] = [read(manifestFile), read(textsFile)];
+  const language = 'zh-cn';
+  const manifestFile = `package.nls.${language}.json`;
+  const textsFile = `l10n/bundle.l10n.${language}.json`;
+  const manifest = read(manifestFile);
+  const texts = read(textsFile);
   let extension: string;
 
   before(async () => {

@@ -50,7 +50,7 @@ export interface WorkbenchOptions {
   /** A `.code-workspace` among these files, to open instead of the folder. */
   readonly workspace?: string;
   readonly theme?: Theme;
-  /** The display language, such as `de`. VS Code itself stays English, because it has no language pack. */
+  /** The display language, such as `zh-cn`. VS Code itself stays English, because it has no language pack. */
   readonly language?: string;
   /** Shows VS Code's chat, as a new user has it. */
   readonly hasChat?: boolean;
