@@ -25,7 +25,7 @@ const forNode = {
   logLevel: 'warning',
 };
 
-/** SQLite reads its WebAssembly from the file beside its code. That is shipped compressed, to keep the package below 4 MB. */
+/** SQLite reads its WebAssembly from the file beside its code. That is shipped compressed. */
 const fsForSqlite = `
   const fs = require('node:fs');
   const readFileSync = name => require('node:zlib').brotliDecompressSync(fs.readFileSync(name + '.br'));

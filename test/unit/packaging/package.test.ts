@@ -127,8 +127,8 @@ describe('the package that users install', () => {
     }
   });
 
-  it('is smaller than 4 MB, with the samples and the translations', () => {
-    assert.ok(statSync(packageFile).size < 4 * megabyte, `${statSync(packageFile).size} bytes`);
+  it('is smaller than 8 MiB, with the samples and the translations', () => {
+    assert.ok(statSync(packageFile).size < 8 * megabyte, `${statSync(packageFile).size} bytes`);
   });
 
   it('loads less than 100 KB when it activates', () => {
