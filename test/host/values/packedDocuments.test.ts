@@ -3,7 +3,9 @@ import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { encode } from '@msgpack/msgpack';
 import * as vscode from 'vscode';
-import { bytesFromText } from '../../../src/core/base/bytes';
+import { bytesFromText, textFromBytes } from '../../../src/core/base/bytes';
+import { unpackValue } from '../../../src/core/kubernetes/layers/unpackValue';
+import { packWithPackage } from '../../../src/core/kubernetes/layers/zstandard';
 import { commands } from '../../../src/manifest/commands';
 import { settings, views } from '../../../src/manifest/ids';
 import { setMessageType } from '../../../src/vscode/shared/values/messageTypes';
@@ -62,6 +64,18 @@ describe('documents of packed and encoded values', function () {
       '{"mode": "green"}',
     );
     assert.equal(document.getText(), '{"mode": "green"}');
+  });
+
+  it('are compressed again with Zstandard @packaged', async () => {
+    await cluster.put('/packed/zstandard', await packWithPackage(bytesFromText('{"mode": "blue"}')));
+    const document = await openEditor(uriOf('/packed/zstandard'));
+    const json = JSON.stringify({ mode: 'green'.repeat(1000) });
+    await type(document, json);
+    assert.equal(await document.save(), true);
+    const value = await stored('/packed/zstandard');
+    assert.ok(value.length < json.length / 10, `${value.length} bytes`);
+    const { layers, content } = unpackValue(value);
+    assert.deepEqual([layers, textFromBytes(content)], [['zstandard'], json]);
   });
 
   it('name their layers in the status bar', async () => {

@@ -179,6 +179,19 @@ describe('the package that users install', () => {
     );
   });
 
+  it('loads the compressor of Zstandard with the first value that needs it, and credits it', () => {
+    const outputs = readOutputs();
+    const withCompressor = Object.keys(outputs).filter(file =>
+      inputsLoadedWith(outputs, file).some(input => input.includes('node_modules/@hpcc-js/wasm-zstd/')),
+    );
+    assert.deepEqual(
+      withCompressor.map(file => outputs[file]?.entryPoint),
+      ['node_modules/@hpcc-js/wasm-zstd/dist/index.js'],
+    );
+    assert.match(textOf('dist/ThirdPartyNotices.txt'), /^@hpcc-js\/wasm-zstd /m);
+    assert.match(textOf('NOTICE'), /contains Zstandard/);
+  });
+
   it('loads etcd3 with the first call that needs it, not with the first connection', () => {
     const outputs = readOutputs();
     const packagesOf = (part: string) => {

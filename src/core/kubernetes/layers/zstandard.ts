@@ -1,6 +1,6 @@
 /**
- * Zstandard (RFC 8878). Node.js has it since 22.15. The oldest supported VS Code, 1.100, runs on Node.js 20, where a package unpacks,
- * and a saved value is a valid frame without compression.
+ * Zstandard (RFC 8878). Node.js has it since 22.15. The oldest supported VS Code, 1.100, runs on Node.js 20, and needs
+ * two packages: one that unpacks immediately, and a large one that packs, which loads when the first value is saved.
  */
 
 import * as nodeZlib from 'node:zlib';
@@ -25,7 +25,7 @@ export const zstandard: LayerFormat = {
   isCertain: true,
   mayHave: bytes => bytes[0] === magic[0] && startsWithBytes(bytes, magic),
   unpack: zstdDecompressSync ? (bytes, maxSize) => unpackWhole(zstdDecompressSync, bytes, maxSize) : unpackFrame,
-  pack: content => zstdCompressSync?.(content) ?? writeRawFrame(content),
+  pack: content => zstdCompressSync?.(content) ?? packWithPackage(content),
 };
 
 /**
@@ -87,19 +87,8 @@ function readFrame(bytes: Uint8Array): { readonly window: number; readonly end: 
   return { window, end: at + (hasChecksum ? 4 : 0) };
 }
 
-const maxBlock = 128 * 1024;
-/** A single segment, whose size follows in four bytes. */
-const sizedDescriptor = 0xa0;
-
-/** Returns a frame of raw blocks (RFC 8878, section 3.1.1.2.2). */
-export function writeRawFrame(content: Uint8Array): Uint8Array {
-  const littleEndian = (number: number, length: number) =>
-    Uint8Array.from({ length }, (_, index) => number >>> (8 * index));
-  const parts: Uint8Array[] = [magic, Uint8Array.of(sizedDescriptor), littleEndian(content.length, 4)];
-  for (let from = 0, isLast = false; !isLast; from += maxBlock) {
-    const block = content.subarray(from, from + maxBlock);
-    isLast = from + maxBlock >= content.length;
-    parts.push(littleEndian((block.length << 3) | Number(isLast), blockHeaderBytes), block);
-  }
-  return joinBytes(parts);
+/** Returns the content as a single compressed frame, also on Node.js 20. */
+export async function packWithPackage(content: Uint8Array): Promise<Uint8Array> {
+  const { Zstd } = await import('@hpcc-js/wasm-zstd');
+  return (await Zstd.load()).compress(content);
 }

@@ -4,20 +4,18 @@ import { bytesFromText, textFromBytes } from '../../../../../src/core/base/bytes
 import { type LayerKind, LayerTooLargeError } from '../../../../../src/core/kubernetes/layers/layer';
 import { snappy, snappyFrames } from '../../../../../src/core/kubernetes/layers/snappy';
 import { packLike, unpackValue } from '../../../../../src/core/kubernetes/layers/unpackValue';
-import { unpackFrame, writeRawFrame } from '../../../../../src/core/kubernetes/layers/zstandard';
+import { packWithPackage, unpackFrame, zstandard } from '../../../../../src/core/kubernetes/layers/zstandard';
 import { type SeededRandom, seededRandom } from '../../../../support/seededRandom';
 
 const values = 10_000;
 const none = new Uint8Array(0);
-
-const loadZstd = async () => (await import('@hpcc-js/wasm-zstd')).Zstd.load();
 
 const packers: Readonly<
   Record<LayerKind, (bytes: Uint8Array, random: SeededRandom) => Uint8Array | Promise<Uint8Array>>
 > = {
   gzip: bytes => gzipSync(bytes),
   zlib: bytes => deflateSync(bytes),
-  zstandard: async bytes => (await loadZstd()).compress(bytes),
+  zstandard: bytes => zstandard.pack(bytes, none),
   snappy: bytes => snappy.pack(bytes, none),
   snappyFrames: bytes => snappyFrames.pack(bytes, none),
   base64: (bytes, random) => {
@@ -59,10 +57,11 @@ describe('values in layers', () => {
     }
   });
 
-  it('are valid Zstandard without a compressor', async () => {
-    for (const length of [0, 1, 131_072, 131_073, 400_000]) {
-      const content = Uint8Array.from({ length }, (_, index) => index % 251);
-      assert.deepEqual((await loadZstd()).decompress(writeRawFrame(content)), content);
+  it('are compressed with Zstandard, also if Node.js lacks it', async () => {
+    const content = Uint8Array.from({ length: 400_000 }, (_, index) => index % 251);
+    for (const frame of [await zstandard.pack(content, none), await packWithPackage(content)]) {
+      assert.ok(frame.length < content.length / 100, `${frame.length} bytes`);
+      assert.deepEqual(Buffer.from(unpackValue(frame).content), Buffer.from(content));
     }
   });
 
