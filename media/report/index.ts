@@ -1,6 +1,8 @@
 import { list, optional, record, type ShapeType, text } from '../../src/core/base/shape';
 import type { report } from '../../src/protocol/report';
+import type { Button } from '../../src/report/buttons';
 import type {
+  AnyReport,
   Prose,
   ReportAction,
   ReportBar,
@@ -10,7 +12,6 @@ import type {
   ReportSection,
   ReportStep,
   ReportTable,
-  ReportView,
 } from '../../src/report/reportView';
 import { announcement, button, errorLine, iconButton, progressLine } from '../ui/controls';
 import { element, icon, keepChildren, setText } from '../ui/element';
@@ -56,7 +57,7 @@ const act = (id: string) => host.post('act', { id });
 const copy = (text: string) => host.post('copy', { text });
 const keep = () => page.keep({ unfolded: [...unfolded].slice(-50), ticked: [...ticked].slice(-50), list: layout });
 
-function show(view: ReportView): void {
+function show(view: AnyReport): void {
   const { title, facts, takenAt, notice, progress, stages, verdict, verdictActions = [], sections, actions } = view;
   // While only the progress changes, a button keeps the focus, and a click on it is not lost.
   const headingNow = JSON.stringify([title, facts, takenAt, actions]);
@@ -78,11 +79,11 @@ function show(view: ReportView): void {
   setText(externalChange, verdict.sentence);
 }
 
-function drawVerdict(verdict: ReportView['verdict'], actions: readonly ReportAction[]): HTMLElement {
+function drawVerdict(verdict: AnyReport['verdict'], actions: readonly ReportAction<Button>[]): HTMLElement {
   return drawn.of([verdict, actions], () => verdictCard(verdict, actions.map(actionButton)));
 }
 
-function drawSecondVerdict({ level, sentence, detail }: ReportView['verdict']): HTMLElement {
+function drawSecondVerdict({ level, sentence, detail }: AnyReport['verdict']): HTMLElement {
   return element(
     'p',
     { class: `second-verdict ${level}` },
@@ -92,7 +93,7 @@ function drawSecondVerdict({ level, sentence, detail }: ReportView['verdict']): 
 }
 
 /** Leaves a section in place if it has not changed. Not those with a state of their own, such as the rows of a list. */
-function keptSection(view: ReportSection): HTMLElement {
+function keptSection(view: ReportSection<Button>): HTMLElement {
   if (view.tiles) {
     return drawTiles(view.title, view.tiles, drawn, act);
   }
@@ -106,12 +107,12 @@ function keptSection(view: ReportSection): HTMLElement {
   });
 }
 
-function actionButton({ id, isRefresh, ...rest }: ReportAction): HTMLElement {
+function actionButton({ id, isRefresh, ...rest }: ReportAction<Button>): HTMLElement {
   const options = { ...rest, onClick: () => act(id) };
   return isRefresh ? iconButton({ ...options, icon: icons.refresh }) : button(options);
 }
 
-function drawSection(view: ReportSection): HTMLElement {
+function drawSection(view: ReportSection<Button>): HTMLElement {
   const { title, isFolded, text: words, bars, seats, steps, findings, items, treemap, table } = view;
   const { shares, list, commands = [] } = view;
   const parts = [
@@ -164,7 +165,7 @@ function asTask(made: HTMLElement, id: string, title: string): HTMLElement {
   return made;
 }
 
-function drawLongList(view: ReportList, title: string): HTMLElement {
+function drawLongList(view: ReportList<Button>, title: string): HTMLElement {
   longList = drawList(view, {
     title,
     layout,
@@ -242,7 +243,7 @@ function drawStep({ state, title, detail }: ReportStep): HTMLElement {
   );
 }
 
-function drawFinding(finding: ReportFinding): HTMLElement {
+function drawFinding(finding: ReportFinding<Button>): HTMLElement {
   const { level, title, items, paragraphs, commands, action, nextActions = [], listedState } = finding;
   const buttons = [
     ...[action, ...nextActions].flatMap(each => (each ? [actionButton(each)] : [])),
@@ -265,7 +266,7 @@ function drawFinding(finding: ReportFinding): HTMLElement {
 }
 
 /** Returns a finding that shows only its title until that is clicked. */
-function drawBriefFinding(finding: ReportFinding): HTMLElement {
+function drawBriefFinding(finding: ReportFinding<Button>): HTMLElement {
   const [mark = '', words] = drawFinding(finding).children;
   const summary = element('summary', {}, mark, words?.firstElementChild ?? '', icon(icons.unfold));
   // The figures in a title change with each check.
@@ -273,11 +274,11 @@ function drawBriefFinding(finding: ReportFinding): HTMLElement {
   return remembered(element('details', { class: `brief ${finding.level}` }, summary, words ?? ''), name);
 }
 
-function drawLink(action: ReportAction): HTMLElement {
+function drawLink(action: ReportAction<Button>): HTMLElement {
   return plainButton('item-link', action, act);
 }
 
-function drawItems(items: readonly Prose[], actions: ReportFinding['itemActions'] = []): HTMLElement {
+function drawItems(items: readonly Prose[], actions: ReportFinding<Button>['itemActions'] = []): HTMLElement {
   const drawItem = (item: Prose, index: number) => {
     const action = actions[index];
     const link = action && drawLink(action);
@@ -288,7 +289,7 @@ function drawItems(items: readonly Prose[], actions: ReportFinding['itemActions'
 
 /** Returns a table that scrolls if it is too wide. The keyboard has to reach it for that. */
 function drawTable(
-  { head, rows, numbers = [], rowActions = [], rowLinks = [], actionText }: ReportTable,
+  { head, rows, numbers = [], rowActions = [], rowLinks = [], actionText }: ReportTable<Button>,
   title: string,
 ): HTMLElement {
   const cell = (name: 'th' | 'td', scope: 'row' | 'col' | undefined) => (prose: Prose, column: number) =>

@@ -1,4 +1,5 @@
 import { flag, optional, record, type ShapeType, text } from '../../src/core/base/shape';
+import type { Button } from '../../src/report/buttons';
 import type { ListColumn, ListPage, ListQuery, ListRow, ReportList } from '../../src/report/reportView';
 import { dropdown, textField } from '../ui/controls';
 import { element, setText } from '../ui/element';
@@ -29,7 +30,7 @@ export interface LongList {
 }
 
 /** Returns a list of any length with its filters. The extension has its rows. */
-export function drawList(list: ReportList, options: ListOptions): LongList {
+export function drawList(list: ReportList<Button>, options: ListOptions): LongList {
   let layout: ListLayout = options.layout ?? { sort: 'state', descending: false, text: '' };
   const change = (changes: Partial<ListLayout>) => {
     layout = { ...layout, ...changes };
@@ -41,7 +42,7 @@ export function drawList(list: ReportList, options: ListOptions): LongList {
     table.reload();
   };
   const total = element('span', { class: 'muted number', attributes: { 'aria-live': 'polite' } });
-  const open = (row: ListRow) => options.act(list.openAction, row.id);
+  const open = (row: ListRow) => options.act(list.openAction.id, row.id);
   const table = new Table<ListRow, string>({
     label: options.title,
     columns: [
@@ -83,7 +84,7 @@ export function drawList(list: ReportList, options: ListOptions): LongList {
   };
 }
 
-function stateColumn({ states, stateLabel, stateWidth = 176 }: ReportList): Column<ListRow, string> {
+function stateColumn({ states, stateLabel, stateWidth = 176 }: ReportList<Button>): Column<ListRow, string> {
   return {
     id: 'state',
     label: stateLabel,

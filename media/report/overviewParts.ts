@@ -1,4 +1,5 @@
 /** The parts of the Overview. Their styles are in overview.css. */
+import type { Button } from '../../src/report/buttons';
 import type { ReportAction, ReportLine, ReportTile } from '../../src/report/reportView';
 import { element, icon, keepChildren } from '../ui/element';
 import { icons } from '../ui/icons';
@@ -7,21 +8,21 @@ import { headline } from '../ui/reportParts';
 
 type Act = (id: string) => void;
 
-export function plainButton(look: string, { id, label }: ReportAction, act: Act): HTMLElement {
+export function plainButton(look: string, { id, label }: ReportAction<Button>, act: Act): HTMLElement {
   return element('button', { class: look, text: label, on: { click: () => act(id) } });
 }
 
 /** Returns a button that looks like a field, as VS Code's command center does. */
-export function drawFinder({ id, label }: ReportAction, act: Act): HTMLElement {
+export function drawFinder({ id, label }: ReportAction<Button>, act: Act): HTMLElement {
   const options = { class: 'finder', on: { click: () => act(id) } };
   return element('button', options, icon(icons.search), element('span', { class: 'ellipsis', text: label }));
 }
 
-export function drawTasks(tasks: readonly ReportAction[], act: Act): HTMLElement {
+export function drawTasks(tasks: readonly ReportAction<Button>[], act: Act): HTMLElement {
   return element('div', { class: 'chips' }, ...tasks.map(task => plainButton('chip', task, act)));
 }
 
-export function drawLines(lines: readonly ReportLine[], act: Act): HTMLElement {
+export function drawLines(lines: readonly ReportLine<Button>[], act: Act): HTMLElement {
   const rows = lines.map(({ text, detail, action }) =>
     element(
       'li',
@@ -61,7 +62,12 @@ export class DrawnParts {
 }
 
 /** Returns the tiles. Their figures change every few seconds, while their buttons stay. */
-export function drawTiles(title: string, tiles: readonly ReportTile[], parts: DrawnParts, act: Act): HTMLElement {
+export function drawTiles(
+  title: string,
+  tiles: readonly ReportTile<Button>[],
+  parts: DrawnParts,
+  act: Act,
+): HTMLElement {
   const grid = parts.of(['tiles', title], () => element('div', { class: 'glance' }));
   const drawn = tiles.map(({ actions, ...tile }) => {
     const made = parts.of(['tile', tile.title], () => element('section', { attributes: { 'aria-label': tile.title } }));
@@ -86,7 +92,7 @@ function tileContent({
   detail,
   share,
   dots = [],
-}: Omit<ReportTile, 'actions'>): HTMLElement {
+}: Omit<ReportTile<Button>, 'actions'>): HTMLElement {
   const mark = drawLevelMark(level);
   return element(
     'div',
@@ -109,7 +115,7 @@ function tileContent({
   );
 }
 
-function drawLevelMark(level: ReportTile['level']): readonly Element[] {
+function drawLevelMark(level: ReportTile<Button>['level']): readonly Element[] {
   if (level === 'none') {
     return [];
   }

@@ -1,9 +1,9 @@
-import type { ReportView } from '../../src/report/reportView';
+import type { AnyReport } from '../../src/report/reportView';
 import { element } from '../ui/element';
 import { l10n } from '../ui/l10n';
 
 /** Returns the steps of a procedure side by side. A narrow page names only the current one. */
-export function drawStages(stages: NonNullable<ReportView['stages']>): HTMLElement {
+export function drawStages(stages: NonNullable<AnyReport['stages']>): HTMLElement {
   const drawn = stages.map(({ title, state }, index) =>
     element(
       'li',

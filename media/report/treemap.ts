@@ -1,3 +1,4 @@
+import type { Button } from '../../src/report/buttons';
 import { quantityText, shareText } from '../../src/report/quantityText';
 import type { ReportArea, ReportTreemap } from '../../src/report/reportView';
 import { button, iconButton, setPressed } from '../ui/controls';
@@ -22,12 +23,12 @@ export class Treemap {
   private readonly more = element('div', { class: 'actions' });
   private readonly measures: readonly HTMLElement[];
   /** From the whole to the current area. */
-  private trail: readonly ReportArea[];
+  private trail: readonly ReportArea<Button>[];
   private measure = 0;
   private showsAll = false;
 
   constructor(
-    private readonly map: ReportTreemap,
+    private readonly map: ReportTreemap<Button>,
     private readonly act: (id: string) => void,
   ) {
     this.trail = firstTrail(map.root);
@@ -61,7 +62,7 @@ export class Treemap {
     this.show();
   }
 
-  private get current(): ReportArea {
+  private get current(): ReportArea<Button> {
     return this.trail.at(-1) ?? this.map.root;
   }
 
@@ -87,7 +88,7 @@ export class Treemap {
   }
 
   /** Shows the parts of an area, or the menu of one that has none. */
-  private open(path: readonly ReportArea[]): void {
+  private open(path: readonly ReportArea<Button>[]): void {
     const area = path.at(-1);
     if (area?.parts?.length) {
       this.enter([...this.trail, ...path]);
@@ -96,7 +97,7 @@ export class Treemap {
     }
   }
 
-  private enter(trail: readonly ReportArea[]): void {
+  private enter(trail: readonly ReportArea<Button>[]): void {
     const hadFocus = this.element.contains(document.activeElement);
     this.trail = trail;
     this.showsAll = false;
@@ -107,9 +108,9 @@ export class Treemap {
     }
   }
 
-  private offer({ action }: ReportArea): void {
+  private offer({ action }: ReportArea<Button>): void {
     if (action !== undefined) {
-      this.act(action);
+      this.act(action.id);
     }
   }
 
@@ -142,7 +143,7 @@ export class Treemap {
     first?.focus();
   }
 
-  private describe(path: readonly ReportArea[]): void {
+  private describe(path: readonly ReportArea<Button>[]): void {
     const area = path.at(-1);
     const names = path.map(({ name }) => name).join(' › ');
     const help = [
@@ -154,7 +155,7 @@ export class Treemap {
     this.hint.textContent = area ? `${names} · ${this.text(area)} · ${this.share(area)}` : help.join(' ');
   }
 
-  private row(part: ReportArea): HTMLElement {
+  private row(part: ReportArea<Button>): HTMLElement {
     const name = part.parts?.length
       ? element('button', { class: 'link', text: part.name, on: { click: () => this.enter([...this.trail, part]) } })
       : part.name;
@@ -169,15 +170,15 @@ export class Treemap {
     );
   }
 
-  private valueOf({ values }: ReportArea): number {
+  private valueOf({ values }: ReportArea<Button>): number {
     return values[this.measure] ?? 0;
   }
 
-  private text({ values }: ReportArea, measure = this.measure): string {
+  private text({ values }: ReportArea<Button>, measure = this.measure): string {
     return quantityText(values[measure] ?? 0, this.map.measures[measure]?.unit ?? 'count', language);
   }
 
-  private share(part: ReportArea): string {
+  private share(part: ReportArea<Button>): string {
     const whole = this.valueOf(this.current);
     return whole === 0 ? '' : shareText(this.valueOf(part) / whole, language);
   }
@@ -186,10 +187,10 @@ export class Treemap {
 /** The share from which a part is shown instead of its parent at first: `/registry` has nearly all keys of Kubernetes. */
 const nearlyAll = 0.9;
 
-function firstTrail(root: ReportArea): readonly ReportArea[] {
+function firstTrail(root: ReportArea<Button>): readonly ReportArea<Button>[] {
   const trail = [root];
-  for (let area: ReportArea | undefined = root; area; ) {
-    const { parts = [], values }: ReportArea = area;
+  for (let area: ReportArea<Button> | undefined = root; area; ) {
+    const { parts = [], values }: ReportArea<Button> = area;
     area = parts.find(part => part.parts && (part.values[0] ?? 0) >= (values[0] ?? 0) * nearlyAll);
     trail.push(...(area ? [area] : []));
   }

@@ -1,10 +1,11 @@
 import { type HierarchyRectangularNode, hierarchy, treemap } from 'd3-hierarchy';
+import type { Button } from '../../src/report/buttons';
 import type { ReportArea } from '../../src/report/reportView';
 import { element } from '../ui/element';
 import { onNextFrame } from '../ui/nextFrame';
 import { onThemeChange, themeColor, themeFont } from '../ui/theme';
 
-type Rectangle = HierarchyRectangularNode<ReportArea>;
+type Rectangle = HierarchyRectangularNode<ReportArea<Button>>;
 
 /** Pixels. */
 const height = 440;
@@ -16,19 +17,19 @@ const maxLevels = 3;
 
 export interface TreemapPictureOptions {
   /** Returns the size of an area in the current measure. */
-  readonly sizeOf: (area: ReportArea) => number;
-  readonly textOf: (area: ReportArea) => string;
+  readonly sizeOf: (area: ReportArea<Button>) => number;
+  readonly textOf: (area: ReportArea<Button>) => string;
   /** Called with the areas from the outermost to the one at the pointer; empty outside of all. */
-  readonly onPoint: (path: readonly ReportArea[]) => void;
-  readonly onOpen: (path: readonly ReportArea[]) => void;
-  readonly onMenu: (area: ReportArea) => void;
+  readonly onPoint: (path: readonly ReportArea<Button>[]) => void;
+  readonly onOpen: (path: readonly ReportArea<Button>[]) => void;
+  readonly onMenu: (area: ReportArea<Button>) => void;
 }
 
 /** Draws an area and what is in it, and finds the part at the pointer. */
 export class TreemapPicture {
   readonly element = element('canvas', { attributes: { 'aria-hidden': 'true' } });
   private readonly plan = onNextFrame(() => this.draw());
-  private area: ReportArea | undefined;
+  private area: ReportArea<Button> | undefined;
   private root: Rectangle | undefined;
   private pointed: Rectangle | undefined;
 
@@ -49,7 +50,7 @@ export class TreemapPicture {
     onThemeChange(this.plan);
   }
 
-  show(area: ReportArea): void {
+  show(area: ReportArea<Button>): void {
     this.area = area;
     this.pointed = undefined;
     this.plan();
@@ -95,7 +96,7 @@ export class TreemapPicture {
     }
   }
 
-  private layout(area: ReportArea, width: number): Rectangle {
+  private layout(area: ReportArea<Button>, width: number): Rectangle {
     const { sizeOf } = this.options;
     const root = hierarchy(area, ({ parts }) => parts?.filter(part => sizeOf(part) > 0));
     root.each(node => {
@@ -106,7 +107,7 @@ export class TreemapPicture {
       }
     });
     root.sort((a, b) => (b.value ?? 0) - (a.value ?? 0));
-    return treemap<ReportArea>()
+    return treemap<ReportArea<Button>>()
       .size([width, height])
       .paddingInner(1)
       .paddingTop(node => (node.depth > 0 && isTitled(node) ? titleHeight : 0))(root);
@@ -148,7 +149,7 @@ export class TreemapPicture {
   }
 }
 
-function pathTo(rectangle: Rectangle | undefined): readonly ReportArea[] {
+function pathTo(rectangle: Rectangle | undefined): readonly ReportArea<Button>[] {
   const areas = rectangle?.ancestors().map(({ data }) => data) ?? [];
   return areas.reverse().slice(1);
 }

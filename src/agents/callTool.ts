@@ -2,31 +2,20 @@
 
 import { randomBytes } from 'node:crypto';
 import { capabilities } from '../capabilities';
-import {
-  type Capability,
-  completenessOf,
-  neededSource,
-  type RunContext,
-  type Sources,
-} from '../capabilities/capability';
+import type { AnyCapability, RunContext, Sources } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { inputWords } from '../capabilities/commandText';
-import { withGaps } from '../capabilities/completeness';
 import { Concealer } from '../capabilities/concealer';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
-import { decrypting } from '../capabilities/encryption/atRest/decrypting';
 import { openAtRest } from '../capabilities/encryption/atRest/openAtRest';
 import { readKeyFile } from '../capabilities/encryption/atRest/readConfiguration';
-import { withResolvedName } from '../capabilities/namedInput';
+import { type Host, runCapability } from '../capabilities/runCapability';
 import type { Source } from '../capabilities/source';
-import { corruptionSentence } from '../capabilities/sourceFacts';
-import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { isRecord } from '../core/base/isRecord';
 import { count } from '../core/base/shape';
 import type { EtcdStore } from '../core/etcd';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
-import { longReplaySentence } from '../report/longReplaySentence';
 import { shortened } from '../report/messageText';
 import { textOfReport } from '../report/writers/reportText';
 import { connectionNamed } from '../sources/settings/connectionNamed';
@@ -101,9 +90,9 @@ export async function callTool(
   }
 }
 
-type Answer = readonly [data: string, advice: string];
+type Reply = readonly [data: string, advice: string];
 
-function listOf(connections: readonly ConnectionConfiguration[], { diagnostics }: AgentHost): Answer {
+function listOf(connections: readonly ConnectionConfiguration[], { diagnostics }: AgentHost): Reply {
   const lines = connections.map(({ id, name, file, production }) =>
     [id, file?.kind ?? 'cluster', shortened(name), ...(production ? ['PRODUCTION'] : [])].join('\t'),
   );
@@ -123,7 +112,7 @@ async function run(
   name: string,
   { connection, what, page: _, maxBytes: _size, ...given }: Readonly<Record<string, unknown>>,
   signal: AbortSignal,
-): Promise<Answer> {
+): Promise<Reply> {
   const { choices = [] } = Object.hasOwn(tools, name) ? (tools[name] ?? {}) : {};
   const choice = choices.find(each => each === what);
   if (!choice) {
@@ -149,53 +138,20 @@ async function run(
     if (!host.diagnostics) {
       throw new ToolError('This server was started without files. A person can run: etcdscope diagnose --help');
     }
-    const result = await capability.run(await host.diagnostics(signal), checkedInput(capability, choice, given), {
-      signal,
-    });
-    return [textOfReport(capability.report(result)), 'Show the commands to the user. Do not run them yourself.'];
+    const files = await host.diagnostics(signal);
+    const input = checkedInput(capability, choice, given);
+    const { report } = await runCapability(capability, files, input, createHost(host, allowed, true, signal));
+    return [textOfReport(report), 'Show the commands to the user. Do not run them yourself.'];
   }
   const configuration = allowed(connection);
   const checked = checkedInput(capability, choice, given);
   const whole = await host.open(configuration);
   const isKeyless = await usesTokenOrArchive(whole);
   const source = isKeyless ? withoutKeys(whole) : whole;
-  const { id } = source.configuration;
-  const atRest = isKeyless ? openAtRest(source) : await host.atRestOf(source);
-  const conceal = new Concealer(source.etcdPrefixes);
-  const completeness = completenessOf(capability, source, checked);
-  const openSource = async (other: string) => {
-    const opened = await host.open(allowed(other));
-    if (!isKeyless && (await usesTokenOrArchive(opened))) {
-      throw new ToolError('Agents cannot use the token or the archive that opens the Secrets of the other connection.');
-    }
-    return completeness?.uses(opened) ?? opened;
-  };
-  const auditLog = capability.usesAuditLog ? await host.auditLogOf(source, signal) : undefined;
-  const decrypt = decrypting({ atRest }, id, signal);
-  const needed = neededSource(capability.needs, source);
-  const explain = (error: unknown) => Promise.reject(completeness?.explain(error) ?? error);
-  const notes: string[] = [];
-  const [input, context] = await withResolvedName(capability, source, checked, {
-    atRest,
-    decrypt,
-    signal,
-    conceal,
-    completeness,
-    openSource,
-    auditLog,
-    warn: sentence => notes.push(sentence),
-  }).catch(explain);
-  // An agent reads this only afterwards, but then knows not to repeat the call.
-  const replays = source.store?.onWillReplay(revisions => notes.push(longReplaySentence(revisions)));
-  const result = await capability
-    .run(needed, input, { ...context, warn: undefined })
-    .catch(explain)
-    .finally(() => replays?.dispose());
-  const gaps = completeness?.sentences ?? (isCorruptedSnapshot(source) ? [corruptionSentence()] : []);
-  const view = withGaps(capability.report(result), gaps);
-  const answer = conceal.answer({ ...view, facts: [...view.facts, ...notes] }, input);
-  const report = textOfReport(answer, { showsAll: input.all === true });
-  if (capability.effect !== 'changes' || !(result as ClusterChange).apply) {
+  const answer = await runCapability(capability, source, checked, createHost(host, allowed, isKeyless, signal));
+  const input = answer.input as typeof checked;
+  const report = textOfReport(answer.report, { showsAll: input.all === true });
+  if (capability.effect !== 'changes' || !(answer.result as ClusterChange).apply) {
     return [report, ''];
   }
   const places = agentFields(capability.input.fields).flatMap(([id, { type }]) => {
@@ -215,9 +171,44 @@ async function run(
   return [report, `Nothing was changed. A person can review and start this change with:\n${command.join(' ')}`];
 }
 
+/**
+ * Returns what the runner gets for an agent.
+ * @param allowed Returns the connection with an id or a name, and throws if agents may not use it.
+ * @param isKeyless True if no value is decrypted with the keys of the connection.
+ */
+function createHost(
+  host: AgentHost,
+  allowed: (name: string) => ConnectionConfiguration,
+  isKeyless: boolean,
+  signal: AbortSignal,
+): Host {
+  return {
+    medium: 'agent',
+    signal,
+    // An agent reads the notes with the answer.
+    progress: () => undefined,
+    warn: () => undefined,
+    openSource: async name => {
+      const opened = await host.open(allowed(name));
+      if (!isKeyless && (await usesTokenOrArchive(opened))) {
+        throw new ToolError(
+          'Agents cannot use the token or the archive that opens the Secrets of the other connection.',
+        );
+      }
+      return opened;
+    },
+    openAtRest: async source => (isKeyless ? openAtRest(source) : host.atRestOf(source)),
+    findAuditLog: source => host.auditLogOf(source, signal),
+    openBackups: async () => undefined,
+    readPipe: async () => undefined,
+    askNewPassword: async () => undefined,
+    createConcealer: source => new Concealer(source.etcdPrefixes),
+  };
+}
+
 /** Returns the validated input. An unknown argument is an error: if it were ignored, the agent would assume that its filter was applied. */
 function checkedInput(
-  { input }: Capability,
+  { input }: AnyCapability,
   choice: string,
   given: Readonly<Record<string, unknown>>,
 ): Record<string, unknown> {

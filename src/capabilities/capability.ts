@@ -1,14 +1,15 @@
 /** Something that the product can do, as data. It asks nothing and shows nothing: that is left to VS Code, a terminal or an agent. */
 
-import { EtcdscopeError } from '../core/base/errors';
 import { count, flag, list, oneOf, optional, record, type Shape, text } from '../core/base/shape';
 import type { DiagnosticFile } from '../core/diagnosis/readDiagnostics';
 import type { ReadOptions } from '../core/inspection/inspect';
 import type { AuditLog } from '../core/kubernetes/audit/auditLog';
+import type { Button } from '../report/buttons';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
+import type { CapabilityName } from '.';
 import type { BackupAccess, BackupSource } from './backups/check/backupAccess';
-import { Completeness, rangesOfInput } from './completeness';
+import type { Completeness } from './completeness';
 import type { Concealer } from './concealer';
 import type { AtRest } from './encryption/atRest/atRestValues';
 import type { NodeAccess } from './nodeAccess';
@@ -60,25 +61,60 @@ export interface RunContext extends Pick<ReadOptions, 'signal' | 'decrypt'> {
   readonly askNewPassword?: (user: string) => Promise<string | undefined>;
   /** Opens what an input field of the type `source` names: a snapshot, a write-ahead log or a connection. The front end closes it. */
   readonly openSource?: (name: string) => Promise<Source>;
-  /** For the location of the backups in a connection. Agents do not get it. */
-  readonly openBackups?: () => Promise<BackupAccess>;
+  /** For the location of the backups in a connection. Agents get undefined. */
+  readonly openBackups?: () => Promise<BackupAccess | undefined>;
 }
 
+/** Exists only in types. */
+declare const fromRunner: unique symbol;
+
+/** Only `runCapability` creates one, so no other code can call `run` with a part of the context missing. */
+export type RunnerContext = RunContext & { readonly [fromRunner]: true };
+
+/** Where a report is read. A tab has buttons where the others have commands. The verdict and the rows are the same. */
+export type Medium = 'tab' | 'terminal' | 'agent';
+
 /** A result as data, for other programs. */
-export interface DataFormat<Result> {
-  readonly ending: 'csv' | 'json';
+export type DataFormat<Result> = JsonFormat<Result> | TextFormat<Result>;
+
+interface JsonFormat<Result> {
+  readonly ending: 'json';
   /** What it contains, in a few words. */
+  readonly description: string;
+  /** Returns the fields. `Answer` adds those for the gaps. */
+  data(result: Result): object;
+}
+
+/** A format that has no place for gaps. */
+interface TextFormat<Result> {
+  readonly ending: 'csv' | 'json';
   readonly description: string;
   write(result: Result): string;
 }
 
+/** @param data Returns the fields; by default, those of the result. */
+export function jsonFormat<Result extends object>(
+  description: string,
+  data: (result: Result) => object = result => result,
+): DataFormat<Result> {
+  return { ending: 'json', description, data };
+}
+
 /** Declared as a method, so that a list can hold capabilities with different inputs. */
 type Stream<Needed, Input> = {
-  write(source: Needed, input: Input, context: RunContext): AsyncIterable<string | Uint8Array>;
+  write(source: Needed, input: Input, context: RunnerContext): AsyncIterable<string | Uint8Array>;
 }['write'];
 
-/** Its texts are translated when its module loads, which a front end does after `setLanguage`. */
-export interface Capability<Needs extends keyof Sources = keyof Sources, Input = unknown, Result = unknown> {
+/**
+ * Its texts are translated when its module loads, which a front end does after `setLanguage`. `Own` is the union of
+ * the buttons that only its report has.
+ */
+export interface Capability<
+  Needs extends keyof Sources = keyof Sources,
+  Input = unknown,
+  Result = unknown,
+  Own extends Button = never,
+> {
   /** As the command in VS Code, without the ellipsis. */
   readonly title: string;
   /** One sentence that says which question it answers. */
@@ -88,16 +124,22 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
   readonly effect: 'reads' | 'writesFile' | 'changes';
   /** A front end checks what a user or an agent has written with this. */
   readonly input: InputShape<Input>;
-  /** @throws EtcdscopeError, also `cancelled`. */
-  run(source: Sources[Needs], input: Input, context: RunContext): Promise<Result>;
+  /** Called by `runCapability`. @throws EtcdscopeError, also `cancelled`. */
+  run(source: Sources[Needs], input: Input, context: RunnerContext): Promise<Result>;
   /** The writers in `src/report/writers` turn this into a file. */
-  report(result: Result): ReportView;
+  report(result: Result, medium?: Medium): ReportView<Own>;
   /** Returns true if a pipeline should stop at this result. Without it, the level of the verdict decides. */
   fails?(result: Result): boolean;
   /** The gaps of a source that cannot affect its answer. With any other, the command line ends with 1. */
   readonly ignoredGaps?: readonly SourceGap[];
   /** True if the command line does not compare a large snapshot with its digest for it, and says so. */
   readonly skipsDigest?: boolean;
+  /** The streams for which it is compared nevertheless, because they have no field that could say that it was not. */
+  readonly checkedStreams?: readonly string[];
+  /** True if its answer refers to its file, which therefore cannot be the temporary copy of a pipe or of a remote file. */
+  readonly requiresLocalFile?: boolean;
+  /** The capability that answers instead if all files are data directories. */
+  readonly forDataDirectories?: CapabilityName;
   /** True if its key can also be a type of objects, such as `svc`. */
   readonly takesDirectory?: boolean;
   /** True if it can work on a whole namespace, without a name. */
@@ -111,6 +153,9 @@ export interface Capability<Needs extends keyof Sources = keyof Sources, Input =
   readonly preferredStream?: string;
 }
 
+/** Any capability of the list. */
+export type AnyCapability = Capability<keyof Sources, unknown, unknown, Button>;
+
 /** Returns the options with which `core` reads a whole keyspace for a run. */
 export function readOptions({
   progress,
@@ -120,36 +165,6 @@ export function readOptions({
   ...options
 }: RunContext): ReadOptions {
   return { ...options, onProgress: ({ inspected, total }) => progress?.(inspected / Math.max(1, total)) };
-}
-
-/** Returns what collects the gaps of a run. A capability that reads no keys, or changes them, reports its gaps itself. */
-export function completenessOf(
-  { needs, effect, ignoredGaps }: Capability,
-  source: Source,
-  input: unknown,
-): Completeness | undefined {
-  const readsKeys = effect === 'reads' && (needs === 'keyspace' || needs === 'file');
-  return readsKeys ? new Completeness(source, rangesOfInput(input), ignoredGaps) : undefined;
-}
-
-/** Returns what a capability takes of a source. @throws EtcdscopeError `input.wrongSource`. */
-export function neededSource(needs: keyof Sources, source: Source): Sources[keyof Sources] {
-  const { configuration } = source;
-  const sources: { readonly [Needs in keyof Sources]: Sources[Needs] | false } = {
-    diagnostics: false,
-    survivingFiles: false,
-    nodes: false,
-    backups: false,
-    keyspace: source,
-    cluster: source.kind === 'cluster' && source,
-    file: source.kind !== 'cluster' && source,
-    snapshot: source.kind === 'snapshot' && { configuration, databasePath: source.file.path, kine: source.file.kine },
-  };
-  const needed = sources[needs];
-  if (!needed) {
-    throw new EtcdscopeError('input.wrongSource', { needs, name: configuration.name });
-  }
-  return needed;
 }
 
 /**

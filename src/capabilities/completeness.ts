@@ -1,9 +1,12 @@
-/** What an answer lacks. A front end asks this after each run, so that no capability can forget the gaps of its source. */
+/** What an answer lacks. The runner asks this after each run, so that no capability can forget the gaps of its source. */
+
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, hasCode } from '../core/base/errors';
 import { isRecord } from '../core/base/isRecord';
 import { type KeyRange, prefixRange } from '../core/base/keyValue';
+import { withSignal } from '../core/etcd/abort';
 import { isReadable } from '../core/keyspace/readableKeyspace';
+import type { Button } from '../report/buttons';
 import { gapText } from '../report/foundObjects';
 import { keyFromInput, prefixFromInput } from '../report/keyInput';
 import { nameText } from '../report/messageText';
@@ -24,19 +27,16 @@ export class Completeness {
    * @param ignored The gaps that cannot affect it.
    */
   constructor(
-    source: Source,
     private ranges: readonly KeyRange[] = [prefixRange(new Uint8Array())],
     private readonly ignored: readonly SourceGap[] = [],
-  ) {
-    this.sources.push(source);
-  }
+  ) {}
 
   /** Replaces the keys that the answer is about, once a name is resolved. */
   isAbout(ranges: readonly KeyRange[]): void {
     this.ranges = ranges;
   }
 
-  /** Adds a second source of the answer, and returns it. */
+  /** Adds a source of the answer, and returns it. The first one is the main source. */
   uses(source: Source): Source {
     this.sources.push(source);
     return source;
@@ -51,6 +51,18 @@ export class Completeness {
   omit(...sentences: readonly string[]): void {
     for (const sentence of sentences) {
       this.omissions.add(sentence);
+    }
+  }
+
+  /**
+   * Waits until the snapshots among the sources have been checked. VS Code reads a file while it checks it.
+   * @throws EtcdscopeError `cancelled`.
+   */
+  async settle(signal: AbortSignal): Promise<void> {
+    for (const source of this.sources) {
+      if (source.kind === 'snapshot' && source.integrity.checked !== undefined) {
+        await withSignal(source.integrity.checked, signal);
+      }
     }
   }
 
@@ -87,7 +99,7 @@ export function rangesOfInput(input: unknown): readonly KeyRange[] {
 }
 
 /** Returns a report that names what it lacks, and is not good if it lacks anything. */
-export function withGaps(report: ReportView, sentences: readonly string[]): ReportView {
+export function withGaps<Own extends Button>(report: ReportView<Own>, sentences: readonly string[]): ReportView<Own> {
   const said = sentences.length > 0 ? JSON.stringify(report) : '';
   const unsaid = sentences.filter(sentence => !said.includes(JSON.stringify(sentence).slice(1, -1)));
   const notice = [

@@ -6,6 +6,7 @@ import { replaceOpaque } from '../core/kubernetes/secrets/opaqueText';
 import { SecretCopies } from '../core/kubernetes/secrets/secretCopies';
 import { isSecretPath } from '../core/kubernetes/secrets/secretNames';
 import { concealInThread } from '../core/kubernetes/thread';
+import type { Button } from '../report/buttons';
 import type { ReportView } from '../report/reportView';
 
 const fingerprintKey = randomBytes(32);
@@ -34,7 +35,7 @@ export class Concealer {
    * Returns a finished report without copies of the secrets that were hidden in it, and without tokens in the names of keys.
    * @param asked The input of the agent. The header repeats it, and hiding a part of it would confirm a guess.
    */
-  answer({ sections, ...header }: ReportView, asked: unknown): ReportView {
+  answer<Own extends Button>({ sections, ...header }: ReportView<Own>, asked: unknown): ReportView<Own> {
     const hide = (secret: string) => fingerprint(secret, fingerprintKey);
     // Dex stores a code under its own name: dex/auth_code/CODE.
     const withoutTokens = (path: string) =>

@@ -2,7 +2,7 @@
  * The list of all capabilities, by their commands. The command line and the tools for agents loop over it. Each subject is loaded with its
  * first use, so that a command starts quickly.
  */
-import type { Capability } from './capability';
+import type { AnyCapability } from './capability';
 
 const browse = () => import('./browse');
 const diagnosis = () => import('./diagnosis');
@@ -14,11 +14,11 @@ const watch = () => import('./watch');
 
 /** @param tool The tool of `src/agents/toolList.ts` that offers the capability. Without one, agents cannot run it. */
 function entry<Name extends string>(
-  subject: () => Promise<NoInfer<Record<Name, Capability>>>,
+  subject: () => Promise<NoInfer<Record<Name, AnyCapability>>>,
   name: Name,
   tool?: `etcd_${'read' | 'find' | 'changes' | 'check' | 'prepare_change'}`,
 ) {
-  return { load: async (): Promise<Capability> => (await subject())[name], tool };
+  return { load: async (): Promise<AnyCapability> => (await subject())[name], tool };
 }
 
 const list = {
@@ -88,7 +88,7 @@ export type CapabilityName = keyof typeof list;
 export const capabilityNames = Object.keys(list) as readonly CapabilityName[];
 
 export const capabilities = Object.fromEntries(capabilityNames.map(name => [name, list[name].load])) as Readonly<
-  Record<CapabilityName, () => Promise<Capability>>
+  Record<CapabilityName, () => Promise<AnyCapability>>
 >;
 
 /** Returns the capabilities that a tool for agents offers. */

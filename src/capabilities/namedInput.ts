@@ -5,7 +5,7 @@ import { keyText } from '../core/keyspace/keyText';
 import { describeRegistryKey } from '../core/kubernetes/registryPath';
 import { prefixFromInput, quoted } from '../report/keyInput';
 import { shortened } from '../report/messageText';
-import type { Capability, RunContext } from './capability';
+import type { AnyCapability, RunContext } from './capability';
 import { rangesOfInput } from './completeness';
 import type { Named, NameOptions } from './search/resolveName';
 import type { Source } from './source';
@@ -13,7 +13,7 @@ import type { Source } from './source';
 type Input = Readonly<Record<string, unknown>>;
 
 /** Returns the input with a key in place of a name in its option `prefix`, and the context to run it in. @throws what `resolveName` throws. */
-export async function withResolvedPrefix<Given extends Input>(
+async function withResolvedPrefix<Given extends Input>(
   source: Source,
   input: Given,
   given: RunContext,
@@ -53,8 +53,18 @@ interface GivenName {
  * Returns the input with keys in place of names, and the context to run it in.
  * @throws what `resolveName` throws; `input.notOneObject` if the capability cannot take what was named.
  */
-export async function withResolvedName(
-  capability: Capability,
+export async function withResolvedName<Given>(
+  capability: AnyCapability,
+  source: Source,
+  typedInput: Given,
+  context: RunContext,
+): Promise<readonly [Given, RunContext]> {
+  // Only the fields with names change, and they keep their types.
+  return (await resolveFields(capability, source, typedInput as Input, context)) as readonly [Given, RunContext];
+}
+
+async function resolveFields(
+  capability: AnyCapability,
   source: Source,
   typedInput: Input,
   context: RunContext,
@@ -96,7 +106,7 @@ function formatScope({ namespace, allNamespaces }: Input): string {
 }
 
 async function replaceName(
-  capability: Capability,
+  capability: AnyCapability,
   source: Source,
   name: GivenName,
   input: Input,
@@ -141,7 +151,7 @@ async function replaceName(
 
 /** Returns why the capability cannot take what was named; undefined if it can. */
 function findKindMismatch(
-  { input: { fields }, effect, takesDirectory }: Capability,
+  { input: { fields }, effect, takesDirectory }: AnyCapability,
   { isRequired }: GivenName,
   kind: Named['kind'],
   input: Input,
@@ -157,7 +167,7 @@ function findKindMismatch(
 }
 
 function warnAboutInterpretation(
-  { takesDirectory }: Capability,
+  { takesDirectory }: AnyCapability,
   { use, isRequired, typed, scope, text }: GivenName,
   result: Named,
   given: RunContext,

@@ -1,4 +1,4 @@
-import type { Capability, RunContext } from '../capabilities/capability';
+import type { AnyCapability, RunContext } from '../capabilities/capability';
 import type { ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
 import { shellWord } from '../core/base/shellWord';
@@ -22,7 +22,7 @@ interface Answers {
 
 /** Prints the consequences of a change, and makes it if the options confirm it. Returns the exit code. */
 export async function applyChange(
-  capability: Capability,
+  capability: AnyCapability,
   change: ClusterChange,
   context: RunContext,
   { output, yes, confirm }: Answers,

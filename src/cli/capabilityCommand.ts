@@ -4,45 +4,36 @@ import { existsSync } from 'node:fs';
 import { access, constants } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { type Command, Option } from 'commander';
-import { type CapabilityName, capabilities } from '../capabilities';
-import {
-  type Capability,
-  completenessOf,
-  type InputField,
-  neededSource,
-  type RunContext,
-  type Sources,
-} from '../capabilities/capability';
+import { capabilities } from '../capabilities';
+import type { Answer } from '../capabilities/answer';
+import type { AnyCapability, InputField, Sources } from '../capabilities/capability';
 import type { ClusterChange } from '../capabilities/clusterChange';
 import { optionName } from '../capabilities/commandText';
-import { withGaps } from '../capabilities/completeness';
-import { withResolvedName } from '../capabilities/namedInput';
+import { type Opened, prepareRun } from '../capabilities/runCapability';
 import type { Source } from '../capabilities/source';
-import { corruptionSentence } from '../capabilities/sourceFacts';
-import { isCorruptedSnapshot } from '../capabilities/sourceGaps';
 import { bytesFromText } from '../core/base/bytes';
 import { replacePrivateFile } from '../core/base/partialFiles';
 import { withProtectedOutputs } from '../core/base/protectedOutputs';
 import { isElsewhere, pipeName } from '../core/base/remotePath';
 import { tryParseJson } from '../core/kubernetes/json';
 import { writeYaml } from '../core/kubernetes/render/writeYaml';
-import { longReplaySentence } from '../report/longReplaySentence';
+import type { Button } from '../report/buttons';
 import { notWrittenSentence } from '../report/notWrittenSentence';
 import { verdictsOf } from '../report/reportView';
 import type { Level } from '../report/verdict';
-import { jsonLine, jsonText } from '../report/writers/dataFormats';
 import { htmlOfReport } from '../report/writers/reportHtml';
 import { junitOfReport } from '../report/writers/reportJunit';
 import { markdownOfReport } from '../report/writers/reportMarkdown';
 import { textOfReport } from '../report/writers/reportText';
 import { applyChange, reportInterrupted } from './applyChange';
 import { checkOutputs } from './checkOutputs';
-import { areDataDirectories, collectDiagnostics, findAuditLog, openNamedNodes } from './diagnostics';
+import { areDataDirectories, collectDiagnostics, openNamedNodes } from './diagnostics';
 import { openNamedBackups } from './namedBackups';
 import { clusterOfOptions } from './openedSources';
 import { exitCodes, type Session } from './session';
 import { namesCluster } from './sourceOptions';
-import { type Terminal, UsageError } from './terminal';
+import { UsageError } from './terminal';
+import { createTerminalHost } from './terminalHost';
 
 /** For each command, the function that loads its capability and adds its options. It runs only when the command is used. */
 export type Definitions = ReadonlyMap<Command, () => Promise<void>>;
@@ -58,19 +49,19 @@ interface Options extends Readonly<Record<string, unknown>> {
 }
 
 /** Returns the values of `--output`. */
-function outputsOf({ effect, streams = {}, formats = [] }: Capability): readonly string[] {
+function outputsOf({ effect, streams = {}, formats = [] }: AnyCapability): readonly string[] {
   const reports =
     effect === 'changes' ? ['table', 'json', 'markdown'] : ['table', 'json', 'yaml', 'markdown', 'html', 'junit'];
   return [...new Set([...Object.keys(streams), ...reports, ...formats.map(({ ending }) => ending)])];
 }
 
-export function defineCommand(name: CapabilityName, command: Command, capability: Capability, session: Session): void {
+export function defineCommand(command: Command, capability: AnyCapability, session: Session): void {
   const { description, effect, input, needs } = capability;
   const fields = Object.entries(input.fields);
   const positional = fields.filter(([, { isArgument }]) => isArgument);
   // A name can have two words, as in `get deploy web`.
   const naming = positional.length === 1 ? positional[0]?.[1].naming : undefined;
-  const compares = positional[0]?.[0] === 'from';
+  const compares = positional[0]?.[1].type === 'source';
   command.description(description).allowExcessArguments(naming !== undefined || compares);
   for (const [name, field] of positional) {
     command.argument(field.isRequired ? `<${name}>` : `[${name}]`, field.description);
@@ -162,7 +153,7 @@ export function defineCommand(name: CapabilityName, command: Command, capability
     const { wal = [], snapshot = [] } = hasBoth ? session.options : {};
     const files = [...args.slice(positional.length), ...wal, ...snapshot];
     const isJoined = args !== command.args && naming !== 'query';
-    const start = () => run(capability, values, { command: name, options, files, isJoined, session });
+    const start = () => run(capability, { options, values, files, isJoined, session });
     // The protection slows down every promise in Node 20, so a command without an output file does not get it.
     const hasOutputs = capability.effect === 'writesFile' || options.out !== undefined;
     session.exitCode = await (hasOutputs ? withProtectedOutputs(start) : start());
@@ -206,7 +197,7 @@ export function collect(value: string, earlier: readonly string[] = []): readonl
  * @throws UsageError if a value does not have the shape of its field.
  */
 function inputFrom(
-  { input }: Capability,
+  { input }: AnyCapability,
   values: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
   const entries = Object.entries(input.fields).flatMap(([name, field]) => {
@@ -241,202 +232,163 @@ function parsed({ type, takesPipe }: InputField, value: unknown): unknown {
 }
 
 interface Invocation {
-  readonly command: CapabilityName;
   readonly options: Options;
+  /** The parsed arguments and options. */
+  readonly values: Readonly<Record<string, unknown>>;
   readonly files: readonly string[];
   /** True if the name was given as several arguments. */
   readonly isJoined: boolean;
   readonly session: Session;
 }
 
-async function run(
-  capability: Capability,
-  values: Readonly<Record<string, unknown>>,
-  invocation: Invocation,
-): Promise<number> {
-  const { command, options, files, session } = invocation;
-  const { terminal, signal } = session;
+/** Opens what the capability needs, runs it, and prints its answer. Returns the exit code. */
+async function run(capability: AnyCapability, invocation: Invocation): Promise<number> {
+  const { options, values, files, session } = invocation;
   const input = inputFrom(capability, values);
   if (permitsStaleReads(session) && (capability.needs !== 'keyspace' || capability.effect !== 'reads')) {
     throw new UsageError('--consistency s is only for commands that read keys, such as get, list and export.');
   }
   if (capability.needs === 'survivingFiles') {
-    return runOnSurvivingFiles(capability, values, invocation);
+    return runOnSurvivingFiles(capability, invocation);
   }
   if (session.options.dryRun && capability.effect === 'writesFile') {
-    terminal.warn('Nothing was written, because of --dry-run.');
+    session.terminal.warn('Nothing was written, because of --dry-run.');
     return exitCodes.good;
   }
   await checkFiles(invocation);
   await checkOutputs(capability, { options: session.options, values, files, out: options.out });
   await session.cleanUp();
   if (capability.needs === 'nodes') {
-    return runOnNodes(capability, values, input, invocation);
+    return runOnNodes(capability, input, invocation);
   }
   if (capability.needs === 'backups') {
-    return answer(capability, await openNamedBackups(files, session), input, { signal }, invocation);
+    return answer(capability, await openNamedBackups(files, session), input, invocation);
   }
-  if (command === 'snapshot restore-plan' && [...files, ...(session.options.snapshot ?? [])].some(isElsewhere)) {
+  const paths = [...files, ...(session.options.snapshot ?? [])];
+  if (capability.requiresLocalFile && paths.some(isElsewhere)) {
     throw new UsageError(
       'The steps of a plan read the backup later. Save it as a file on this machine first, or use etcdscope repair --from.',
     );
   }
-  const folders = command === 'snapshot status' ? [...files, ...(session.options.snapshot ?? [])] : [];
-  if (capability.needs === 'diagnostics' || (folders.length > 0 && (await areDataDirectories(folders)))) {
-    const diagnostics = await collectDiagnostics(files, session);
-    return answer(await capabilities.diagnose(), diagnostics, input, { signal }, invocation);
+  if (capability.forDataDirectories && paths.length > 0 && (await areDataDirectories(paths))) {
+    const other = await capabilities[capability.forDataDirectories]();
+    return answer(other, await collectDiagnostics(files, session), input, invocation);
   }
-  return runOnSource(capability, values, input, invocation);
+  if (capability.needs === 'diagnostics') {
+    return answer(capability, await collectDiagnostics(files, session), input, invocation);
+  }
+  return answer(capability, await openSource(capability, invocation), input, invocation);
 }
 
 async function runOnNodes(
-  capability: Capability,
-  values: Readonly<Record<string, unknown>>,
+  capability: AnyCapability,
   input: Readonly<Record<string, unknown>>,
   invocation: Invocation,
 ): Promise<number> {
-  const { session } = invocation;
-  const { terminal, sources, signal } = session;
-  const from = typeof values.from === 'string' ? await sources.localPath(values.from) : undefined;
+  const { values, session } = invocation;
+  const from = typeof values.from === 'string' ? await session.sources.localPath(values.from) : undefined;
   const nodes = await openNamedNodes(session);
-  return answer(capability, nodes, { ...input, from }, { signal, warn: terminal.warn }, invocation).finally(
-    nodes.close,
-  );
+  return answer(capability, nodes, { ...input, from }, invocation).finally(nodes.close);
 }
 
-/** Runs a capability on a cluster, a snapshot or a write-ahead log. */
-async function runOnSource(
-  capability: Capability,
-  values: Readonly<Record<string, unknown>>,
-  input: Readonly<Record<string, unknown>>,
-  invocation: Invocation,
-): Promise<number> {
-  const { command, options, files, session } = invocation;
-  const { terminal, sources, signal } = session;
-  // The JSON or YAML of an object has no field that could say that the digest was not checked.
-  const isBareObject = command === 'get' && ['json', 'yaml', 'record'].includes(options.output ?? '');
-  const opened = await (files.length > 0
-    ? sources.files(files)
-    : sources.main(capability.effect !== 'changes', capability.skipsDigest && !isBareObject));
-  const source = neededSource(capability.needs, opened);
-  if (permitsStaleReads(session) && opened.store?.isKine === false) {
-    opened.store.permitStaleReads();
+/** Opens the cluster, the snapshot or the write-ahead log of a command, and says what is special about it. */
+async function openSource(
+  { effect, skipsDigest, checkedStreams = [] }: AnyCapability,
+  { options, files, session }: Invocation,
+): Promise<Source> {
+  const { terminal, sources } = session;
+  const maySkipDigest = skipsDigest && !checkedStreams.includes(options.output ?? '');
+  const source = await (files.length > 0 ? sources.files(files) : sources.main(effect !== 'changes', maySkipDigest));
+  if (permitsStaleReads(session) && source.store?.isKine === false) {
+    source.store.permitStaleReads();
     terminal.warn('Possibly stale: this is read from one member, without a quorum.');
   }
-  opened.store?.onWillReplay(revisions => terminal.warn(longReplaySentence(revisions)));
-  const completeness = completenessOf(capability, opened, input);
-  warnAboutIntegrity(opened, completeness, terminal);
-  if (capability.effect === 'changes' && opened.store) {
+  if (source.kind === 'snapshot' && source.integrity.isDigestSkipped) {
+    terminal.warn('The digest of the snapshot was not checked. To check it, run: etcdscope snapshot status FILE');
+  }
+  if (effect === 'changes' && source.store) {
     // If the cluster cannot be read, the capability reports that.
-    await reportInterrupted(opened.store, session, !options.yes || session.options.dryRun === true).catch(
+    await reportInterrupted(source.store, session, !options.yes || session.options.dryRun === true).catch(
       () => undefined,
     );
   }
-  const context: RunContext = {
-    signal,
-    progress: share => terminal.progress(capability.title, share),
-    warn: terminal.warn,
-    completeness,
-    auditLog: options.auditLog && (await findAuditLog(options.auditLog, signal)),
-    openBackups: async () => (await import('../sources/backups')).openBackupAccess(),
-    readPipe: maxBytes => terminal.readPipe(maxBytes, signal),
-    askNewPassword: user => newPassword(terminal, user),
-    openSource: async name => {
-      const names = Object.values(values).find(value => Array.isArray(value) && value[0] === name) ?? name;
-      const other = await sources.named([names].flat() as string[]);
-      return completeness?.uses(other) ?? other;
-    },
-    ...(await session.encryptionOf(opened, capability.effect)),
-  };
-  const explain = (error: unknown) => Promise.reject(completeness?.explain(error) ?? error);
-  const resolved = await withResolvedName(capability, opened, input, context).catch(explain);
-  if (invocation.isJoined && (resolved[1].named?.kind ?? 'typed') === 'typed') {
-    throw new UsageError('Too many arguments. Name one key, or one object: deploy/web -n shop.');
-  }
-  const code = await answer(capability, source, ...resolved, invocation).catch(explain);
-  const gaps = completeness?.sentences ?? [];
-  // A table in the terminal has shown them already.
-  if (options.output !== 'table' || options.out !== undefined) {
-    gaps.forEach(terminal.warn);
-  }
-  return gaps.length > 0 && code === exitCodes.good ? exitCodes.failed : code;
+  return source;
 }
 
 function permitsStaleReads({ options }: Session): boolean {
   return options.consistency === 's';
 }
 
-function warnAboutIntegrity(opened: Source, completeness: RunContext['completeness'], terminal: Terminal): void {
-  if (opened.kind === 'snapshot' && opened.integrity.isDigestSkipped) {
-    terminal.warn('The digest of the snapshot was not checked. To check it, run: etcdscope snapshot status FILE');
-  }
-  if (!completeness && isCorruptedSnapshot(opened)) {
-    terminal.warn(corruptionSentence());
-  }
-}
-
 /** With `--dry-run`, it runs without its file, and says what it would write. */
-async function runOnSurvivingFiles(
-  capability: Capability,
-  values: Readonly<Record<string, unknown>>,
-  invocation: Invocation,
-): Promise<number> {
-  const { options, session } = invocation;
-  const { signal, terminal } = session;
+async function runOnSurvivingFiles(capability: AnyCapability, invocation: Invocation): Promise<number> {
+  const { options, values, session } = invocation;
   const { from: files = [], out } = options;
   await checkFiles(invocation);
   await checkOutputs(capability, { options: session.options, values, files, out });
   await session.cleanUp();
   const input = inputFrom(capability, { ...values, ...(session.options.dryRun && { file: undefined }) });
   const { snapshot = [], wal = [] } = session.options;
-  const context: RunContext = { signal, progress: share => terminal.progress(capability.title, share) };
   const { withSurvivingFiles } = await import('../sources/files/openSurvivingFiles');
   const paths = await Promise.all([...files, ...wal, ...snapshot].map(path => session.sources.localPath(path)));
-  return withSurvivingFiles(paths, signal, survivingFiles =>
-    answer(capability, survivingFiles, input, context, invocation),
+  return withSurvivingFiles(paths, session.signal, survivingFiles =>
+    answer(capability, survivingFiles, input, invocation),
   );
 }
 
-/** Runs a capability, and prints its answer. Returns the exit code. */
+/** Runs a capability on what was opened for it, and prints its answer. Returns the exit code. */
 async function answer(
-  capability: Capability,
-  source: Sources[keyof Sources],
+  capability: AnyCapability,
+  opened: Opened<keyof Sources>,
   input: unknown,
-  context: RunContext,
+  invocation: Invocation,
+): Promise<number> {
+  const { options, values, session } = invocation;
+  const { output = '' } = options;
+  const host = createTerminalHost(session, { title: capability.title, values, auditLogs: options.auditLog });
+  const prepared = await prepareRun(capability, opened, input, host);
+  if (invocation.isJoined && (prepared.named?.kind ?? 'typed') === 'typed') {
+    throw new UsageError('Too many arguments. Name one key, or one object: deploy/web -n shop.');
+  }
+  if (capability.streams?.[output]) {
+    let isEmpty = false;
+    const gaps = await prepared.stream(output, async chunks => {
+      isEmpty = await deliver(chunks, invocation);
+    });
+    gaps.forEach(session.terminal.warn);
+    return gaps.length > 0 || (isEmpty && capability.fails) ? exitCodes.failed : exitCodes.good;
+  }
+  const found = await prepared.answer();
+  if (capability.effect === 'changes') {
+    return applyChange(capability, found.result as ClusterChange, host, { ...options, output }, session);
+  }
+  return printAnswer(capability, found, invocation);
+}
+
+/** Returns the exit code. */
+async function printAnswer(
+  capability: AnyCapability,
+  found: Answer<unknown, unknown, Button>,
   invocation: Invocation,
 ): Promise<number> {
   const { options, session } = invocation;
   const { terminal } = session;
   const { output = '' } = options;
-  const stream = capability.streams?.[output];
-  if (stream) {
-    const isEmpty = await deliver(stream(source, input, context), invocation);
-    return isEmpty && capability.fails ? exitCodes.failed : exitCodes.good;
-  }
-  const result = await capability.run(source, input, context);
-  if (capability.effect === 'changes') {
-    return applyChange(capability, result as ClusterChange, context, { ...options, output }, session);
-  }
-  const gaps = context.completeness?.sentences ?? [];
-  const report = withGaps(capability.report(result), gaps);
+  const { report, result, gaps } = found;
   const isFailure = (level: Level) => level === 'bad' || (level === 'warning' && options.failOn === 'warning');
   const isFailed =
     gaps.length > 0 || (capability.fails?.(result) ?? verdictsOf(report).some(({ level }) => isFailure(level)));
-  const data = (ending: string) => {
-    const text = capability.formats?.find(format => format.ending === ending)?.write(result) ?? jsonText(report);
-    return ending === 'json' ? withLimits(text, gaps, source) : text;
-  };
   const writers: Readonly<Record<string, () => string>> = {
     table: () =>
       textOfReport(report, { ...(options.out === undefined && terminal.text), showsAll: options.all === true }),
-    yaml: () => writeYaml(JSON.parse(data('json'))),
+    yaml: () => writeYaml(JSON.parse(found.write('json'))),
     markdown: () => markdownOfReport(report),
     html: () => htmlOfReport(report),
     junit: () => junitOfReport(report, isFailure, isFailed),
   };
-  const text = writers[output]?.() ?? data(output);
+  const text = writers[output]?.() ?? found.write(output);
+  const isOnScreen = output === 'table' && options.out === undefined;
   try {
-    await (output === 'table' && options.out === undefined ? terminal.print(text) : deliver([text], invocation));
+    await (isOnScreen ? terminal.print(text) : deliver([text], invocation));
   } catch (error) {
     // A failed check takes precedence over a failed write. A pipeline can ignore or retry a command that ends with an error, and would miss
     // the check.
@@ -445,14 +397,11 @@ async function answer(
     }
     terminal.warn(error.message);
   }
+  // A report on the screen has shown them already.
+  if (!isOnScreen) {
+    gaps.forEach(terminal.warn);
+  }
   return isFailed ? exitCodes.failed : exitCodes.good;
-}
-
-/** Adds fields for what a JSON object does not cover, because scripts do not read the error stream. */
-function withLimits(json: string, gaps: readonly string[], source: Sources[keyof Sources]): string {
-  const incomplete = gaps.length > 0 ? `\n  "incomplete": ${jsonLine(gaps).trim()},` : '';
-  const unchecked = 'integrity' in source && source.integrity.isDigestSkipped ? '\n  "isDigestSkipped": true,' : '';
-  return json.replace(/^\{(?=\s*")/, () => `{${incomplete}${unchecked}`);
 }
 
 /** Checks the files that the options name before a cluster is contacted, because a run can take long. */
@@ -467,22 +416,6 @@ async function checkFiles({ options: { out }, session }: Invocation): Promise<vo
     const { readKeyFile } = await import('../capabilities/encryption/atRest');
     await readKeyFile(resolve(encryptionConfiguration));
   }
-}
-
-/**
- * Asks for a new password twice, unless ETCDSCOPE_NEW_PASSWORD is set.
- * @throws UsageError if there is no terminal, or if the two answers differ.
- */
-async function newPassword(terminal: Terminal, user: string): Promise<string> {
-  const given = process.env.ETCDSCOPE_NEW_PASSWORD;
-  const password = given || (await terminal.askSecret(`New password of ${user}:`));
-  if (password === undefined) {
-    throw new UsageError('Nothing was changed: there is no terminal to ask at. Set ETCDSCOPE_NEW_PASSWORD.');
-  }
-  if (!given && password !== (await terminal.askSecret('Repeat the password:'))) {
-    throw new UsageError('Nothing was changed: the passwords differ.');
-  }
-  return password;
 }
 
 /** Writes output to the terminal, or to the file of `--out`. Returns true if there was none. */

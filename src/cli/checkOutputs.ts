@@ -2,7 +2,7 @@
 
 import { realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import type { Capability } from '../capabilities/capability';
+import type { AnyCapability } from '../capabilities/capability';
 import { checkReplaceable } from '../core/base/partialFiles';
 import { declareOutput } from '../core/base/protectedOutputs';
 import { fullPath } from '../core/base/regularFile';
@@ -27,7 +27,7 @@ export interface NamedFiles {
  * @throws UsageError if one of them is not a regular file, is written twice, or is read by the command.
  */
 export async function checkOutputs(
-  { effect, input }: Capability,
+  { effect, input }: AnyCapability,
   { options, values, files, out }: NamedFiles,
 ): Promise<void> {
   const ofType = (type: string) =>

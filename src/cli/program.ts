@@ -146,7 +146,7 @@ function createProgram(session: Session): { readonly program: Command; readonly 
     const command = parent.command(second ?? first);
     definitions.set(command, async () => {
       definitions.delete(command);
-      defineCommand(name, command, await capabilities[name](), session);
+      defineCommand(command, await capabilities[name](), session);
     });
   }
   defineDecode(program, session);

@@ -1,7 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import type { Capability, RunContext } from '../capabilities/capability';
 import type { AtRest } from '../capabilities/encryption/atRest/atRestValues';
-import { decrypting } from '../capabilities/encryption/atRest/decrypting';
 import { errorAbout } from '../capabilities/errorAbout';
 import type { Source } from '../capabilities/source';
 import { emptyBytes } from '../core/base/bytes';
@@ -66,16 +64,7 @@ export class Session {
     return this.opened;
   }
 
-  /** Returns what decrypts and encrypts the values of a connection. The code is loaded only if the command can need it. */
-  async encryptionOf(source: Source, effect: Capability['effect']): Promise<Pick<RunContext, 'atRest' | 'decrypt'>> {
-    const { id, encryptionConfigurationFile, kmsPlugins } = source.configuration;
-    if (effect !== 'changes' && encryptionConfigurationFile === undefined && !kmsPlugins) {
-      return {};
-    }
-    const atRest = await this.atRestOf(source);
-    return { atRest, decrypt: decrypting({ atRest }, id, this.signal) };
-  }
-
+  /** Returns what decrypts and encrypts the values of a connection. */
   async atRestOf(source: Source): Promise<AtRest> {
     const { encryptionConfigurationFile: file } = source.configuration;
     const { openAtRest, readConfiguration } = await import('../capabilities/encryption/atRest');

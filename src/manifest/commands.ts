@@ -14,8 +14,3 @@ export const commands = new Proxy({}, { get: (_, name) => `etcdscope.${String(na
 };
 
 export type CommandId = (typeof commands)[keyof typeof commands];
-
-/** Returns the command for a button of a report, whose id is a name in {@link commands}. */
-export function commandOfAction(action: string): CommandId {
-  return commands[action as keyof typeof commands];
-}

@@ -1,7 +1,7 @@
 /** The messages of the page that shows a report. */
 
 import { count, flag, nothing, optional, record, text } from '../core/base/shape';
-import type { ListPage, ReportView } from '../report/reportView';
+import type { AnyReport, ListPage } from '../report/reportView';
 import { contract, unchecked } from './contract';
 
 /** Characters. The block that replaces a member has about 7,000. */
@@ -25,5 +25,5 @@ export const report = contract({
       act: record({ id: text(100), row: optional(count) }),
     },
   },
-  toPanel: unchecked<{ readonly keep: unknown; readonly view: ReportView }>(),
+  toPanel: unchecked<{ readonly keep: unknown; readonly view: AnyReport }>(),
 });

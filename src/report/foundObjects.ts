@@ -1,4 +1,5 @@
 import * as l10n from '@vscode/l10n';
+import type { ButtonAbout } from './buttons';
 import { shownKey } from './keyInput';
 import { andMore, numberText } from './messageText';
 import type { Prose } from './reportView';
@@ -55,3 +56,6 @@ export function atLimitAdvice(): string {
     'An object is at the default limit: the API server may be unable to update it, or to delete it if it has a finalizer. Make the named field smaller first. For a status, which its controller writes again, the command removes it.',
   );
 }
+
+/** Lets the user choose one of the objects, and opens it or its history. */
+export type ObjectsButton = ButtonAbout<'showObjects' | 'showObjectHistory', FoundObjects>;

@@ -1,4 +1,5 @@
 /** A report: a verdict, findings, figures. The health check and the status of a snapshot file show theirs in this form. */
+import type { Button, PlainButton, ReportButton } from './buttons';
 import type { Unit } from './quantityText';
 import type { Level, Verdict } from './verdict';
 
@@ -6,8 +7,9 @@ import type { Level, Verdict } from './verdict';
 export type Prose = readonly (string | { readonly code: string } | { readonly strong: string })[];
 
 /** A button. At the top of a report, the main one is the last. */
-export interface ReportAction {
-  readonly id: string;
+export type ReportAction<Own extends Button = never> = ReportButton<Own> & ButtonLook;
+
+interface ButtonLook {
   readonly label: string;
   /** Only for the next useful step, and for none if nothing is wrong. */
   readonly isPrimary?: boolean;
@@ -15,46 +17,46 @@ export interface ReportAction {
   readonly isRefresh?: boolean;
 }
 
-export interface ReportFinding {
+export interface ReportFinding<Own extends Button = never> {
   readonly level: Level;
   readonly title: string;
   /** What the finding is about: members, keys, versions. */
   readonly items: readonly Prose[];
   /** For each item, a link that replaces its first part in a tab. */
-  readonly itemActions?: readonly (ReportAction | undefined)[];
+  readonly itemActions?: readonly (ReportAction<Own> | undefined)[];
   readonly paragraphs: readonly { readonly label?: string; readonly text: Prose }[];
   /** Shell commands, each with its own Copy button. */
   readonly commands: readonly string[];
   /** What etcdscope itself can do about it. */
-  readonly action?: ReportAction;
+  readonly action?: ReportAction<Own>;
   /** The steps after {@link action}. */
-  readonly nextActions?: readonly ReportAction[];
+  readonly nextActions?: readonly ReportAction<Own>[];
   /** The state of its objects in the list of the report, which a button filters by. */
   readonly listedState?: string;
 }
 
-export interface ReportTable {
+export interface ReportTable<Own extends Button = never> {
   readonly head?: readonly Prose[];
   /** The first cell of each row names it. */
   readonly rows: readonly (readonly Prose[])[];
   /** The columns that are aligned to the right. */
   readonly numbers?: readonly number[];
   /** A button for each row. A row with `null` has none. */
-  readonly rowActions?: readonly (ReportAction | null)[];
+  readonly rowActions?: readonly (ReportAction<Own> | null)[];
   /** The text on all these buttons, instead of an icon. */
   readonly actionText?: string;
   /** For each row, a link that replaces its first cell in a tab. */
-  readonly rowLinks?: readonly ReportAction[];
+  readonly rowLinks?: readonly ReportAction<Own>[];
 }
 
 /** A part of a whole, with parts of its own. */
-export interface ReportArea {
+export interface ReportArea<Own extends Button = never> {
   readonly name: string;
   /** One for each measure of the map. Those of its parts add up to them. */
   readonly values: readonly number[];
-  readonly parts?: readonly ReportArea[];
-  /** Offers a menu, by the id of an action. */
-  readonly action?: string;
+  readonly parts?: readonly ReportArea<Own>[];
+  /** Offers a menu. */
+  readonly action?: ReportButton<Own>;
   /** True for everything that is too small to be listed. */
   readonly isRest?: boolean;
   /** True if it is larger than in an earlier analysis. */
@@ -62,9 +64,9 @@ export interface ReportArea {
 }
 
 /** Areas within areas, as large as their values. */
-export interface ReportTreemap {
+export interface ReportTreemap<Own extends Button = never> {
   readonly measures: readonly { readonly name: string; readonly unit: Unit }[];
-  readonly root: ReportArea;
+  readonly root: ReportArea<Own>;
 }
 
 export type LaneState =
@@ -132,7 +134,7 @@ export interface ReportShare {
 }
 
 /** A list of any length that can be filtered and sorted. A tab requests the rows on screen, and a file omits the list. At most one in a report. */
-export interface ReportList {
+export interface ReportList<Own extends Button = never> {
   readonly count: number;
   readonly filterLabel: string;
   /** The heading of the first column, which shows the state of a row. */
@@ -141,9 +143,9 @@ export interface ReportList {
   readonly stateWidth?: number;
   readonly states: Readonly<Record<string, ReportState>>;
   readonly columns: readonly ListColumn[];
-  /** The id of the action for the Enter key and a double click. */
-  readonly openAction: string;
-  readonly rowActions: readonly (ReportAction & { readonly icon: 'bytes' | 'more' })[];
+  /** For the Enter key and a double click. Like `rowActions`, it is pressed with the id of a row. */
+  readonly openAction: ReportButton<Own>;
+  readonly rowActions: readonly (ReportAction<Own> & { readonly icon: 'bytes' | 'more' })[];
 }
 
 /** Widths are in pixels. */
@@ -190,7 +192,7 @@ export interface ReportStep {
 }
 
 /** One subject of an Overview. */
-export interface ReportTile {
+export interface ReportTile<Own extends Button = never> {
   readonly title: string;
   /** `unknown` if nobody has checked; `none` for a fact that is neither good nor bad. */
   readonly level: Level | 'unknown' | 'none';
@@ -204,20 +206,20 @@ export interface ReportTile {
   /** One for each member. */
   readonly dots?: readonly (Level | 'unknown')[];
   /** A click on the tile runs the first. */
-  readonly actions: readonly ReportAction[];
+  readonly actions: readonly ReportAction<Own>[];
   /** True if it steps back for something more urgent. */
   readonly isDimmed?: boolean;
 }
 
 /** A row of a short list. */
-export interface ReportLine {
+export interface ReportLine<Own extends Button = never> {
   readonly text: string;
   readonly detail: string;
-  readonly action?: ReportAction;
+  readonly action?: ReportAction<Own>;
 }
 
 /** A part of a report. What it has is displayed in this order. */
-export interface ReportSection {
+export interface ReportSection<Own extends Button = never> {
   /** In Title Case. */
   readonly title: string;
   /** True if only its title is displayed at first. */
@@ -231,26 +233,27 @@ export interface ReportSection {
   readonly isDimmed?: boolean;
   readonly text?: Prose;
   /** Only in a tab, and instead of all else. */
-  readonly tiles?: readonly ReportTile[];
+  readonly tiles?: readonly ReportTile<Own>[];
   /** Only in a tab. */
-  readonly tasks?: readonly ReportAction[];
+  readonly tasks?: readonly ReportAction<Own>[];
   /** Only in a tab. */
-  readonly lines?: readonly ReportLine[];
+  readonly lines?: readonly ReportLine<Own>[];
   readonly bars?: readonly ReportBar[];
   /** Only in a tab. */
   readonly shares?: readonly ReportShare[];
   readonly seats?: readonly ReportSeats[];
   readonly steps?: readonly ReportStep[];
-  readonly findings?: readonly ReportFinding[];
+  readonly findings?: readonly ReportFinding<Own>[];
   readonly items?: readonly Prose[];
-  readonly treemap?: ReportTreemap;
+  readonly treemap?: ReportTreemap<Own>;
   readonly lanes?: ReportLanes;
-  readonly table?: ReportTable;
-  readonly list?: ReportList;
+  readonly table?: ReportTable<Own>;
+  readonly list?: ReportList<Own>;
   readonly commands?: readonly string[];
 }
 
-export interface ReportView {
+/** `Own` is the union of the buttons that only this report has, see buttons.ts. */
+export interface ReportView<Own extends Button = never> {
   readonly title: string;
   /** The subject, then short facts about what was read and when. */
   readonly facts: readonly string[];
@@ -263,21 +266,24 @@ export interface ReportView {
   /** The steps of a long procedure, which a tab shows as a bar above the verdict. */
   readonly stages?: readonly { readonly title: string; readonly state: 'planned' | 'current' | 'done' }[];
   /** A field above the verdict, with its placeholder as the label. */
-  readonly finder?: ReportAction;
+  readonly finder?: ReportAction<Own>;
   readonly verdict: Verdict;
-  readonly verdictActions?: readonly ReportAction[];
+  readonly verdictActions?: readonly ReportAction<Own>[];
   /** The answer to a second question, below the first. It is less urgent, but its level can be worse. */
   readonly secondVerdict?: Verdict;
-  readonly sections: readonly ReportSection[];
-  readonly actions: readonly ReportAction[];
+  readonly sections: readonly ReportSection<Own>[];
+  readonly actions: readonly ReportAction<Own>[];
 }
+
+/** Any report, for code that only draws or writes it. */
+export type AnyReport = ReportView<Button>;
 
 /** Returns true for a script below the comment that names its machine. It must not be copied together with the next one. */
 export function isBlock(command: string): boolean {
   return /^#.*\n/.test(command);
 }
 
-export function verdictsOf({ verdict, secondVerdict }: ReportView): readonly Verdict[] {
+export function verdictsOf({ verdict, secondVerdict }: AnyReport): readonly Verdict[] {
   return secondVerdict ? [verdict, secondVerdict] : [verdict];
 }
 
@@ -299,11 +305,16 @@ export function prose(text: string): Prose {
     });
 }
 
+/** Returns a finding for a different report, which could not run its buttons. */
+export function withoutButtons({ level, title, items, paragraphs, commands }: ReportFinding<Button>): ReportFinding {
+  return { level, title, items, paragraphs, commands };
+}
+
 /** Returns the buttons whose conditions are true. */
-export function offeredActions(
-  ...all: readonly (readonly [isOffered: unknown, id: string, label: string])[]
-): readonly ReportAction[] {
-  return all.flatMap(([isOffered, id, label]) => (isOffered ? [{ id, label }] : []));
+export function offeredActions<const Id extends string>(
+  ...all: readonly (readonly [isOffered: unknown, id: Id, label: string])[]
+): readonly (PlainButton<Id> & ButtonLook)[] {
+  return all.flatMap(([isOffered, id, label]) => (isOffered ? [{ ...({ id } as PlainButton<Id>), label }] : []));
 }
 
 /** The action of a report that runs its command again. */

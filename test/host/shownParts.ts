@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands } from '../../src/manifest/commands';
-import type { ReportView } from '../../src/report/reportView';
+import type { AnyReport } from '../../src/report/reportView';
 import { assertSome, eventually } from '../support/eventually';
 import { acceptUntilEnd } from './connections/quickInput';
 
@@ -36,7 +36,7 @@ export function noteShownParts(): void {
   });
 }
 
-const pages = new Map<vscode.WebviewPanel, { view?: ReportView; send?: (message: unknown) => void }>();
+const pages = new Map<vscode.WebviewPanel, { view?: AnyReport; send?: (message: unknown) => void }>();
 
 function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
   const { webview } = panel;
@@ -45,7 +45,7 @@ function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
   pages.set(panel, page);
   panel.onDidDispose(() => pages.delete(panel));
   Object.assign(webview, {
-    postMessage: (message: { readonly name?: string; readonly data: ReportView }) => {
+    postMessage: (message: { readonly name?: string; readonly data: AnyReport }) => {
       page.view = message.name === 'view' ? message.data : page.view;
       return post(message);
     },
@@ -58,7 +58,7 @@ function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
 }
 
 /** Returns the report that was last sent to a visible tab. */
-export function shownReport(): ReportView | undefined {
+export function shownReport(): AnyReport | undefined {
   return [...pages].findLast(([panel]) => panel.visible)?.[1].view;
 }
 
@@ -82,14 +82,14 @@ export function pressButton(label: string | RegExp) {
 }
 
 /** Like {@link pressButton}, and returns the report that replaces this one. */
-export async function reportAfter(label: string | RegExp): Promise<ReportView> {
+export async function reportAfter(label: string | RegExp): Promise<AnyReport> {
   const { page, view: before } = await pressButton(label);
   await eventually(`a new report after ${label}`, () => page.view !== before);
-  return page.view as ReportView;
+  return page.view as AnyReport;
 }
 
 /** Enters a text as the filter of the visible report. */
-export async function reportAfterFilter(value: string): Promise<ReportView> {
+export async function reportAfterFilter(value: string): Promise<AnyReport> {
   const { createQuickPick } = vscode.window;
   const created = new Promise<vscode.QuickPick<vscode.QuickPickItem>>(resolve => {
     const create = () => {
@@ -122,8 +122,8 @@ export async function chooseAction(button: string, action: string): Promise<read
 }
 
 /** Runs Compare With…, and waits until its page shows the result. */
-export async function showComparison(target: object): Promise<ReportView> {
-  const view = await vscode.commands.executeCommand<ReportView>(commands.compareWith, target);
+export async function showComparison(target: object): Promise<AnyReport> {
+  const view = await vscode.commands.executeCommand<AnyReport>(commands.compareWith, target);
   await eventually('the comparison', () => shownReport()?.takenAt === view.takenAt);
   return view;
 }

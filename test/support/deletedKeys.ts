@@ -1,7 +1,7 @@
 import type { LinkedDeletion } from '../../src/capabilities/recovery/deleted/deletionGroups';
 import { deletedRows, type SearchedSource } from '../../src/capabilities/recovery/deleted/locateDeleted';
 import { bytesFromText } from '../../src/core/base/bytes';
-import type { ReportView } from '../../src/report/reportView';
+import type { AnyReport } from '../../src/report/reportView';
 import { type DeletedContent, deletedView } from '../../src/vscode/recovery/deleted/deletedView';
 
 /** Returns a deleted key whose last value was written just before its deletion. */
@@ -15,7 +15,7 @@ export function searchedSource(kind: SearchedSource['kind'], ...keys: readonly L
   return { connectionId: kind, name: kind, kind, keys, hasDiverged: false, relation: 'same', gaps: [] };
 }
 
-export function viewOfDeleted(sources: readonly SearchedSource[], more: Partial<DeletedContent> = {}): ReportView {
+export function viewOfDeleted(sources: readonly SearchedSource[], more: Partial<DeletedContent> = {}): AnyReport {
   return deletedView({
     name: 'production',
     filter: '',

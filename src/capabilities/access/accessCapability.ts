@@ -3,18 +3,19 @@ import { throwIfAborted } from '../../core/base/errors';
 import type { Access, KeyPermission } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
+import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { andMore, numberText, shortened } from '../../report/messageText';
 import {
   againAction,
   exportAction,
+  offeredActions,
   type ReportAction,
   type ReportSection,
   type ReportView,
 } from '../../report/reportView';
 import type { NotGoodVerdict } from '../../report/verdict';
-import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, inputOf } from '../capability';
+import { type Capability, inputOf, jsonFormat } from '../capability';
 import { nameField, namespaceFields } from '../nameFields';
 import { isSurprising, namesText, rangeText, rightsText, root, usersOf, warnAboutRange } from './permissionTexts';
 
@@ -34,10 +35,15 @@ export interface AccessReport {
   readonly surprises: readonly { readonly role: string; readonly sentence: string }[];
 }
 
+export type AccessButton =
+  | PlainButton<'key' | 'enable' | 'addUser' | 'grant' | 'deleteRole'>
+  | ButtonAbout<'revoke', Grant>
+  | ButtonAbout<'user', { readonly name: string; readonly roles: readonly string[] }>;
+
 const maxSurprises = 20;
 const maxRows = 500;
 
-export function grantsOf({ roles }: Access): readonly Grant[] {
+function grantsOf({ roles }: Access): readonly Grant[] {
   return [...roles].flatMap(([role, permissions]) => permissions.map(permission => ({ ...permission, role })));
 }
 
@@ -46,7 +52,12 @@ const input = inputOf({
   ...namespaceFields(),
 });
 
-export const accessCapability: Capability<'cluster', { readonly key?: string | undefined }, AccessReport> = {
+export const accessCapability: Capability<
+  'cluster',
+  { readonly key?: string | undefined },
+  AccessReport,
+  AccessButton
+> = {
   title: l10n.t('Show Access'),
   description: l10n.t('Lists users, roles and permissions, who can access a key, and ranges that are too wide.'),
   needs: 'cluster',
@@ -68,40 +79,34 @@ export const accessCapability: Capability<'cluster', { readonly key?: string | u
   },
   report: accessView,
   formats: [
-    {
-      ending: 'json',
-      description: l10n.t('Users, roles and permissions'),
-      write: ({ access, key, surprises }) =>
-        jsonText({
-          isEnabled: access.isEnabled,
-          isComplete: access.isComplete,
-          users: [...access.users].map(([name, roles]) => ({ name, roles })),
-          permissions: grantsOf(access).map(grant => ({
-            ...grant,
-            key: keyText(grant.key),
-            rangeEnd: grant.rangeEnd && keyText(grant.rangeEnd),
-            coversKey: key && isInRange(key, grant),
-          })),
-          warnings: surprises,
-        }),
-    },
+    jsonFormat(l10n.t('Users, roles and permissions'), ({ access, key, surprises }) => ({
+      isEnabled: access.isEnabled,
+      isComplete: access.isComplete,
+      users: [...access.users].map(([name, roles]) => ({ name, roles })),
+      permissions: grantsOf(access).map(grant => ({
+        ...grant,
+        key: keyText(grant.key),
+        rangeEnd: grant.rangeEnd && keyText(grant.rangeEnd),
+        coversKey: key && isInRange(key, grant),
+      })),
+      warnings: surprises,
+    })),
   ],
 };
 
-function accessView({ name, access, canChange, isOutdated, key, surprises }: AccessReport): ReportView {
+function accessView({ name, access, canChange, isOutdated, key, surprises }: AccessReport): ReportView<AccessButton> {
   const { users, roles, self, isEnabled, isComplete } = access;
   const grants = grantsOf(access);
   const surprising = grants.filter(isSurprising).length;
-  const button = (id: string, label: string): ReportAction[] => (canChange ? [{ id, label }] : []);
   const table = <T>(
     title: string,
     head: readonly string[],
     rows: readonly T[],
     cellsOf: (row: T) => readonly string[],
-    action?: ReportAction,
-  ): ReportSection => {
+    action?: (row: T) => ReportAction<AccessButton>,
+  ): ReportSection<AccessButton> => {
     const shown = rows.slice(0, maxRows);
-    const rowActions = canChange && action && shown.map((_, at) => ({ ...action, id: `${action.id} ${at}` }));
+    const rowActions = canChange && action && shown.map(action);
     const cells = shown.map(row => cellsOf(row).map(cell => [cell]));
     return rows.length === 0
       ? { title, text: [l10n.t('None.')] }
@@ -142,7 +147,7 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
       ],
     }),
     verdict: decideVerdict(access, surprising),
-    verdictActions: isEnabled ? [] : button('enable', l10n.t('Enable Authentication…')),
+    verdictActions: offeredActions([canChange && !isEnabled, 'enable', l10n.t('Enable Authentication…')]),
     sections: [
       ...(key ? [table(l10n.t('Permissions that cover {0}', quoted(key)), grantHead, covering, grantCells)] : []),
       ...(surprising > 0 ? [{ title: l10n.t('Findings'), findings: [finding] }] : []),
@@ -151,16 +156,22 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
         [l10n.t('User'), l10n.t('Roles')],
         [...users],
         ([user, own]) => [shortened(user), namesText(own)],
-        { id: 'user', label: l10n.t('Change…') },
+        ([name, roles]) => ({ id: 'user', label: l10n.t('Change…'), [about]: { name, roles } }),
       ),
-      table(l10n.t('Permissions'), grantHead, grants, grantCells, { id: 'revoke', label: l10n.t('Revoke…') }),
+      table(l10n.t('Permissions'), grantHead, grants, grantCells, grant => ({
+        id: 'revoke',
+        label: l10n.t('Revoke…'),
+        [about]: grant,
+      })),
       ...(emptyRoles.length > 0 ? [{ title: l10n.t('Roles Without Permissions'), text: [namesText(emptyRoles)] }] : []),
     ],
     actions: [
       { id: 'key', label: l10n.t('Check a Key…') },
-      ...button('addUser', l10n.t('Add User…')),
-      ...button('grant', l10n.t('Grant Permission…')),
-      ...(roles.size > 0 ? button('deleteRole', l10n.t('Delete Role…')) : []),
+      ...offeredActions(
+        [canChange, 'addUser', l10n.t('Add User…')],
+        [canChange, 'grant', l10n.t('Grant Permission…')],
+        [canChange && roles.size > 0, 'deleteRole', l10n.t('Delete Role…')],
+      ),
       { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Refresh'), isRefresh: true },
     ],

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, throwUnless } from '../../core/base/errors';
-import { type KeyValue, leaseText } from '../../core/base/keyValue';
+import { type KeyValue, leaseText, prefixRange } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import { countKeys } from '../../core/keyspace/countKeys';
 import { recordFields } from '../../core/keyspace/keyRecord';
@@ -26,9 +26,9 @@ import type { Named } from '../search/resolveName';
 import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { chooseEditMode } from '../values/documentFormat';
-import { listCapability } from './listCapability';
+import { streamNames } from './listCapability';
 import { type ObjectTables, readObjectTables, type TableRequest } from './objectTables';
-import { describeAges, formatObjectTables, objectTablesView } from './objectTablesView';
+import { describeAges, formatObjectTables, objectTablesView, type TableButton } from './objectTablesView';
 
 const maxSelectorLength = 2000;
 
@@ -43,7 +43,10 @@ const input = inputOf({
   at: atField(),
   showManagedFields: field.flag(l10n.t('Includes metadata.managedFields.')),
 });
-type Input = ShapeType<typeof input>;
+type Input = ShapeType<typeof input> & {
+  /** True if `key` is a directory of the tree, whatever its name. */
+  readonly isDirectory?: boolean;
+};
 
 export interface ReadValue {
   readonly source: SourceFacts;
@@ -124,7 +127,7 @@ function lineEndText(content: DecodedValue): string {
   return isLineWithEnd(content) ? l10n.t('The stored value ends with a line break.') : '';
 }
 
-export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTables> = {
+export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTables, TableButton> = {
   title: l10n.t('Open Key'),
   description: l10n.t(
     'Prints the value of a key, an object, or a table of types such as pods,svc, as kubectl shows them.',
@@ -132,14 +135,19 @@ export const getCapability: Capability<'keyspace', Input, ReadValue | ObjectTabl
   needs: 'keyspace',
   effect: 'reads',
   skipsDigest: true,
+  checkedStreams: ['json', 'yaml', 'record'],
   // A key that the log has is current, and a missing one is an error.
   ignoredGaps: ['startsLate'],
   input,
-  run: (source, input, context) =>
-    context.named?.kind === 'directory'
-      ? readObjectTables(source, tableRequest(input, context.named), context)
-      : run(source, input, context),
-  report: result => ('tables' in result ? objectTablesView(result) : valueView(result)),
+  run: (source, input, context) => {
+    const named = input.isDirectory ? ({ kind: 'directory', key: prefixFromInput(input.key) } as const) : context.named;
+    if (named?.kind !== 'directory') {
+      return run(source, input, context);
+    }
+    context.completeness?.isAbout((context.named?.directories ?? [named.key]).map(prefixRange));
+    return readObjectTables(source, tableRequest(input, named), context);
+  },
+  report: (result, medium) => ('tables' in result ? objectTablesView(result, medium) : valueView(result)),
   takesDirectory: true,
   preferredStream: 'value',
   streams: {
@@ -192,11 +200,7 @@ async function* names(source: Source, input: Input, context: RunContext): AsyncG
     return;
   }
   for (const directory of request.directories) {
-    yield* listCapability.streams?.name?.(
-      source,
-      { prefix: keyText(directory), at: input.at },
-      context,
-    ) as AsyncIterable<string>;
+    yield* streamNames(source, { prefix: keyText(directory), at: input.at }, context);
   }
 }
 

@@ -3,11 +3,5 @@
 export { decodeOutput } from './decodeOutput';
 export { getCapability } from './getCapability';
 export { listCapability } from './listCapability';
-export {
-  type ObjectRow,
-  type ObjectTable,
-  type ObjectTables,
-  partialTableText,
-  readObjectTables,
-} from './objectTables';
-export { countObjectsText, describeAges, measureColumns } from './objectTablesView';
+export type { ObjectRow, ObjectTable } from './objectTables';
+export { objectStates, type TableButton } from './objectTablesView';

@@ -10,8 +10,7 @@ import { usualDirectories } from '../../core/kubernetes/usualDirectories';
 import { keyFromInput, noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
-import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, field, inputOf, type RunContext } from '../capability';
+import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { atField, delimiterField, namedReader, zeroDelimitedText } from '../keyContent';
 import { defaultLimit, limitField } from '../listed';
 import { namespaceFields, prefixField } from '../nameFields';
@@ -82,39 +81,40 @@ export const listCapability: Capability<'keyspace', Input, Listing> = {
     };
   },
   report: listingView,
-  formats: [{ ending: 'json', description: l10n.t('the entries of a page'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the entries of a page'))],
   preferredStream: 'name',
-  streams: {
-    async *name(source, input, context) {
-      const { prefix, ...level } = chooseLevel(source, input, context);
-      const { signal } = context;
-      const reader = await namedReader(source.reader, input.at, context);
-      const note = await zeroDelimitedText(reader, prefix);
-      if (note) {
-        context.warn?.(note);
-      }
-      if (prefix.length > 0 && (await countKeys(reader, prefix, { signal })) === 0) {
-        context.warn?.(noKeysText(prefix));
-      }
-      if (input.recursive && input.limit === undefined && !level.from) {
-        for await (const { keys } of walkKeys(reader, prefix, { signal })) {
-          yield linesOf(keys);
-        }
-        return;
-      }
-      let next: LevelCursor | undefined;
-      do {
-        const limit = input.limit ?? maxChildren;
-        const page = await listLevel(reader, prefix, { ...level, limit, signal, next });
-        yield linesOf(page.children.map(({ key }) => key));
-        next = page.next;
-      } while (next && input.limit === undefined);
-      if (next) {
-        context.warn?.(l10n.t('There are more keys than the limit.'));
-      }
-    },
-  },
+  streams: { name: streamNames },
 };
+
+/** Yields the keys and directories of a level, one in each line. */
+export async function* streamNames(source: Source, input: Input, context: RunContext): AsyncGenerator<string> {
+  const { prefix, ...level } = chooseLevel(source, input, context);
+  const { signal } = context;
+  const reader = await namedReader(source.reader, input.at, context);
+  const note = await zeroDelimitedText(reader, prefix);
+  if (note) {
+    context.warn?.(note);
+  }
+  if (prefix.length > 0 && (await countKeys(reader, prefix, { signal })) === 0) {
+    context.warn?.(noKeysText(prefix));
+  }
+  if (input.recursive && input.limit === undefined && !level.from) {
+    for await (const { keys } of walkKeys(reader, prefix, { signal })) {
+      yield linesOf(keys);
+    }
+    return;
+  }
+  let next: LevelCursor | undefined;
+  do {
+    const limit = input.limit ?? maxChildren;
+    const page = await listLevel(reader, prefix, { ...level, limit, signal, next });
+    yield linesOf(page.children.map(({ key }) => key));
+    next = page.next;
+  } while (next && input.limit === undefined);
+  if (next) {
+    context.warn?.(l10n.t('There are more keys than the limit.'));
+  }
+}
 
 function linesOf(keys: readonly Uint8Array[]): string {
   return keys.map(key => `${keyText(key)}\n`).join('');

@@ -38,6 +38,7 @@ export interface ObjectRow {
 }
 
 export interface ObjectTable {
+  readonly directory: Uint8Array;
   /** Such as `pods`. */
   readonly resource: string;
   readonly head: readonly string[];
@@ -95,7 +96,7 @@ export async function readObjectTables(
   return { source: sourceFacts(source, revision), tables, time, isPartial };
 }
 
-export function partialTableText(): string {
+function partialTableText(): string {
   return l10n.t('There are more objects. Name a namespace or labels, or list the keys.');
 }
 
@@ -129,6 +130,7 @@ class TableReading {
     const hasNamespaces = rows.some(({ cells: [namespace] }) => namespace !== '');
     const isShown = (_: string, column: number) => [hasNamespaces, !layout.hidesName][column] ?? true;
     return {
+      directory,
       resource: described?.resource ?? keyText(directory),
       head: ['NAMESPACE', 'NAME', ...layout.columns.map(cleanCell)].filter(isShown),
       rows: rows.map(row => ({ ...row, cells: row.cells.filter(isShown) })),

@@ -2,9 +2,8 @@ import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { Shape, ShapeType } from '../../core/base/shape';
 import { type Diagnosis, diagnose } from '../../core/diagnosis/diagnose';
-import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, field, inputOf } from '../capability';
-import { diagnosisData, diagnosisView, unreadLines } from './diagnosisView';
+import { type Capability, field, inputOf, jsonFormat } from '../capability';
+import { type DiagnosisButton, diagnosisData, diagnosisView, unreadLines } from './diagnosisView';
 
 const isTime: Shape<string> = (value): value is string =>
   typeof value === 'string' && /^\d{4}-\d\d-\d\d/.test(value) && Date.parse(value) > 0;
@@ -17,7 +16,7 @@ const input = inputOf({
   ),
 });
 
-export const diagnoseCapability: Capability<'diagnostics', ShapeType<typeof input>, Diagnosis> = {
+export const diagnoseCapability: Capability<'diagnostics', ShapeType<typeof input>, Diagnosis, DiagnosisButton> = {
   title: l10n.t('Diagnose'),
   description: l10n.t(
     'Finds out why etcd does not start or does not work, from its logs and files. Needs no connection.',
@@ -37,11 +36,5 @@ export const diagnoseCapability: Capability<'diagnostics', ShapeType<typeof inpu
     return diagnosis;
   },
   report: diagnosis => diagnosisView(diagnosis),
-  formats: [
-    {
-      ending: 'json',
-      description: l10n.t('the causes, with their evidence'),
-      write: result => jsonText(diagnosisData(result)),
-    },
-  ],
+  formats: [jsonFormat(l10n.t('the causes, with their evidence'), diagnosisData)],
 };

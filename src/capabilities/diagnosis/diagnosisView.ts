@@ -13,6 +13,7 @@ import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
 import { nameRun } from '../../core/nodes/nodeStep';
 import { lossesOfData } from '../../core/repair/situation';
+import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
 import { plainSentence } from '../../report/errors/plainSentence';
 import { andMore, bytesText, millisecondsText, numberText, shortened, withoutControls } from '../../report/messageText';
 import { comment, printSteps, untriedText } from '../../report/printSteps';
@@ -20,6 +21,7 @@ import {
   againAction,
   exportAction,
   type Prose,
+  type ReportAction,
   type ReportFinding,
   type ReportSection,
   type ReportView,
@@ -56,12 +58,10 @@ const causeTexts: Readonly<Record<CauseId, (words: Words) => CauseText>> = {
 const maxRows = 5;
 const maxUnread = 20;
 
-/** The id of the action that opens a line begins with this, and continues with its index in {@link evidenceOf}. */
-const lineAction = 'line:';
-
-export function evidenceOf({ causes, symptoms, remarks }: Diagnosis): readonly Evidence[] {
-  return [...causes, ...symptoms, ...remarks].flatMap(({ evidence }) => evidence);
-}
+/** `planRepair` and `planRebuild` begin with the nodes and the files that were diagnosed. */
+export type DiagnosisButton =
+  | PlainButton<'addFiles' | 'planRepair' | 'planRebuild'>
+  | ButtonAbout<'openLine', Evidence>;
 
 /** `commands` and `alternative` are blocks, each for one machine. */
 export function describeCause(diagnosis: Diagnosis, cause: Finding) {
@@ -98,13 +98,12 @@ function findRepairCommand({ cluster }: Diagnosis, { id, subject }: Finding): st
 }
 
 /** @param offersRepair False to show the steps even if `repair` can carry them out. */
-export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): ReportView {
+export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): ReportView<DiagnosisButton> {
   const { cluster, causes, symptoms, remarks } = diagnosis;
-  const all = evidenceOf(diagnosis);
-  const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding, 'items' | 'itemActions'> => ({
+  const linesOf = ({ evidence }: Finding<string>): Pick<ReportFinding<DiagnosisButton>, 'items' | 'itemActions'> => ({
     items: evidence.map((line): Prose => [{ strong: placeText(line) }, line.text && ` ${line.text}`]),
     itemActions: evidence.map(line =>
-      line.line > 0 ? { id: `${lineAction}${all.indexOf(line)}`, label: shortPlaceText(line) } : undefined,
+      line.line > 0 ? { id: 'openLine', label: shortPlaceText(line), [about]: line } : undefined,
     ),
   });
   const others = <Id extends string>(
@@ -112,7 +111,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     texts: Readonly<Record<Id, (words: Words) => OtherText>>,
     level: (id: Id) => Level,
   ) =>
-    findings.map((finding): ReportFinding => {
+    findings.map((finding): ReportFinding<DiagnosisButton> => {
       const { title, advice } = texts[finding.id](wordsOf(diagnosis, finding));
       const isVerdict = causes.length === 0 && finding === (worstSymptom(diagnosis) as Finding<string>);
       return {
@@ -124,7 +123,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
       };
     });
   const byHand: string[] = [];
-  const findings = causes.map((cause): ReportFinding => {
+  const findings = causes.map((cause): ReportFinding<DiagnosisButton> => {
     const { title, meaning, remedy, danger, commands, alternative = [], plan } = describeCause(diagnosis, cause);
     const repair = offersRepair && findRepairCommand(diagnosis, cause);
     byHand.push(...(repair ? [...commands, ...alternative] : []));
@@ -146,7 +145,7 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
   });
   const lanes = lanesOf(cluster, findOnlyStall(diagnosis)?.periods?.find(({ from }) => from > 0)?.from);
   const isSlow = [...causes, ...symptoms].some(({ id }) => slownessIds.has(id));
-  const sections: readonly (ReportSection | false | undefined)[] = [
+  const sections: readonly (ReportSection<DiagnosisButton> | false | undefined)[] = [
     findings.length > 0 && { title: causes.length === 1 ? l10n.t('Cause') : l10n.t('Causes'), findings },
     byHand.length > 0 && { title: l10n.t('The Steps by Hand'), isFolded: true, isOptional: true, commands: byHand },
     symptoms.length > 0 && {
@@ -165,14 +164,16 @@ export function diagnosisView(diagnosis: Diagnosis, offersRepair = true): Report
     unreadSection(diagnosis),
   ];
   const { size: length } = new Set(cluster.files.map(({ name }) => name));
+  const verdict = decideVerdict(diagnosis);
   return {
     title: l10n.t('Diagnosis'),
     facts: [namesOfMembers(cluster.members), length === 1 ? l10n.t('1 file') : l10n.t('{0} files', numberText(length))],
-    verdict: decideVerdict(diagnosis),
+    verdict,
     sections: sections.filter(section => section !== false && section !== undefined),
     actions: [
       { id: againAction, label: l10n.t('Diagnose Again'), isRefresh: true },
       { id: exportAction, label: l10n.t('Export…') },
+      { id: 'addFiles', label: l10n.t('Add Logs or Files…'), isPrimary: verdict.level === 'warning' },
     ],
   };
 }
@@ -197,15 +198,15 @@ function reasonText(error: unknown): string {
     .join(' ');
 }
 
-function planAction(plan: NonNullable<Remedy['plan']>) {
-  const labels = {
-    members: l10n.t('Show Members'),
-    restore: l10n.t('Plan a Restore…'),
-    rebuild: l10n.t('Rebuild Snapshot…'),
-    repair: l10n.t('Plan a Repair…'),
-    freeSpace: l10n.t('Free Space…'),
+function planAction(plan: NonNullable<Remedy['plan']>): ReportAction<DiagnosisButton> {
+  const actions: Readonly<Record<typeof plan, ReportAction<DiagnosisButton>>> = {
+    members: { id: 'showDashboard', label: l10n.t('Show Members') },
+    restore: { id: 'planRestore', label: l10n.t('Plan a Restore…') },
+    rebuild: { id: 'planRebuild', label: l10n.t('Rebuild Snapshot…') },
+    repair: { id: 'planRepair', label: l10n.t('Plan a Repair…') },
+    freeSpace: { id: 'freeSpace', label: l10n.t('Free Space…') },
   };
-  return { id: plan, label: labels[plan] };
+  return actions[plan];
 }
 
 const outages: readonly SymptomId[] = ['member-down', 'no-leader', 'host-silent', 'client-failed', 'program-waits'];

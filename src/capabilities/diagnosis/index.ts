@@ -1,4 +1,4 @@
 export { diagnoseCapability } from './diagnoseCapability';
-export { evidenceOf } from './diagnosisView';
+export type { DiagnosisButton } from './diagnosisView';
 export { type RepairChange, repairCapability } from './repair/repairCapability';
 export type { RepairProgress } from './repair/repairView';

@@ -8,9 +8,9 @@ export { viewOfReport } from './audit/viewOfReport';
 export {
   checkSecretName,
   isWrittenByAll,
+  type RolloutButton,
   type RolloutFacts,
   type RolloutFile,
-  rolloutActions,
 } from './keyRollout/rolloutSteps';
 export { canCreateNextFile, isComplete, rolloutView } from './keyRollout/rolloutView';
 export { maxServers, runningServers } from './keyRollout/runningServers';

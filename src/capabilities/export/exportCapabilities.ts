@@ -9,8 +9,7 @@ import { readPast } from '../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
-import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, field, inputOf, type RunContext, readOptions } from '../capability';
+import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions } from '../capability';
 import { atField, namedReader, readerAt } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import { namespaceFields, prefixField } from '../nameFields';
@@ -172,12 +171,13 @@ export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifes
     sections: [],
   }),
   formats: [
-    {
-      ending: 'json',
-      description: l10n.t('the numbers of objects'),
-      write: ({ source, list: { count, secrets, omitted }, withoutValue }) =>
-        jsonText({ source, count, secrets, omitted: Object.fromEntries(omitted), withoutValue }),
-    },
+    jsonFormat(l10n.t('the numbers of objects'), ({ source, list: { count, secrets, omitted }, withoutValue }) => ({
+      source,
+      count,
+      secrets,
+      omitted: Object.fromEntries(omitted),
+      withoutValue,
+    })),
   ],
   preferredStream: 'yaml',
   streams: {

@@ -20,5 +20,6 @@ export { type ClusterView, clusterView, type KnownMember } from './members/dashb
 export { inOrderOfNames, memberKey, memberName } from './members/memberFacts';
 export { membersCapability } from './members/membersCapability';
 export { memberText, statusJson } from './members/statusJson';
+export type { OverviewButton } from './overview/overviewView';
 export { type ClusterKnowledge, isHealthOvertaken, overviewView } from './overview/overviewView';
 export { recountedAudit } from './overview/savedTiles';

@@ -11,11 +11,11 @@ import { keyFromInput } from '../../report/keyInput';
 import { nameText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
 import { revisionText } from '../../report/revisionText';
-import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, field, inputOf } from '../capability';
+import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { describing } from '../keyContent';
 import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { namespaceFields, objectField } from '../nameFields';
+import type { Source } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { type UnusedFiles, unusedFileNotes, unusedFileText } from './joinFiles';
 import { keyHistory } from './keyHistory';
@@ -65,7 +65,9 @@ export interface History extends UnusedFiles {
   readonly end: HistoryEnd;
 }
 
-export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, History> = {
+type HistoryInput = ShapeType<typeof input>;
+
+export const historyCapability: Capability<'keyspace', HistoryInput, History> = {
   title: l10n.t('Show History'),
   description: l10n.t('Lists who changed a key, when, and from what to what.'),
   needs: 'keyspace',
@@ -75,74 +77,74 @@ export const historyCapability: Capability<'keyspace', ShapeType<typeof input>, 
   ignoredGaps: ['startsLate'],
   usesAuditLog: true,
   input,
-  run: async (source, input, context) => {
-    const { signal = new AbortController().signal, decrypt } = context;
-    const key = keyFromInput(input.key);
-    const file = input.from === undefined ? undefined : await context.openSource?.(input.from);
-    const { revisions, revision, end, ...unused } = await keyHistory(source, key, {
-      files: file ? [file] : [],
-      signal,
-    });
-    const isInFile = revisions.map(({ connectionId }) => connectionId === file?.configuration.id);
-    const notes = [...unusedFileNotes(unused)];
-    if (file && notes.length === 0 && !isInFile.includes(true)) {
-      notes.push(await unusedFileText(source, file));
-    }
-    const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
-    const open = async (_target: unknown, value: Uint8Array) => ({
-      plaintext: (await decrypt?.({ key, value })) ?? value,
-    });
-    const readDetails = (rows: readonly RevisionRow[]) =>
-      readRevisionDetails(
-        async id => (file?.configuration.id === id ? file : source).wholeReader,
-        rows.filter(({ details }) => !details),
-        { open },
-        signal,
-        source.etcdPrefixes,
-        describing(context),
-      );
-    // Only its value shows that a write is of a status.
-    await readDetails(input.all || !objectOfKey(key, source.etcdPrefixes) ? [] : all);
-    const shown = input.all ? all : [...foldStatus(all).keys()];
-    const rows = await collectPage(shown, input);
-    await readDetails(rows.items);
-    await readTimes(source.reader, rows.items, signal, true);
-    await readUsers(rows.items, source.etcdPrefixes, context);
-    const items = rows.items.map(row => {
-      const { type, modRevision: revision, version, lease, isLikely: isEstimate = false } = row.written;
-      return {
-        type,
-        revision,
-        isEstimate,
-        version,
-        lease,
-        time: spanOf(row),
-        user: row.user,
-        summary: writeText(row),
-        ...row.details,
-      };
-    });
-    notes.push(...restoreNotes(rows.items));
-    const isLastInFile = revisions.at(-1)?.type === 'put' && isInFile.at(-1);
-    if (isLastInFile && !(await readKey(source.reader, key, { signal, keysOnly: true }))) {
-      const name = nameText(source.configuration.name);
-      notes.unshift(l10n.t('{0} does not have the key. Its deletion is not in the known history.', name));
-    }
-    const statusWrites = all.length - shown.length;
-    return {
-      source: sourceFacts(source, revision),
-      key,
-      writes: { ...rows, items },
-      statusWrites,
-      end,
-      notes,
-      ...unused,
-    };
-  },
+  run: readHistory,
   report: historyReport,
   fails: ({ writes }) => writes.total === 0,
-  formats: [{ ending: 'json', description: l10n.t('each write, with its changed fields'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('each write, with its changed fields'))],
 };
+
+/** Returns a page of the writes of a key, newest first. */
+export async function readHistory(source: Source, input: HistoryInput, context: RunContext): Promise<History> {
+  const { signal = new AbortController().signal, decrypt } = context;
+  const key = keyFromInput(input.key);
+  const file = input.from === undefined ? undefined : await context.openSource?.(input.from);
+  const { revisions, revision, end, ...unused } = await keyHistory(source, key, { files: file ? [file] : [], signal });
+  const isInFile = revisions.map(({ connectionId }) => connectionId === file?.configuration.id);
+  const notes = [...unusedFileNotes(unused)];
+  if (file && notes.length === 0 && !isInFile.includes(true)) {
+    notes.push(await unusedFileText(source, file));
+  }
+  const all = revisionRows({ connectionId: source.configuration.id, key }, revisions);
+  const open = async (_target: unknown, value: Uint8Array) => ({
+    plaintext: (await decrypt?.({ key, value })) ?? value,
+  });
+  const readDetails = (rows: readonly RevisionRow[]) =>
+    readRevisionDetails(
+      async id => (file?.configuration.id === id ? file : source).wholeReader,
+      rows.filter(({ details }) => !details),
+      { open },
+      signal,
+      source.etcdPrefixes,
+      describing(context),
+    );
+  // Only its value shows that a write is of a status.
+  await readDetails(input.all || !objectOfKey(key, source.etcdPrefixes) ? [] : all);
+  const shown = input.all ? all : [...foldStatus(all).keys()];
+  const rows = await collectPage(shown, input);
+  await readDetails(rows.items);
+  await readTimes(source.reader, rows.items, signal, true);
+  await readUsers(rows.items, source.etcdPrefixes, context);
+  const items = rows.items.map(row => {
+    const { type, modRevision: revision, version, lease, isLikely: isEstimate = false } = row.written;
+    return {
+      type,
+      revision,
+      isEstimate,
+      version,
+      lease,
+      time: spanOf(row),
+      user: row.user,
+      summary: writeText(row),
+      ...row.details,
+    };
+  });
+  notes.push(...restoreNotes(rows.items));
+  const isLastInFile = revisions.at(-1)?.type === 'put' && isInFile.at(-1);
+  if (isLastInFile && !(await readKey(source.reader, key, { signal, keysOnly: true }))) {
+    const name = nameText(source.configuration.name);
+    notes.unshift(l10n.t('{0} does not have the key. Its deletion is not in the known history.', name));
+  }
+  const statusWrites = all.length - shown.length;
+  return {
+    source: sourceFacts(source, revision),
+    key,
+    writes: { ...rows, items },
+    statusWrites,
+    end,
+    notes,
+    ...unused,
+  };
+}
 
 function historyReport({ source, key, writes, statusWrites, end, notes }: History): ReportView {
   const hasCreation = writes.skip + writes.items.length === writes.total && writes.items.at(-1)?.version === 1n;

@@ -18,6 +18,7 @@ export {
   rowWords,
   type SourcedRevision,
 } from './revisionRow';
+export { type Outage, outageView, writesView } from './whatChanged/timelineTab';
 export { type TimelineInput, whatChangedCapability } from './whatChanged/whatChangedCapability';
-export { hasMomentBefore, type Timeline, whatChangedView } from './whatChanged/whatChangedView';
+export type { Timeline, TimelineButton } from './whatChanged/whatChangedView';
 export { whyCapability } from './whatChanged/whyCapability';

@@ -5,8 +5,7 @@ import type { ShapeType } from '../../core/base/shape';
 import type { Lease } from '../../core/etcd/leases';
 import { namesOf } from '../../report/keyInput';
 import { durationText, keysText, numberText } from '../../report/messageText';
-import { jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, required } from '../capability';
+import { argument, type Capability, field, inputOf, jsonFormat, required } from '../capability';
 import { type ClusterChange, changeReport, noChange, questionOf } from '../clusterChange';
 import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import type { ClusterSource } from '../source';
@@ -59,7 +58,7 @@ export const leasesCapability: Capability<'cluster', ShapeType<typeof listInput>
       actions: [],
     };
   },
-  formats: [{ ending: 'json', description: l10n.t('the entries of a page'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the entries of a page'))],
 };
 
 export const revokeLeaseCapability: Capability<'cluster', { readonly id: string }, ClusterChange> = {

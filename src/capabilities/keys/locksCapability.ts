@@ -6,8 +6,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { prefixFromInput } from '../../report/keyInput';
 import { durationText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
-import { jsonText } from '../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf } from '../capability';
+import { argument, type Capability, field, inputOf, jsonFormat } from '../capability';
 import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { clientText, type LockClient, noLocksText, positionText, readClients, readLocks } from './lockClients';
@@ -75,7 +74,7 @@ export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, Fo
     return { source: sourceFacts(source, revision), prefix, count: locks.length, clients: { ...queued, items } };
   },
   report: locksView,
-  formats: [{ ending: 'json', description: l10n.t('the entries of a page'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the entries of a page'))],
 };
 
 function locksView({ source, prefix, count, clients }: FoundLocks): ReportView {

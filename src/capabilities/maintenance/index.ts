@@ -1,11 +1,8 @@
 /** The capabilities of this subject, and what `src/vscode/maintenance` uses of their parts. */
-export { type Check, checked, checkMembers, etcdUpgradeCapability } from './etcdUpgrade/etcdUpgradeCapability';
-export { etcdUpgradeActions } from './etcdUpgrade/etcdUpgradeView';
+export { etcdUpgradeCapability } from './etcdUpgrade/etcdUpgradeCapability';
 export { kubernetesUpgradeCapability } from './kubernetesUpgrade/kubernetesUpgradeCapability';
 export { nodeRelease } from './kubernetesUpgrade/nodeRelease';
-export { objectsOf, type UpgradeCheck } from './kubernetesUpgrade/upgradeConcerns';
 export { leftoversCapability } from './leftovers/leftoversCapability';
-export { isCorrupted, type LeftoverCheck, leftoverActions, shownEntries } from './leftovers/leftoverView';
 export { type MadePlan, maxPlanAge, type OperationTexts } from './operations/changeOfPlan';
 export {
   type FreeSpaceChoices,
@@ -41,6 +38,5 @@ export {
   possibleLeaders,
 } from './operations/stepCapabilities';
 export { type DescribedPlan, planWarnings, stepView } from './operations/stepTexts';
-export { findSpaceTarget, parseSpaceAction } from './space/spaceActions';
 export { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './space/spaceAnalysis';
 export { spaceCapability } from './space/spaceCapability';

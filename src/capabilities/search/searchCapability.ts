@@ -15,8 +15,7 @@ import { hasSecretInThread } from '../../core/kubernetes/thread';
 import { prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
-import { jsonText } from '../../report/writers/dataFormats';
-import { type Capability, field, inputOf, type RunContext, readOptions, required } from '../capability';
+import { type Capability, field, inputOf, jsonFormat, type RunContext, readOptions, required } from '../capability';
 import { atField, namedReader, readShownContent } from '../keyContent';
 import { collectPage, type Listed, pageFields, pageText } from '../listed';
 import { nameField, namespaceFields, prefixOption } from '../nameFields';
@@ -195,7 +194,7 @@ export const searchCapability: Capability<'keyspace', Input, Search> = {
   },
   report: searchView,
   fails: ({ matches }) => matches.total === 0,
-  formats: [{ ending: 'json', description: l10n.t('the keys, with their lines that match'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the keys, with their lines that match'))],
   streams: {
     async *name(source, input, context) {
       let [unsearched, isEmpty] = [allSearched, true];

@@ -12,8 +12,8 @@ import { errorSentence } from '../../report/errors/errorSentences';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
 import { numberText, numberTexts } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
-import { jsonLine, jsonText } from '../../report/writers/dataFormats';
-import { type Capability, field, inputOf, type RunContext } from '../capability';
+import { jsonLine } from '../../report/writers/dataFormats';
+import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../capability';
 import { resolveRevision } from '../history/resolveRevision';
 import { describeWrite } from '../keyContent';
 import { collectPage, type Listed, limitField, pageText } from '../listed';
@@ -188,7 +188,7 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
     };
   },
   report: watchedReport,
-  formats: [{ ending: 'json', description: l10n.t('the writes, with their changed fields'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the writes, with their changed fields'))],
   preferredStream: 'text',
   streams: { text: streamOf(write => `${cellsOf(write).join('\t').trimEnd()}\n`), jsonl: streamOf(jsonLine) },
 };

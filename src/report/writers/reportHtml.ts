@@ -1,7 +1,8 @@
 import { visible } from '../../core/base/visible';
+import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
 import { escapedHtml } from '../messageText';
-import type { Prose, ReportFinding, ReportSection, ReportTable, ReportView } from '../reportView';
+import type { AnyReport, Prose, ReportFinding, ReportSection, ReportTable } from '../reportView';
 import { verdictsOf } from '../reportView';
 import { lanesText, stepSymbols, treemapTable } from './reportMarkdown';
 
@@ -23,7 +24,7 @@ const style = `
  * Returns a report as one HTML file without scripts and without anything to load, for auditors and printers. Text from a cluster stays
  * text.
  */
-export function htmlOfReport(report: ReportView): string {
+export function htmlOfReport(report: AnyReport): string {
   const { title, facts, notice, sections } = report;
   return [
     '<!doctype html>',
@@ -51,7 +52,7 @@ export function htmlOfReport(report: ReportView): string {
 }
 
 /** Reports with bars, seats and steps are for screens: their figures are in the details. */
-function sectionHtml(section: ReportSection): readonly string[] {
+function sectionHtml(section: ReportSection<Button>): readonly string[] {
   const { title, text, bars = [], seats = [], steps = [], findings = [], items = [], table, commands = [] } = section;
   const figures = [
     ...bars.map(({ name, detail }): Prose => [...name, `: ${detail}`]),
@@ -76,7 +77,7 @@ function sectionHtml(section: ReportSection): readonly string[] {
   ];
 }
 
-function findingHtml({ level, title, items, paragraphs, commands }: ReportFinding): readonly string[] {
+function findingHtml({ level, title, items, paragraphs, commands }: ReportFinding<Button>): readonly string[] {
   return [
     '<section class="finding">',
     `<h3>${levelSymbols[level]} ${textHtml(title)}</h3>`,
@@ -94,7 +95,7 @@ function listHtml(items: readonly Prose[]): readonly string[] {
   return items.length === 0 ? [] : ['<ul>', ...items.map(item => `<li>${proseHtml(item)}</li>`), '</ul>'];
 }
 
-function tableHtml({ head, rows, numbers = [] }: ReportTable): readonly string[] {
+function tableHtml({ head, rows, numbers = [] }: ReportTable<Button>): readonly string[] {
   const cells = (tag: string, row: readonly Prose[]) =>
     row
       .map((cell, column) => {

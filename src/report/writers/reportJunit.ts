@@ -1,4 +1,4 @@
-import type { ReportView } from '../reportView';
+import type { AnyReport } from '../reportView';
 import type { Level } from '../verdict';
 import { terminalText, textOfReport } from './reportText';
 
@@ -7,7 +7,7 @@ import { terminalText, textOfReport } from './reportText';
  * @param isFailure Returns true for the levels at which a finding fails.
  * @param isFailed True if the verdict fails.
  */
-export function junitOfReport(report: ReportView, isFailure: (level: Level) => boolean, isFailed: boolean): string {
+export function junitOfReport(report: AnyReport, isFailure: (level: Level) => boolean, isFailed: boolean): string {
   const { title, verdict, sections } = report;
   const cases = [
     { group: title, name: title, message: verdict.sentence, text: textOfReport(report), isFailed },

@@ -1,7 +1,9 @@
+import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
 import { textLanguage } from '../messageText';
 import { quantityText } from '../quantityText';
 import {
+  type AnyReport,
   isBlock,
   laneSymbols,
   type Prose,
@@ -12,14 +14,13 @@ import {
   type ReportStep,
   type ReportTable,
   type ReportTreemap,
-  type ReportView,
   verdictsOf,
 } from '../reportView';
 import { markdownCode, markdownCodeBlock, markdownTable, markdownText } from './markdownText';
 import { padToWidth, terminalWidth } from './terminalWidth';
 
 /** Returns a report as Markdown, for files, tickets and chats. Text from a cluster stays text. */
-export function markdownOfReport(report: ReportView): string {
+export function markdownOfReport(report: AnyReport): string {
   const { title, facts, notice, sections } = report;
   return [
     `# ${markdownText(title)}`,
@@ -34,7 +35,7 @@ export function markdownOfReport(report: ReportView): string {
   ].join('\n\n');
 }
 
-function sectionMarkdown(section: ReportSection): string[] {
+function sectionMarkdown(section: ReportSection<Button>): string[] {
   const { title, text, bars = [], seats = [], steps = [], findings = [], items = [], table, commands = [] } = section;
   const { treemap } = section;
   return [
@@ -75,8 +76,8 @@ const maxLaneName = 16;
 const maxAreas = 40;
 
 /** Returns a treemap as a table, for reports that have no canvas. */
-export function treemapTable({ measures, root }: ReportTreemap): ReportTable {
-  const listed = (area: ReportArea, path: string): readonly (readonly [string, ReportArea])[] =>
+export function treemapTable({ measures, root }: ReportTreemap<Button>): ReportTable<Button> {
+  const listed = (area: ReportArea<Button>, path: string): readonly (readonly [string, ReportArea<Button>])[] =>
     (area.parts ?? []).flatMap(part => [
       [`${path}${part.name}`, part] as const,
       ...listed(part, `${path}${part.name} › `),
@@ -102,7 +103,7 @@ export const stepSymbols: Readonly<Record<ReportStep['state'], string>> = {
   failed: '✕',
 };
 
-function tableMarkdown({ head, rows, numbers }: ReportTable): string {
+function tableMarkdown({ head, rows, numbers }: ReportTable<Button>): string {
   return markdownTable(
     (head ?? (rows[0] ?? []).map(() => [])).map(proseMarkdown),
     rows.map(row => row.map(proseMarkdown)),
@@ -114,7 +115,7 @@ function stepMarkdown({ state, title, detail }: ReportStep, index: number): stri
   return `${index + 1}. ${stepSymbols[state]} ${proseMarkdown(title)}${detail.length > 0 ? ` (${proseMarkdown(detail)})` : ''}`;
 }
 
-function findingMarkdown({ level, title, items, paragraphs, commands }: ReportFinding): string[] {
+function findingMarkdown({ level, title, items, paragraphs, commands }: ReportFinding<Button>): string[] {
   return [
     `### ${levelSymbols[level]} ${markdownText(title)}`,
     ...itemsMarkdown(items),

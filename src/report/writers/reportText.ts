@@ -1,13 +1,14 @@
 import * as l10n from '@vscode/l10n';
+import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
 import {
+  type AnyReport,
   isBlock,
   type Prose,
   type ReportFinding,
   type ReportSection,
   type ReportStep,
   type ReportTable,
-  type ReportView,
   verdictsOf,
 } from '../reportView';
 import type { Level } from '../verdict';
@@ -32,7 +33,7 @@ export function terminalText(text: string): string {
 }
 
 /** Returns a report as plain text, for a terminal or an agent. Line breaks in text from a cluster are removed. */
-export function textOfReport(report: ReportView, options: TextOptions = {}): string {
+export function textOfReport(report: AnyReport, options: TextOptions = {}): string {
   const { title, facts, notice, sections } = report;
   const page = new Page(options);
   page.add([[title, ...facts].join(' · ')], { style: 'faint' });
@@ -54,7 +55,7 @@ export function textOfReport(report: ReportView, options: TextOptions = {}): str
 }
 
 /** Returns the lines of one section, as in {@link textOfReport}. */
-export function textOfSection(section: ReportSection): readonly string[] {
+export function textOfSection(section: ReportSection<Button>): readonly string[] {
   const page = new Page({});
   page.section(section);
   return page.lines;
@@ -100,7 +101,7 @@ class Page {
     this.add([sentence], { first: `${levelSymbols[level]} `, style: level });
   }
 
-  section(section: ReportSection): void {
+  section(section: ReportSection<Button>): void {
     const { title, text = [], bars = [], seats = [], steps = [], findings = [], items = [], commands = [] } = section;
     this.gap();
     this.add([title], { style: 'strong' });
@@ -126,7 +127,15 @@ class Page {
     });
   }
 
-  private finding({ level, title, items, paragraphs, commands, action, nextActions = [] }: ReportFinding): void {
+  private finding({
+    level,
+    title,
+    items,
+    paragraphs,
+    commands,
+    action,
+    nextActions = [],
+  }: ReportFinding<Button>): void {
     this.add([title], { first: `  ${levelSymbols[level]} `, style: level });
     this.items(items, '    ');
     for (const { label, text } of paragraphs) {
@@ -152,7 +161,7 @@ class Page {
   }
 
   /** Adds a table whose last column is wrapped. If the other columns leave no room for it, each row becomes a paragraph. */
-  private table({ head, rows, numbers = [] }: ReportTable): void {
+  private table({ head, rows, numbers = [] }: ReportTable<Button>): void {
     const all = [...(head ? [head] : []), ...rows];
     const widths = (all[0] ?? []).map((_, column) =>
       all.reduce((max, row) => Math.max(max, terminalWidth(plain(row[column] ?? []))), 0),

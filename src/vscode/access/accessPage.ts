@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import {
+  type AccessButton,
   type AccessReport,
   accessCapability,
   addUserCapability,
@@ -8,7 +9,6 @@ import {
   enableCapability,
   grantCapability,
   grantRoleCapability,
-  grantsOf,
   passwordCapability,
   revokeCapability,
   revokeRoleCapability,
@@ -18,58 +18,41 @@ import type { Capability } from '../../capabilities/capability';
 import type { ClusterChange } from '../../capabilities/clusterChange';
 import { EtcdscopeError } from '../../core/base/errors';
 import { keyText } from '../../core/keyspace/keyText';
-import { keyFromInput, prefixProblem } from '../../report/keyInput';
+import { about } from '../../report/buttons';
+import { prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import { connectedCluster } from '../shared/connections/connectedSource';
 import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
-import { defineActionIds, type PageAction } from '../shared/panels/actionIds';
-import { capabilityReport } from '../shared/panels/capabilityReport';
-import type { ReportKind } from '../shared/panels/reportTabs';
+import { capabilityPage } from '../shared/panels/capabilityPage';
+import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 
-/** The buttons of the report of `accessCapability`. */
-const accessActions = defineActionIds({
-  plain: ['key', 'enable', 'addUser', 'grant', 'deleteRole'],
-  indexed: ['revoke', 'user'],
-});
-type AccessAction = PageAction<typeof accessActions>;
-
 /** Shows users, roles and permissions, with the buttons that change them. */
-export function accessPage(services: Services): ReportKind<AccessReport> {
-  const { connections } = services;
-  const read = async (connectionId: string) =>
-    accessCapability.run(await connectedCluster(connections, connectionId), {}, {});
-  return capabilityReport(services, accessCapability, {
+export function accessPage(services: Services) {
+  return capabilityPage(services, accessCapability, {
     icon: 'key',
     tabTitle: name => l10n.t('Access: {0}', name),
     exported: { title: l10n.t('Export the Users and Roles'), suffix: 'access' },
-    inspect: ({ configuration }) => read(configuration.id),
-    act: async (id, { connectionId, content }, show) => {
-      const action = accessActions.parse(id);
-      if (!action) {
+    ask: () => ({}),
+    act: async (button, { connectionId, result, rerun, show }) => {
+      if (button.id === 'key') {
+        await rerun({
+          key: await ask(l10n.t('Check a Key'), l10n.t('The key whose permissions to list'), prefixProblem),
+        });
         return;
       }
-      if (action.kind === 'key') {
-        const key = await ask(l10n.t('Check a Key'), l10n.t('The key whose permissions to list'), prefixProblem);
-        show({ ...(await read(connectionId)), key: keyFromInput(key) });
-        return;
-      }
-      const { capability, input } = await askChange(action, content);
+      const { capability, input } = await askChange(button, result);
       const cluster = await clusterToChange(services, connectionId);
-      const outcome = await confirmAndApply(
-        services,
-        cluster,
-        await capability.run(cluster, input, { askNewPassword }),
-      );
+      const planned = await runInWindow(services, capability, cluster, input, { title: capability.title });
+      const outcome = await confirmAndApply(services, cluster, planned.result);
       const isEnabled = capability === enableCapability;
       const isOwn = capability === passwordCapability && input.name === cluster.configuration.username;
       if (outcome?.level === 'good' && (isEnabled || isOwn)) {
         // The credentials of the connection are no longer valid, so the report cannot be read again.
-        await connections.disconnect(connectionId);
-        show({ ...content, canChange: false, isOutdated: true });
+        await services.connections.disconnect(connectionId);
+        show({ ...result, canChange: false, isOutdated: true });
       } else {
-        show({ ...(await read(connectionId)), key: content.key });
+        await rerun();
       }
     },
   });
@@ -88,10 +71,10 @@ function chosen<Input extends ChosenChange['input']>(
 }
 
 async function askChange(
-  action: Exclude<AccessAction, { kind: 'key' }>,
+  button: Exclude<AccessButton, { id: 'key' }>,
   { access }: AccessReport,
 ): Promise<ChosenChange> {
-  switch (action.kind) {
+  switch (button.id) {
     case 'enable':
       return chosen(enableCapability, {});
     case 'addUser': {
@@ -128,11 +111,11 @@ async function askChange(
       return chosen(deleteRoleCapability, { role: await choose(deleteRoleCapability.title, roles) });
     }
     case 'revoke': {
-      const { role, key, rangeEnd } = answered(grantsOf(access)[action.index]);
+      const { role, key, rangeEnd } = button[about];
       return chosen(revokeCapability, { role, key: keyText(key), rangeEnd: rangeEnd && keyText(rangeEnd) });
     }
     case 'user': {
-      const [name, own] = answered([...access.users][action.index]);
+      const { name, roles: own } = button[about];
       const roles = [...new Set([...own, ...access.roles.keys(), root])].map(role =>
         own.includes(role)
           ? ([l10n.t('Revoke Role {0}', shortened(role)), chosen(revokeRoleCapability, { name, role })] as const)
@@ -145,7 +128,7 @@ async function askChange(
       ]);
     }
     default:
-      return action satisfies never;
+      return button satisfies never;
   }
 }
 
@@ -160,24 +143,12 @@ function answered<T>(answer: T | undefined): T {
   return answer;
 }
 
-async function ask(
-  title: string,
-  prompt: string,
-  problemOf?: (text: string) => string | undefined,
-  password = false,
-): Promise<string> {
+async function ask(title: string, prompt: string, problemOf?: (text: string) => string | undefined): Promise<string> {
   const validateInput = (text: string) => (text === '' ? l10n.t('This cannot be empty.') : problemOf?.(text));
-  return answered(await showInputBox({ title, prompt, password, validateInput }));
+  return answered(await showInputBox({ title, prompt, validateInput }));
 }
 
 async function choose<const T>(title: string, choices: readonly (readonly [label: string, value: T])[]): Promise<T> {
   const items = choices.map(([label, value]) => ({ label, value }));
   return answered(await showQuickPick(items, { title })).value;
-}
-
-async function askNewPassword(user: string): Promise<string> {
-  const title = l10n.t('New Password of {0}', shortened(user));
-  const password = await ask(title, l10n.t('The new password'), undefined, true);
-  const differs = (text: string) => (text === password ? undefined : l10n.t('The passwords differ.'));
-  return ask(title, l10n.t('Repeat the password'), differs, true);
 }

@@ -1,20 +1,19 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { AnswerOf } from '../../capabilities/answer';
 import {
-  type BackupSurvey,
+  type BackupsButton,
   backupFolder,
   checkBackupsCapability,
   findNewest,
-  judgeBackups,
   keysFolder,
-  openBackupAction,
 } from '../../capabilities/backups';
 import { throwIfUnexpected } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
+import { about } from '../../report/buttons';
 import { type ConnectionConfiguration, isCluster } from '../../report/connectionConfiguration';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { shortened } from '../../report/messageText';
-import { againAction, exportAction, offeredActions, type ReportView } from '../../report/reportView';
 import { fetchFile, openBackupAccess } from '../../sources/backups';
 import { isBackupLocation } from '../../sources/settings/connectionEntry';
 import { connectedServer } from '../shared/connections/connectedSource';
@@ -22,62 +21,39 @@ import { programTools } from '../shared/connections/remotePrompts';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
-import { runTask } from '../shared/panels/runTask';
+import { runInWindow } from '../shared/runInWindow';
 import type { SnapshotServices } from './snapshotEntry';
 
 const { title } = checkBackupsCapability;
 
+type CheckedBackups = AnswerOf<typeof checkBackupsCapability>;
+
 /** Lists the backups of a cluster, from the location in its connection or from its own records, and checks the newest. */
-export function backupsPage(services: SnapshotServices): ReportKind<BackupSurvey> {
+export function backupsPage(services: SnapshotServices): ReportKind<CheckedBackups, BackupsButton> {
   return {
     title,
     icon: 'archive',
     tabTitle: name => l10n.t('Backups: {0}', name),
-    exported: { title, suffix: 'backups', formats: checkBackupsCapability.formats },
+    exported: { title, suffix: 'backups', formats: answer => answer.formats },
     closesWithConnection: true,
-    view: ({ content }) => withActions(content),
+    view: ({ content }) => content.report,
     run: async target => {
       const configuration = (await chooseConnection(services, target, { title, applies: isCluster }))?.configuration;
       return configuration && { configuration, content: await check(services, configuration) };
     },
-    act: async (action, { connectionId, content }, change) => {
+    act: async (button, { connectionId }, change) => {
       const configuration = services.connections.find(connectionId)?.configuration;
-      const row = content.rows.find((_, index) => action === openBackupAction + index);
-      if (row) {
-        await openBackup(services, row.location);
-      } else if (configuration && action === 'drill') {
+      if (button.id === 'openBackup') {
+        await openBackup(services, button[about]);
+      } else if (configuration && button.id === 'drill') {
         change(await check(services, configuration, true));
-      } else if (configuration && (action === 'backups' || action === 'backupPki')) {
-        const changed = await askForLocation(services, configuration, action);
-        await (changed && check(services, changed).then(change));
-      } else {
-        await runTask(action, connectionId, 'etcd');
+      } else if (configuration) {
+        const changed = await askForLocation(services, configuration, button.id === 'setPki' ? 'backupPki' : 'backups');
+        if (changed) {
+          change(await check(services, changed));
+        }
       }
     },
-  };
-}
-
-function withActions(survey: BackupSurvey): ReportView {
-  const newest = findNewest(survey);
-  const hasLocation = survey.locations.length > 0;
-  const lacks = (wanted: string) => newest?.checks.some(({ id, level }) => id === wanted && level !== 'good');
-  return {
-    ...checkBackupsCapability.report(survey),
-    verdict: judgeBackups(survey),
-    verdictActions: [
-      { id: 'backups', label: l10n.t('Set Location…'), isPrimary: !hasLocation },
-      // The texts of the checks name the options of the command line.
-      ...offeredActions(
-        [lacks('pki'), 'backupPki', l10n.t('Saved CA (--pki)…')],
-        [lacks('encryption'), 'setEncryptionConfiguration', l10n.t('Set EncryptionConfiguration…')],
-        [hasLocation && newest, 'drill', l10n.t('Run a Restore Drill')],
-      ),
-    ],
-    actions: [
-      { id: 'scheduleBackups', label: l10n.t('Schedule…') },
-      { id: exportAction, label: l10n.t('Export…') },
-      { id: againAction, label: l10n.t('Check Again'), isRefresh: true },
-    ],
   };
 }
 
@@ -85,7 +61,7 @@ async function check(
   services: SnapshotServices,
   connection: ConnectionConfiguration,
   drill = false,
-): Promise<BackupSurvey> {
+): Promise<CheckedBackups> {
   const { connections, log } = services;
   const locations = connection.backups ? [connection.backups] : [];
   // Backups are needed most when the cluster is down.
@@ -94,17 +70,15 @@ async function check(
     return errorSentence(error, connections);
   });
   const source = { locations, connection, cluster, access: openBackupAccess(programTools(log)) };
-  const survey = await withCancellableProgress(
-    l10n.t("Checking the backups of '{0}'", shortened(connection.name)),
-    (_report, signal) => checkBackupsCapability.run(source, { drill }, { signal }),
-  );
+  const progress = { title: l10n.t("Checking the backups of '{0}'", shortened(connection.name)) };
+  const answer = await runInWindow(services, checkBackupsCapability, source, { drill }, progress);
   if (connection.backups) {
     (await services.clusterStatus()).keep(connection, 'backupCheck', {
-      ...judgeBackups(survey),
-      summary: findNewest(survey)?.name,
+      ...answer.report.verdict,
+      summary: findNewest(answer.result)?.name,
     });
   }
-  return survey;
+  return answer;
 }
 
 /** Saves the answer in the connection, and returns that; undefined if the user cancels. */

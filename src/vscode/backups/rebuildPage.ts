@@ -1,29 +1,36 @@
 import { basename } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Rebuilt, rebuildActions, rebuildCapability } from '../../capabilities/backups';
+import type { AnswerOf } from '../../capabilities/answer';
+import { type RebuildButton, rebuildCapability } from '../../capabilities/backups';
 import { filesOf } from '../../capabilities/backups/rebuild/earlierMoment';
 import { parseRevision, parseTime } from '../../capabilities/history/resolveRevision';
+import { runCapability } from '../../capabilities/runCapability';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
 import { prefixProblem } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import { exportAction, type ReportView } from '../../report/reportView';
 import { withSurvivingFiles } from '../../sources/files/openSurvivingFiles';
-import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
+import { withWindowHost } from '../shared/runInWindow';
 import { choosePath } from './saveSnapshotCommand';
 import { open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
+type RebuildAnswer = AnswerOf<typeof rebuildCapability>;
+
 interface Request {
   readonly paths: readonly string[];
-  readonly input: Parameters<typeof rebuildCapability.run>[1];
+  readonly input: RebuildAnswer['input'];
 }
 
 interface Shown extends Request {
-  readonly rebuilt: Rebuilt;
+  readonly answer: RebuildAnswer;
 }
+
+/** The buttons that ask a question, and then rebuild with its answer. */
+type Question = Exclude<RebuildButton['id'], 'write' | 'plan'>;
 
 const { title } = rebuildCapability;
 
@@ -31,8 +38,8 @@ const { title } = rebuildCapability;
  * Shows what a snapshot would have before it is written, and what it has afterwards. The target is a file in the view with an optional
  * `revision`, or has the `paths` to begin with.
  */
-export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
-  const questions: Readonly<Record<string, (shown: Shown) => Promise<Request | undefined>>> = {
+export function rebuildPage(services: SnapshotServices): ReportKind<Shown, RebuildButton> {
+  const questions: Readonly<Record<Question, (shown: Shown) => Promise<Request | undefined>>> = {
     add: async ({ paths, input }) => {
       const more = await askSources(services, paths);
       return more && { paths: [...paths, ...more], input };
@@ -52,7 +59,7 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
       const choice = await askSmaller();
       return choice && { paths, input: { ...input, ...choice } };
     },
-    [rebuildActions.include]: async ({ paths, input }) => {
+    include: async ({ paths, input }) => {
       const prefix = await showInputBox({
         title,
         prompt: l10n.t(
@@ -69,12 +76,8 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
     title,
     icon: 'archive',
     tabTitle: name => l10n.t('Rebuild: {0}', name),
-    exported: {
-      title: l10n.t('Export the Report'),
-      suffix: 'rebuild',
-      formats: rebuildCapability.formats?.map(format => ({ ...format, write: ({ rebuilt }) => format.write(rebuilt) })),
-    },
-    view: ({ content }) => viewOf(content),
+    exported: { title: l10n.t('Export the Report'), suffix: 'rebuild', formats: ({ answer }) => answer.formats },
+    view: ({ content }) => content.answer.report,
     run: async target => {
       const { connectionId, revision, paths: given } = isRecord(target) ? target : {};
       const { configuration } = services.connections.find(String(connectionId)) ?? {};
@@ -84,60 +87,49 @@ export function rebuildPage(services: SnapshotServices): ReportKind<Shown> {
       const input = { at: revision === undefined ? undefined : String(revision) };
       // No connection can have this id.
       const subject = { id: `:rebuild ${paths?.[0]}`, name: basename(paths?.[0] ?? ''), endpoints: [] };
-      return paths && { configuration: subject, content: await rebuild({ paths, input }) };
+      return paths && { configuration: subject, content: await rebuild(services, { paths, input }) };
     },
-    act: async (action, { content }, change) => {
-      const { path } = content.rebuilt;
-      if (action === 'write') {
+    act: async ({ id }, { content }, change) => {
+      if (id === 'write') {
         // The dialog has asked whether to replace a file.
         const file = await choosePath(title, 'rebuilt', false);
-        await (file && rebuild(content, { file, overwrite: true }).then(change));
-      } else if (action === 'plan' && path !== undefined) {
-        const isOpen = await open(services, vscode.Uri.file(path), undefined);
-        await (isOpen &&
-          vscode.commands.executeCommand(commands.planRestore, { connectionId: snapshotEntry(path, []).id }));
+        if (file) {
+          change(await rebuild(services, content, { file, overwrite: true }));
+        }
+      } else if (id === 'plan') {
+        await planRestore(services, content.answer.result.path);
       } else {
-        const request = await questions[action]?.(content);
-        await (request && rebuild(request).then(change));
+        const request = await questions[id](content);
+        if (request) {
+          change(await rebuild(services, request));
+        }
       }
     },
   };
 }
 
-function rebuild({ paths, input }: Request, output: Request['input'] = {}): Promise<Shown> {
+async function planRestore(services: SnapshotServices, path: string | undefined): Promise<void> {
+  if (path !== undefined && (await open(services, vscode.Uri.file(path), undefined))) {
+    await vscode.commands.executeCommand(commands.planRestore, { connectionId: snapshotEntry(path, []).id });
+  }
+}
+
+async function rebuild(
+  services: SnapshotServices,
+  { paths, input }: Request,
+  output: Request['input'] = {},
+): Promise<Shown> {
   const progressTitle =
     output.file === undefined
       ? l10n.t("Reading all of '{0}'", shortened(basename(paths[0] ?? '')))
       : l10n.t("Writing '{0}'", shortened(basename(output.file)));
-  return withCancellableProgress(progressTitle, (report, signal) =>
-    withSurvivingFiles(paths, signal, async survivingFiles => {
-      const rebuilt = await rebuildCapability.run(
-        survivingFiles,
-        { ...input, ...output },
-        { signal, progress: share => report({ share }) },
-      );
-      // A time such as "30m" would name a later revision with each run.
-      return { paths, input: { ...input, at: input.at && String(rebuilt.revision) }, rebuilt };
-    }),
+  const answer = await withWindowHost(services, progressTitle, host =>
+    withSurvivingFiles(paths, host.signal, files =>
+      runCapability(rebuildCapability, files, { ...input, ...output }, host),
+    ),
   );
-}
-
-function viewOf({ rebuilt, paths }: Shown): ReportView {
-  return {
-    ...rebuildCapability.report(rebuilt),
-    verdictActions: [
-      rebuilt.path === undefined
-        ? { id: 'write', label: l10n.t('Write Snapshot…'), isPrimary: true }
-        : { id: 'plan', label: l10n.t('Plan a Restore…'), isPrimary: true },
-    ],
-    actions: [
-      { id: 'add', label: l10n.t('Add Source…') },
-      ...(paths.length > 1 ? [{ id: 'remove', label: l10n.t('Remove Source…') }] : []),
-      { id: 'moment', label: l10n.t('Choose Moment…') },
-      { id: 'smaller', label: l10n.t('Make Smaller…') },
-      { id: exportAction, label: l10n.t('Export…') },
-    ],
-  };
+  // A time such as "30m" would name a later revision with each run.
+  return { paths, input: { ...input, at: input.at && String(answer.result.revision) }, answer };
 }
 
 async function askSources(

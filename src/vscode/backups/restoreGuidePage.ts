@@ -1,42 +1,28 @@
 import * as l10n from '@vscode/l10n';
-import * as vscode from 'vscode';
-import {
-  type ClusterRestoreGuide,
-  type DamagedCluster,
-  examineCluster,
-  isDataDirectory,
-  prepareRestoreGuide,
-  restoreActions,
-  restoreGuideView,
-} from '../../capabilities/backups';
+import type * as vscode from 'vscode';
+import type { AnswerOf } from '../../capabilities/answer';
+import { isDataDirectory, restoreGuideCapability } from '../../capabilities/backups';
 import { distributions, usualDataDirectory } from '../../core/nodes/distributions';
 import type { System } from '../../core/nodes/nodeSetup';
-import { commands } from '../../manifest/commands';
 import { isCluster } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
-import { connectedCluster, connectedSource } from '../shared/connections/connectedSource';
+import { connectedSource } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';
-import { showInputBox, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showInputBox, showQuickPick } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
+import { runInWindow } from '../shared/runInWindow';
 import { chooseSnapshot } from './snapshotCommands';
 import type { SnapshotServices } from './snapshotEntry';
 
 /** Makes checklists for restoring a cluster from a snapshot, one tab per file. Restores nothing itself. */
-export function restoreGuidePage(services: SnapshotServices): ReportKind<ClusterRestoreGuide> {
+export function restoreGuidePage(services: SnapshotServices): ReportKind<AnswerOf<typeof restoreGuideCapability>> {
   return {
     icon: 'archive',
     title: l10n.t('Restore Plan'),
     tabTitle: name => l10n.t('Restore Plan: {0}', name),
     exported: { title: l10n.t('Export the Restore Plan'), suffix: 'restore' },
-    view: ({ content, name }) => restoreGuideView(content, name),
+    view: ({ content }) => content.report,
     run: target => askAndPlan(services, target),
-    act: (action, { connectionId, content }) =>
-      action === restoreActions.repair
-        ? vscode.commands.executeCommand(commands.repair, { from: content.sources[0] })
-        : vscode.commands.executeCommand(
-            action === restoreActions.rebuild ? commands.rebuildSnapshot : commands.compareWith,
-            { connectionId },
-          ),
   };
 }
 
@@ -52,23 +38,11 @@ async function askAndPlan(services: SnapshotServices, target: unknown) {
   if (!chosen) {
     return undefined;
   }
-  const { connections } = services;
-  const source = await connectedSource(connections, snapshot.configuration.id);
+  const source = await connectedSource(services.connections, snapshot.configuration.id);
   const { configuration } = source;
-  const cluster = chosen.connection && (await examine(services, chosen.connection, configuration.id));
-  if (source.kind === 'cluster') {
-    return undefined;
-  }
-  const plan = await withCancellableProgress(
-    l10n.t("Reading all of '{0}'", shortened(configuration.name)),
-    (report, signal) =>
-      prepareRestoreGuide(
-        source,
-        { system, dataDirectory, cluster },
-        { signal, onProgress: share => report({ share }) },
-      ),
-  );
-  return { configuration, content: plan };
+  const input = { system, dataDirectory, cluster: chosen.connection?.configuration.id };
+  const progress = { title: l10n.t("Reading all of '{0}'", shortened(configuration.name)) };
+  return { configuration, content: await runInWindow(services, restoreGuideCapability, source, input, progress) };
 }
 
 /** Returns an object without a connection if no member answers any more, and undefined if the user closes the question. */
@@ -91,19 +65,6 @@ async function chooseCluster(
   ];
   const placeHolder = l10n.t('Choose the cluster that is to be restored');
   return showQuickPick(items, { title, placeHolder });
-}
-
-async function examine(
-  { connections }: SnapshotServices,
-  { configuration }: Connection,
-  snapshotId: string,
-): Promise<DamagedCluster> {
-  const cluster = await connectedCluster(connections, configuration.id);
-  const snapshot = await connectedSource(connections, snapshotId);
-  return withCancellableProgress(
-    l10n.t("Checking the members of '{0}'", shortened(configuration.name)),
-    (_report, signal) => examineCluster(cluster, snapshot, signal),
-  );
 }
 
 /** Units and distributions use different ones. A member that finds no data there starts an empty cluster. */

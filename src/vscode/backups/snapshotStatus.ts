@@ -1,62 +1,69 @@
 import { stat } from 'node:fs/promises';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type Status, snapshotStatusCapability, statusActions } from '../../capabilities/backups';
+import type { AnswerOf } from '../../capabilities/answer';
+import { snapshotStatusCapability } from '../../capabilities/backups';
 import { fileOverview } from '../../capabilities/health/overview/fileOverview';
+import type { Opened } from '../../capabilities/runCapability';
 import { throwUnless } from '../../core/base/errors';
 import { commands } from '../../manifest/commands';
+import type { PlainButton } from '../../report/buttons';
+import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
+import { connectedSource } from '../shared/connections/connectedSource';
 import type { Connection } from '../shared/connections/connection';
-import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
-import { runTask } from '../shared/panels/runTask';
+import { runInWindow } from '../shared/runInWindow';
 import { isSampleSnapshot } from './sampleCluster';
 import { chooseSnapshot, open } from './snapshotCommands';
 import { type SnapshotServices, snapshotEntry } from './snapshotEntry';
 
-interface FileStatus extends Status {
+interface FileStatus {
+  readonly answer: AnswerOf<typeof snapshotStatusCapability>;
   readonly modifiedAt: number | undefined;
 }
 
 /** Reads a complete snapshot file and shows its Overview. The file is that of a row or of the Explorer, or the one that the user picks. */
-export async function statusReportKind(services: SnapshotServices): Promise<ReportKind<FileStatus>> {
+export async function statusReportKind(
+  services: SnapshotServices,
+): Promise<ReportKind<FileStatus, PlainButton<'incident'>>> {
   const results = await services.clusterStatus();
   return {
     icon: 'archive',
     title: snapshotStatusCapability.title,
     tabTitle: name => l10n.t('Overview: {0}', name),
-    exported: { title: l10n.t('Export the Snapshot Status'), suffix: 'status' },
-    view: ({ connectionId, content }) => {
+    exported: {
+      title: l10n.t('Export the Snapshot Status'),
+      suffix: 'status',
+      formats: ({ answer }) => answer.formats,
+    },
+    view: ({ connectionId, content: { answer, modifiedAt } }) => {
       const configuration = services.connections.find(connectionId)?.configuration;
       const kept = configuration ? results.kept(configuration) : {};
-      const status = snapshotStatusCapability.report(content);
-      const known = { ...content, kept, now: Date.now() };
-      if (isSampleSnapshot(services, content.subject.path)) {
+      const { report, result } = answer;
+      const known = { ...result, modifiedAt, kept, now: Date.now() };
+      if (isSampleSnapshot(services, result.subject.path)) {
         // The time of its file is that of a copy.
-        const verdictActions = [{ id: 'incident', label: l10n.t('See a Recorded Incident'), isPrimary: true }];
+        const brief = { ...report, facts: [result.subject.name], sections: [] };
         return {
-          ...fileOverview(
-            { ...status, facts: [content.subject.name], sections: [] },
-            { ...known, modifiedAt: undefined },
-          ),
-          verdictActions,
+          ...fileOverview(brief, { ...known, modifiedAt: undefined }),
+          verdictActions: [{ id: 'incident', label: l10n.t('See a Recorded Incident'), isPrimary: true }],
         };
       }
-      return content.subject.kine ? status : fileOverview(status, known);
+      return result.subject.kine ? report : fileOverview(report, known);
     },
     run: async target => {
-      const snapshot = await chosen(services, target);
-      if (!snapshot) {
+      const configuration = (await chosen(services, target))?.configuration;
+      if (!configuration) {
         return undefined;
       }
-      const status = await readStatus(services, snapshot);
-      const modifiedAt = (await stat(status.subject.path).catch(() => undefined))?.mtimeMs;
-      return { configuration: snapshot.configuration, content: { ...status, modifiedAt } };
+      const file = await openFile(services, configuration);
+      const title = l10n.t("Reading all of '{0}'", shortened(configuration.name));
+      const answer = await runInWindow(services, snapshotStatusCapability, file, {}, { title });
+      const modifiedAt = (await stat(answer.result.subject.path).catch(() => undefined))?.mtimeMs;
+      return { configuration, content: { answer, modifiedAt } };
     },
-    act: (action, tab) =>
-      action === 'incident'
-        ? vscode.commands.executeCommand(commands.openSample, action)
-        : runTask(action === statusActions.audit ? 'auditEncryption' : action, tab.connectionId, 'file'),
+    act: ({ id }) => vscode.commands.executeCommand(commands.openSample, id),
   };
 }
 
@@ -68,39 +75,15 @@ async function chosen(services: SnapshotServices, target: unknown): Promise<Conn
   return chooseSnapshot(services, target, snapshotStatusCapability.title);
 }
 
-/** Reads a complete snapshot file, with progress. */
-async function readStatus(services: SnapshotServices, snapshot: Connection): Promise<Status> {
-  const { configuration } = snapshot;
-  const isChanged = snapshot.source?.kind === 'snapshot' && snapshot.source.integrity.change !== undefined;
-  const databasePath = await readDatabase(services, snapshot);
-  const opened = services.connections.find(configuration.id)?.source;
-  const source = {
-    configuration,
-    databasePath,
-    isChanged,
-    kine: opened?.kind === 'snapshot' ? opened.file.kine : undefined,
-  };
-  const title = l10n.t("Reading all of '{0}'", shortened(configuration.name));
-  return withCancellableProgress(title, (report, signal) =>
-    snapshotStatusCapability.run(
-      source,
-      {},
-      { signal, progress: share => report({ share, step: l10n.t('Checking…') }) },
-    ),
-  );
-}
-
-/**
- * Returns the path of the database to read. A compressed file is only unpacked when it is opened. A file without a key bucket
- * cannot be opened, but its status can still be read.
- */
-async function readDatabase({ connections }: SnapshotServices, { configuration }: Connection): Promise<string> {
-  const path = configuration.file?.path ?? '';
+/** A file without a key bucket cannot be opened as a source, but its status can still be read. */
+async function openFile(
+  { connections }: SnapshotServices,
+  configuration: ConnectionConfiguration,
+): Promise<Opened<'snapshot'>> {
   try {
-    await connections.connect(configuration.id);
+    return await connectedSource(connections, configuration.id);
   } catch (error) {
     throwUnless(error, 'snapshot.noKeyBucket');
-    return path;
+    return { configuration, databasePath: configuration.file?.path ?? '' };
   }
-  return connections.find(configuration.id)?.source?.file?.path ?? path;
 }

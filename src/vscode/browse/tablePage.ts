@@ -1,39 +1,26 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { AnswerOf } from '../../capabilities/answer';
 import {
-  countObjectsText,
-  describeAges,
-  measureColumns,
+  getCapability,
   type ObjectRow,
   type ObjectTable,
-  type ObjectTables,
-  partialTableText,
-  readObjectTables,
+  objectStates,
+  type TableButton,
 } from '../../capabilities/browse';
-import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
-import { sourceHeader } from '../../capabilities/sourceFacts';
-import { groupBy } from '../../core/base/collections';
+import { keyText } from '../../core/keyspace/keyText';
 import { measureCell } from '../../core/kubernetes/tables/tableLayout';
 import { commands } from '../../manifest/commands';
-import { keyFromInput, quoted, shortenedKey } from '../../report/keyInput';
-import { numberText } from '../../report/messageText';
-import {
-  againAction,
-  type ListColumn,
-  type ListPage,
-  type ListQuery,
-  type ReportState,
-  type ReportView,
-} from '../../report/reportView';
+import { keyFromInput, quoted } from '../../report/keyInput';
+import type { ListPage, ListQuery } from '../../report/reportView';
 import { shownSource } from '../shared/connections/connectedSource';
-import { withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
+import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { isConnectionTarget, isPrefixTarget } from '../shared/targets/keyTarget';
 
 interface ShownTable {
-  readonly directory: Uint8Array;
-  readonly result: ObjectTables;
+  readonly answer: AnswerOf<typeof getCapability>;
   readonly table: ObjectTable;
   /** Set if the tree shows an earlier revision. */
   readonly revision: bigint | undefined;
@@ -41,21 +28,10 @@ interface ShownTable {
   selection?: { readonly query: string; readonly indexes: readonly number[] };
 }
 
-/** In the order in which they are sorted. */
-const states: Readonly<Record<ObjectRow['health'], ReportState>> = {
-  bad: { label: l10n.t('Unhealthy'), tone: 'bad' },
-  unreadable: { label: l10n.t('Not readable'), tone: 'broken' },
-  warning: { label: l10n.t('Warning'), tone: 'warning' },
-  good: { label: l10n.t('Healthy'), tone: 'good' },
-  neutral: { label: '–', tone: 'neutral' },
-};
-
-/** Pixels. */
-const [characterWidth, capitalWidth, cellPadding, maxMinWidth] = [7, 10, 28, 190];
 const collator = new Intl.Collator('en', { numeric: true });
 
 /** Shows the objects of a directory as kubectl does. */
-export function tablePage(services: Services): ReportKind<ShownTable> {
+export function tablePage(services: Services): ReportKind<ShownTable, TableButton> {
   const directories = new Map<string, Uint8Array>();
   return {
     icon: 'table',
@@ -71,65 +47,26 @@ export function tablePage(services: Services): ReportKind<ShownTable> {
         return undefined;
       }
       const source = await shownSource(services.connections, connectionId);
-      const result = await withCancellableProgress(l10n.t('Reading {0}', quoted(directory)), (_report, signal) =>
-        readObjectTables(
-          source,
-          { directories: [directory] },
-          { signal, decrypt: decrypting(services, connectionId, signal) },
-        ),
+      const progress = { title: l10n.t('Reading {0}', quoted(directory)) };
+      const answer = await runInWindow(
+        services,
+        getCapability,
+        source,
+        { key: keyText(directory), isDirectory: true },
+        progress,
       );
+      const [table] = 'tables' in answer.result ? answer.result.tables : [];
       directories.set(connectionId, directory);
-      return {
-        configuration: source.configuration,
-        content: { directory, result, table: result.tables[0] as ObjectTable, revision: source.revision },
-      };
+      return table && { configuration: source.configuration, content: { answer, table, revision: source.revision } };
     },
-    view: ({ content, takenAt }) => ({ ...tableView(content), takenAt }),
+    view: ({ content, takenAt }) => ({ ...content.answer.report, takenAt }),
     rows: listRows,
-    act: (_action, { connectionId, content: { table, revision } }, _change, index = -1) => {
+    act: (_button, { connectionId, content: { table, revision } }, _change, index = -1) => {
       const row = table.rows[index];
       return (
         row && vscode.commands.executeCommand(commands.openKey, { connectionId, key: keyFromInput(row.key), revision })
       );
     },
-  };
-}
-
-function tableView({ directory, result, table }: ShownTable): ReportView {
-  const byHealth = groupBy(table.rows, ({ health }) => health);
-  const problems = (['bad', 'unreadable', 'warning'] as const).filter(health => byHealth.has(health));
-  const counts = problems.map(health => `${states[health].label}: ${numberText(byHealth.get(health)?.length ?? 0)}.`);
-  const linked = table.head.includes('NAME') ? 'NAME' : 'OBJECT';
-  const columns = measureColumns(table).map((length, index): ListColumn => {
-    const label = table.head[index] ?? '';
-    return {
-      id: String(index),
-      label,
-      minWidth: Math.min(maxMinWidth, Math.max(length * characterWidth, label.length * capitalWidth) + cellPadding),
-      weight: length,
-      isLink: label === linked,
-    };
-  });
-  const list = {
-    count: table.rows.length,
-    filterLabel: l10n.t('Filter'),
-    stateLabel: l10n.t('State'),
-    stateWidth: 124,
-    states,
-    columns,
-    openAction: 'open',
-    rowActions: [],
-  };
-  return {
-    ...sourceHeader(result.source),
-    title: l10n.t('Objects'),
-    verdict: {
-      level: problems.length > 0 ? 'warning' : 'information',
-      sentence: countObjectsText(result),
-      detail: [...counts, describeAges(result), result.isPartial && partialTableText()].filter(Boolean).join(' '),
-    },
-    sections: [{ title: shortenedKey(directory), list }],
-    actions: [{ id: againAction, label: l10n.t('Refresh'), isRefresh: true }],
   };
 }
 
@@ -151,7 +88,7 @@ function selectRows(
   { sort, descending, text, state }: Omit<ListQuery, 'from' | 'limit'>,
 ): readonly number[] {
   const words = text.toLowerCase().split(' ');
-  const order = Object.keys(states);
+  const order = Object.keys(objectStates);
   const matching = rows.flatMap(({ cells, health }, index) => {
     const line = cells.join(' ').toLowerCase();
     const cell = cells[Number(sort)] ?? '';

@@ -1,22 +1,23 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { diagnoseCapability, evidenceOf } from '../../capabilities/diagnosis';
+import type { AnswerOf } from '../../capabilities/answer';
+import { type DiagnosisButton, diagnoseCapability } from '../../capabilities/diagnosis';
+import { runCapability } from '../../capabilities/runCapability';
 import { isRecord } from '../../core/base/isRecord';
-import type { Diagnosis } from '../../core/diagnosis/diagnose';
 import { commands } from '../../manifest/commands';
+import { about } from '../../report/buttons';
 import { shortened } from '../../report/messageText';
 import { gatherDiagnostics, sourcesOfConnection } from '../../sources/diagnostics/gatherDiagnostics';
 import { isDataDirectory } from '../../sources/diagnostics/localDiagnostics';
 import { type TemporaryFolder, temporaryFolder } from '../../sources/files/temporaryFolder';
 import { programTools } from '../shared/connections/remotePrompts';
-import { withCancellableProgress } from '../shared/dialogs/dialogs';
-import { defineActionIds } from '../shared/panels/actionIds';
 import type { ReportKind } from '../shared/panels/reportTabs';
+import { withWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { askDiagnostics, type ChosenDiagnostics, diagnosticsOfFiles } from './askDiagnostics';
 
 interface Diagnosed {
-  readonly diagnosis: Diagnosis;
+  readonly answer: AnswerOf<typeof diagnoseCapability>;
   readonly diagnostics: ChosenDiagnostics;
   /** Where each text is on this machine, by its name. Those that were fetched or unpacked are in `copies`. */
   readonly paths: ReadonlyMap<string, string>;
@@ -26,14 +27,7 @@ interface Diagnosed {
 /** The id of the one tab for diagnostic data that belongs to no connection. No connection can have it. */
 const looseId = ':diagnosis';
 
-/** All but `add` are buttons of the report of `diagnoseCapability`. */
-const diagnosisActions = defineActionIds({
-  plain: ['add', 'repair', 'rebuild', 'restore', 'members', 'freeSpace'],
-  indexed: ['line'],
-  separator: ':',
-});
-
-export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
+export function diagnosisPage(services: Services): ReportKind<Diagnosed, DiagnosisButton> {
   /** What each open tab shows. */
   const shown = new Map<string, Diagnosed>();
   const diagnose = async (diagnostics: ChosenDiagnostics) => {
@@ -65,57 +59,29 @@ export function diagnosisPage(services: Services): ReportKind<Diagnosed> {
     title: diagnoseCapability.title,
     icon: 'pulse',
     tabTitle: name => l10n.t('Diagnosis: {0}', name),
-    exported: {
-      title: l10n.t('Export the Report'),
-      suffix: 'diagnosis',
-      formats: diagnoseCapability.formats?.map(format => ({
-        ...format,
-        write: ({ diagnosis }) => format.write(diagnosis),
-      })),
-    },
-    view: ({ content, takenAt }) => {
-      const report = diagnoseCapability.report(content.diagnosis);
-      const add = {
-        id: diagnosisActions.format({ kind: 'add' }),
-        label: l10n.t('Add Logs or Files…'),
-        isPrimary: report.verdict.level === 'warning',
-      };
-      return { ...report, takenAt, actions: [...report.actions, add] };
-    },
+    exported: { title: l10n.t('Export the Report'), suffix: 'diagnosis', formats: ({ answer }) => answer.formats },
+    view: ({ content, takenAt }) => ({ ...content.answer.report, takenAt }),
     run: async (target, selected) => {
       const diagnostics = await collectDiagnostics(target, selected);
       return diagnostics && diagnose(diagnostics);
     },
-    act: async (id, { content, connectionId }, change) => {
-      const action = diagnosisActions.parse(id);
-      if (!action) {
-        return undefined;
-      }
-      const targets = connectionId === looseId ? [] : [{ connectionId }];
-      switch (action.kind) {
-        case 'line':
-          return openLine(content, action.index);
-        case 'add': {
+    act: async (button, { content }, change) => {
+      switch (button.id) {
+        case 'openLine':
+          return openLine(content, button[about]);
+        case 'addFiles': {
           const more = await askDiagnostics(services);
           return more && diagnose(joined(content.diagnostics, more)).then(result => change(result.content));
         }
-        case 'repair':
+        case 'planRepair':
           return vscode.commands.executeCommand(commands.repair, { hosts: content.diagnostics.hosts });
-        case 'rebuild': {
+        case 'planRebuild': {
           const paths = content.diagnostics.paths ?? [];
           const areDirectories = await Promise.all(paths.map(isDataDirectory));
           return vscode.commands.executeCommand(commands.rebuildSnapshot, {
             paths: paths.filter((_, at) => areDirectories[at]),
           });
         }
-        case 'restore':
-          return vscode.commands.executeCommand(commands.planRestore);
-        case 'members':
-          return vscode.commands.executeCommand(commands.showDashboard, ...targets);
-        case 'freeSpace':
-          return vscode.commands.executeCommand(commands.freeSpace, ...targets);
-        default:
-          return action satisfies never;
       }
     },
     closed: ({ connectionId, content }) => {
@@ -142,31 +108,30 @@ function joined(first: ChosenDiagnostics, second: ChosenDiagnostics): ChosenDiag
   };
 }
 
-async function read({ log }: Services, diagnostics: ChosenDiagnostics): Promise<Diagnosed> {
+async function read(services: Services, diagnostics: ChosenDiagnostics): Promise<Diagnosed> {
+  const { log } = services;
   const copies = await temporaryFolder();
   const opens = { folder: copies.path, paths: new Map<string, string>() };
   try {
-    const diagnosis = await withCancellableProgress(
-      l10n.t("Diagnosing '{0}'", shortened(diagnostics.name)),
-      (_report, signal) =>
-        diagnoseCapability.run(
-          gatherDiagnostics(diagnostics, { signal, opens, programs: programTools(log) }),
-          {},
-          { signal },
-        ),
-    );
+    const answer = await withWindowHost(services, l10n.t("Diagnosing '{0}'", shortened(diagnostics.name)), host => {
+      const files = gatherDiagnostics(diagnostics, { signal: host.signal, opens, programs: programTools(log) });
+      return runCapability(diagnoseCapability, files, {}, host);
+    });
+    const diagnosis = answer.result;
     log.info(
       `Diagnosed ${diagnosis.cluster.files.length} files: ${diagnosis.causes.map(({ id }) => id).join(', ') || 'no cause'}`,
     );
-    return { diagnosis, diagnostics, paths: opens.paths, copies };
+    return { answer, diagnostics, paths: opens.paths, copies };
   } catch (error) {
     await copies.remove();
     throw error;
   }
 }
 
-async function openLine({ diagnosis, paths }: Diagnosed, index: number): Promise<void> {
-  const { file = '', line = 1 } = evidenceOf(diagnosis)[index] ?? {};
+async function openLine(
+  { paths }: Diagnosed,
+  { file, line }: { readonly file: string; readonly line: number },
+): Promise<void> {
   const path = paths.get(file);
   const selection = new vscode.Range(line - 1, 0, line, 0);
   // Unlike `showTextDocument`, this also opens files above 50 MB. `default` keeps other extensions from opening hostile text.

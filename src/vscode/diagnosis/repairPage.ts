@@ -2,7 +2,9 @@ import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ChangeOutcome } from '../../capabilities/clusterChange';
 import { type RepairChange, type RepairProgress, repairCapability } from '../../capabilities/diagnosis';
+import { runCapability } from '../../capabilities/runCapability';
 import { list, optional, record, text } from '../../core/base/shape';
+import type { Button } from '../../report/buttons';
 import { shortened } from '../../report/messageText';
 import { againAction, exportAction, type ReportView } from '../../report/reportView';
 import { goodIfSeen } from '../../report/verdict';
@@ -11,6 +13,7 @@ import { programTools } from '../shared/connections/remotePrompts';
 import { confirmByTyping, confirmDanger } from '../shared/dialogs/confirmation';
 import { showInputBox, showWarningMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
+import { createWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { askForHosts } from './askDiagnostics';
 
@@ -36,7 +39,7 @@ const targetShape = record({
 const { title } = repairCapability;
 
 /** Shows the plan of a repair, and carries it out. The target can have the `hosts`, and the backup to restore as `from`. */
-export function repairPage(services: Services): ReportKind<ShownRepair> {
+export function repairPage(services: Services): ReportKind<ShownRepair, Button> {
   let shown: ShownRepair | undefined;
   let isOpen = false;
   const plan = async (request: Request) => {
@@ -68,7 +71,7 @@ export function repairPage(services: Services): ReportKind<ShownRepair> {
         content && { configuration: { id: tabId, name: content.request.hosts.join(', '), endpoints: [] }, content }
       );
     },
-    act: async (action, { content }, change) => {
+    act: async ({ id: action }, { content }, change) => {
       if (action === 'stop') {
         content.stop?.abort();
       } else if (action !== 'run') {
@@ -91,7 +94,8 @@ export function repairPage(services: Services): ReportKind<ShownRepair> {
   };
 }
 
-async function makePlan({ log, connections }: Services, request: Request): Promise<ShownRepair> {
+async function makePlan(services: Services, request: Request): Promise<ShownRepair> {
+  const { log, connections } = services;
   const { hosts, ...input } = request;
   const nodes = await openNodes({
     hosts,
@@ -101,7 +105,8 @@ async function makePlan({ log, connections }: Services, request: Request): Promi
   try {
     const change = await withCancellableProgress(
       l10n.t("Diagnosing '{0}'", shortened(hosts.join(', '))),
-      (_report, signal) => repairCapability.run(nodes, input, { signal }),
+      (_report, signal) =>
+        runCapability(repairCapability, nodes, input, createWindowHost(services, signal)).then(({ result }) => result),
     );
     return { request, change, nodes };
   } catch (error) {
@@ -162,7 +167,7 @@ async function carryOut(shown: ShownRepair, update: () => void): Promise<ChangeO
   }
 }
 
-function withActions({ change, stop, progress, outcome }: ShownRepair): ReportView {
+function withActions({ change, stop, progress, outcome }: ShownRepair): ReportView<Button> {
   const view = change.view(progress);
   const again = { id: againAction, label: l10n.t('Check Again') };
   if (stop) {

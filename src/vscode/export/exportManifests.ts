@@ -100,7 +100,11 @@ async function save(
   }
   const connection = services.connections.find(target.connectionId);
   const ranges = [isPrefixTarget(target) ? prefixRange(target.prefix) : prefixRange(emptyBytes)];
-  const gaps = connection?.source ? new Completeness(connection.source, ranges).sentences : [];
+  const completeness = new Completeness(ranges);
+  if (connection?.source) {
+    completeness.uses(connection.source);
+  }
+  const gaps = completeness.sentences;
   const header = headerOf(list, {
     connection: connection?.configuration.name ?? target.connectionId,
     revision: connection?.browsedRevision,

@@ -74,8 +74,10 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
     const { reader, prefixes } = readerOfRows(shown.reader, rows);
     let omitted = 0;
     const ranges = rows.map(each => ('key' in each ? { key: each.key } : prefixRange(each.prefix)));
+    const completeness = new Completeness(ranges);
+    completeness.uses(shown);
     const gapsOf = (progress: InspectionProgress) => [
-      ...new Completeness(shown, ranges).sentences,
+      ...completeness.sentences,
       ...unexportedSentences(progress, omitted),
     ];
     const last = await withCancellableProgress(l10n.t('Exporting keys'), async (report, signal) => {

@@ -1,12 +1,11 @@
-import type { RunContext } from '../../capabilities/capability';
-import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { type HealthOutcome, healthCapability, storesKubernetes } from '../../capabilities/health';
+import { runCapability } from '../../capabilities/runCapability';
 import type { ClusterSource } from '../../capabilities/source';
 import { isOutage } from '../../core/base/errors';
 import type { HealthReport } from '../../core/health/healthReport';
 import type { ThresholdChanges } from '../../core/health/thresholds';
 import { connectedServer } from '../shared/connections/connectedSource';
-import type { Services } from '../shared/services';
+import { createWindowHost, type HostServices } from '../shared/runInWindow';
 
 export interface ExamineOptions {
   readonly changes: ThresholdChanges;
@@ -27,10 +26,11 @@ export interface ExamineOptions {
  *   `store.notLive` for a snapshot.
  */
 export async function examine(
-  { atRest, connections }: Pick<Services, 'connections'> & Pick<RunContext, 'atRest'>,
+  services: HostServices,
   connectionId: string,
   { changes, signal, isLight = false, keepsKeys, previous, earlier }: ExamineOptions,
 ): Promise<HealthOutcome> {
+  const { connections } = services;
   const storedKubernetes = previous && storesKubernetes(previous);
   const known = storedKubernetes === undefined ? {} : { storedKubernetes };
   let source: ClusterSource;
@@ -43,22 +43,8 @@ export async function examine(
     }
     return { kind: 'unreached', configuration: connection.configuration, error, takenAt: Date.now(), ...known };
   }
-  return {
-    ...(await healthCapability.run(
-      source,
-      {
-        thresholds: changes,
-        isLight,
-        earlier,
-        keysFrom: keepsKeys && earlier && previous?.kind === 'examined' ? previous.facts : undefined,
-      },
-      { signal, atRest, openBackups, decrypt: atRest && decrypting({ atRest }, connectionId, signal) },
-    )),
-    ...known,
-  };
-}
-
-/** Most checks run in the background, where a question of ssh would come as a surprise. */
-async function openBackups() {
-  return (await import('../../sources/backups')).openBackupAccess({ isUnattended: true });
+  const keysFrom = keepsKeys && earlier && previous?.kind === 'examined' ? previous.facts : undefined;
+  const input = { thresholds: changes, isLight, earlier, keysFrom };
+  const { result } = await runCapability(healthCapability, source, input, createWindowHost(services, signal));
+  return { ...result, ...known };
 }

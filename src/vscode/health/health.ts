@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { listFormats } from '../../capabilities/answer';
 import {
   type ClusterKnowledge,
   checkViews,
@@ -22,7 +23,7 @@ import type { ClusterStatus } from '../shared/connections/clusterStatus';
 import { type Connection, isLive } from '../shared/connections/connection';
 import { Poller } from '../shared/connections/poller';
 import { setStatusBarMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
-import { saveResult } from '../shared/dialogs/saveReport';
+import { saveReport } from '../shared/dialogs/saveReport';
 import type { Services } from '../shared/services';
 import { healthThresholds } from '../shared/settings';
 import { examine } from './examine';
@@ -144,7 +145,9 @@ export class Health extends DisposableOwner {
   async export(connectionId: string): Promise<void> {
     const outcome = await this.lastOrNew(connectionId);
     const title = l10n.t('Export the Health Report');
-    await saveResult({ title, name: `etcd-health-${outcome.configuration.name}` }, healthCapability, outcome);
+    const question = { title, name: `etcd-health-${outcome.configuration.name}` };
+    // A cluster that could not be reached has an outcome, but no answer of a run.
+    await saveReport(question, () => healthCapability.report(outcome), listFormats(healthCapability, outcome));
   }
 
   /**

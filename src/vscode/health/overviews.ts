@@ -1,9 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterKnowledge, healthPage, isHealthOvertaken, overviewView } from '../../capabilities/health';
+import {
+  type ClusterKnowledge,
+  healthPage,
+  isHealthOvertaken,
+  type OverviewButton,
+  overviewView,
+} from '../../capabilities/health';
 import { type Disposable, DisposableOwner } from '../../core/base/disposable';
 import { isRecord } from '../../core/base/isRecord';
 import { commands } from '../../manifest/commands';
+import { about } from '../../report/buttons';
 import { isCluster, sourceKind } from '../../report/connectionConfiguration';
 import { failureSentence } from '../../report/errors/errorSentences';
 import type { ReportView } from '../../report/reportView';
@@ -14,7 +21,6 @@ import { FollowedConnections } from '../shared/connections/followedConnections';
 import { resumeConnection } from '../shared/connections/resumeConnection';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
 import { type ReportKind, type ReportTab, ReportTabs } from '../shared/panels/reportTabs';
-import { runTask } from '../shared/panels/runTask';
 import type { Services } from '../shared/services';
 import type { RecentWrites } from '../shared/writes/recentWrites';
 import { pickCluster } from './allClusters';
@@ -23,13 +29,12 @@ import { LiveMembers } from './liveMembers';
 
 /** The number of the user's changes that are listed. */
 const maxChanges = 5;
-const undoPrefix = 'undo:';
 
 /** The Overview tabs of clusters. A tab stores no content: it shows what is currently known about its cluster. */
 export class Overviews extends DisposableOwner {
-  readonly tabs: ReportTabs<undefined>;
+  readonly tabs: ReportTabs<undefined, OverviewButton>;
   /** The answers to Run Health Check. They share the tab of the Overview. */
-  readonly healthTabs: ReportTabs<undefined>;
+  readonly healthTabs: ReportTabs<undefined, OverviewButton>;
   private readonly live: LiveMembers;
   readonly health: Health;
 
@@ -42,7 +47,7 @@ export class Overviews extends DisposableOwner {
     const { connections } = services;
     const own = <T extends Disposable>(item: T) => this.disposables.add(item);
     this.health = own(new Health(services, status));
-    const both: Pick<ReportKind<undefined>, 'restore' | 'act' | 'closesWithConnection'> = {
+    const both: Pick<ReportKind<undefined, OverviewButton>, 'restore' | 'act' | 'closesWithConnection'> = {
       restore: connectionId => {
         // A failure is not reported here, because the page shows it.
         resumeConnection(connections, connectionId).catch(() => undefined);
@@ -52,7 +57,7 @@ export class Overviews extends DisposableOwner {
       closesWithConnection: true,
     };
     this.tabs = own(
-      new ReportTabs<undefined>(services, 'health', {
+      new ReportTabs<undefined, OverviewButton>(services, 'health', {
         ...both,
         icon: 'home',
         tabTitle: name => l10n.t('Overview: {0}', name),
@@ -61,7 +66,7 @@ export class Overviews extends DisposableOwner {
       }),
     );
     this.healthTabs = own(
-      new ReportTabs<undefined>(services, 'healthCheck', {
+      new ReportTabs<undefined, OverviewButton>(services, 'healthCheck', {
         ...both,
         icon: 'home',
         tabTitle: name => l10n.t('Health: {0}', name),
@@ -112,7 +117,7 @@ export class Overviews extends DisposableOwner {
   }
 
   /** Runs a full health check, and shows its result. Returns what it shows. */
-  async check(target: unknown): Promise<ReportView | undefined> {
+  async check(target: unknown): Promise<ReportView<OverviewButton> | undefined> {
     const question = { title: l10n.t('Run Health Check'), applies: isCluster };
     const configuration = (await chooseConnection(this.services, target, question))?.configuration;
     if (!configuration) {
@@ -122,7 +127,7 @@ export class Overviews extends DisposableOwner {
     return this.healthView(this.healthTabs.show(configuration, undefined));
   }
 
-  private healthView(tab: ReportTab<undefined>): ReportView {
+  private healthView(tab: ReportTab<undefined>): ReportView<OverviewButton> {
     const known = this.knowledgeOf(tab);
     // Without a result, as after a reload, the headline of the Overview says why.
     return known.health ? healthPage(known.health, known) : { ...overviewView(known), sections: [] };
@@ -164,7 +169,7 @@ export class Overviews extends DisposableOwner {
         sentence: sentencesOf(write.sentence)[0] ?? '',
         at,
         firstKey: write.applied?.[1] && write.applied[0]?.change.key,
-        undo: undoPrefix + id,
+        id,
       })),
       thresholds: this.health.thresholds(),
       wording: { connections },
@@ -178,21 +183,19 @@ export class Overviews extends DisposableOwner {
     return all.filter(({ write }) => write.generation === connection?.generation).slice(0, maxChanges);
   }
 
-  private act(action: string, tab: ReportTab<undefined>): unknown {
-    const { connectionId } = tab;
+  private act(button: OverviewButton, { connectionId }: ReportTab<undefined>): unknown {
     const connection = this.services.connections.find(connectionId);
-    if (action.startsWith(undoPrefix)) {
-      const change = this.changesOf(connection).find(({ id }) => action === undoPrefix + id);
-      return change && vscode.commands.executeCommand(commands.undoLastChange, change.write);
+    switch (button.id) {
+      case 'undo': {
+        const change = this.changesOf(connection).find(({ id }) => id === button[about]);
+        return change && vscode.commands.executeCommand(commands.undoLastChange, change.write);
+      }
+      case 'showHealth':
+        return connection && this.healthTabs.show(connection.configuration, undefined);
+      case 'exportHealthReport':
+        return this.health.export(connectionId);
+      case 'copyHealthSummary':
+        return this.health.copySummary(connectionId);
     }
-    if (action === 'showHealth') {
-      return connection && this.healthTabs.show(connection.configuration, undefined);
-    }
-    if (action === 'exportHealthReport') {
-      return this.health.export(connectionId);
-    }
-    return action === 'copyHealthSummary'
-      ? this.health.copySummary(connectionId)
-      : runTask(action, connectionId, isKine(connection) ? 'kine' : 'etcd');
   }
 }

@@ -1,13 +1,7 @@
 import { basename, join } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import {
-  type Check,
-  checked,
-  checkMembers,
-  etcdUpgradeActions,
-  etcdUpgradeCapability,
-} from '../../capabilities/maintenance';
+import { etcdUpgradeCapability } from '../../capabilities/maintenance';
 import { readRegularFile, withPurpose } from '../../core/base/regularFile';
 import type { ClusterFacts } from '../../core/health/healthFacts';
 import { collectMembers } from '../../core/health/members/collectMembers';
@@ -17,43 +11,38 @@ import {
   upgradeTargets,
 } from '../../core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { type MemberRecords, readMemberRecords } from '../../core/operations/etcdUpgrade/memberRecords';
-import { commandOfAction } from '../../manifest/commands';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { shortened } from '../../report/messageText';
 import { temporaryFolder } from '../../sources/files/temporaryFolder';
 import { liveStore } from '../shared/connections/connectedSource';
 import { showInformationMessage, showQuickPick, withCancellableProgress } from '../shared/dialogs/dialogs';
-import { capabilityReport } from '../shared/panels/capabilityReport';
-import type { ReportKind } from '../shared/panels/reportTabs';
+import { capabilityPage } from '../shared/panels/capabilityPage';
 import type { Services } from '../shared/services';
 
 /** Bytes. A manifest has a few thousand. */
 const maxFile = 1024 * 1024;
 
 /** Asks for a release of etcd, and shows what would go wrong if the members changed to it. */
-export function etcdUpgradePage(services: Services): ReportKind<Check> {
-  return capabilityReport(services, etcdUpgradeCapability, {
+export function etcdUpgradePage(services: Services) {
+  return capabilityPage(services, etcdUpgradeCapability, {
     icon: 'versions',
     tabTitle: name => l10n.t('etcd Upgrade: {0}', name),
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'etcd-upgrade' },
     savedAs: 'etcdUpgrade',
-    inspect: async ({ configuration, reader }) => {
+    progressTitle: name => l10n.t("Checking the members of '{0}'", name),
+    ask: async ({ configuration }) => {
       const facts = await readMembers(services, configuration);
-      const to = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);
-      return to === undefined ? undefined : checkMembers(reader, { configuration, facts, to });
+      const release = await chooseTarget(`${etcdUpgradeCapability.title}: ${shortened(configuration.name)}`, facts);
+      return release === undefined ? undefined : { release };
     },
-    act: async (action, { content }, change) => {
-      const { facts, report, configuration, configurations, records } = content;
-      const known = { configuration, facts, to: report.to, configurations, records };
-      if (action === etcdUpgradeActions.flags) {
-        const files = await chosenFiles();
-        if (files.length > 0) {
-          change(checked({ ...known, configurations: [...configurations, ...files] }));
-        }
-      } else if (action === etcdUpgradeActions.records) {
-        change(checked({ ...known, records: await readRecords(services, configuration) }));
-      } else {
-        await vscode.commands.executeCommand(commandOfAction(action), { connectionId: configuration.id });
+    act: async (button, { input, result, rerun }) => {
+      if (button.id === 'checkDatabases') {
+        await rerun({ records: await readRecords(services, result.configuration) });
+        return;
+      }
+      const files = await chosenFiles();
+      if (files.length > 0) {
+        await rerun({ files: [...(input.files ?? []), ...files] });
       }
     },
   });

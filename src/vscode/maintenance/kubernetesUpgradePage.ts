@@ -1,34 +1,28 @@
 import * as l10n from '@vscode/l10n';
-import { kubernetesUpgradeCapability, nodeRelease, objectsOf, type UpgradeCheck } from '../../capabilities/maintenance';
+import { kubernetesUpgradeCapability, nodeRelease } from '../../capabilities/maintenance';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { knownReleases, minorRelease } from '../../core/inspection/versions/releases';
 import { shortened } from '../../report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
-import { capabilityReport, runWithProgress } from '../shared/panels/capabilityReport';
-import type { ReportKind } from '../shared/panels/reportTabs';
+import { capabilityPage } from '../shared/panels/capabilityPage';
 import type { Services } from '../shared/services';
 import { pickObject } from './pickObject';
 
 /** Asks for a release of Kubernetes, and shows which stored objects it cannot read. */
-export function kubernetesUpgradePage(services: Services): ReportKind<UpgradeCheck> {
-  return capabilityReport(services, kubernetesUpgradeCapability, {
+export function kubernetesUpgradePage(services: Services) {
+  return capabilityPage(services, kubernetesUpgradeCapability, {
     icon: 'versions',
     tabTitle: name => l10n.t('Kubernetes Upgrade: {0}', name),
     exported: { title: l10n.t('Export the Upgrade Check'), suffix: 'kubernetes-upgrade' },
     savedAs: 'kubernetesUpgrade',
-    inspect: async source => {
-      const { reader } = source;
-      const name = shortened(source.configuration.name);
+    progressTitle: name => l10n.t("Reading the API versions of all objects in '{0}'", name),
+    ask: async ({ reader, configuration }) => {
       const current = await nodeRelease(reader, (await findRegistries(reader)).found);
-      const release = await chooseRelease(`${kubernetesUpgradeCapability.title}: ${name}`, current);
-      const title = l10n.t("Reading the API versions of all objects in '{0}'", name);
-      return release === undefined
-        ? undefined
-        : runWithProgress(services, kubernetesUpgradeCapability, source, { input: { release }, title });
+      const title = `${kubernetesUpgradeCapability.title}: ${shortened(configuration.name)}`;
+      const release = await chooseRelease(title, current);
+      return release === undefined ? undefined : { release };
     },
-    act: async (action, { connectionId, content }) => {
-      await pickObject(connectionId, objectsOf(content.stored)[Number(action)]);
-    },
+    act: (button, { connectionId }) => pickObject(connectionId, button),
   });
 }
 

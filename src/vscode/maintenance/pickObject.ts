@@ -1,21 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type CommandId, commands } from '../../manifest/commands';
-import type { FoundObjects } from '../../report/foundObjects';
+import { commands } from '../../manifest/commands';
+import { about } from '../../report/buttons';
+import type { ObjectsButton } from '../../report/foundObjects';
 import { shownKey } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
 import { showQuickPick } from '../shared/dialogs/dialogs';
 
-/** Lets the user choose one of the objects of a finding, and opens it or runs a different command about it. */
-export async function pickObject(
-  connectionId: string,
-  found: FoundObjects | undefined,
-  command: CommandId = commands.openKey,
-): Promise<void> {
-  if (!found) {
-    return;
-  }
-  const { resource, count, keys } = found;
+/** Lets the user choose one of the objects of a finding, and opens it or its history. */
+export async function pickObject(connectionId: string, button: ObjectsButton): Promise<void> {
+  const { resource, count, keys } = button[about];
+  const command = button.id === 'showObjects' ? commands.openKey : commands.showHistory;
   const placeHolder =
     count > keys.length
       ? l10n.t('Choose one of the first {0} of {1} objects', numberText(keys.length), numberText(count))

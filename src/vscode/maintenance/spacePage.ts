@@ -1,24 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
 import * as vscode from 'vscode';
-import {
-  type EarlierAnalysis,
-  findSpaceTarget,
-  minInterval,
-  parseSpaceAction,
-  type SpaceAnalysis,
-  spaceCapability,
-} from '../../capabilities/maintenance';
-import type { Source } from '../../capabilities/source';
+import { type EarlierAnalysis, minInterval, type SpaceAnalysis, spaceCapability } from '../../capabilities/maintenance';
 import type { Area } from '../../core/inspection/space/spaceTree';
 import { type CommandId, commands } from '../../manifest/commands';
+import { about } from '../../report/buttons';
 import { shownKey } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { isLive, isReadOnly } from '../shared/connections/connection';
 import { pickConnection } from '../shared/dialogs/chooseConnection';
 import { showQuickPick } from '../shared/dialogs/dialogs';
-import { capabilityReport, inspectedKeyspace, runWithProgress } from '../shared/panels/capabilityReport';
-import type { ReportKind } from '../shared/panels/reportTabs';
+import { capabilityPage, inspectedKeyspace } from '../shared/panels/capabilityPage';
+import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 
@@ -26,48 +19,37 @@ import { delimiterOf } from '../shared/settings';
 const maxKept = 20;
 
 /** Reads all keys of a cluster or file, and shows what takes the space. */
-export function spacePage(services: Services): ReportKind<SpaceAnalysis> {
+export function spacePage(services: Services) {
   /** By connection, also after its tab was closed. */
   const last = new LRUCache<string, EarlierAnalysis>({ max: maxKept });
-  return capabilityReport(services, spaceCapability, {
+  return capabilityPage(services, spaceCapability, {
     icon: 'pie-chart',
     tabTitle: name => l10n.t('Space: {0}', name),
+    progressTitle,
     exported: { title: l10n.t('Export the Analysis'), suffix: 'space' },
-    inspect: async source => {
-      const { id } = source.configuration;
-      const analysis = await measure(services, source);
-      const before = last.get(id);
+    ask: ({ configuration }) => ({ delimiter: delimiterOf(configuration) }),
+    complete: (analysis, connectionId) => {
+      const before = last.get(connectionId);
       if (!before || analysis.takenAt - before.takenAt >= minInterval) {
-        last.set(id, earlierOf(analysis));
+        last.set(connectionId, earlierOf(analysis));
       }
-      return { ...analysis, ...(before && { before }) };
+      return before ? { ...analysis, before } : analysis;
     },
-    act: async (id, { connectionId, content }, change) => {
-      const action = parseSpaceAction(id);
-      if (action?.kind === 'freeSpace') {
-        await vscode.commands.executeCommand(commands.freeSpace, { connectionId });
-      } else if (action?.kind === 'compare') {
-        const before = await chooseEarlier(services, connectionId);
-        if (before) {
-          change({ ...content, before });
-        }
-      } else {
-        const target = action && findSpaceTarget(content.report, action);
-        if (target) {
-          await offerActions(services, connectionId, target);
-        }
+    act: async (button, { connectionId, result, show }) => {
+      if (button.id === 'actOnKeys') {
+        await offerActions(services, connectionId, button[about]);
+        return;
+      }
+      const before = await chooseEarlier(services, connectionId);
+      if (before) {
+        show({ ...result, before });
       }
     },
   });
 }
 
-function measure(services: Services, source: Source): Promise<SpaceAnalysis> {
-  const { configuration } = source;
-  const title = l10n.t("Reading all keys of '{0}'", shortened(configuration.name));
-  return runWithProgress(services, spaceCapability, source, {
-    input: { delimiter: delimiterOf(configuration) },
-    title,
-  });
+function progressTitle(name: string): string {
+  return l10n.t("Reading all keys of '{0}'", name);
 }
 
 /** Analyzes a different connection that the user chooses, such as the backup of last Monday. */
@@ -81,7 +63,12 @@ async function chooseEarlier(services: Services, connectionId: string): Promise<
     return undefined;
   }
   const { id, name } = other.configuration;
-  const { database: _, ...keys } = earlierOf(await measure(services, await inspectedKeyspace(services, other)));
+  const source = await inspectedKeyspace(services, id);
+  const input = { delimiter: delimiterOf(other.configuration) };
+  const { result } = await runInWindow(services, spaceCapability, source, input, {
+    title: progressTitle(shortened(name)),
+  });
+  const { database: _, ...keys } = earlierOf(result);
   return { ...keys, source: name || id };
 }
 

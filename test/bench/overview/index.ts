@@ -5,6 +5,7 @@
  *
  *   npm run bench -- overview [turns] [milliseconds that each call is delayed]
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { healthCapability } from '../../../src/capabilities/health/checks/healthCapability';
 import { overviewView } from '../../../src/capabilities/health/overview/overviewView';
@@ -13,6 +14,7 @@ import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { startEtcd } from '../../support/etcd';
 import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
+import { runToResult } from '../../support/runInTest';
 
 export async function run(args: readonly string[]): Promise<void> {
   const [turns = 9, delay = 0] = args.map(Number);
@@ -54,7 +56,8 @@ async function once(original: EtcdStore, endpoints: readonly string[], delay: nu
         firstFigures = performance.now() - started;
       },
     }),
-    healthCapability.run(
+    runToResult(
+      healthCapability,
       clusterSource(configuration, store),
       { isLight: true },
       { signal: new AbortController().signal },

@@ -8,6 +8,7 @@ import type { EtcdStore } from '../../../src/core/etcd';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
+import { runToResult } from '../../support/runInTest';
 
 const newPassword = 'correct-horse';
 const root = { username: 'root', password: 'of-root' };
@@ -20,7 +21,7 @@ async function run(store: EtcdStore, name: CapabilityName, input: object = {}) {
   const capability = await capabilities[name]();
   assert.ok(capability.input(input));
   const source = clusterSource({ id: 'lab', name: 'lab', endpoints: store.endpoints }, store);
-  const result = await capability.run(source, input, { askNewPassword: async () => newPassword });
+  const result = await runToResult(capability, source, input, { askNewPassword: async () => newPassword });
   const text = textOfReport(capability.report(result)).replaceAll(/\s+/g, ' ');
   return { ...(result as ClusterChange), text };
 }

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { type Capability, neededSource } from '../../../src/capabilities/capability';
+import type { AnyCapability } from '../../../src/capabilities/capability';
 import type { Source } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
@@ -18,6 +18,7 @@ import { openClusterSource } from '../../../src/sources/openCluster';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { startEtcd } from '../../support/etcd';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { runToAnswer } from '../../support/runInTest';
 import { troubleSample } from '../../support/troubleCases';
 
 // The bundle, which has nothing but Node's own modules outside.
@@ -137,17 +138,18 @@ describe('the capabilities, without VS Code', () => {
 
   for (const name of capabilityNames.filter(each => each in cases)) {
     const [input, expected] = cases[name] ?? assert.fail(name);
-    const run = (capability: Capability, kind = '', signal?: AbortSignal) =>
+    const run = (capability: AnyCapability, kind = '', signal?: AbortSignal) =>
       capability.needs === 'survivingFiles'
         ? withSurvivingFiles(
             [sources[kind]?.configuration.file?.path ?? ''],
             new AbortController().signal,
-            survivingFiles => capability.run(survivingFiles, input, { signal }),
+            survivingFiles => runToAnswer(capability, survivingFiles, input, { signal }),
           )
-        : capability.run(
+        : runToAnswer(
+            capability,
             kind === 'diagnostics'
               ? gatherDiagnostics({ paths: [troubleSample] }, { signal: signal ?? new AbortController().signal })
-              : neededSource(capability.needs, sources[kind] ?? assert.fail(kind)),
+              : (sources[kind] ?? assert.fail(kind)),
             input,
             { signal },
           );
@@ -156,10 +158,10 @@ describe('the capabilities, without VS Code', () => {
       const capability = await capabilities[name]();
       assert.deepEqual([capability.input(input), capability.input('text')], [true, false]);
       for (const kind of kindsOf[capability.needs]) {
-        const result = await run(capability, kind);
-        const report = markdownOfReport(capability.report(result));
+        const answer = await run(capability, kind);
+        const report = markdownOfReport(answer.report);
         assert.match(report.replaceAll('\\', ''), expected, kind);
-        for (const text of [report, ...(capability.formats ?? []).map(format => format.write(result))]) {
+        for (const text of [report, ...answer.formats.map(format => format.write())]) {
           assert.ok(text.length > 0 && !text.includes(password));
         }
       }

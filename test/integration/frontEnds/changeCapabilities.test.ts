@@ -3,10 +3,10 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CapabilityName, capabilities } from '../../../src/capabilities';
-import type { RunContext } from '../../../src/capabilities/capability';
 import { type ClusterChange, changeReport } from '../../../src/capabilities/clusterChange';
 import { openAtRest } from '../../../src/capabilities/encryption/atRest/openAtRest';
 import { knownRegistries } from '../../../src/capabilities/knownRegistries';
+import type { Host } from '../../../src/capabilities/runCapability';
 import { clusterSource } from '../../../src/capabilities/source';
 import { bytesFromText as bytes, emptyBytes } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
@@ -20,6 +20,7 @@ import type { ConnectionConfiguration } from '../../../src/report/connectionConf
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
 import { withEtcd } from '../../support/etcd/withEtcd';
+import { runToResult } from '../../support/runInTest';
 import { sourceOver } from '../../support/sources';
 
 describe('the capabilities that change keys, without VS Code', () => {
@@ -58,13 +59,18 @@ describe('the capabilities that change keys, without VS Code', () => {
   async function plan(
     name: CapabilityName,
     input: object,
-    context: RunContext = {},
+    context: Partial<Host> = {},
     settings: Partial<ConnectionConfiguration> = {},
   ) {
     const capability = await capabilities[name]();
     assert.ok(capability.input(input));
     const before = await revision();
-    const change = await capability.run(clusterSource({ ...configuration, ...settings }, store), input, context);
+    const change = await runToResult(
+      capability,
+      clusterSource({ ...configuration, ...settings }, store),
+      input,
+      context,
+    );
     assert.equal(await revision(), before, 'Planning writes nothing.');
     return change as ClusterChange;
   }
@@ -180,13 +186,16 @@ describe('the capabilities that change keys, without VS Code', () => {
       value: JSON.stringify({ ...object('Secret', name, 'shop'), data: { password } }),
     });
     const { key, value } = secret('db', 'AAAA');
-    assert.match(await refusal('put', { key, value }, { atRest }), /No stored object uses this key/);
+    assert.match(
+      await refusal('put', { key, value }, { openAtRest: async () => atRest }),
+      /No stored object uses this key/,
+    );
     await store.put(bytes(key), (await atRest.seal({ connectionId: 'lab', key: bytes(key) }, bytes(value))).value);
     await assert.rejects(plan('put', secret('db', 'BBBB')), error => hasCode(error, 'encryption.keyMissing'));
     assert.match(await refusal('put', secret('new', 'BBBB')), /would be plaintext/);
     for (const input of [secret('db', 'BBBB'), secret('new', 'BBBB')]) {
-      assert.doesNotMatch(said(await plan('put', input, { atRest })), /BBBB/);
-      await change('put', input, { atRest });
+      assert.doesNotMatch(said(await plan('put', input, { openAtRest: async () => atRest })), /BBBB/);
+      await change('put', input, { openAtRest: async () => atRest });
       assert.match((await text(input.key)) ?? '', /^k8s:enc:secretbox:v1:one:/);
     }
     // The same for an API server with its own prefix, which only this store knows.
@@ -195,7 +204,7 @@ describe('the capabilities that change keys, without VS Code', () => {
     await knownRegistries(clusterSource(configuration, store).reader);
     const first = { connectionId: 'lab', key: bytes(east('db').key) };
     await store.put(first.key, (await atRest.seal(first, bytes(value))).value);
-    await change('put', east('new'), { atRest });
+    await change('put', east('new'), { openAtRest: async () => atRest });
     assert.match((await text(east('new').key)) ?? '', /^k8s:enc:secretbox:v1:one:/);
     atRest.dispose();
   });

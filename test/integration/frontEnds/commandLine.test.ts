@@ -10,7 +10,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseXml } from '@rgrove/parse-xml';
 import { parse, parseAllDocuments } from 'yaml';
 import { type CapabilityName, capabilities } from '../../../src/capabilities';
-import { neededSource } from '../../../src/capabilities/capability';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { countKeys } from '../../../src/core/keyspace/countKeys';
@@ -28,6 +27,7 @@ import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { putStoredKeys, truthFiles } from '../../support/kubernetesA';
 import { putTogether } from '../../support/putTogether';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { runToAnswer } from '../../support/runInTest';
 
 const incident = (name: string) => join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`);
 const sample = join(repositoryRoot, 'test/fixtures/kubernetes-a/snapshot.db.gz');
@@ -224,9 +224,9 @@ describe('the command line', function () {
     ];
     for (const [name, input, ...args] of cases) {
       const capability = await capabilities[name]();
-      const result = await capability.run(neededSource(capability.needs, opened), input, {});
+      const answer = await runToAnswer(capability, opened, input);
       const { stdout } = await run([name, ...args, '--wal', path, '-o', 'json']);
-      assert.equal(stdout, capability.formats?.[0]?.write(result), name);
+      assert.equal(stdout, answer.write('json'), name);
     }
     await opened.close();
   });

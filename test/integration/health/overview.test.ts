@@ -5,10 +5,11 @@ import { overviewView } from '../../../src/capabilities/health/overview/overview
 import { clusterSource } from '../../../src/capabilities/source';
 import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
-import type { ReportView } from '../../../src/report/reportView';
+import type { AnyReport } from '../../../src/report/reportView';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { eventually } from '../../support/eventually';
 import { knowledge, putKubernetesKeys } from '../../support/overviewKnowledge';
+import { runToResult } from '../../support/runInTest';
 
 describe('the Overview of a real cluster', function () {
   this.timeout(120_000);
@@ -23,7 +24,12 @@ describe('the Overview of a real cluster', function () {
     const source = clusterSource({ id: 'a', name: 'production', endpoints: etcd.endpoints }, store);
     // On a busy machine, a check can end before everything has answered.
     health = await eventually('a complete health check', async () => {
-      const result = await healthCapability.run(source, { isLight: true }, { signal: new AbortController().signal });
+      const result = await runToResult(
+        healthCapability,
+        source,
+        { isLight: true },
+        { signal: new AbortController().signal },
+      );
       assert.ok(result.kind === 'examined');
       const { kubernetes, valueSizes } = result.facts;
       assert.ok(kubernetes?.value?.secrets.sampled && kubernetes.value.resources.length >= 2 && valueSizes?.value);
@@ -40,7 +46,7 @@ describe('the Overview of a real cluster', function () {
     await etcd?.stop();
   });
 
-  const tilesOf = (view: ReportView) => view.sections[0]?.tiles ?? [];
+  const tilesOf = (view: AnyReport) => view.sections[0]?.tiles ?? [];
 
   it('counts the keys and finds plaintext, without hashing or reading the whole keyspace', () => {
     assert.ok(health.kind === 'examined');

@@ -12,6 +12,7 @@ import { saveSnapshot } from '../../../src/core/operations';
 import { openSnapshot } from '../../../src/core/snapshot';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { startEtcd } from '../../support/etcd';
+import { runToResult } from '../../support/runInTest';
 import { sourceOver } from '../../support/sources';
 
 const key = '/registry/example.com/apps/shop/web';
@@ -64,7 +65,7 @@ describe('blame', () => {
   }
   async function blame(source: Source, field: string, file?: Source): Promise<string> {
     const input = { key, field, from: file && 'file' };
-    const result = await blameCapability.run(source, input, { openSource: async () => file ?? assert.fail() });
+    const result = await runToResult(blameCapability, source, input, { openSource: async () => file ?? assert.fail() });
     return markdownOfReport(blameCapability.report(result)).replaceAll('\\', '');
   }
   const lensOf = async (source: Source) =>

@@ -5,6 +5,7 @@ import { openEtcd } from '../../../src/core/etcd';
 import { whatChanged } from '../../../src/core/inspection/whatChanged/whatChanged';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
+import { runToResult } from '../../support/runInTest';
 import { sourceOver } from '../../support/sources';
 
 describe('the timeline of a cluster', () => {
@@ -19,7 +20,7 @@ describe('the timeline of a cluster', () => {
     try {
       const source = sourceOver(store);
       const readRecording = async (since: string) =>
-        textOfReport(whatChangedCapability.report(await whatChangedCapability.run(source, { since }, {})));
+        textOfReport(whatChangedCapability.report(await runToResult(whatChangedCapability, source, { since })));
       const [lease = ''] = /[0-9a-f]{16}/.exec(await etcd.etcdctl(['lease', 'grant', '600'])) ?? [];
       await store.put(bytesFromText('/config/mode'), bytesFromText('slow'));
       const { revision } = await store.put(bytesFromText('/services/a'), bytesFromText('up'), {

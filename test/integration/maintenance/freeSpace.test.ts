@@ -9,6 +9,7 @@ import { checkPlan, planFreeSpace, planOf, runPlan } from '../../../src/core/ope
 import { fillQuota, rejectsWith, type StartEtcdOptions, startEtcd } from '../../support/etcd';
 import { keepWriting } from '../../support/etcd/keepWriting';
 import { eventually } from '../../support/eventually';
+import { runToResult } from '../../support/runInTest';
 
 const quota = 32 * 1024 * 1024;
 const value = new Uint8Array(500_000);
@@ -112,7 +113,7 @@ describe('freeing space', function () {
         [dead?.id],
       );
       const source = clusterSource({ id: 'test', name: 'test', endpoints: etcd.endpoints }, store);
-      const whileFull = await defragmentCapability.run(source, {}, {});
+      const whileFull = await runToResult(defragmentCapability, source, {});
       assert.equal(whileFull.question, "Defragment the reachable members of 'test'?");
       assert.match(JSON.stringify(whileFull.consequences), /permitted only because etcd is out of space/);
       const report = await runPlan(store, plan);

@@ -23,6 +23,7 @@ import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { fillQuota, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
+import { runToResult } from '../../support/runInTest';
 
 const key = bytesFromText('/key');
 
@@ -45,7 +46,7 @@ describe('operations as capabilities', function () {
 
   const apply = (change: ClusterChange, signal?: AbortSignal) =>
     (change.apply ?? assert.fail(change.question))({ signal });
-  const members = () => membersCapability.run(source, {}, {});
+  const members = () => runToResult(membersCapability, source, {});
   const follower = async () => (await members()).view.members.find(({ role }) => role === 'follower') ?? assert.fail();
   const write = async () => {
     await source.store.put(key, key);
@@ -54,14 +55,14 @@ describe('operations as capabilities', function () {
 
   it('compact plans without writing, and then removes exactly the history before a revision', async () => {
     const [first, second] = [await write(), await write(), await write()];
-    const change = await compactCapability.run(source, { revision: Number(second) }, {});
+    const change = await runToResult(compactCapability, source, { revision: Number(second) });
     assert.deepEqual([change.question, change.mustType], ["Compact 'lab'?", undefined]);
     assert.match((await apply(change, AbortSignal.abort())).sentence, /^Canceled after 0 of 1 steps/);
     await source.store.range({ key, revision: first });
     assert.equal((await apply(change)).level, 'good');
     await rejectsWith(source.store.range({ key, revision: first }), 'revision.compacted');
     await source.store.range({ key, revision: second });
-    assert.equal((await compactCapability.run(source, { revision: Number(first) }, {})).apply, undefined);
+    assert.equal((await runToResult(compactCapability, source, { revision: Number(first) })).apply, undefined);
   });
 
   it('refuse an input that does not fit the cluster', async () => {
@@ -70,34 +71,34 @@ describe('operations as capabilities', function () {
       [{ revision: 1, keepMinutes: 0 }, 'history'],
       [{ revision: 1e9 }, 'futureRevision'],
     ] as const) {
-      await rejectsWith(compactCapability.run(source, input, {}), 'operation.badInput', { reason });
+      await rejectsWith(runToResult(compactCapability, source, input), 'operation.badInput', { reason });
     }
-    await rejectsWith(defragmentCapability.run(source, { member: 'other' }, {}), 'operation.badInput', {
+    await rejectsWith(runToResult(defragmentCapability, source, { member: 'other' }), 'operation.badInput', {
       reason: 'noMember',
     });
   });
 
   it('require the name of a production connection', async () => {
     const production: ClusterSource = { ...source, configuration: { ...source.configuration, production: true } };
-    assert.equal((await defragmentCapability.run(production, {}, {})).mustType, 'lab');
+    assert.equal((await runToResult(defragmentCapability, production, {})).mustType, 'lab');
   });
 
   it('move the leadership to a member, and defragment one', async () => {
     const { name, id } = await follower();
-    const moved = await apply(await moveLeaderCapability.run(source, { member: name }, {}));
+    const moved = await apply(await runToResult(moveLeaderCapability, source, { member: name }));
     assert.deepEqual(moved, { level: 'good', sentence: `${name} is the leader.` });
     assert.equal((await members()).facts.leader?.toString(16), id);
     const other = await follower();
-    const { sentence } = await apply(await defragmentCapability.run(source, { member: other.id }, {}));
+    const { sentence } = await apply(await runToResult(defragmentCapability, source, { member: other.id }));
     assert.ok(sentence.startsWith(`Defragmented ${other.name} in `), sentence);
   });
 
   it('show the alarm of a full cluster, refuse to disarm it, and free the space', async () => {
-    assert.equal((await disarmCapability.run(source, {}, {})).question, 'No NOSPACE alarm is active.');
+    assert.equal((await runToResult(disarmCapability, source, {})).question, 'No NOSPACE alarm is active.');
     await fillQuota(source.store);
     assert.match(membersCapability.report(await members()).verdict.sentence, /^NOSPACE alarm/);
-    await rejectsWith(disarmCapability.run(source, {}, {}), 'operation.stopped', { reason: 'aboveQuota' });
-    const change = await freeSpaceCapability.run(source, { keepMinutes: 0 }, {});
+    await rejectsWith(runToResult(disarmCapability, source, {}), 'operation.stopped', { reason: 'aboveQuota' });
+    const change = await runToResult(freeSpaceCapability, source, { keepMinutes: 0 });
     assert.match(markdownOfReport(freeSpaceCapability.report(change)), /Out of space[\s\S]+Compact to revision/);
     await rejectsWith(write(), 'cluster.noSpace');
     assert.match((await apply(change)).sentence, /^Freed .+ Writes work\./);
@@ -107,23 +108,23 @@ describe('operations as capabilities', function () {
   it('save a snapshot without replacing a file, and plan its restore', async () => {
     const file = join(folder, 'backup.db');
     await writeFile(file, 'earlier');
-    await rejectsWith(saveSnapshotCapability.run(source, { file }, {}), 'snapshot.notSaved', { reason: 'exists' });
+    await rejectsWith(runToResult(saveSnapshotCapability, source, { file }), 'snapshot.notSaved', { reason: 'exists' });
     assert.deepEqual([await readdir(folder), await readFile(file, 'utf8')], [['backup.db'], 'earlier']);
-    const { saved } = await saveSnapshotCapability.run(source, { file, overwrite: true }, {});
+    const { saved } = await runToResult(saveSnapshotCapability, source, { file, overwrite: true });
     assert.equal((await readFile(file)).length, saved.size);
     const snapshot = await openFileSource(file);
     const input = { system: 'systemd', cluster: 'lab' } as const;
-    const plan = await restoreGuideCapability
-      .run(snapshot, input, { openSource: async () => source })
-      .finally(snapshot.close);
+    const plan = await runToResult(restoreGuideCapability, snapshot, input, { openSource: async () => source }).finally(
+      snapshot.close,
+    );
     assert.match(restoreGuideCapability.report(plan).verdict.sentence, /^'lab' still works/);
   });
 
   it('report what prevents a change of the members as bad, and remove a member', async () => {
     const { name } = await follower();
-    const promotion = await promoteMemberCapability.run(source, { member: name }, {});
+    const promotion = await runToResult(promoteMemberCapability, source, { member: name });
     assert.deepEqual([promotion.apply, promoteMemberCapability.report(promotion).verdict.level], [undefined, 'bad']);
-    const { sentence } = await apply(await removeMemberCapability.run(source, { member: name }, {}));
+    const { sentence } = await apply(await runToResult(removeMemberCapability, source, { member: name }));
     assert.match(sentence, /^Done\./);
     assert.equal((await members()).facts.members.length, 2);
   });

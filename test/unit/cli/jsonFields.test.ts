@@ -4,6 +4,7 @@ import { isRecord } from '../../../src/core/base/isRecord';
 import { openFileSource } from '../../../src/sources/openFileSource';
 import { assertGolden } from '../../support/goldenFile';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { runToAnswer } from '../../support/runInTest';
 
 const key = '/registry/deployments/shop/web';
 const inputs = {
@@ -39,9 +40,9 @@ describe('the JSON of the commands', () => {
     const parts: string[] = [];
     try {
       for (const [name, input] of Object.entries(inputs)) {
-        const { run, formats = [] } = await capabilities[name as keyof typeof inputs]();
-        const text = formats.find(({ ending }) => ending === 'json')?.write(await run(source, input, {}));
-        parts.push(`# ${name}\n${[...new Set(fieldsOf(JSON.parse(text ?? ''), ''))].sort().join('\n')}\n`);
+        const answer = await runToAnswer(await capabilities[name as keyof typeof inputs](), source, input);
+        const text = answer.write('json');
+        parts.push(`# ${name}\n${[...new Set(fieldsOf(JSON.parse(text), ''))].sort().join('\n')}\n`);
       }
     } finally {
       await source.close();

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
 import { LogReader } from '../../../src/core/diagnosis/logs/logReader';
 import { textOfReport } from '../../../src/report/writers/reportText';
@@ -88,11 +89,9 @@ describe('the diagnosis of hostile logs', () => {
       const files = Object.entries(await filesOfCase(name));
       const hostile = (text: string) =>
         text.replaceAll(/(cp-2|etcd-[12]|master\d|infra\d|\/var\/lib\/etcd|:25380)\b/g, '$1`marker`;marker|marker');
-      const [format] = diagnoseCapability.formats ?? [];
-      const { causes } = JSON.parse(
-        format?.write(await diagnoseTexts(Object.fromEntries(files.map(([file, text]) => [file, hostile(text)])))) ??
-          '',
-      );
+      const diagnosis = await diagnoseTexts(Object.fromEntries(files.map(([file, text]) => [file, hostile(text)])));
+      const [format] = listFormats(diagnoseCapability, diagnosis);
+      const { causes } = JSON.parse(format?.write() ?? '');
       const commands = causes
         .flatMap((cause: { commands: string[] }) => cause.commands)
         .join('\n')

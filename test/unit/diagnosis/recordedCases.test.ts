@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { listFormats } from '../../../src/capabilities/answer';
 import { diagnoseCapability } from '../../../src/capabilities/diagnosis';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { makeCertificates } from '../../support/etcd/certificates';
@@ -109,8 +110,8 @@ describe('the diagnosis of recorded cases', () => {
     const replaced =
       /^(?:member-removed|already-bootstrapped|raft-log-lost|cluster-id-mismatch|(?:db|wal)-damaged|db-not-recoverable)$/;
     for (const [name, { causes, now }] of cases) {
-      const [format] = diagnoseCapability.formats ?? [];
-      const data = JSON.parse(format?.write(await diagnoseTexts(await filesOfCase(name), now)) ?? '');
+      const [format] = listFormats(diagnoseCapability, await diagnoseTexts(await filesOfCase(name), now));
+      const data = JSON.parse(format?.write() ?? '');
       const commands = data.causes
         .flatMap((cause: { commands: string[] }) => cause.commands)
         .join('\n')

@@ -19,6 +19,7 @@ import type { AuditReport } from '../../../src/core/encryption/audit/auditReport
 import { createEncryptionConfiguration } from '../../../src/core/encryption/configuration/createEncryptionConfiguration';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
 import { encryptAtRest } from '../../../src/core/encryption/sealAtRest';
+import { jsonText } from '../../../src/report/writers/dataFormats';
 import { htmlOfReport } from '../../../src/report/writers/reportHtml';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { storedKeys } from '../../support/kubernetesA';
@@ -327,7 +328,12 @@ resources:
     };
     const audit: AuditedCluster = { record, view, report, rows, omitted: 0 };
     const markdown = markdownOfReport(auditDocument(audit));
-    for (const text of [csvOfExport(audit), jsonOfExport(audit), markdown, htmlOfReport(auditDocument(audit))]) {
+    for (const text of [
+      csvOfExport(audit),
+      jsonText(jsonOfExport(audit)),
+      markdown,
+      htmlOfReport(auditDocument(audit)),
+    ]) {
       for (const secret of secrets) {
         assert.doesNotMatch(text, secret);
       }
@@ -359,7 +365,10 @@ resources:
       /@evil|:\/\/evil|www\.evil/,
       'no address is a link',
     );
-    const parsed = JSON.parse(jsonOfExport(audit)) as { report: { revision: string }; objects: { key: string }[] };
+    const parsed = JSON.parse(jsonText(jsonOfExport(audit))) as {
+      report: { revision: string };
+      objects: { key: string }[];
+    };
     assert.equal(parsed.report.revision, String(report.revision));
     assert.equal(parsed.objects.length, report.resources.length);
   });

@@ -3,6 +3,7 @@ import { healthExport } from '../../../src/capabilities/health/checks/healthOutc
 import { healthSummary } from '../../../src/capabilities/health/checks/healthSummary';
 import { quantityText } from '../../../src/capabilities/health/checks/texts/measureText';
 import { EtcdscopeError } from '../../../src/core/base/errors';
+import { jsonText } from '../../../src/report/writers/dataFormats';
 import { reportText, wording } from './reportText';
 import { sampleCheck, sampleMember, sampleResult } from './samples';
 
@@ -44,11 +45,11 @@ describe('the summary of a health check', () => {
 describe('the export of a health check', () => {
   it('is JSON with facts and judgement, big numbers as text', () => {
     const result = sampleResult([sampleCheck('quorum', 'ok')], { members: [sampleMember({ id: 2n ** 63n })] });
-    const parsed = JSON.parse(healthExport(result));
+    const parsed = JSON.parse(jsonText(healthExport(result)));
     assert.equal(parsed.connection.name, 'production');
     assert.equal(parsed.report.checks[0].id, 'quorum');
     assert.equal(parsed.facts.members[0].id, '9223372036854775808');
-    assert.equal(JSON.parse(healthExport(unreached)).unreached.code, 'connection.refused');
+    assert.equal(JSON.parse(jsonText(healthExport(unreached))).unreached.code, 'connection.refused');
   });
 });
 

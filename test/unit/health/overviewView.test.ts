@@ -141,7 +141,7 @@ describe('the Overview', () => {
     const members = [sampleMember({ alarms: [{ memberId: 1n, type: 'NOSPACE' }] })];
     const full = sampleResult([sampleCheck('alarmNoSpace', 'critical')], { members });
     const cases = [
-      { health: healthy, changes: [{ sentence: '', at: takenAt + 1, undo: '' }] },
+      { health: healthy, changes: [{ sentence: '', at: takenAt + 1, id: 1 }] },
       { health, kept: { encryption: result('good', -1) } },
       { health: full, live: { ...healthy.facts, takenAt: takenAt + day } },
       { health, kept: { encryption: result('good', 1), leftovers: result('good', -1) } },

@@ -2,18 +2,19 @@ import assert from 'node:assert/strict';
 import { healthReport } from '../../../src/capabilities/health/checks/healthReportView';
 import { evaluateHealth } from '../../../src/core/health/evaluateHealth';
 import type { HealthFacts } from '../../../src/core/health/healthFacts';
+import type { Button } from '../../../src/report/buttons';
 import type { ReportFinding } from '../../../src/report/reportView';
 import { allTook, memberFacts, metricsFacts, three, unreachable } from '../../support/healthFacts';
 import { wording } from './reportText';
 import { sampleResult } from './samples';
 
 /** Returns the findings of a report, the first of which is its headline. */
-function findingsOf(facts: HealthFacts): readonly ReportFinding[] {
+function findingsOf(facts: HealthFacts): readonly ReportFinding<Button>[] {
   const { sections } = healthReport({ ...sampleResult([]), facts, report: evaluateHealth(facts) }, { wording });
   return sections.flatMap(({ findings = [] }) => findings);
 }
 
-function buttonsOf(finding: ReportFinding | undefined): readonly (string | undefined)[] {
+function buttonsOf(finding: ReportFinding<Button> | undefined): readonly (string | undefined)[] {
   return [finding?.action, ...(finding?.nextActions ?? [])].flatMap(action => (action ? [action.label] : []));
 }
 

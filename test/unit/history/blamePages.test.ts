@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { blameCapability } from '../../../src/capabilities/history/blame/blameCapability';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { MemoryReader } from '../../support/memoryReader';
+import { runToResult } from '../../support/runInTest';
 import { readerSource } from '../../support/sources';
 
 describe('the blame of an object with many fields', () => {
@@ -13,7 +14,7 @@ describe('the blame of an object with many fields', () => {
   const source = readerSource(reader);
 
   it('counts all fields, and repeats only the beginning of a long name for those of the page', async () => {
-    const { fields } = await blameCapability.run(source, { key, field: 'list', skip: 10, limit: 2 }, {});
+    const { fields } = await runToResult(blameCapability, source, { key, field: 'list', skip: 10, limit: 2 });
     assert.deepEqual([fields.total, ...fields.items.map(({ name }) => name)], [50, 'list[10]', 'list[11]']);
     assert.deepEqual(fields.items[0]?.managers, [`${'m'.repeat(200)}…`]);
   });
@@ -27,6 +28,6 @@ describe('the blame of an object with many fields', () => {
         return 'list';
       },
     };
-    await assert.rejects(blameCapability.run(source, input, { signal: ended.signal }), { code: 'cancelled' });
+    await assert.rejects(runToResult(blameCapability, source, input, { signal: ended.signal }), { code: 'cancelled' });
   });
 });

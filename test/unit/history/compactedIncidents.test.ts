@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { listFormats } from '../../../src/capabilities/answer';
 import { blameCapability, whatChangedCapability, whyCapability } from '../../../src/capabilities/history';
 import { hasCode } from '../../../src/core/base/errors';
 import type { AuditEntry } from '../../../src/core/kubernetes/audit/auditLog';
-import { audited, keysOf, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
+import { runToResult } from '../../support/runInTest';
+import { audited, keysOf, openRecordedLog, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
 
 describe('the cause of a recorded incident, after a compaction,', function () {
   this.timeout(60_000);
@@ -21,7 +23,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
   it('compares a template with the one that was rolled back to, and has the deletion of the namespace', () =>
     withSource(pathOf('rolled-back-twice.db.gz'), async source => {
       const why = async (key: string) =>
-        textOf(await whyCapability.run(source, { key, all: true }, audited('rolled-back-twice.audit.log.gz')));
+        textOf(await runToResult(whyCapability, source, { key, all: true }, audited('rolled-back-twice.audit.log.gz')));
       assert.match(await why('/registry/deployments/shop/img'), /image img:1 → broken:3/);
       assert.match(await why('/registry/statefulsets/db/pg'), /Namespace db.*it is back/);
     }));
@@ -70,21 +72,21 @@ describe('the cause of a recorded incident, after a compaction,', function () {
   });
 
   it('puts a namespace first whose deletion only an audit log has', async () => {
-    const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
+    const log = openRecordedLog('quota-late.audit.log.gz');
     const deletion = (await log.read(({ name }) => name === 'release-notes-2025')).at(-1) ?? assert.fail();
     log.read = async () => [{ ...deletion, resource: 'namespaces', namespace: '', name: 'gone' }];
     const input = { since: '2026-12-27T12:47:50Z', resource: 'namespaces' };
     assert.match(
-      textOf(await readRecording('quota-late.db.gz', input, { auditLog: log })),
+      textOf(await readRecording('quota-late.db.gz', input, { findAuditLog: async () => log })),
       /▲ Namespace gone was deleted/,
     );
   });
 
   it('names everybody who has used the tool of a compacted change, and says that a deleted object is back', async () => {
     const input = { since: '2026-12-27T12:00:00Z', all: true, limit: 200 };
-    const log = audited('quota-late.audit.log.gz').auditLog ?? assert.fail();
+    const log = openRecordedLog('quota-late.audit.log.gz');
     const entries = await log.read(() => true);
-    const { lines } = await readRecording('quota-late.db.gz', input, { auditLog: log });
+    const { lines } = await readRecording('quota-late.db.gz', input, { findAuditLog: async () => log });
     const { cause } =
       lines.find(({ cause }) => cause.isVague && cause.fields.length > 1 && cause.user) ?? assert.fail();
     const last =
@@ -100,7 +102,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     const added = [earlier('dave', 'deleted', 9000), earlier('bob', 'changed', 1500), overwritten];
     log.read = async () => [...entries, ...added].sort((a, b) => a.from - b.from);
     const textBy = async (writer: string) =>
-      textOf(await readRecording('quota-late.db.gz', { ...input, writer }, { auditLog: log }));
+      textOf(await readRecording('quota-late.db.gz', { ...input, writer }, { findAuditLog: async () => log }));
     assert.match(await textBy('bob'), new RegExp(`or earlier · .*at least one of .*bob or ${last.user}`));
     assert.match(await textBy('kubectl-other'), /probably user ana, by kubectl-other/);
     assert.match(await textBy('dave'), /it is back, or that was a dry run \(probably user dave/);
@@ -110,7 +112,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
     const input = { since: '2026-12-28T03:47:22Z', writer: 'gitlab-deployer', namespace: 'payments' };
     const timeline = await readRecording('memory-late.db.gz', input, audited('memory-late.audit.log.gz'));
     assert.match(textOf(timeline), /03:47:28 · Deployment payments\/ledger: .*probably user gitlab-deployer/);
-    const [line] = JSON.parse(String(whatChangedCapability.formats?.[0]?.write(timeline))).lines;
+    const [line] = JSON.parse(String(listFormats(whatChangedCapability, timeline)[0]?.write())).lines;
     assert.deepEqual([line.revision, line.readableAt], [undefined, String(timeline.until)]);
   });
 
@@ -172,7 +174,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
 
   it('is not ruled out by blame after a restore and a compaction', () =>
     withSource(pathOf('binding-late.db.gz'), async source => {
-      const { notes } = await blameCapability.run(source, { key: '/registry/configmaps/shop/cfg' }, {});
+      const { notes } = await runToResult(blameCapability, source, { key: '/registry/configmaps/shop/cfg' });
       assert.match(notes.join(), /written 3 times .* restored appears with its original writer/);
     }));
 
@@ -223,13 +225,15 @@ describe('the cause of a recorded incident, after a compaction,', function () {
   it('gives no all-clear for any object while a controller has no rights', () =>
     withSource(pathOf('restored-late.db.gz'), async source => {
       const why = async (namespace: string) =>
-        textOf(await whyCapability.run(source, { key: `/registry/deployments/${namespace}/web` }, {}));
+        textOf(await runToResult(whyCapability, source, { key: `/registry/deployments/${namespace}/web` }));
       assert.match(
         await why('img'),
         /^▲ Deployment img\/web .* control plane has a problem\n.*Also found: ClusterRoleBinding.*status can be outdated/m,
       );
-      assert.ok(whyCapability.fails?.(await whyCapability.run(source, { key: '/registry/deployments/img/web' }, {})));
-      assert.match(textOf(await whatChangedCapability.run(source, { limit: 1 }, {})), /status can be outdated/);
+      assert.ok(
+        whyCapability.fails?.(await runToResult(whyCapability, source, { key: '/registry/deployments/img/web' })),
+      );
+      assert.match(textOf(await runToResult(whatChangedCapability, source, { limit: 1 })), /status can be outdated/);
       assert.match(await why('cfg'), /Likely cause: ConfigMap.* ClusterRoleBinding \S+ was deleted/);
     }));
 

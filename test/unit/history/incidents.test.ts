@@ -11,6 +11,7 @@ import { hasCode } from '../../../src/core/base/errors';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { textOfReport } from '../../../src/report/writers/reportText';
 import { repositoryRoot } from '../../support/repositoryRoot';
+import { runToResult } from '../../support/runInTest';
 import { audited, keysOf, pathOf, readRecording, textOf, withSource } from './incidentTimelines';
 
 /** The start of the span, the key of the cause, and what the report says about it. */
@@ -81,7 +82,8 @@ describe('the cause of a recorded incident @slow', function () {
   it('has the users of an audit log if two states are compared', () =>
     withSource(pathOf('preemption.tar.gz'), async source => {
       const context = { ...audited('preemption.tar.gz'), openSource: async () => source };
-      const timeline = await whatChangedCapability.run(
+      const timeline = await runToResult(
+        whatChangedCapability,
         source,
         { from: 'earlier', since: '2026-12-26T12:14:01Z', all: true, limit: 50 },
         context,
@@ -142,7 +144,7 @@ describe('the cause of a recorded incident @slow', function () {
 
   it('is neither a rollout that has worked, nor the creation of a Pod that the scheduler has not seen', async () => {
     const findLikely = (name: string, key: string) =>
-      withSource(pathOf(name), async source => keysOf(await whyCapability.run(source, { key }, {}), 'likely'));
+      withSource(pathOf(name), async source => keysOf(await runToResult(whyCapability, source, { key }), 'likely'));
     assert.deepEqual(await findLikely('priority-deleted.db.gz', '/registry/deployments/a/web'), [
       'priorityclasses/gold',
     ]);
@@ -170,7 +172,7 @@ describe('the cause of a recorded incident @slow', function () {
   it('is found for one object, through the problem of others', () =>
     withSource(pathOf('dns-busy.db.gz'), async source => {
       const why = async (name: string) =>
-        whyCapability.run(source, { key: keyText((await resolveName(source, name)).key) }, {});
+        runToResult(whyCapability, source, { key: keyText((await resolveName(source, name)).key) });
       const timeline = await why('svc/login -n accounts');
       assert.deepEqual(
         [keysOf(timeline, 'likely'), whyCapability.fails?.(timeline)],
@@ -193,7 +195,7 @@ describe('the cause of a recorded incident @slow', function () {
   it('is still found after a controller has caught up, and a label does not move the start of an outage', () =>
     withSource(pathOf('binding-restored.tar.gz'), async source => {
       const why = async (key: string, since?: string) =>
-        textOf(await whyCapability.run(source, { key: `/registry/${key}`, since }, {}));
+        textOf(await runToResult(whyCapability, source, { key: `/registry/${key}`, since }));
       assert.match(
         await why('deployments/shop/late'),
         /2 Pods not created \(has ended\)\n.*Likely cause: ClusterRoleBinding/,
@@ -203,7 +205,7 @@ describe('the cause of a recorded incident @slow', function () {
 
   it('says what a drain or a rollout waits for, instead of no trouble', () =>
     withSource(pathOf('direct-writes.db.gz'), async source => {
-      const why = (key: string) => whyCapability.run(source, { key: `/registry/${key}` }, {});
+      const why = (key: string) => runToResult(whyCapability, source, { key: `/registry/${key}` });
       assert.match(textOf(await why('poddisruptionbudgets/pdb/web')), /pdb\/web allows no eviction now/);
       assert.match(
         textOf(await why('minions/worker-3')),
@@ -211,7 +213,7 @@ describe('the cause of a recorded incident @slow', function () {
       );
       assert.doesNotMatch(textOf(await why('poddisruptionbudgets/pdb/web')), /default was created/);
       assert.match(textOf(await why('deployments/pdb/web')), /has a Pod on a cordoned node.*eviction now: pdb\/web\./s);
-      const ofNamespace = await whatChangedCapability.run(source, { namespace: 'pdb' }, {});
+      const ofNamespace = await runToResult(whatChangedCapability, source, { namespace: 'pdb' });
       assert.match(textOf(ofNamespace), /Node worker-3: spec.unschedulable/);
       const ignored = await why('deployments/rbac/web');
       // Its controller has not tried the new image.
@@ -222,14 +224,19 @@ describe('the cause of a recorded incident @slow', function () {
   it('gives a restore neither the user of the request before it, nor the time of the original', () =>
     withSource(pathOf('direct-writes.db.gz'), async source => {
       const context = audited('direct-writes.audit.log.gz');
-      const { writes } = await historyCapability.run(source, { key: '/registry/configmaps/port/cfg' }, context);
+      const { writes } = await runToResult(
+        historyCapability,
+        source,
+        { key: '/registry/configmaps/port/cfg' },
+        context,
+      );
       assert.deepEqual(
         writes.items.slice(0, 2).map(({ user }) => user?.names),
         [undefined, ['alice']],
       );
-      const timeline = await whatChangedCapability.run(source, { namespace: 'port' }, context);
+      const timeline = await runToResult(whatChangedCapability, source, { namespace: 'port' }, context);
       assert.match(textOf(timeline), /data\.db alice → pg \(writer not recorded\)/);
-      const blame = await blameCapability.run(source, { key: '/registry/configmaps/img/cfg' }, context);
+      const blame = await runToResult(blameCapability, source, { key: '/registry/configmaps/img/cfg' }, context);
       assert.match(textOfReport(blameCapability.report(blame)), /unknown writer .* 14:38:22 UTC\n.*data\.db/);
     }));
 
@@ -259,14 +266,14 @@ describe('the cause of a recorded incident @slow', function () {
 
   it('is no eviction of Pods that cannot have taken the room of the preempted ones', () =>
     withSource(pathOf('pinned.db.gz'), async source => {
-      const text = textOf(await whyCapability.run(source, { key: '/registry/deployments/batch/low' }, {}));
+      const text = textOf(await runToResult(whyCapability, source, { key: '/registry/deployments/batch/low' }));
       assert.match(text, /Likely cause: Deployment batch\/big was created/);
       assert.doesNotMatch(text, /Possible cause/);
     }));
 
   it('is not in a red headline once it has ended, and a restored Service is no problem', () =>
     withSource(pathOf('service-restored.db.gz'), async source => {
-      const timeline = await whyCapability.run(source, { key: '/registry/deployments/shop/web' }, {});
+      const timeline = await runToResult(whyCapability, source, { key: '/registry/deployments/shop/web' });
       assert.match(whyCapability.report(timeline).verdict.sentence, /shows no trouble now, but the control plane/);
       const [ended = assert.fail()] = timeline.problems;
       const problems = [ended, { ...ended, symptom: 'warning', reason: 'Continues', isOver: false } as const];
@@ -285,7 +292,7 @@ describe('the cause of a recorded incident @slow', function () {
   it('gets no all-clear although it is healthy itself', () =>
     withSource(pathOf('node-pools.db.gz'), async source => {
       for (const key of ['/registry/minions/worker-2', '/registry/configmaps/cfg/app']) {
-        const text = textOf(await whyCapability.run(source, { key }, {}));
+        const text = textOf(await runToResult(whyCapability, source, { key }));
         assert.match(text, /has probably affected other objects.*Likely cause of: Deployment (taint|cfg)\/web/s);
       }
     }));
@@ -361,13 +368,14 @@ describe('the cause of a recorded incident @slow', function () {
 
   it('ranks above the counters of Patroni', () =>
     withSource(join(repositoryRoot, 'test/fixtures/programs/patroni.db.gz'), async source => {
-      const text = textOf(await whatChangedCapability.run(source, { since: '22' }, {}));
+      const text = textOf(await runToResult(whatChangedCapability, source, { since: '22' }));
       assert.match(text, /First\n.*Revision 32 · \S+config is no longer valid JSON/);
       assert.match(text, /Revision 40 · \S+leader has lost its lease, and no longer expires: pg1 → ghost/);
       assert.match(text, /Revision 34 · \S+leader was deleted\n/);
       assert.doesNotMatch(text, /(xlog_location|optime) \d/);
       // Two states have only the last revision of a key.
-      const two = await whatChangedCapability.run(
+      const two = await runToResult(
+        whatChangedCapability,
         source,
         { from: 'file', since: '22' },
         { openSource: async () => source },

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
-import {
-  type LeftoverCheck,
-  leftoverView,
-  shownEntries,
-} from '../../../src/capabilities/maintenance/leftovers/leftoverView';
+import { type LeftoverCheck, leftoverView } from '../../../src/capabilities/maintenance/leftovers/leftoverView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { findLeftovers } from '../../../src/core/inspection/leftovers/findLeftovers';
+import { about } from '../../../src/report/buttons';
 import { MemoryReader } from '../../support/memoryReader';
 
 const objectOf = (metadata: object) =>
@@ -49,9 +46,12 @@ describe('leftovers in words', () => {
   });
 
   it('shows the objects of each finding', async () => {
-    const { check, findings } = await viewOf({ ...inMissingNamespace, ...terminating, ...corrupted });
+    const { findings } = await viewOf({ ...inMissingNamespace, ...terminating, ...corrupted });
     assert.deepEqual(
-      findings.map(({ title, action }) => [title, action && shownEntries(check)[Number(action.id)]?.count]),
+      findings.map(({ title, action }) => [
+        title,
+        action?.id === 'showObjects' || action?.id === 'showObjectHistory' ? action[about].count : undefined,
+      ]),
       [
         ['configmaps: 1 object cannot be decoded', 1],
         ['The namespace old was deleted at 2026-12-01 12:00 UTC, but still exists', undefined],

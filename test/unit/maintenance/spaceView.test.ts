@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { findSpaceTarget, parseSpaceAction } from '../../../src/capabilities/maintenance/space/spaceActions';
 import {
   type EarlierAnalysis,
   type SpaceAnalysis,
   timeLeft,
 } from '../../../src/capabilities/maintenance/space/spaceAnalysis';
-import { spaceView } from '../../../src/capabilities/maintenance/space/spaceView';
+import { type SpaceButton, spaceView } from '../../../src/capabilities/maintenance/space/spaceView';
 import { measureSpace } from '../../../src/core/inspection/space/measureSpace';
 import { keyText } from '../../../src/core/keyspace/keyText';
+import { about, type ReportButton } from '../../../src/report/buttons';
 import type { ReportArea } from '../../../src/report/reportView';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { MemoryReader } from '../../support/memoryReader';
@@ -91,7 +91,7 @@ describe('the analysis of space in words', () => {
   it('marks the areas that have grown', async () => {
     const before = await earlier({ '/more/x': 10, '/more/y': 10, '/less/x': 500, '/less/y': 10 });
     const view = viewOf(await analysisOf({ '/more/x': 300, '/more/y': 10, '/less/x': 200, '/less/y': 10 }, { before }));
-    const grownIn = ({ name, hasGrown, parts = [] }: ReportArea): readonly string[] => [
+    const grownIn = ({ name, hasGrown, parts = [] }: ReportArea<SpaceButton>): readonly string[] => [
       ...(hasGrown ? [name] : []),
       ...parts.flatMap(grownIn),
     ];
@@ -135,14 +135,11 @@ describe('the analysis of space in words', () => {
   });
 
   it('finds the key behind each area and each row', async () => {
-    const { report } = await analysisOf(sizes);
     const view = viewOf(await analysisOf(sizes));
-    const findTarget = (id: string) => {
-      const action = parseSpaceAction(id);
-      return action && findSpaceTarget(report, action);
-    };
-    const check = ({ name, action, parts = [] }: ReportArea): void => {
-      const target = action === undefined ? undefined : findTarget(action);
+    const findTarget = (button: ReportButton<SpaceButton> | null | undefined) =>
+      button?.id === 'actOnKeys' ? button[about] : undefined;
+    const check = ({ name, action, parts = [] }: ReportArea<SpaceButton>): void => {
+      const target = findTarget(action);
       assert.ok(target, name);
       assert.ok(name === 'All Keys' || keyText(target.key).replace(/\/$/, '').endsWith(name), name);
       parts.forEach(check);
@@ -150,10 +147,8 @@ describe('the analysis of space in words', () => {
     const map = view.sections.find(({ treemap }) => treemap)?.treemap;
     assert.ok(map);
     check(map.root);
-    assert.equal(keyText(findTarget('largest.0')?.key ?? new Uint8Array()), '/registry/events/shop/a');
-    for (const action of ['area.99', 'largest.99', 'other.0', 'area.x', 'largest.__proto__']) {
-      assert.equal(findTarget(action), undefined, action);
-    }
+    const largest = view.sections.find(({ title }) => title === 'Largest Keys')?.table?.rowActions?.[0];
+    assert.equal(keyText(findTarget(largest)?.key ?? new Uint8Array()), '/registry/events/shop/a');
   });
 
   it('has a table instead of the picture in an exported report', async () => {

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { parse } from 'yaml';
-import { objectsOf, type UpgradeCheck } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
+import type { UpgradeCheck } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeConcerns';
 import { unusedFinding } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeFindings';
 import { upgradeView } from '../../../src/capabilities/maintenance/kubernetesUpgrade/upgradeView';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type CustomResourceVersions, storedVersions } from '../../../src/core/inspection/versions/storedVersions';
+import { about } from '../../../src/report/buttons';
 import { MemoryReader } from '../../support/memoryReader';
 import { runInPowerShell } from '../../support/powerShell';
 
@@ -33,7 +34,8 @@ async function viewOf(stored: Stored, changes: Partial<UpgradeCheck> & { readonl
   };
   const view = upgradeView(check);
   const findings = view.sections.flatMap(({ findings: own = [] }) => own);
-  return { view, findings, commands: findings.flatMap(({ commands }) => commands), objects: objectsOf(found) };
+  const objects = findings.flatMap(({ action }) => (action?.id === 'showObjects' ? [action[about]] : []));
+  return { view, findings, commands: findings.flatMap(({ commands }) => commands), objects };
 }
 
 describe('the check before an upgrade of Kubernetes in words', () => {

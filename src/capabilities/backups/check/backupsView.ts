@@ -1,14 +1,16 @@
 import * as l10n from '@vscode/l10n';
+import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { ageText, bytesText, numberText, shortened } from '../../../report/messageText';
 import type { Prose, ReportSection, ReportView } from '../../../report/reportView';
+import { againAction, exportAction, offeredActions, type ReportAction } from '../../../report/reportView';
 import { sentencesOf } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import { utcTimeText } from '../../history/timeSpanTexts';
 import type { BackupCheck } from './backupAccess';
 import { type BackupSurvey, type CheckedBackup, describeFileState, isExamined, isUsable } from './surveyBackups';
 
-/** Precedes the index of a row in the action that opens its backup. */
-export const openBackupAction = 'open:';
+/** `openBackup` has the location of a file. */
+export type BackupsButton = PlainButton<'setLocation' | 'setPki' | 'drill'> | ButtonAbout<'openBackup', string>;
 
 const checkNames = (): Readonly<Record<BackupCheck['id'], string>> => ({
   age: l10n.t('Age'),
@@ -112,22 +114,44 @@ function describeFallback(survey: BackupSurvey): string {
     : l10n.t('There is no good one.');
 }
 
-export function backupsView(survey: BackupSurvey): ReportView {
+/** Returns true if it is known whether there is a usable backup. */
+export function isAnswered(survey: BackupSurvey): boolean {
+  const newest = findNewest(survey);
+  const hasLocation = survey.locations.length > 0;
+  return newest ? isExamined(newest) || !hasLocation : hasLocation;
+}
+
+export function backupsView(survey: BackupSurvey): ReportView<BackupsButton> {
   const { locations, rows, takenAt } = survey;
-  const [newest, good, verdict] = [findNewest(survey), findNewestGood(survey), judgeBackups(survey)];
-  // A pipeline must not take the absence of an answer for a backup.
-  const isAnswered = newest && (isExamined(newest) || locations.length === 0);
+  const newest = findNewest(survey);
+  const good = findNewestGood(survey);
+  const hasLocation = locations.length > 0;
+  const lacks = (wanted: BackupCheck['id']) =>
+    newest?.checks.some(({ id, level }) => id === wanted && level !== 'good');
   return {
     title: l10n.t('Backups'),
     facts: [locations.join(', ') || l10n.t('as the cluster records')],
     takenAt,
-    verdict: isAnswered ? verdict : { ...verdict, level: 'bad' },
+    verdict: judgeBackups(survey),
+    verdictActions: [
+      { id: 'setLocation', label: l10n.t('Set Location…'), isPrimary: !hasLocation },
+      // The texts of the checks name the options of the command line.
+      ...offeredActions(
+        [lacks('pki'), 'setPki', l10n.t('Saved CA (--pki)…')],
+        [lacks('encryption'), 'setEncryptionConfiguration', l10n.t('Set EncryptionConfiguration…')],
+        [hasLocation && newest, 'drill', l10n.t('Run a Restore Drill')],
+      ),
+    ],
     sections: [
       ...(newest ? [checkSection(l10n.t('The Newest Backup'), newest)] : []),
       ...(good && good !== newest ? [checkSection(l10n.t('The Newest Good Backup'), good)] : []),
       ...(rows.length > 0 ? [listSection(survey)] : []),
     ],
-    actions: [],
+    actions: [
+      { id: 'scheduleBackups', label: l10n.t('Schedule…') },
+      { id: exportAction, label: l10n.t('Export…') },
+      { id: againAction, label: l10n.t('Check Again'), isRefresh: true },
+    ],
   };
 }
 
@@ -141,7 +165,7 @@ function checkSection(title: string, { location, checks }: CheckedBackup): Repor
   return { title, text: [{ code: location }], table: { rows } };
 }
 
-function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection {
+function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection<BackupsButton> {
   const areFiles = locations.length > 0;
   const cells = rows.map((row): readonly Prose[] => [
     [{ code: shortened(locations.length > 1 ? row.location : row.name) }],
@@ -149,9 +173,9 @@ function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection 
     [areFiles ? bytesText(row.bytes) : ''],
     [describeRow(row)],
   ]);
-  const rowActions = rows.map(({ name, state }, index) =>
+  const rowActions = rows.map(({ name, location, state }): ReportAction<BackupsButton> | null =>
     areFiles && (state === 'unread' || state === 'truncated')
-      ? { id: openBackupAction + index, label: l10n.t('Open {0}', shortened(name)) }
+      ? { id: 'openBackup', label: l10n.t('Open {0}', shortened(name)), [about]: location }
       : null,
   );
   const head = [l10n.t('Name'), l10n.t('Time'), l10n.t('Size'), l10n.t('State')].map(name => [name]);

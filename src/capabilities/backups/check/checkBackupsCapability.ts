@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { ShapeType } from '../../../core/base/shape';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, field, inputOf } from '../../capability';
-import { backupsView, findNewest, findNewestGood } from './backupsView';
+import { type Capability, field, inputOf, jsonFormat } from '../../capability';
+import { type BackupsButton, backupsView, findNewest, findNewestGood, isAnswered, judgeBackups } from './backupsView';
 import { parseMaxAge } from './maxAge';
 import { type BackupSurvey, type SurveyRequest, surveyBackups, surveyRecords } from './surveyBackups';
 
@@ -17,7 +16,7 @@ const input = inputOf({
   ),
 });
 
-export const checkBackupsCapability: Capability<'backups', ShapeType<typeof input>, BackupSurvey> = {
+export const checkBackupsCapability: Capability<'backups', ShapeType<typeof input>, BackupSurvey, BackupsButton> = {
   title: l10n.t('Check Backups'),
   description: l10n.t(
     'Lists backups, and says whether the newest is recent, intact, of this cluster, and readable with your keys.',
@@ -25,10 +24,10 @@ export const checkBackupsCapability: Capability<'backups', ShapeType<typeof inpu
   needs: 'backups',
   effect: 'reads',
   input,
-  run: (
+  run: async (
     { access, locations, connection, cluster, keyFile, login = {} },
     given,
-    { signal = new AbortController().signal },
+    { signal = new AbortController().signal, completeness },
   ) => {
     const request: SurveyRequest = {
       cluster,
@@ -38,22 +37,23 @@ export const checkBackupsCapability: Capability<'backups', ShapeType<typeof inpu
       drill: given.drill ? login : undefined,
       signal,
     };
-    return locations.length === 0 && typeof cluster === 'object'
-      ? surveyRecords(cluster.reader, request)
-      : surveyBackups(access, locations, request);
+    const survey =
+      locations.length === 0 && typeof cluster === 'object'
+        ? await surveyRecords(cluster.reader, request)
+        : await surveyBackups(access, locations, request);
+    // A pipeline must not take the absence of an answer for a backup.
+    if (!isAnswered(survey)) {
+      completeness?.omit(judgeBackups(survey).sentence);
+    }
+    return survey;
   },
   report: backupsView,
   formats: [
-    {
-      ending: 'json',
-      description: l10n.t('each file with its checks'),
-      write: survey =>
-        jsonText({
-          verdict: backupsView(survey).verdict,
-          newest: findNewest(survey)?.location,
-          newestGood: findNewestGood(survey)?.location,
-          ...survey,
-        }),
-    },
+    jsonFormat(l10n.t('each file with its checks'), survey => ({
+      verdict: judgeBackups(survey),
+      newest: findNewest(survey)?.location,
+      newestGood: findNewestGood(survey)?.location,
+      ...survey,
+    })),
   ],
 };

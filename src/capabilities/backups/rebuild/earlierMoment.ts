@@ -3,7 +3,7 @@
 import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import type { ReportAction, ReportSection } from '../../../report/reportView';
+import type { ReportSection } from '../../../report/reportView';
 import type { SourceFacts } from '../../sourceFacts';
 
 /** Returns the paths that a file is read from; none for a cluster. */
@@ -14,7 +14,7 @@ export function filesOf({ file }: ConnectionConfiguration): readonly string[] {
   return file.kind === 'log' ? [file.path, ...file.logs, ...file.databases] : [file.path];
 }
 
-export function beforeThisAction(): ReportAction {
+export function beforeThisAction(): { readonly id: 'before'; readonly label: string } {
   return { id: 'before', label: l10n.t('Rebuild as It Was Before This…') };
 }
 

@@ -3,11 +3,10 @@ import type { ShapeType } from '../../../core/base/shape';
 import { isCertain } from '../../../core/snapshot/rebuild/rebuildFile';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import { keyFromInput, prefixFromInput } from '../../../report/keyInput';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf } from '../../capability';
+import { argument, type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { parseRevision, type ResolvedRevision, resolveRevision } from '../../history/resolveRevision';
 import type { SurvivingFiles } from '../../source';
-import { type Rebuilt, rebuildView } from './rebuildView';
+import { type RebuildButton, type Rebuilt, rebuildView } from './rebuildView';
 
 export type { Rebuilt };
 
@@ -23,7 +22,7 @@ const input = inputOf({
   overwrite: field.flag(l10n.t('Replace an existing file, after the new one is verified.')),
 });
 
-export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof input>, Rebuilt> = {
+export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof input>, Rebuilt, RebuildButton> = {
   title: l10n.t('Rebuild Snapshot'),
   description: l10n.t('Writes a snapshot from what is left of a member and its backups, also for an earlier moment.'),
   needs: 'survivingFiles',
@@ -53,9 +52,7 @@ export const rebuildCapability: Capability<'survivingFiles', ShapeType<typeof in
   },
   report: rebuildView,
   fails: result => !result.isCertain,
-  formats: [
-    { ending: 'json', description: l10n.t('the account, with the keys that are not certain'), write: jsonText },
-  ],
+  formats: [jsonFormat(l10n.t('the account, with the keys that are not certain'))],
 };
 
 async function resolveMoment(

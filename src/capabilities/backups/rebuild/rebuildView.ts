@@ -10,10 +10,13 @@ import type { WalFileState } from '../../../core/snapshot/kine/walFile';
 import type { KeyList } from '../../../core/snapshot/rebuild/chooseKeys';
 import type { DatabaseAccount, LostEnd, RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
 import type { RevisionRange } from '../../../core/snapshot/rebuild/revisionRanges';
+import type { PlainButton } from '../../../report/buttons';
 import { keyItems, maxNamed } from '../../../report/foundObjects';
 import { quoted } from '../../../report/keyInput';
 import { firstNames, keysText, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import {
+  exportAction,
+  offeredActions,
   type Prose,
   paragraph,
   type ReportFinding,
@@ -34,9 +37,9 @@ export interface Rebuilt extends RebuildAccount {
   readonly knownAt?: number | undefined;
 }
 
-export const rebuildActions = { include: 'include' } as const;
+export type RebuildButton = PlainButton<'write' | 'plan' | 'add' | 'remove' | 'moment' | 'smaller' | 'include'>;
 
-export function rebuildView(rebuilt: Rebuilt): ReportView {
+export function rebuildView(rebuilt: Rebuilt): ReportView<RebuildButton> {
   const { path, revision, digest, sources, knownAt, members } = rebuilt;
   const { unmatched } = rebuilt.keys;
   const notices = [
@@ -57,7 +60,7 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
       l10n.t('Nothing was left out for {0}: no key has this prefix.', firstNames(unmatched, maxNamed, quoted)),
   ].filter(notice => notice !== false);
   const findings = [...keyFindings(rebuilt), ...otherFindings(rebuilt)].filter(finding => finding !== false);
-  const sections: readonly (ReportSection | false)[] = [
+  const sections: readonly (ReportSection<RebuildButton> | false)[] = [
     findings.length > 0 && { title: l10n.t('What Is Not Certain'), findings },
     revision < rebuilt.lastRevision && discardedSection(rebuilt),
     { title: l10n.t('What It Has'), items: contentTexts(rebuilt).map(text => [text]) },
@@ -82,8 +85,19 @@ export function rebuildView(rebuilt: Rebuilt): ReportView {
     ],
     ...(notices.length > 0 && { notice: [notices.join(' ')] }),
     verdict: decideVerdict(rebuilt, findings),
+    verdictActions: [
+      path === undefined
+        ? { id: 'write', label: l10n.t('Write Snapshot…'), isPrimary: true }
+        : { id: 'plan', label: l10n.t('Plan a Restore…'), isPrimary: true },
+    ],
     sections: sections.filter(section => section !== false),
-    actions: [],
+    actions: [
+      { id: 'add', label: l10n.t('Add Source…') },
+      ...offeredActions([sources.length > 1, 'remove', l10n.t('Remove Source…')]),
+      { id: 'moment', label: l10n.t('Choose Moment…') },
+      { id: 'smaller', label: l10n.t('Make Smaller…') },
+      { id: exportAction, label: l10n.t('Export…') },
+    ],
   };
 }
 
@@ -95,7 +109,7 @@ function countMembers({ log }: Rebuilt): number {
 /** The headline is the worst finding. */
 function decideVerdict(
   { path, keys, revision, isCertain }: Rebuilt,
-  findings: readonly ReportFinding[],
+  findings: readonly ReportFinding<RebuildButton>[],
 ): ReportView['verdict'] {
   const names = { ...numberTexts({ revision, certain: keys.certain }), keys: keysText(keys.total) };
   const state =
@@ -163,7 +177,7 @@ function rangesText(ranges: readonly RevisionRange[]): string {
   );
 }
 
-function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding | false)[] {
+function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding<RebuildButton> | false)[] {
   const { outdated, estimated, suspect, withheld, included, lost } = keys;
   const about = (list: KeyList, level: Level, title: (keys: string) => string, text: string) =>
     list.count > 0 && finding(level, title(keysText(list.count)), text, list);
@@ -182,7 +196,7 @@ function keyFindings({ keys, lostRevisions }: Rebuilt): readonly (ReportFinding 
         l10n.t('The result has no keys'),
         l10n.t('A cluster that is restored from it is empty. Check the sources and the options.'),
       ),
-    left && { ...left, action: { id: rebuildActions.include, label: l10n.t('Include…') } },
+    left && { ...left, action: { id: 'include', label: l10n.t('Include…') } },
     lostRevisions.length > 0 &&
       finding(
         'bad',

@@ -51,6 +51,7 @@ export const restoreGuideCapability: Capability<
   ),
   needs: 'file',
   effect: 'reads',
+  requiresLocalFile: true,
   input,
   run: async (source, given, { signal, progress, openSource }) => {
     const { system, dataDirectory } = given;
@@ -161,7 +162,7 @@ async function unpackedSources(name: string): Promise<readonly RebuildSource[]> 
   return format === content && content === 'database' ? [{ name, database: name }] : [];
 }
 
-export async function examineCluster(
+async function examineCluster(
   cluster: ClusterSource,
   snapshot: Source,
   signal: AbortSignal | undefined,

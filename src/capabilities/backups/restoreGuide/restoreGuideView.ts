@@ -4,10 +4,12 @@ import { isRancher } from '../../../core/nodes/distributions';
 import type { System } from '../../../core/nodes/nodeSetup';
 import { hostOf } from '../../../core/nodes/urlParts';
 import { findRelease, isOlderRelease } from '../../../core/snapshot/survey/fileFacts';
+import { about } from '../../../report/buttons';
 import { firstNames, keysText, nameText, numberText } from '../../../report/messageText';
 import { untriedText } from '../../../report/printSteps';
 import {
   againAction,
+  exportAction,
   paragraph,
   prose,
   type ReportFinding,
@@ -19,8 +21,6 @@ import type { ClusterRestoreGuide } from './clusterRestoreGuide';
 import { chooseMembers, labelMember, restoreSections } from './restoreSections';
 
 const maxNamed = 9;
-
-export const restoreActions = { compare: 'compare', export: 'export', rebuild: 'rebuild', repair: 'repair' } as const;
 
 /** Returns the checklist for a restore. */
 export function restoreGuideView(plan: ClusterRestoreGuide, name: string): ReportView {
@@ -48,7 +48,7 @@ export function restoreGuideView(plan: ClusterRestoreGuide, name: string): Repor
       ...restoreSections(plan),
     ],
     actions: [
-      { id: restoreActions.export, label: l10n.t('Export…') },
+      { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('New Plan…') },
     ],
   };
@@ -66,7 +66,7 @@ function repairSection(plan: ClusterRestoreGuide): ReportSection {
     items: [],
     paragraphs: [],
     commands: [`etcdscope repair ${words.join(' ')}`],
-    action: { id: restoreActions.repair, label: l10n.t('Plan a Repair…') },
+    action: { id: 'repair', label: l10n.t('Plan a Repair…'), [about]: { from: plan.sources[0] } },
   };
   return { title: l10n.t('With One Command'), findings: [finding] };
 }
@@ -182,7 +182,7 @@ function refusal({
     items: [],
     paragraphs: [],
     commands: [`etcdscope snapshot rebuild rebuilt.db --from ${shellWord(`${folder}/${fileName}`)}`],
-    action: { id: restoreActions.rebuild, label: l10n.t('Rebuild Snapshot…') },
+    action: { id: 'rebuildSnapshot', label: l10n.t('Rebuild Snapshot…') },
   };
   const verdict =
     fault === 'cutOff'
@@ -274,7 +274,7 @@ function lossSection({ cluster, description }: ClusterRestoreGuide): ReportSecti
           ),
         ],
         commands: [],
-        action: { id: restoreActions.compare, label: l10n.t('Compare With…') },
+        action: { id: 'compareWith', label: l10n.t('Compare With…') },
       },
     ],
   };

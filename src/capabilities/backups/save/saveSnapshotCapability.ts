@@ -14,8 +14,7 @@ import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { bytesText, nameText } from '../../../report/messageText';
 import { goodIfSeen } from '../../../report/verdict';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, required } from '../../capability';
+import { argument, type Capability, field, inputOf, jsonFormat, required } from '../../capability';
 import { readConfiguration } from '../../encryption/atRest/readConfiguration';
 import { memberNamed } from '../../health/members/memberFacts';
 import type { ClusterSource } from '../../source';
@@ -71,11 +70,11 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
     };
   },
   formats: [
-    {
-      ending: 'json',
-      description: l10n.t('the path, size, digest and status of the file'),
-      write: ({ saved, audit, ...warnings }) => jsonText({ ...saved, ...warnings, plaintextSecrets: audit?.plaintext }),
-    },
+    jsonFormat(l10n.t('the path, size, digest and status of the file'), ({ saved, audit, ...warnings }) => ({
+      ...saved,
+      ...warnings,
+      plaintextSecrets: audit?.plaintext,
+    })),
   ],
 };
 

@@ -10,8 +10,7 @@ import type { DecodedValue } from '../../../core/kubernetes';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
 import { numberText } from '../../../report/messageText';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, required } from '../../capability';
+import { argument, type Capability, field, inputOf, jsonFormat, required } from '../../capability';
 import { type BackupFile, cronFiles, systemdFiles } from './backupFiles';
 import { pkiWarning, schedules } from './backupScript';
 import { cronJobFiles } from './cronJob';
@@ -61,7 +60,7 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
     })),
     actions: [],
   }),
-  formats: [{ ending: 'json', description: l10n.t('the text of each file'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the text of each file'))],
 };
 
 /**

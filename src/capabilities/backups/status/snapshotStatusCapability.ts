@@ -1,8 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { SnapshotDescription } from '../../../core/snapshot';
 import { describeSnapshot } from '../../../core/snapshot/openSnapshot';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, inputOf } from '../../capability';
+import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { type StatusSubject, statusReport } from './statusReport';
 
 export interface Status {
@@ -15,6 +14,8 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
   description: l10n.t('Reads a whole snapshot file, and says whether it is intact and what it contains.'),
   needs: 'snapshot',
   effect: 'reads',
+  // The database of a member is only a part of its state.
+  forDataDirectories: 'diagnose',
   input: inputOf({}),
   run: async (
     { configuration: { name, file }, databasePath, isChanged = false, kine },
@@ -26,11 +27,10 @@ export const snapshotStatusCapability: Capability<'snapshot', object, Status> = 
   },
   report: ({ subject, description }) => statusReport(subject, description),
   formats: [
-    {
-      ending: 'json',
-      description: l10n.t('all numbers'),
-      write: ({ subject, description }) =>
-        jsonText({ ...subject, verdict: statusReport(subject, description).verdict, status: description.status }),
-    },
+    jsonFormat(l10n.t('all numbers'), ({ subject, description }) => ({
+      ...subject,
+      verdict: statusReport(subject, description).verdict,
+      status: description.status,
+    })),
   ],
 };

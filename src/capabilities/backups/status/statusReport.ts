@@ -3,7 +3,15 @@ import type { DamageReason, SnapshotDescription } from '../../../core/snapshot';
 import type { KineOrigin } from '../../../core/snapshot/kine/convertKine';
 import { bytesText, keysText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
-import { againAction, type Prose, prose, type ReportSection, type ReportView } from '../../../report/reportView';
+import {
+  againAction,
+  exportAction,
+  type Prose,
+  prose,
+  type ReportAction,
+  type ReportSection,
+  type ReportView,
+} from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 
 /** The file that a status is about. */
@@ -22,7 +30,7 @@ const maxNamed = 50;
 /** Returns the status of a snapshot file as a report. */
 export function statusReport(subject: StatusSubject, description: SnapshotDescription): ReportView {
   const header = { title: l10n.t('Snapshot Status'), facts: [subject.name, subject.path] };
-  const audit = { id: statusActions.audit, label: l10n.t('Audit Encryption…') };
+  const audit: ReportAction = { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
   if (subject.kine) {
     const detail = contentText(description.status.keys, description.status.revision);
     const verdict: ReportView['verdict'] =
@@ -56,14 +64,11 @@ export function statusReport(subject: StatusSubject, description: SnapshotDescri
         ],
     actions: [
       audit,
-      { id: statusActions.export, label: l10n.t('Export…') },
+      { id: exportAction, label: l10n.t('Export…') },
       { id: againAction, label: l10n.t('Read Again'), isRefresh: true },
     ],
   };
 }
-
-/** The buttons of a status. */
-export const statusActions = { audit: 'audit', export: 'export' } as const;
 
 /** Returns true if the file ends before its database does, for example after an interrupted copy. */
 export function isCutOff({ fileSize, pages, pageSize }: SnapshotDescription): boolean {

@@ -35,7 +35,7 @@ import {
 } from '../../../core/repair/situation';
 import type { Machine } from '../../../core/repair/surveyMachine';
 import type { PlanChange } from '../../maintenance/operations/changeOfPlan';
-import { freeSpaceCapability } from '../../maintenance/operations/freeSpaceCapability';
+import { freeSpaceChange } from '../../maintenance/operations/freeSpaceCapability';
 import { prepareBackup, prepareSurvivors, type RebuiltData } from './prepareData';
 import { checkGone, findBroken, type Survey } from './surveyNodes';
 
@@ -258,10 +258,10 @@ async function decideFreeing({ access, signal }: Survey, situation: Situation): 
     return refuse('byHand');
   }
   const quotaBytes = Math.min(...serving.map(readQuota));
-  const freeing = await freeSpaceCapability.run(
+  const freeing = await freeSpaceChange(
     await access.openCluster(serving[0].node, signal),
-    { quotaBytes },
-    { signal },
+    { quota: quotaBytes || undefined },
+    signal,
   );
   const changes = { guards: [], reversible: [], final: [], undo: [] };
   const plan: RepairPlan = {

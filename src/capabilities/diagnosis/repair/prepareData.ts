@@ -20,6 +20,7 @@ import type { Machine } from '../../../core/repair/surveyMachine';
 import { isCertain, type RebuildAccount } from '../../../core/snapshot/rebuild/rebuildFile';
 import { rebuildSnapshot } from '../../../core/snapshot/rebuild/rebuildSnapshot';
 import type { ReportFinding } from '../../../report/reportView';
+import { withoutButtons } from '../../../report/reportView';
 import { inspectBackup, isOtherAuthority } from '../../backups/check/inspectBackup';
 import { rebuildView } from '../../backups/rebuild/rebuildView';
 import { type EncryptedSamples, findMissingKeys } from '../../backups/restoreGuide/snapshotNeeds';
@@ -143,7 +144,7 @@ async function writeData(
           peerUrl,
           isLearner,
         })),
-        findings: sections.flatMap(({ findings = [] }) => findings.map(({ action: _, ...finding }) => finding)),
+        findings: sections.flatMap(({ findings = [] }) => findings.map(withoutButtons)),
         isOfOtherCluster: apiServers.some(({ authority }) => isOtherAuthority(content, authority)),
       }
     );

@@ -18,10 +18,12 @@ import {
   withMembers,
 } from '../../../core/repair/situation';
 import type { Machine } from '../../../core/repair/surveyMachine';
+import type { Button } from '../../../report/buttons';
 import { plainSentence } from '../../../report/errors/plainSentence';
 import { bytesText, keysText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import { describeNodeStep } from '../../../report/nodeStepTexts';
 import type { ReportSection, ReportStep, ReportView } from '../../../report/reportView';
+import { withoutButtons } from '../../../report/reportView';
 import type { Verdict } from '../../../report/verdict';
 import type { ChangeOutcome, Lines } from '../../clusterChange';
 import { utcTimeText } from '../../history/timeSpanTexts';
@@ -99,13 +101,10 @@ function explainRefusal(refusal: RepairRefusal, diagnosis: Diagnosis, sentence: 
   return sentence ? causeSection(diagnosis) : [];
 }
 
-function withoutActions(sections: readonly ReportSection[]): readonly ReportSection[] {
+function withoutActions(sections: readonly ReportSection<Button>[]): readonly ReportSection[] {
   return sections
     .filter(({ lanes }) => !lanes)
-    .map(section => ({
-      ...section,
-      findings: section.findings?.map(({ action: _, itemActions: _links, ...finding }) => finding),
-    }));
+    .map(section => ({ ...section, findings: section.findings?.map(withoutButtons) }) as ReportSection);
 }
 
 /** @param broken Their files can show what their logs do not. */

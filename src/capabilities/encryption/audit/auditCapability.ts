@@ -9,9 +9,9 @@ import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Registries } from '../../../core/kubernetes/registryPath';
-import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
+import { csvFromRows } from '../../../report/writers/dataFormats';
 import { authorOfReport } from '../../../report/writers/reportAuthor';
-import { type Capability, type DataFormat, field, inputOf } from '../../capability';
+import { type Capability, type DataFormat, field, inputOf, jsonFormat } from '../../capability';
 import { currentStore } from '../../source';
 import { isOfKine } from '../../sourceFacts';
 import { isCorruptedSnapshot } from '../../sourceGaps';
@@ -39,7 +39,7 @@ const input = inputOf({
 
 export const auditFormats: readonly DataFormat<AuditedCluster>[] = [
   { ending: 'csv', description: l10n.t('one line per listed object'), write: csvOfExport },
-  { ending: 'json', description: l10n.t('the whole report with every listed object'), write: jsonOfExport },
+  jsonFormat(l10n.t('the whole report with every listed object'), jsonOfExport),
 ];
 
 export interface CheckedAudit extends AuditedCluster {
@@ -156,15 +156,7 @@ export function csvOfExport({ rows }: AuditedCluster): string {
   return csvFromRows([csvColumns, ...lines]);
 }
 
-/** Returns the audit as JSON: the report from `core` with keys as text, and the listed objects. */
-export function jsonOfExport({ record, view, report, rows, omitted }: AuditedCluster): string {
-  const audit = {
-    name: record.connection,
-    ...record,
-    verdict: view.verdict,
-    report,
-    objects: rows,
-    omittedObjects: omitted,
-  };
-  return jsonText(audit);
+/** Returns the fields of the audit in JSON: the report from `core` with keys as text, and the listed objects. */
+export function jsonOfExport({ record, view, report, rows, omitted }: AuditedCluster): object {
+  return { name: record.connection, ...record, verdict: view.verdict, report, objects: rows, omittedObjects: omitted };
 }

@@ -1,5 +1,7 @@
 /** The tab of the audit: the sections of the exported document, with problems first, plus buttons and the list of all objects. */
+
 import * as l10n from '@vscode/l10n';
+import type { Button } from '../../../report/buttons';
 import { numberText } from '../../../report/messageText';
 import {
   againAction,
@@ -17,7 +19,7 @@ export type AuditAction =
   | FindingAction
   | 'stop'
   | 'chooseResources'
-  | 'openKey'
+  | 'openRow'
   | 'showRawBytes'
   | typeof againAction
   | typeof exportAction;
@@ -43,7 +45,7 @@ const states: Readonly<Record<AtRestState, ReportState>> = {
 const bySeverity = atRestStates.toReversed();
 const title = l10n.t('Encryption at Rest');
 
-export function runningView(facts: readonly string[], { done, total } = { done: 0, total: 0 }): ReportView {
+export function runningView(facts: readonly string[], { done, total } = { done: 0, total: 0 }): ReportView<Button> {
   const sentence = l10n.t('Reading…');
   return {
     title,
@@ -59,11 +61,15 @@ export function runningView(facts: readonly string[], { done, total } = { done: 
 }
 
 /** Returns the view of an audit that was stopped, has failed, or was made in an earlier window. */
-export function unfinishedView(facts: readonly string[], verdict: ReportView['verdict'], rows?: AuditRows): ReportView {
+export function unfinishedView(
+  facts: readonly string[],
+  verdict: ReportView['verdict'],
+  rows?: AuditRows,
+): ReportView<Button> {
   return { title, facts, verdict, sections: rows ? listSections(rows) : [], actions: buttons([]) };
 }
 
-export function finishedView(facts: readonly string[], audit: AuditedCluster): ReportView {
+export function finishedView(facts: readonly string[], audit: AuditedCluster): ReportView<Button> {
   const { verdict, resources, findings, namespaces, types } = audit.view;
   const { subject, method, policy, changes, proof, readers } = auditSections(audit);
   const shares = resources.map(({ name, segments }) => ({
@@ -96,7 +102,7 @@ export function finishedView(facts: readonly string[], audit: AuditedCluster): R
   };
 }
 
-function buttons(more: readonly ReportAction[]): readonly ReportAction[] {
+function buttons(more: readonly ReportAction<Button>[]): readonly ReportAction<Button>[] {
   return [
     { id: 'chooseResources', label: l10n.t('Resources…') },
     { id: 'chooseConfiguration', label: l10n.t('Configuration…') },
@@ -105,11 +111,11 @@ function buttons(more: readonly ReportAction[]): readonly ReportAction[] {
   ];
 }
 
-function buttonOf(id: FindingAction): ReportAction {
+function buttonOf(id: FindingAction): ReportAction<Button> {
   return { id, label: actionLabels[id] };
 }
 
-function findingSections(views: readonly FindingView[]): readonly ReportSection[] {
+function findingSections(views: readonly FindingView[]): readonly ReportSection<Button>[] {
   const findings = views.map(view => {
     const [action, ...nextActions] = view.actions.map(buttonOf);
     return { ...reportFinding(view), action, nextActions, listedState: view.state };
@@ -128,8 +134,8 @@ function findingSections(views: readonly FindingView[]): readonly ReportSection[
   ];
 }
 
-function listSections({ listed, omitted }: Pick<AuditRows, 'listed' | 'omitted'>): readonly ReportSection[] {
-  const section: ReportSection = {
+function listSections({ listed, omitted }: Pick<AuditRows, 'listed' | 'omitted'>): readonly ReportSection<Button>[] {
+  const section: ReportSection<Button> = {
     title: l10n.t('Objects'),
     ...(omitted > 0 && {
       text: [l10n.t('{0} further objects are counted above but not listed.', numberText(omitted))],
@@ -146,14 +152,14 @@ function listSections({ listed, omitted }: Pick<AuditRows, 'listed' | 'omitted'>
         { id: 'type', label: l10n.t('Type'), minWidth: 120, weight: 2, from: 900 },
         { id: 'resource', label: l10n.t('Resource'), minWidth: 80, weight: 1, from: 1000 },
       ],
-      openAction: 'openKey',
+      openAction: { id: 'openRow' },
       rowActions: [{ id: 'showRawBytes', label: l10n.t('Show Raw Bytes at Rest'), icon: 'bytes' }],
     },
   };
   return listed === 0 ? [] : [section];
 }
 
-function groupSections(title: string, groups: readonly GroupView[]): readonly ReportSection[] {
+function groupSections(title: string, groups: readonly GroupView[]): readonly ReportSection<Button>[] {
   const shares = groups.map(({ name, counts }) => ({
     name: name || l10n.t('(no namespace)'),
     parts: bySeverity.filter(state => counts[state] > 0).map(state => ({ ...states[state], count: counts[state] })),

@@ -4,6 +4,7 @@ import * as l10n from '@vscode/l10n';
 import { shellWord } from '../../../core/base/shellWord';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { RolloutStage } from '../../../core/encryption/rollout/rolloutStage';
+import type { PlainButton } from '../../../report/buttons';
 import { numberTexts } from '../../../report/messageText';
 import { paragraph, type ReportAction, type ReportFinding, type ReportStep } from '../../../report/reportView';
 import { rewriteCommands } from '../../../report/rewriteCommands';
@@ -46,7 +47,7 @@ export interface RolloutStep extends Pick<ReportStep, 'state'> {
   readonly title: string;
   readonly detail: string;
   /** How to carry it out. */
-  readonly finding: ReportFinding;
+  readonly finding: ReportFinding<RolloutButton>;
 }
 
 /**
@@ -55,16 +56,8 @@ export interface RolloutStep extends Pick<ReportStep, 'state'> {
  */
 export const checkSecretName = 'encryption-check-';
 
-/** The actions of the report. */
-export const rolloutActions = {
-  saveSnapshot: 'saveSnapshot',
-  compact: 'compact',
-  nextFile: 'nextFile',
-  audit: 'audit',
-  again: 'again',
-  export: 'export',
-  end: 'end',
-} as const;
+/** The page runs `again` and `export` itself. */
+export type RolloutButton = PlainButton<'nextFile' | 'audit' | 'end' | 'again' | 'export'>;
 
 /** Returns the number of objects with the new key, and of all that should have it. */
 export function objectCounts({ use }: Pick<RolloutFacts, 'use'>): { readonly fresh: number; readonly total: number } {
@@ -117,7 +110,7 @@ export function rolloutSteps(facts: RolloutFacts): readonly RolloutStep[] {
   ];
 }
 
-function stepOf(finding: ReportFinding, isDone: boolean, hasBegun: boolean): RolloutStep {
+function stepOf(finding: ReportFinding<RolloutButton>, isDone: boolean, hasBegun: boolean): RolloutStep {
   return { title: finding.title, detail: '', finding, state: decideStepState(isDone, hasBegun) };
 }
 
@@ -133,7 +126,7 @@ function areServersChecked({ file, servers }: RolloutFacts): boolean {
   return servers.length > 1 && file.resources.some(resource => ['secrets', '*.', '*.*'].includes(resource));
 }
 
-function readFinding(facts: RolloutFacts): ReportFinding {
+function readFinding(facts: RolloutFacts): ReportFinding<RolloutButton> {
   const { file } = facts;
   return finding(l10n.t('Load the new key on every API server'), {
     paragraphs: [
@@ -143,11 +136,11 @@ function readFinding(facts: RolloutFacts): ReportFinding {
       loadedText(file),
     ],
     commands: loadedCommands(facts),
-    action: { id: rolloutActions.nextFile, label: l10n.t('Create the Next File…'), isPrimary: true },
+    action: { id: 'nextFile', label: l10n.t('Create the Next File…'), isPrimary: true },
   });
 }
 
-function writeFinding(facts: RolloutFacts): ReportFinding {
+function writeFinding(facts: RolloutFacts): ReportFinding<RolloutButton> {
   const { file, servers } = facts;
   const isChecked = areServersChecked(facts);
   return finding(l10n.t('Encrypt with the new key on every API server'), {
@@ -164,7 +157,7 @@ function writeFinding(facts: RolloutFacts): ReportFinding {
   });
 }
 
-function rewriteFinding({ file, use }: RolloutFacts): ReportFinding {
+function rewriteFinding({ file, use }: RolloutFacts): ReportFinding<RolloutButton> {
   const resources = use
     ? use.uses.filter(({ isRotated, isNew }) => isRotated && !isNew).map(({ resource }) => resource)
     : file.resources.filter(resource => !resource.includes('*'));
@@ -178,7 +171,7 @@ function rewriteFinding({ file, use }: RolloutFacts): ReportFinding {
   });
 }
 
-function compactFinding({ hasIdentity }: RolloutFile): ReportFinding {
+function compactFinding({ hasIdentity }: RolloutFile): ReportFinding<RolloutButton> {
   return finding(l10n.t('Remove the older revisions'), {
     paragraphs: [
       hasIdentity
@@ -186,11 +179,11 @@ function compactFinding({ hasIdentity }: RolloutFile): ReportFinding {
         : l10n.t('etcd can still have earlier values of these objects, with the earlier key.'),
       l10n.t('API servers compact etcd every 5 minutes, so this step completes automatically within about 10 minutes.'),
     ],
-    action: { id: rolloutActions.compact, label: l10n.t('Compact…') },
+    action: { id: 'compact', label: l10n.t('Compact…') },
   });
 }
 
-function removeFinding(facts: RolloutFacts): ReportFinding {
+function removeFinding(facts: RolloutFacts): ReportFinding<RolloutButton> {
   const { file, hasOtherRegistries } = facts;
   if (file.stage === 'only') {
     return finding(l10n.t('Load the last file on every API server'), {
@@ -217,7 +210,7 @@ function removeFinding(facts: RolloutFacts): ReportFinding {
         'Create a file that has only the new key. Keep this one as long as you keep backups of etcd that need it.',
       ),
     ],
-    action: { id: rolloutActions.nextFile, label: l10n.t('Create the Last File…'), isPrimary: true },
+    action: { id: 'nextFile', label: l10n.t('Create the Last File…'), isPrimary: true },
   });
 }
 
@@ -227,8 +220,12 @@ function finding(
     paragraphs,
     commands = [],
     action,
-  }: { readonly paragraphs: readonly string[]; readonly commands?: readonly string[]; readonly action?: ReportAction },
-): ReportFinding {
+  }: {
+    readonly paragraphs: readonly string[];
+    readonly commands?: readonly string[];
+    readonly action?: ReportAction<RolloutButton>;
+  },
+): ReportFinding<RolloutButton> {
   return {
     level: 'information',
     title,

@@ -5,15 +5,16 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { shortenedKey } from '../../../report/keyInput';
 import { andMore, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
+import { offeredActions } from '../../../report/reportView';
 import {
   checkName,
   isWrittenByAll,
   objectCount,
   objectCounts,
+  type RolloutButton,
   type RolloutFacts,
   type RolloutFile,
   type RolloutStep,
-  rolloutActions,
   rolloutSteps,
 } from './rolloutSteps';
 
@@ -25,7 +26,7 @@ export interface RolloutWords {
 }
 
 /** Returns a rollout as a report: how many objects have the new key, what to do next, and all steps. */
-export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportView {
+export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportView<RolloutButton> {
   const { name, problem } = words;
   const { file } = facts;
   const steps = rolloutSteps(facts);
@@ -52,10 +53,7 @@ export function rolloutView(facts: RolloutFacts, words: RolloutWords): ReportVie
         })),
       },
     ],
-    actions: [
-      ...(problem === undefined ? [] : [{ id: rolloutActions.again, label: l10n.t('Try Again') }]),
-      ...actionsOf(facts),
-    ],
+    actions: [...offeredActions([problem !== undefined, 'again', l10n.t('Try Again')]), ...actionsOf(facts)],
   };
 }
 
@@ -197,7 +195,7 @@ function dangerOf(
 }
 
 /** Returns how to carry out the steps that can be carried out now. Without a cluster, all of them. */
-function nextSections(facts: RolloutFacts, steps: readonly RolloutStep[]): readonly ReportSection[] {
+function nextSections(facts: RolloutFacts, steps: readonly RolloutStep[]): readonly ReportSection<RolloutButton>[] {
   const { file, use } = facts;
   if (use && (use.state === 'interrupted' || dangerOf(facts, use))) {
     return [];
@@ -279,13 +277,13 @@ function describeServerKey(usesNewKey: boolean, usesOtherKey: boolean): string {
   return usesOtherKey ? l10n.t('does not encrypt with the new key') : l10n.t('not checked');
 }
 
-function actionsOf({ file, use }: RolloutFacts): readonly ReportAction[] {
+function actionsOf({ file, use }: RolloutFacts): readonly ReportAction<RolloutButton>[] {
   return use
     ? [
-        { id: rolloutActions.end, label: l10n.t('Stop Following…') },
-        { id: rolloutActions.export, label: l10n.t('Export…') },
-        { id: rolloutActions.audit, label: l10n.t('Audit…') },
-        ...(file.stage === 'only' ? [] : [{ id: rolloutActions.saveSnapshot, label: l10n.t('Save Snapshot…') }]),
+        { id: 'end', label: l10n.t('Stop Following…') },
+        { id: 'export', label: l10n.t('Export…') },
+        { id: 'audit', label: l10n.t('Audit…') },
+        ...offeredActions([file.stage !== 'only', 'saveSnapshot', l10n.t('Save Snapshot…')]),
       ]
     : [];
 }

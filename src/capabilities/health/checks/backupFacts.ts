@@ -46,7 +46,8 @@ export async function findBackupFacts(
   });
   try {
     if (backups) {
-      return openBackups ? summarize(await surveyBackups(await openBackups(), [backups], request)) : notChecked('');
+      const access = await openBackups?.();
+      return access ? summarize(await surveyBackups(access, [backups], request)) : notChecked('');
     }
     const none = { locations: [], rows: [], omitted: 0, takenAt: facts.takenAt };
     return summarize(isServing && facts.kubernetes?.value ? await surveyRecords(source.reader, request) : none);

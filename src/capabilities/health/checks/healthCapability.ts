@@ -6,10 +6,10 @@ import type { HealthFacts } from '../../../core/health/healthFacts';
 import type { HealthReport } from '../../../core/health/healthReport';
 import { reusableKeyFacts } from '../../../core/health/kubernetes/keyspaceFacts';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
-import { type Capability, field, inputOf } from '../../capability';
+import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { findBackupFacts } from './backupFacts';
 import { type HealthOutcome, healthExport } from './healthOutcome';
-import { healthReport } from './healthReportView';
+import { type HealthButton, healthReport } from './healthReportView';
 import { findObjectProblems } from './objectProblems';
 import { parseThresholds } from './thresholdSetting';
 
@@ -41,7 +41,12 @@ interface RepeatedCheck {
   readonly keysFrom?: HealthFacts | undefined;
 }
 
-export const healthCapability: Capability<'cluster', ShapeType<typeof input> & RepeatedCheck, HealthOutcome> = {
+export const healthCapability: Capability<
+  'cluster',
+  ShapeType<typeof input> & RepeatedCheck,
+  HealthOutcome,
+  HealthButton
+> = {
   title: l10n.t('Run Health Check'),
   description: l10n.t('Checks all members, and says what needs attention and how to fix it.'),
   needs: 'cluster',
@@ -70,5 +75,5 @@ export const healthCapability: Capability<'cluster', ShapeType<typeof input> & R
     return { kind: 'examined', configuration, facts, report: evaluateHealth(facts, thresholds, only, earlier) };
   },
   report: outcome => healthReport(outcome, { wording: { connections: { all: [outcome] } } }),
-  formats: [{ ending: 'json', description: l10n.t('all facts and the result of each check'), write: healthExport }],
+  formats: [jsonFormat(l10n.t('all facts and the result of each check'), healthExport)],
 };

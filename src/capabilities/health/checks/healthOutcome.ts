@@ -3,7 +3,6 @@ import type { HealthFacts } from '../../../core/health/healthFacts';
 import type { CheckStatus, HealthReport } from '../../../core/health/healthReport';
 import { isDown } from '../../../core/health/members/quorum';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
-import { jsonText } from '../../../report/writers/dataFormats';
 
 interface Checked {
   /** True if earlier checks found Kubernetes objects; undefined if none of them could read the keyspace. */
@@ -71,13 +70,13 @@ export function isAnyMemberDown(outcome: HealthOutcome): boolean {
  * Returns the facts and the verdict as JSON. Large numbers are strings, because JSON parsers round them; keys are readable;
  * values are not included.
  */
-export function healthExport(outcome: HealthOutcome): string {
+export function healthExport(outcome: HealthOutcome): object {
   const { name, endpoints } = outcome.configuration;
   const found =
     outcome.kind === 'examined'
       ? { report: outcome.report, facts: outcome.facts }
       : { unreached: { code: outcome.error.code, facts: outcome.error.facts, takenAt: outcome.takenAt } };
-  return jsonText({ connection: { name, endpoints }, ...found });
+  return { connection: { name, endpoints }, ...found };
 }
 
 /** The reason why a report may be outdated. */

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
 import type { CheckId } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
+import type { PlainButton } from '../../../report/buttons';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { levelOfStatus } from '../../../report/levels';
@@ -31,6 +32,8 @@ import { type CheckView, checkViews, type MemberView, type Wording } from './hea
 import { absentMembers, codes, memberSection } from './memberTable';
 import type { AdviceAction, CheckItem } from './texts/checkText';
 import { inspectProcesses } from './texts/operatorCommands';
+
+export type HealthButton = PlainButton<'copyHealthSummary' | 'exportHealthReport'>;
 
 /** The command that usually removes the cause of a problem. */
 const usualRemedies: Readonly<Partial<Record<CheckId, AdviceAction>>> = {
@@ -65,7 +68,7 @@ export interface ReportOptions {
 }
 
 /** Returns the report of a health check: the findings that require attention, then everything else, folded. */
-export function healthReport(outcome: HealthOutcome, options: ReportOptions): ReportView {
+export function healthReport(outcome: HealthOutcome, options: ReportOptions): ReportView<HealthButton> {
   return {
     title: l10n.t('Health'),
     ...(options.outdated && { notice: prose(outdatedText(options.outdated)) }),
@@ -79,7 +82,7 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
 }
 
 /** Returns the answer to Run Health Check: how many checks have which result, then the list. The Overview names the worst problem instead. */
-export function healthPage(outcome: HealthOutcome, options: ReportOptions): ReportView {
+export function healthPage(outcome: HealthOutcome, options: ReportOptions): ReportView<HealthButton> {
   const { secondVerdict: _, ...view } = healthReport(outcome, options);
   if (outcome.kind === 'unreached') {
     return { ...view, verdictActions: [{ id: 'diagnose', label: l10n.t('Diagnose'), isPrimary: true }] };

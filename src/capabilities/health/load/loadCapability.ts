@@ -4,8 +4,7 @@ import { throwIfAborted } from '../../../core/base/errors';
 import { count, type Shape, type ShapeType } from '../../../core/base/shape';
 import { beginLoad } from '../../../core/health/members/measureLoad';
 import { numberTexts } from '../../../report/messageText';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, field, inputOf } from '../../capability';
+import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { type Load, loadOf, loadReport } from './loadView';
 
 const [defaultSeconds, maxSeconds] = [5, 60];
@@ -39,5 +38,5 @@ export const loadCapability: Capability<'cluster', ShapeType<typeof input>, Load
     return loadOf(configuration, await finish());
   },
   report: loadReport,
-  formats: [{ ending: 'json', description: l10n.t('the counts of each member, method and key'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the counts of each member, method and key'))],
 };

@@ -9,7 +9,7 @@ import { type ThresholdChanges, thresholdsWith } from '../../../core/health/thre
 import { bytesText, millisecondsText, numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 import { quorumText } from '../../../report/quorumText';
-import type { ReportTile } from '../../../report/reportView';
+import type { ReportAction, ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
 import { proxyView, quorumLevel } from '../members/quorumView';
@@ -32,7 +32,7 @@ export function membersTile(
   thresholds: ThresholdChanges,
   first?: FirstAnswers,
 ): JudgedTile {
-  const actions = [{ id: 'showDashboard', label: l10n.t('Show Members') }];
+  const actions: readonly ReportAction[] = [{ id: 'showDashboard', label: l10n.t('Show Members') }];
   const checks = ['quorum', 'endpointHealth', 'alarmCorrupt'] as const;
   const tile = { title: l10n.t('Members'), age, actions, checks, isThreat: true };
   if (first) {
@@ -98,7 +98,7 @@ export function spaceTile(
   thresholds: ThresholdChanges,
   first?: FirstAnswers,
 ): JudgedTile {
-  const analyze = { id: 'analyzeSpace', label: l10n.t('Analyze Space…') };
+  const analyze: ReportAction = { id: 'analyzeSpace', label: l10n.t('Analyze Space…') };
   const tile = { title: l10n.t('Space'), age, actions: [analyze] };
   if (first?.size) {
     return pending(tile, bytesText(first.size));
@@ -127,7 +127,7 @@ export function spaceTile(
     return { ...tile, ...measured, level: 'good', detail: used };
   }
   const problem = isFull ? l10n.t('Out of space: the cluster refuses writes') : used;
-  const actions = [{ id: 'freeSpace', label: l10n.t('Free Space…') }, analyze];
+  const actions: readonly ReportAction[] = [{ id: 'freeSpace', label: l10n.t('Free Space…') }, analyze];
   const level = isFull || share > critical ? 'bad' : 'warning';
   const checks = ['alarmNoSpace', 'quotaUse'] as const;
   return { ...tile, ...measured, level, detail: problem, problem, actions, checks, isThreat: level === 'bad' };

@@ -1,5 +1,7 @@
-/** The tasks that an Overview offers. The id of each action is the name of a command. */
+/** The tasks that an Overview offers. */
+
 import * as l10n from '@vscode/l10n';
+import type { Task } from '../../../report/buttons';
 import type { ReportAction, ReportSection } from '../../../report/reportView';
 
 /** What the Overview is about. */
@@ -10,7 +12,7 @@ export function finderField(): ReportAction {
 }
 
 export function taskSection(subject: OverviewSubject): ReportSection {
-  const only = (subjects: readonly OverviewSubject[], id: string, label: string) =>
+  const only = (subjects: readonly OverviewSubject[], id: Task, label: string) =>
     subjects.includes(subject) ? [{ id, label }] : [];
   return {
     title: l10n.t('I Want To…'),

@@ -5,12 +5,13 @@ import type { ClusterFacts, FirstAnswers } from '../../../core/health/healthFact
 import type { CheckId, HealthArea } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
 import type { ThresholdChanges } from '../../../core/health/thresholds';
+import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { shortenedKey } from '../../../report/keyInput';
 import { kineSentence } from '../../../report/kineSentence';
 import { levelRanks } from '../../../report/levels';
 import { ageText, keysText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
-import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
+import type { ReportAction, ReportFinding, ReportLine, ReportSection, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import { healthHeadlines } from '../checks/healthHeadlines';
@@ -21,7 +22,7 @@ import {
   storesKubernetes,
   takenAtOf,
 } from '../checks/healthOutcome';
-import { healthReport } from '../checks/healthReportView';
+import { type HealthButton, healthReport } from '../checks/healthReportView';
 import { clusterText, linkText } from '../checks/healthVerdict';
 import { checkViews, threatsToService, type Wording } from '../checks/healthView';
 import { type JudgedTile, membersTile, spaceTile } from './liveTiles';
@@ -36,9 +37,12 @@ export interface OwnChange {
   readonly at: number;
   /** One of its keys, if the sentence only counts them. */
   readonly firstKey?: Uint8Array | undefined;
-  /** The id of the action that undoes it. */
-  readonly undo: string;
+  /** Identifies it for Undo. */
+  readonly id: number;
 }
+
+/** `undo` has the id of a change. */
+export type OverviewButton = HealthButton | PlainButton<'showHealth'> | ButtonAbout<'undo', number>;
 
 /** What is known about a cluster so far. The parts arrive independently. */
 export interface ClusterKnowledge {
@@ -69,7 +73,7 @@ const recentKeysAge = 120_000;
  * Returns the Overview of a cluster. It states each problem once: the worst in the headline, the others in a list or in their tile. The checks
  * that have passed are on the page Health.
  */
-export function overviewView(known: ClusterKnowledge): ReportView {
+export function overviewView(known: ClusterKnowledge): ReportView<OverviewButton> {
   const { name, state, health, wording, outdated, now } = known;
   const report = health && healthReport(health, { wording, outdated });
   const facts = state === 'kine' ? undefined : newestFacts(known);
@@ -119,14 +123,14 @@ function oldKeysNotice({ health, now }: ClusterKnowledge): ReportView['notice'] 
   ];
 }
 
-interface CheckFinding extends ReportFinding {
+interface CheckFinding extends ReportFinding<HealthButton> {
   readonly check: CheckId;
 }
 
 /** Returns the findings of the health check. An audit that has counted all plaintext Secrets replaces the count of a sample. */
 function readFindings(
   { health, wording }: ClusterKnowledge,
-  report: ReportView | undefined,
+  report: ReportView<HealthButton> | undefined,
   tiles: readonly JudgedTile[],
 ): readonly CheckFinding[] {
   const [first] = report?.sections ?? [];
@@ -152,7 +156,7 @@ function attentionSection(
   { health }: ClusterKnowledge,
   findings: readonly CheckFinding[],
   head: Headline,
-): readonly ReportSection[] {
+): readonly ReportSection<HealthButton>[] {
   // During an outage, all findings are expanded, so that the remedy is visible without a click.
   const isBrief = health?.kind !== 'examined' || !conditionOf(health.facts).outage;
   const listed = isBrief ? findings.filter(({ title }) => !isHeadline(title, head)) : findings;
@@ -236,22 +240,22 @@ function describeAge(facts: ClusterFacts | undefined, isLive: boolean, now: numb
 interface Problem {
   readonly level: 'warning' | 'bad';
   readonly sentence: string;
-  readonly actions: readonly ReportAction[];
+  readonly actions: readonly ReportAction<OverviewButton>[];
   readonly area: HealthArea;
 }
 
-type Headline = Pick<ReportView, 'secondVerdict' | 'verdict' | 'verdictActions'>;
+type Headline = Pick<ReportView<OverviewButton>, 'secondVerdict' | 'verdict' | 'verdictActions'>;
 
 function headline(
   known: ClusterKnowledge,
-  report: ReportView | undefined,
+  report: ReportView<HealthButton> | undefined,
   findings: readonly CheckFinding[],
   tiles: readonly JudgedTile[],
 ): Headline {
   const { state, failure, health } = known;
-  const edit = { id: 'editConnection', label: l10n.t('Edit Connection…') };
-  const diagnose = { id: 'diagnose', label: l10n.t('Diagnose'), isPrimary: true };
-  const connect = { id: 'connect', label: l10n.t('Connect'), isPrimary: true };
+  const edit: ReportAction = { id: 'editConnection', label: l10n.t('Edit Connection…') };
+  const diagnose: ReportAction = { id: 'diagnose', label: l10n.t('Diagnose'), isPrimary: true };
+  const connect: ReportAction = { id: 'connect', label: l10n.t('Connect'), isPrimary: true };
   if (state === 'disconnected') {
     const verdict = { level: 'information', sentence: l10n.t('Not connected'), detail: '' } as const;
     return { verdict, verdictActions: [connect] };
@@ -305,12 +309,15 @@ function workingVerdict({ health, wording, outdated }: ClusterKnowledge): Verdic
 function problemsOf(findings: readonly CheckFinding[], tiles: readonly JudgedTile[]): readonly Problem[] {
   const ids = findings.map(({ check }) => check);
   const found = findings.map(({ check, level, title, action, nextActions = [] }): Problem => {
-    const audit = check === 'secretsEncryption' && { id: 'auditEncryption', label: l10n.t('Audit Encryption…') };
+    const audit: ReportAction | false = check === 'secretsEncryption' && {
+      id: 'auditEncryption',
+      label: l10n.t('Audit Encryption…'),
+    };
     return {
       level: level === 'bad' ? level : 'warning',
       sentence: withoutPeriod(title),
       area: areaOfCheck(check),
-      actions: [action, ...nextActions, audit, { id: 'showHealth', label: l10n.t('Show Details') }].flatMap(
+      actions: [action, ...nextActions, audit, { id: 'showHealth', label: l10n.t('Show Details') } as const].flatMap(
         each => each || [],
       ),
     };
@@ -361,13 +368,15 @@ function keyCount(health: HealthOutcome | undefined): readonly string[] {
 }
 
 /** Returns the section with the writes of this window. Those of other clients are in the history, which is read only on request. */
-function changeSection({ changes, now }: ClusterKnowledge): ReportSection {
-  const own = changes.map(({ sentence, at, firstKey, undo }) => ({
-    text: sentence,
-    detail: [...(firstKey ? [shortenedKey(firstKey)] : []), ageText(at, now)].join(' · '),
-    action: { id: undo, label: l10n.t('Undo') },
-  }));
-  const action = { id: 'whatChanged', label: l10n.t('What Changed…') };
+function changeSection({ changes, now }: ClusterKnowledge): ReportSection<OverviewButton> {
+  const own = changes.map(
+    ({ sentence, at, firstKey, id }): ReportLine<OverviewButton> => ({
+      text: sentence,
+      detail: [...(firstKey ? [shortenedKey(firstKey)] : []), ageText(at, now)].join(' · '),
+      action: { id: 'undo', label: l10n.t('Undo'), [about]: id },
+    }),
+  );
+  const action: ReportAction = { id: 'whatChanged', label: l10n.t('What Changed…') };
   return {
     title: l10n.t('Last Changes'),
     ...(changes.length === 0 && { text: [l10n.t('What you change in this window appears here, and can be undone.')] }),

@@ -5,7 +5,7 @@ import { isProblem } from '../../../core/health/checks/checkTools';
 import type { KubernetesFacts } from '../../../core/health/healthFacts';
 import { levelRanks } from '../../../report/levels';
 import { ageText, durationText, numberTexts } from '../../../report/messageText';
-import type { ReportTile } from '../../../report/reportView';
+import type { ReportAction, ReportTile } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
 import type { Level } from '../../../report/verdict';
 import { countText } from '../../encryption/audit/atRestState';
@@ -26,7 +26,7 @@ export function backupTile(
   health: HealthOutcome | undefined,
   now: number,
 ): JudgedTile {
-  const actions = [
+  const actions: readonly ReportAction[] = [
     { id: 'checkBackups', label: l10n.t('Check Backups') },
     { id: 'saveSnapshot', label: l10n.t('Back Up Now…') },
   ];
@@ -83,7 +83,7 @@ function rateOwnBackup(problem: string | undefined, age: number): Level {
 /** Shows the audit, unless a later health check has found plaintext in its sample. A clean sample proves less than an audit. */
 export function encryptionTile(kept: ResultsOfCluster, health: HealthOutcome | undefined, now: number): JudgedTile {
   const { encryption } = kept;
-  const actions = [{ id: 'auditEncryption', label: l10n.t('Audit…') }];
+  const actions: readonly ReportAction[] = [{ id: 'auditEncryption', label: l10n.t('Audit…') }];
   const tile = { title: l10n.t('Encryption'), actions, checks: ['secretsEncryption'] } as const;
   const facts = health?.kind === 'examined' ? health.facts : undefined;
   const { count = 0, sampled = 0, plaintext = 0 } = facts?.kubernetes?.value?.secrets ?? {};
@@ -146,8 +146,10 @@ export function upgradesTile(
   now: number,
 ): JudgedTile {
   const checks = [
-    ...(has.kubernetes ? [{ id: 'checkKubernetesUpgrade', name: 'Kubernetes', result: kept.kubernetesUpgrade }] : []),
-    ...(has.etcd ? [{ id: 'checkEtcdUpgrade', name: 'etcd', result: kept.etcdUpgrade }] : []),
+    ...(has.kubernetes
+      ? [{ id: 'checkKubernetesUpgrade' as const, name: 'Kubernetes', result: kept.kubernetesUpgrade }]
+      : []),
+    ...(has.etcd ? [{ id: 'checkEtcdUpgrade' as const, name: 'etcd', result: kept.etcdUpgrade }] : []),
   ];
   const actions = checks.map(({ id, name }) => ({ id, label: l10n.t('Check {0}…', name) }));
   const [worst] = checks
@@ -171,7 +173,7 @@ export function leftoversTile(
   health: HealthOutcome | undefined,
   now: number,
 ): JudgedTile {
-  const actions = [{ id: 'findLeftovers', label: l10n.t('Find Leftovers') }];
+  const actions: readonly ReportAction[] = [{ id: 'findLeftovers', label: l10n.t('Find Leftovers') }];
   const tile = { title: l10n.t('Leftovers'), actions, checks: ['undecodableObjects', 'stuckDeletions'] } as const;
   const report = health?.kind === 'examined' && keysReadAt(health) > (leftovers?.at ?? 0) ? health.report : undefined;
   const concern = report?.checks.find(({ id, status }) => tile.checks.some(each => each === id) && isProblem(status));

@@ -13,8 +13,7 @@ import { writeJson } from '../../../core/kubernetes/render/renderValue';
 import { keyFromInput } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, field, inputOf } from '../../capability';
+import { type Capability, field, inputOf, jsonFormat } from '../../capability';
 import { collectPage, type Listed, pageFields, pageText } from '../../listed';
 import { namespaceFields, objectField } from '../../nameFields';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
@@ -99,7 +98,7 @@ export const blameCapability: Capability<'keyspace', ShapeType<typeof input>, Bl
   },
   report: blameReport,
   fails: ({ fields }) => fields.total === 0,
-  formats: [{ ending: 'json', description: l10n.t('each field, with its managers and values'), write: blameJson }],
+  formats: [jsonFormat(l10n.t('each field, with its managers and values'), blameJson)],
 };
 
 function classifyContent(newest: WrittenState | undefined): Blame['content'] {
@@ -110,12 +109,12 @@ function classifyContent(newest: WrittenState | undefined): Blame['content'] {
 }
 
 /** Only a write that a source has itself names a writer. */
-function blameJson(blame: Blame): string {
+function blameJson(blame: Blame): object {
   const items = blame.fields.items.map(each => ({
     ...each,
     writes: each.writes.map(({ writers, ...write }) => ({ ...write, writer: write.isExact ? writers[0] : undefined })),
   }));
-  return jsonText({ ...blame, fields: { ...blame.fields, items } });
+  return { ...blame, fields: { ...blame.fields, items } };
 }
 
 async function* chosenPaths([newest]: KeyStates['states'], part: string, signal: AbortSignal | undefined) {

@@ -9,9 +9,8 @@ import { countKeys, currentRevision } from '../../../core/keyspace/countKeys';
 import { hasWriteHistory } from '../../../core/keyspace/history/writeHistory';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { prefixFromInput } from '../../../report/keyInput';
-import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
-import { type Capability, field, inputOf, type RunContext } from '../../capability';
+import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
 import { isNamed } from '../../keyContent';
 import { knownRegistries, lacksNamespace } from '../../knownRegistries';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
@@ -22,7 +21,8 @@ import { sourceGaps } from '../../sourceGaps';
 import { auditGaps } from '../auditUsers';
 import { parseRevision, parseTime, resolveRevision } from '../resolveRevision';
 import { timeOfRevision } from '../revisionTimes';
-import { gapTexts, maxLines, type Timeline, wholeTimeline } from './whatChangedView';
+import { timelineReport } from './timelineTab';
+import { gapTexts, maxLines, type Timeline, type TimelineButton } from './whatChangedView';
 
 const input = inputOf({
   ...earlierStateFields(),
@@ -38,7 +38,7 @@ const input = inputOf({
 
 export type TimelineInput = ShapeType<typeof input>;
 
-export const whatChangedCapability: Capability<'keyspace', TimelineInput, Timeline> = {
+export const whatChangedCapability: Capability<'keyspace', TimelineInput, Timeline, TimelineButton> = {
   title: l10n.t('What Changed'),
   description: l10n.t(
     'Finds what is or was unhealthy in a span of time, and the changes that can have caused it, each with its writer and its key.',
@@ -48,16 +48,16 @@ export const whatChangedCapability: Capability<'keyspace', TimelineInput, Timeli
   usesAuditLog: true,
   input,
   run: (source, given, context) => readTimeline(source, given, context),
-  report: wholeTimeline,
-  formats: [{ ending: 'json', description: l10n.t('the lines, with their first writes'), write: timelineJson }],
+  report: timelineReport,
+  formats: [jsonFormat(l10n.t('the lines, with their first writes'), timelineJson)],
 };
 
-/** Returns a timeline as JSON. A line has a `revision` only if that is the revision of its write. */
-function timelineJson(timeline: Timeline): string {
+/** Returns the fields of a timeline in JSON. A line has a `revision` only if that is the revision of its write. */
+function timelineJson(timeline: Timeline): object {
   const lines = timeline.lines.map(({ revision, ...line }) =>
     line.cause.isRecorded || timeline.isDifference ? { ...line, readableAt: revision } : { ...line, revision },
   );
-  return jsonText({ ...timeline, lines });
+  return { ...timeline, lines };
 }
 
 /** Returns the input with the full name of a type in place of a short one. */

@@ -5,10 +5,12 @@ import type {
   ChangeTimeline,
   TimelineLine,
   TimelineProblem,
+  TimelineWrite,
 } from '../../../core/inspection/whatChanged/changeTimeline';
 import { isStoppedController } from '../../../core/inspection/whatChanged/concern';
 import type { Waiting } from '../../../core/inspection/whatChanged/focus';
 import { keyText } from '../../../core/keyspace/keyText';
+import type { ButtonAbout, PlainButton, RefineButton } from '../../../report/buttons';
 import { unrecordedReason } from '../../../report/changeWords';
 import { atRevision, firstNames, nameText, numberText } from '../../../report/messageText';
 import type { ReportAction, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
@@ -63,10 +65,18 @@ export interface Timeline extends ChangeTimeline, Waiting {
   readonly journal?: readonly JournalEntry[];
 }
 
+/** `openChanged` opens a key at a revision of the source that was read. */
+export type TimelineButton =
+  | RefineButton<{ readonly limit: number; readonly all: boolean }>
+  | PlainButton<'filter' | 'openAuditLog' | 'fetchLog' | 'showAllLines'>
+  | ButtonAbout<'showWrites' | 'rebuildBefore', TimelineLine>
+  | ButtonAbout<'openChanged', { readonly key: Uint8Array; readonly revision: bigint }>
+  | ButtonAbout<'compareWrite', TimelineWrite>;
+
 interface TimelineViewOptions {
   readonly timeText?: (time: number) => string;
   /** A line with a button does not name its key. */
-  readonly actionOf?: (line: TimelineLine, index: number) => ReportAction | undefined;
+  readonly actionOf?: (line: TimelineLine) => ReportAction<TimelineButton> | undefined;
 }
 
 /** The maximum number of lines that can be asked for. */
@@ -77,7 +87,7 @@ const maxProblems = 3;
 const maxNamedBudgets = 5;
 const maxKeyBytes = 1000;
 
-export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = {}): ReportView {
+export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = {}): ReportView<TimelineButton> {
   const { source, earlier, lines, problems, omittedProblems, folded, since, until, filters, focus } = timeline;
   const header = sourceHeader({ ...earlier, ...source });
   const advice = l10n.t(
@@ -93,11 +103,11 @@ export function whatChangedView(timeline: Timeline, look: TimelineViewOptions = 
     return otherDays.length === 0 && text.startsWith(`${day} `) ? text.slice(11, 19) : text;
   };
   const findings = [
-    ...lines.map((line, index) => findingOf(timeline, line, timeText, look.actionOf?.(line, index))),
+    ...lines.map(line => findingOf(timeline, line, timeText, look.actionOf?.(line))),
     ...(folded.count > 0 ? [foldedFinding(timeline)] : []),
   ];
   const unexplained = problems.filter(({ isExplained }) => !isExplained);
-  const sections: readonly (ReportSection | false)[] = [
+  const sections: readonly (ReportSection<TimelineButton> | false)[] = [
     findings.length > 0 && { title: l10n.t('Most Important First'), findings },
     unexplained.length > 0 && {
       title: l10n.t('Unhealthy, Without a Known Cause'),
@@ -144,7 +154,7 @@ export function hasMomentBefore({ isDifference, source }: Timeline, { cause }: T
 }
 
 /** Returns the report for a terminal or an agent. A tab has a button in each line instead of the commands. */
-export function wholeTimeline(timeline: Timeline): ReportView {
+export function wholeTimeline(timeline: Timeline): ReportView<TimelineButton> {
   const view = whatChangedView(timeline);
   // Anything else is undone by restoring one object.
   const losses = timeline.lines.filter(
@@ -394,8 +404,8 @@ function findingOf(
   timeline: Timeline,
   line: TimelineLine,
   timeText: (time: number) => string,
-  action: ReportAction | undefined,
-): ReportFinding {
+  action: ReportAction<TimelineButton> | undefined,
+): ReportFinding<TimelineButton> {
   const { role, through, problems, trigger, cause, revision } = line;
   const isCause = role === 'likely' || role === 'possible';
   const when = trigger?.time === undefined ? [] : [`${trigger.isTimeExact ? '' : '~'}${timeText(trigger.time)}`];

@@ -16,8 +16,9 @@ import { type Capability, field, inputOf, type RunContext } from '../../capabili
 import { knownRegistries } from '../../knownRegistries';
 import { namespaceFields, objectField } from '../../nameFields';
 import { currentStore, type Source } from '../../source';
+import { timelineReport } from './timelineTab';
 import { readTimeline, whatChangedCapability } from './whatChangedCapability';
-import { type Timeline, wholeTimeline } from './whatChangedView';
+import type { Timeline, TimelineButton } from './whatChangedView';
 
 const { since, until, all, limit } = whatChangedCapability.input.fields;
 
@@ -30,7 +31,7 @@ const input = inputOf({
   limit: field.count(limit?.description ?? ''),
 });
 
-export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Timeline> = {
+export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Timeline, TimelineButton> = {
   title: l10n.t('Why Is This Unhealthy?'),
   description: l10n.t(
     'Says what is wrong with one Kubernetes object, and which change of what it depends on came before that.',
@@ -64,7 +65,7 @@ export const whyCapability: Capability<'keyspace', ShapeType<typeof input>, Time
       focus: objectText({ ...object, kind: kindOfKey(object) }),
     };
   },
-  report: wholeTimeline,
+  report: timelineReport,
   // What is missing of the history is named, and is no failure of the object.
   fails: ({ problems, lines, isFocusUnread }) =>
     isFocusUnread === true ||

@@ -3,7 +3,6 @@ import { bytesFromText } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { Shape } from '../../../core/base/shape';
 import { advisoriesCheckedOn } from '../../../core/health/checks/advisories';
-import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { conditionOf } from '../../../core/health/members/quorum';
@@ -16,21 +15,21 @@ import type { MemberConfiguration, MemberRecords } from '../../../core/operation
 import { checkEtcdUpgrade } from '../../../core/operations/etcdUpgrade/checkEtcdUpgrade';
 import { textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, required } from '../../capability';
-import { type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
+import { argument, type Capability, field, inputOf, jsonFormat, required } from '../../capability';
+import { type EtcdUpgradeButton, type EtcdUpgradeCheck, etcdUpgradeView } from './etcdUpgradeView';
 
-/** A check with everything that it was made from, so that more can be added. */
-export interface Check extends EtcdUpgradeCheck {
-  readonly facts: ClusterFacts;
-  readonly configurations: readonly MemberConfiguration[];
-  readonly records: readonly MemberRecords[];
+interface UpgradeInput {
+  readonly release: string;
+  /** The manifests or unit files that the user of a window has added. */
+  readonly files?: readonly MemberConfiguration[];
+  /** What a window has read from the databases of the members. */
+  readonly records?: readonly MemberRecords[];
 }
 
 /** Such as `3.6`. */
 const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^3\.\d{1,2}$/.test(value);
 
-export const etcdUpgradeCapability: Capability<'cluster', { readonly release: string }, Check> = {
+export const etcdUpgradeCapability: Capability<'cluster', UpgradeInput, EtcdUpgradeCheck, EtcdUpgradeButton> = {
   title: l10n.t('Check etcd Upgrade'),
   description: l10n.t('Says whether the members can change to a different minor release, and lists the steps.'),
   needs: 'cluster',
@@ -40,45 +39,27 @@ export const etcdUpgradeCapability: Capability<'cluster', { readonly release: st
       required(field.text(l10n.t('The minor release of etcd to change to, such as 3.6.'), minorRelease)),
     ),
   }),
-  run: async ({ configuration, store }, { release }, { signal }) => {
+  run: async ({ configuration, store }, { release, files = [], records = [] }, { signal }) => {
     const facts = await collectMembers(store, { isBrief: true, signal });
-    return checkMembers(store, { configuration, facts, to: release });
+    // Without a quorum, the keys cannot be read.
+    const pods = conditionOf(facts).outage ? [] : await memberPods(store, (await findRegistries(store)).found);
+    const configurations = [...pods, ...files];
+    return {
+      configuration,
+      report: checkEtcdUpgrade(facts, { to: release, configurations, records }),
+      time: dateTimeText(Date.now(), textLanguage),
+      concern: quotaConcern(facts),
+      checkedOn: advisoriesCheckedOn,
+    };
   },
   formats: [
-    {
-      ending: 'json',
-      description: l10n.t('all facts and the result of each check'),
-      write: check => jsonText({ verdict: etcdUpgradeCapability.report(check).verdict, report: check.report }),
-    },
+    jsonFormat(l10n.t('all facts and the result of each check'), check => ({
+      verdict: etcdUpgradeView(check).verdict,
+      report: check.report,
+    })),
   ],
   report: etcdUpgradeView,
 };
-
-/** The part of a run after the members were asked, for a front end that needs their answers to offer releases. */
-export async function checkMembers(
-  reader: KeyspaceReader,
-  known: Pick<Known, 'configuration' | 'facts' | 'to'>,
-): Promise<Check> {
-  // Without a quorum, the keys cannot be read.
-  const configurations = conditionOf(known.facts).outage
-    ? []
-    : await memberPods(reader, (await findRegistries(reader)).found);
-  return checked({ ...known, configurations, records: [] });
-}
-
-type Known = Pick<Check, 'configuration' | 'facts' | 'configurations' | 'records'> & { readonly to: string };
-
-/** Evaluates what is known, also after the user has added files or databases. */
-export function checked({ to, ...known }: Known): Check {
-  const { facts, configurations, records } = known;
-  return {
-    ...known,
-    report: checkEtcdUpgrade(facts, { to, configurations, records }),
-    time: dateTimeText(Date.now(), textLanguage),
-    concern: quotaConcern(facts),
-    checkedOn: advisoriesCheckedOn,
-  };
-}
 
 /** Where kubeadm and OpenShift run etcd. */
 const places = ['pods/kube-system/etcd-', 'pods/openshift-etcd/etcd-'];

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { HealthCheck } from '../../../core/health/healthReport';
 import { assumeSetup } from '../../../core/nodes/nodeSetup';
 import type { EtcdUpgradeReport } from '../../../core/operations';
+import type { PlainButton } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { counted } from '../../../report/foundObjects';
@@ -11,6 +12,7 @@ import { describeNodeStep } from '../../../report/nodeStepTexts';
 import {
   againAction,
   exportAction,
+  offeredActions,
   type Prose,
   paragraph,
   prose,
@@ -35,13 +37,13 @@ export interface EtcdUpgradeCheck {
   readonly checkedOn: string;
 }
 
-export const etcdUpgradeActions = { flags: 'flags', records: 'records' } as const;
+export type EtcdUpgradeButton = PlainButton<'checkFiles' | 'checkDatabases'>;
 
 /** Only this upgrade changes where etcd reads its members from, and removes the v2 store. */
 const readsMembersAnew = '3.6';
 
 /** Returns the text of a check. */
-export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
+export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView<EtcdUpgradeButton> {
   const { report, configuration, time, checkedOn } = check;
   const { from, to, isDowngrade, obstacles } = report;
   const findings = obstacles
@@ -67,9 +69,7 @@ export function etcdUpgradeView(check: EtcdUpgradeCheck): ReportView {
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
       // Otherwise, it is below what is still to be checked.
-      ...(uncheckedOf(check).includes('flags')
-        ? []
-        : [{ id: etcdUpgradeActions.flags, label: l10n.t('Check Files…') }]),
+      ...offeredActions([!uncheckedOf(check).includes('flags'), 'checkFiles', l10n.t('Check Files…')]),
       { id: againAction, label: l10n.t('Check Again…'), isRefresh: true },
     ],
   };
@@ -135,7 +135,7 @@ function decideVerdict(check: EtcdUpgradeCheck, findings: readonly ReportFinding
   );
 }
 
-function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection[] {
+function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection<EtcdUpgradeButton>[] {
   const { to } = check.report;
   const texts = {
     flags: {
@@ -144,7 +144,7 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection[] {
         'etcd does not start with a flag that it does not know. Choose the manifest, unit file or configuration file of each member: on kubeadm, a copy of `/etc/kubernetes/manifests/etcd.yaml`.',
       ),
       commands: [],
-      action: { id: etcdUpgradeActions.flags, label: l10n.t('Check Files…') },
+      action: { id: 'checkFiles', label: l10n.t('Check Files…') },
     },
     records: {
       title: l10n.t('The members in each database'),
@@ -153,7 +153,7 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection[] {
         { to },
       ),
       commands: [],
-      action: { id: etcdUpgradeActions.records, label: l10n.t('Check Databases') },
+      action: { id: 'checkDatabases', label: l10n.t('Check Databases') },
     },
     v2store: {
       title: l10n.t('Keys of the old v2 API on each member'),
@@ -163,8 +163,8 @@ function uncheckedSection(check: EtcdUpgradeCheck): readonly ReportSection[] {
       ),
       commands: ['etcdutl check v2store --data-dir=/var/lib/etcd'],
     },
-  };
-  const findings = uncheckedOf(check).map((missing): ReportFinding => {
+  } as const;
+  const findings = uncheckedOf(check).map((missing): ReportFinding<EtcdUpgradeButton> => {
     const { text, ...finding } = texts[missing];
     return { level: 'information', items: [], paragraphs: [paragraph(text)], ...finding };
   });

@@ -20,7 +20,7 @@ export function obstacleFinding(obstacle: UpgradeObstacle, report: EtcdUpgradeRe
 }
 
 function textsOf(obstacle: UpgradeObstacle, { from, to, isDowngrade }: EtcdUpgradeReport): Texts {
-  const checkHealth = { id: 'runHealthCheck', label: l10n.t('Run Health Check') };
+  const checkHealth = { id: 'runHealthCheck', label: l10n.t('Run Health Check') } as const;
   switch (obstacle.id) {
     case 'noTarget':
       return {

@@ -4,9 +4,10 @@ import type { Shape } from '../../../core/base/shape';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { checkedOn } from '../../../core/inspection/versions/removedVersions.generated';
 import { storedVersions } from '../../../core/inspection/versions/storedVersions';
+import type { ObjectsButton } from '../../../report/foundObjects';
 import { numberText } from '../../../report/messageText';
-import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
-import { argument, type Capability, field, inputOf, readOptions, required } from '../../capability';
+import { csvFromRows } from '../../../report/writers/dataFormats';
+import { argument, type Capability, field, inputOf, jsonFormat, readOptions, required } from '../../capability';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import { nodeRelease } from './nodeRelease';
@@ -16,7 +17,12 @@ import { upgradeView } from './upgradeView';
 /** Such as `1.37`. */
 const minorRelease: Shape<string> = (value): value is string => typeof value === 'string' && /^1\.\d{1,3}$/.test(value);
 
-export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly release: string }, UpgradeCheck> = {
+export const kubernetesUpgradeCapability: Capability<
+  'keyspace',
+  { readonly release: string },
+  UpgradeCheck,
+  ObjectsButton
+> = {
   title: l10n.t('Check Kubernetes Upgrade'),
   description: l10n.t('Finds the objects that are stored in an API version which a release of Kubernetes cannot read.'),
   needs: 'keyspace',
@@ -57,7 +63,7 @@ export const kubernetesUpgradeCapability: Capability<'keyspace', { readonly rele
       description: l10n.t('a line for each resource and API version'),
       write: check => csvFromRows(versionRows(check)),
     },
-    { ending: 'json', description: l10n.t('all API versions, with the first keys of each'), write: jsonText },
+    jsonFormat(l10n.t('all API versions, with the first keys of each')),
   ],
 };
 

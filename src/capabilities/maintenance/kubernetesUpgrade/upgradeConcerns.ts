@@ -59,14 +59,6 @@ function grouped(versions: readonly Removed[], causeOf = (_version: Removed) => 
   return groups;
 }
 
-/** Returns the keys behind each finding with a button, in their order. */
-export function objectsOf(stored: StoredVersions): readonly FoundObjects[] {
-  const parts = partsOf(stored);
-  const { unreadable, undefinedVersions, outdated, unservedVersions } = groupsOf(parts);
-  const unknown = parts.unknown.length > 0 ? [parts.unknown] : [];
-  return [...unreadable, ...undefinedVersions, ...unknown, ...outdated, ...unservedVersions].map(together);
-}
-
 /** Returns the objects of several resources as one group, with the first of their keys. */
 export function together(concerns: readonly FoundObjects[]): FoundObjects {
   return {

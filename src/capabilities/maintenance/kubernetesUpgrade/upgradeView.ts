@@ -1,6 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
-import { counted, gapText, notCurrentText, otherRegistriesText } from '../../../report/foundObjects';
+import { about } from '../../../report/buttons';
+import {
+  counted,
+  type FoundObjects,
+  gapText,
+  notCurrentText,
+  type ObjectsButton,
+  otherRegistriesText,
+} from '../../../report/foundObjects';
 import { keysText, numberText, textLanguage } from '../../../report/messageText';
 import {
   againAction,
@@ -12,7 +20,7 @@ import {
 } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen } from '../../../report/verdict';
-import { groupsOf, type Parts, partsOf, type UpgradeCheck } from './upgradeConcerns';
+import { groupsOf, type Parts, partsOf, together, type UpgradeCheck } from './upgradeConcerns';
 import {
   outdatedFinding,
   undefinedFinding,
@@ -26,18 +34,28 @@ import {
 const maxFindings = 50;
 
 /** Returns the text of a check. */
-export function upgradeView(check: UpgradeCheck): ReportView {
+export function upgradeView(check: UpgradeCheck): ReportView<ObjectsButton> {
   const { name, stored, time, isPartial } = check;
   const { release, revision, keys } = stored;
   const parts = partsOf(stored);
   const groups = groupsOf(parts);
+  const findingsFor = <Group extends readonly FoundObjects[]>(
+    all: readonly Group[],
+    describe: (group: Group) => ReportFinding,
+  ) =>
+    all.map(
+      (group): ReportFinding<ObjectsButton> => ({
+        ...describe(group),
+        action: { id: 'showObjects', label: l10n.t('Show Objects…'), [about]: together(group) },
+      }),
+    );
   const findings = [
-    ...groups.unreadable.map(each => unreadableFinding(each, check)),
-    ...groups.undefinedVersions.map(each => undefinedFinding(each)),
-    ...(parts.unknown.length > 0 ? [unknownFinding(parts.unknown)] : []),
-    ...groups.outdated.map(each => outdatedFinding(each, check)),
-    ...groups.unservedVersions.map(each => unservedFinding(each, check)),
-  ].map((finding, index) => ({ ...finding, action: { id: String(index), label: l10n.t('Show Objects…') } }));
+    ...findingsFor(groups.unreadable, each => unreadableFinding(each, check)),
+    ...findingsFor(groups.undefinedVersions, undefinedFinding),
+    ...findingsFor(parts.unknown.length > 0 ? [parts.unknown] : [], unknownFinding),
+    ...findingsFor(groups.outdated, each => outdatedFinding(each, check)),
+    ...findingsFor(groups.unservedVersions, each => unservedFinding(each, check)),
+  ];
   // Objects that the user cannot read may have any version.
   const unused = stored.customResources.filter(({ unusedVersions }) => unusedVersions.length > 0 && !isPartial);
   return {
@@ -73,7 +91,7 @@ export function upgradeView(check: UpgradeCheck): ReportView {
   };
 }
 
-function findingSection(findings: readonly ReportFinding[]): ReportSection {
+function findingSection(findings: readonly ReportFinding<ObjectsButton>[]): ReportSection<ObjectsButton> {
   const omitted = findings.length - maxFindings;
   const more = l10n.t('{count} more findings are omitted. Stored API Versions lists all resources.', {
     count: numberText(omitted),

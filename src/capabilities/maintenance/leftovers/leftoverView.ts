@@ -6,9 +6,17 @@ import type {
   TerminatingNamespace,
 } from '../../../core/inspection/leftovers/leftoverReport';
 import { isResourceName } from '../../../core/kubernetes/registryObjects';
-import { counted, gapText, notCurrentText, otherRegistriesText, undecodableText } from '../../../report/foundObjects';
+import { about, type PlainButton } from '../../../report/buttons';
+import {
+  counted,
+  gapText,
+  notCurrentText,
+  type ObjectsButton,
+  otherRegistriesText,
+  undecodableText,
+} from '../../../report/foundObjects';
 import { keysText, numberText, textLanguage } from '../../../report/messageText';
-import { againAction, exportAction, type ReportView } from '../../../report/reportView';
+import { againAction, exportAction, type ReportAction, type ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { goodIfSeen, type NotGoodVerdict } from '../../../report/verdict';
 import { leftoverFinding, levelOf, terminatingFinding } from './leftoverFindings';
@@ -30,8 +38,7 @@ export interface LeftoverCheck {
   readonly isCurrent: boolean;
 }
 
-/** The other actions are positions in {@link shownEntries}. */
-export const leftoverActions = { setConfiguration: 'setConfiguration' } as const;
+export type LeftoverButton = ObjectsButton | PlainButton<'setConfiguration'>;
 
 /** A page with thousands of findings would take seconds to draw. */
 const maxFindings = 50;
@@ -47,7 +54,7 @@ const needsEverything: ReadonlySet<LeftoverReason> = new Set([
 type Entry = Leftover | TerminatingNamespace;
 
 /** Returns what has a finding, the worst first. */
-export function shownEntries(check: LeftoverCheck): readonly Entry[] {
+function shownEntries(check: LeftoverCheck): readonly Entry[] {
   return entriesOf(check).slice(0, maxFindings);
 }
 
@@ -65,21 +72,19 @@ function entriesOf(check: LeftoverCheck): readonly Entry[] {
   ];
 }
 
-export function isCorrupted(entry: Entry | undefined): boolean {
-  return entry !== undefined && 'reason' in entry && entry.reason === 'corrupted';
+function isCorrupted(entry: Entry): boolean {
+  return 'reason' in entry && entry.reason === 'corrupted';
 }
 
 /** Returns the text of a search. */
-export function leftoverView(check: LeftoverCheck): ReportView {
+export function leftoverView(check: LeftoverCheck): ReportView<LeftoverButton> {
   const { name, report, time } = check;
   const { keys, revision } = report;
-  const findings = shownEntries(check).map((entry, index) => ({
+  const findings = shownEntries(check).map(entry => ({
     ...('reason' in entry ? leftoverFinding(entry) : terminatingFinding(entry, isWhole(check), check.registries)),
     // Since then, other objects can have got these names.
     ...(!check.isCurrent && { commands: [] }),
-    ...(entry.keys.length > 0 && {
-      action: { id: String(index), label: isCorrupted(entry) ? l10n.t('Show History…') : l10n.t('Show Objects…') },
-    }),
+    ...(entry.keys.length > 0 && { action: objectsAction(entry) }),
   }));
   const omitted = entriesOf(check).length - findings.length;
   const more = l10n.t('{count} more are in the exported JSON.', { count: numberText(omitted) });
@@ -94,7 +99,7 @@ export function leftoverView(check: LeftoverCheck): ReportView {
     ...(notes.length > 0 && { notice: [notes.join(' ')] }),
     verdict: decideVerdict(check),
     ...(report.encrypted.count > 0 && {
-      verdictActions: [{ id: leftoverActions.setConfiguration, label: l10n.t('Set EncryptionConfiguration…') }],
+      verdictActions: [{ id: 'setConfiguration', label: l10n.t('Set EncryptionConfiguration…') }],
     }),
     sections:
       findings.length === 0 ? [] : [{ title: l10n.t('Findings'), findings, ...(omitted > 0 && { items: [[more]] }) }],
@@ -103,6 +108,12 @@ export function leftoverView(check: LeftoverCheck): ReportView {
       { id: againAction, label: l10n.t('Search Again'), isRefresh: true },
     ],
   };
+}
+
+function objectsAction(entry: Entry): ReportAction<ObjectsButton> {
+  return isCorrupted(entry)
+    ? { id: 'showObjectHistory', label: l10n.t('Show History…'), [about]: entry }
+    : { id: 'showObjects', label: l10n.t('Show Objects…'), [about]: entry };
 }
 
 function certainLeftovers(check: LeftoverCheck): readonly Leftover[] {

@@ -1,14 +1,14 @@
 import * as l10n from '@vscode/l10n';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { keyText } from '../../../core/keyspace/keyText';
-import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, inputOf, readOptions } from '../../capability';
+import { csvFromRows } from '../../../report/writers/dataFormats';
+import { type Capability, inputOf, jsonFormat, readOptions } from '../../capability';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
-import { type LeftoverCheck, leftoverView, uncheckedText } from './leftoverView';
+import { type LeftoverButton, type LeftoverCheck, leftoverView, uncheckedText } from './leftoverView';
 import { findLeftoversIn } from './undecryptable';
 
-export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> = {
+export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck, LeftoverButton> = {
   title: l10n.t('Find Leftovers'),
   description: l10n.t('Finds Kubernetes objects that nobody will clean up, and namespaces that cannot be deleted.'),
   needs: 'keyspace',
@@ -42,7 +42,7 @@ export const leftoversCapability: Capability<'keyspace', object, LeftoverCheck> 
       description: l10n.t('the first objects of each finding'),
       write: check => csvFromRows(objectRows(check)),
     },
-    { ending: 'json', description: l10n.t('all leftovers, with the first keys of each'), write: jsonText },
+    jsonFormat(l10n.t('all leftovers, with the first keys of each')),
   ],
 };
 

@@ -1,8 +1,10 @@
 /** Turns a plan of `core/operations` into a `ClusterChange`. */
+
 import * as l10n from '@vscode/l10n';
 import type { Plan } from '../../../core/operations';
 import { interruptedRun } from '../../../core/operations/runJournal';
 import { type PlanEvent, runPlan } from '../../../core/operations/runPlan';
+import type { Button } from '../../../report/buttons';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -18,7 +20,7 @@ export interface OperationTexts<P extends Plan> {
    * Returns the report of the operation.
    * @param state Undefined for a tab that was restored from an earlier window.
    */
-  readonly view: (state: OperationState<P> | undefined, name: string) => ReportView;
+  readonly view: (state: OperationState<P> | undefined, name: string) => ReportView<Button>;
   /** Returns what a terminal prints when the plan begins to wait for a new member. */
   readonly startCommands?: (plan: P) => readonly string[];
   /** The question before the plan is carried out. Its steps are listed below it, then the warning. */
@@ -48,7 +50,8 @@ export async function changeOfPlan<P extends Plan>(
   const { name } = configuration;
   const interrupted = await interruptedRun(plan.clusterId);
   const state = { ...made, isReadOnly: store.isReadOnly, steps: [], ...(interrupted && { interrupted }) };
-  const view = texts.view({ ...state, phase: 'planned' }, name);
+  // Only a tab runs its buttons.
+  const view = texts.view({ ...state, phase: 'planned' }, name) as ReportView;
   const { message, warning, confirmLabel } = texts.question(plan, shortened(name));
   const { level, sentence, detail } = view.verdict;
   if (plan.steps.length === 0) {

@@ -3,6 +3,7 @@ import type { EtcdStore } from '../../../core/etcd';
 import { collectFacts } from '../../../core/health/collectFacts';
 import { type FreeSpaceOptions, type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
 import { field, inputOf } from '../../capability';
+import type { ClusterSource } from '../../source';
 import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
 import { freeSpaceView, isAlarmOnly } from './freeSpaceView';
 import { historyFields, type Retention, resolveRetention } from './retention';
@@ -59,7 +60,15 @@ export const freeSpaceCapability = planCapability({
   }),
   run: async (source, input, { signal }) => {
     const kept = await resolveRetention(source.store, input, signal);
-    const made = await makeFreeSpacePlan(source.store, { kept, quota: input.quotaBytes || undefined }, signal);
-    return changeOfPlan(source, made, freeSpaceTexts);
+    return freeSpaceChange(source, { kept, quota: input.quotaBytes || undefined }, signal);
   },
 });
+
+/** Returns the change that frees the space of a cluster. */
+export async function freeSpaceChange(
+  source: ClusterSource,
+  choices: FreeSpaceChoices,
+  signal: AbortSignal | undefined,
+) {
+  return changeOfPlan(source, await makeFreeSpacePlan(source.store, choices, signal), freeSpaceTexts);
+}

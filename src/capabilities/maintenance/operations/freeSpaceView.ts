@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { smallestQuota } from '../../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
+import type { Button } from '../../../report/buttons';
 import { sharedEndpointText } from '../../../report/intermediaryText';
 import { bytesText, millisecondsText, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
@@ -25,7 +26,7 @@ export type FreeSpaceState = OperationState<FreeSpacePlan>;
 export const freeSpaceActions = { keepHistory: 'keepHistory', enterQuota: 'enterQuota' } as const;
 
 /** Returns the plan, its progress, and its result as a report. Undefined for a tab of an earlier window. */
-export function freeSpaceView(state: FreeSpaceState | undefined, name: string): ReportView {
+export function freeSpaceView(state: FreeSpaceState | undefined, name: string): ReportView<Button> {
   const title = l10n.t('Free Space');
   if (!state) {
     const detail = l10n.t(
@@ -343,7 +344,7 @@ function isStillFull(plan: FreeSpacePlan, steps: readonly StepReport[]): boolean
   return plan.steps.some((step, index) => step.kind === 'disarmAlarm' && steps[index]?.outcome !== 'done');
 }
 
-function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
+function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection<Button> {
   const isFreeing = plan.steps.length > 0 && !isAlarmOnly(plan);
   const bar = (forecast: SpaceForecast): ReportBar => {
     const ended = steps.find(({ step, sizeAfter }) => 'member' in step && step.member === forecast.member && sizeAfter);
@@ -388,14 +389,14 @@ function appendForecast(detail: string, forecast: SpaceForecast, plan: FreeSpace
     : l10n.t('{detail}, at most {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) });
 }
 
-function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection[] {
+function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection<Button>[] {
   const text = l10n.t(
     'This cluster had never been compacted when the plan was made. Automatic compaction is off, or keeps more than fits, so it will fill up again. Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member.',
   );
   return lacksCompaction && steps.length > 0 ? [{ title: l10n.t('Automatic Compaction'), text: prose(text) }] : [];
 }
 
-function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
+function largestSection({ plan }: FreeSpaceState): readonly ReportSection<Button>[] {
   const rows = plan.largest.map(({ resource, count, estimatedBytes, isAtLeast }) => {
     const size = bytesText(estimatedBytes);
     return [
@@ -423,7 +424,7 @@ function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
       ];
 }
 
-function actionsOf(plan: FreeSpacePlan): readonly ReportAction[] {
+function actionsOf(plan: FreeSpacePlan): readonly ReportAction<Button>[] {
   const { obstacles, steps, hasHistory } = plan;
   if (obstacles.some(({ reason }) => reason === 'quotaUnknown')) {
     return [{ id: freeSpaceActions.enterQuota, label: l10n.t('Enter Quota…'), isPrimary: true }];

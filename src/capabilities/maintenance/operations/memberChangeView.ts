@@ -10,6 +10,7 @@ import type {
   StepReport,
 } from '../../../core/operations';
 import { votesOf } from '../../../core/operations/plan';
+import type { Button } from '../../../report/buttons';
 import { millisecondsText, nameText } from '../../../report/messageText';
 import { quorumText } from '../../../report/quorumText';
 import type { ReportSeats, ReportSection, ReportView } from '../../../report/reportView';
@@ -22,7 +23,7 @@ import { memberName, stepView } from './stepTexts';
 export const memberActions = { showMembers: 'showMembers', editConnection: 'editConnection' } as const;
 
 /** Returns the plan of a change of the members, its progress, and its result as a report. */
-export function memberChangeView(state: OperationState<MemberPlan> | undefined, name: string): ReportView {
+export function memberChangeView(state: OperationState<MemberPlan> | undefined, name: string): ReportView<Button> {
   if (!state) {
     const detail = l10n.t(
       'If it was being carried out, it has stopped, and a new member can still be a learner. Show the member dashboard to check.',
@@ -155,7 +156,7 @@ const unknownVotes: readonly (MemberObstacle['reason'] | undefined)[] = [
   'memberNotAsked',
 ];
 
-function quorumSection({ plan, phase }: OperationState<MemberPlan>): readonly ReportSection[] {
+function quorumSection({ plan, phase }: OperationState<MemberPlan>): readonly ReportSection<Button>[] {
   if (unknownVotes.includes(plan.obstacles[0]?.reason)) {
     return [];
   }
@@ -194,7 +195,7 @@ function lookOf({ id, isAbsent, isLearner }: PlanMember): ReportSeats['seats'][n
   return isLearner ? 'learner' : 'voter';
 }
 
-export function startSection(start: NodeStep<'launch'>, runsOnNodes: boolean): ReportSection {
+export function startSection(start: NodeStep<'launch'>, runsOnNodes: boolean): ReportSection<Button> {
   return {
     title: l10n.t('Start the New Member'),
     text: [

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { JournalEntry, Plan, PlanReport, StepReport } from '../../../core/operations';
+import type { Button } from '../../../report/buttons';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
@@ -40,16 +41,16 @@ export interface OperationParts {
   /** What remains to be done after a run that did not finish, in a full sentence. */
   readonly leftOver?: string | undefined;
   /** The sections before and after the steps. */
-  readonly before: readonly ReportSection[];
-  readonly after: readonly ReportSection[];
+  readonly before: readonly ReportSection<Button>[];
+  readonly after: readonly ReportSection<Button>[];
   /** The actions for a plan that has not been carried out yet, without the one that checks again. */
-  readonly actions: readonly ReportAction[];
+  readonly actions: readonly ReportAction<Button>[];
   /** What to do after all steps were carried out, if not to check again. */
-  readonly next?: readonly ReportAction[];
+  readonly next?: readonly ReportAction<Button>[];
 }
 
 /** Returns a plan, its progress, or its result as a report. */
-export function operationView(state: OperationState, name: string, parts: OperationParts): ReportView {
+export function operationView(state: OperationState, name: string, parts: OperationParts): ReportView<Button> {
   const { phase, report, takenAt, plan, steps } = state;
   const stepsSection = {
     title: l10n.t('Steps'),
@@ -76,7 +77,7 @@ function chooseVerdict(state: OperationState, parts: OperationParts): ReportView
 }
 
 /** Returns the view for a tab of an earlier window. */
-export function forgottenView(title: string, detail: string, name: string): ReportView {
+export function forgottenView(title: string, detail: string, name: string): ReportView<Button> {
   return {
     title,
     facts: [name],
@@ -86,7 +87,7 @@ export function forgottenView(title: string, detail: string, name: string): Repo
   };
 }
 
-function noticeOf({ interrupted, isReadOnly }: OperationState): Pick<ReportView, 'notice'> {
+function noticeOf({ interrupted, isReadOnly }: OperationState): Pick<ReportView<Button>, 'notice'> {
   if (isReadOnly) {
     return { notice: [l10n.t('The connection is read-only, so the plan cannot be carried out.')] };
   }
@@ -148,14 +149,14 @@ function unfinishedVerdict(
 }
 
 /** @param isPrimary True if a new plan is the next useful step. */
-function againAction(isPrimary = false): ReportAction {
+function againAction(isPrimary = false): ReportAction<Button> {
   return { id: operationActions.again, label: l10n.t('Check Again'), isPrimary, isRefresh: !isPrimary };
 }
 
 function actionsOf(
   { phase, plan, steps, isCancelling, isReadOnly, report }: OperationState,
   { actions, next }: OperationParts,
-): readonly ReportAction[] {
+): readonly ReportAction<Button>[] {
   if (phase === 'running') {
     const label = steps.at(-1)?.step.kind === 'awaitMember' ? l10n.t('Stop Waiting') : l10n.t('Stop After This Step');
     return isCancelling ? [] : [{ id: operationActions.cancel, label }];

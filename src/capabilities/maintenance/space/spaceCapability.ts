@@ -12,15 +12,20 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { prefixesOfBoth } from '../../../core/kubernetes/registryObjects';
 import { textLanguage } from '../../../report/messageText';
 import { dateTimeText } from '../../../report/timeText';
-import { csvFromRows, jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, inputOf, readOptions } from '../../capability';
+import { csvFromRows } from '../../../report/writers/dataFormats';
+import { type Capability, inputOf, jsonFormat, readOptions } from '../../capability';
 import { delimiterField } from '../../keyContent';
 import { currentStore } from '../../source';
 import { isPartlyReadable } from '../../sourceGaps';
 import type { DatabaseSpace, SpaceAnalysis } from './spaceAnalysis';
-import { spaceView } from './spaceView';
+import { type SpaceButton, spaceView } from './spaceView';
 
-export const spaceCapability: Capability<'keyspace', { readonly delimiter?: string | undefined }, SpaceAnalysis> = {
+export const spaceCapability: Capability<
+  'keyspace',
+  { readonly delimiter?: string | undefined },
+  SpaceAnalysis,
+  SpaceButton
+> = {
   title: l10n.t('Analyze Space'),
   description: l10n.t('Shows which prefixes and keys take the space, and which are written most often.'),
   needs: 'keyspace',
@@ -62,11 +67,7 @@ export const spaceCapability: Capability<'keyspace', { readonly delimiter?: stri
       description: l10n.t('a line for each prefix and key'),
       write: ({ report }) => csvFromRows(areaRows(report.root)),
     },
-    {
-      ending: 'json',
-      description: l10n.t('all numbers'),
-      write: ({ takenAt, ...analysis }) => jsonText({ ...analysis, time: takenAt }),
-    },
+    jsonFormat(l10n.t('all numbers'), ({ takenAt, ...analysis }) => ({ ...analysis, time: takenAt })),
   ],
 };
 

@@ -4,6 +4,7 @@ import type { SpaceCause, SpaceReport } from '../../../core/inspection/space/mea
 import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
+import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { counted, gapText } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
 import { bytesText, keysText, nameText, numberText, textLanguage } from '../../../report/messageText';
@@ -11,19 +12,24 @@ import { quantityText, shareText } from '../../../report/quantityText';
 import {
   againAction,
   exportAction,
+  offeredActions,
+  type ReportAction,
   type ReportArea,
   type ReportSection,
   type ReportTable,
   type ReportView,
 } from '../../../report/reportView';
-import { formatSpaceAction } from './spaceActions';
 import type { SpaceAnalysis } from './spaceAnalysis';
 import { changesSection, grownPrefixes } from './spaceChanges';
 import { spaceVerdict } from './spaceVerdict';
 
+/** `actOnKeys` offers what can be done with a key or a prefix. */
+export type SpaceButton = PlainButton<'compare'> | ButtonAbout<'actOnKeys', Pick<Area, 'key' | 'isPrefix'>>;
+
 const maxRows = 20;
+
 /** Returns the text of an analysis. */
-export function spaceView(analysis: SpaceAnalysis): ReportView {
+export function spaceView(analysis: SpaceAnalysis): ReportView<SpaceButton> {
   const { name, report, time, isPartial } = analysis;
   const { root, revision, isIncomplete, withoutValue } = report;
   const omitted = l10n.t('{count} keys are not included, because no file has their values.', {
@@ -55,7 +61,6 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
                 ],
                 root: areaView(root, analysis.registries && new Set(analysis.registries), {
                   name: l10n.t('All Keys'),
-                  path: [],
                   grown: grownPrefixes(analysis),
                 }),
               },
@@ -63,7 +68,7 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
             ...changesSection(analysis),
             causeSection(report),
             prefixSection(report),
-            { title: l10n.t('Largest Keys'), table: rankingTable(report.largest, 'largest') },
+            { title: l10n.t('Largest Keys'), table: rankingTable(report.largest) },
             ...(report.mostWritten.length > 0
               ? [
                   {
@@ -73,15 +78,15 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
                         'Writes since each key was created. Every write keeps its own copy of the value until the next compaction.',
                       ),
                     ],
-                    table: rankingTable(report.mostWritten, 'written'),
+                    table: rankingTable(report.mostWritten),
                   },
                 ]
               : []),
           ],
     actions: [
       { id: exportAction, label: l10n.t('Export…') },
-      { id: formatSpaceAction('compare'), label: l10n.t('Compare With…') },
-      ...(analysis.database ? [{ id: formatSpaceAction('freeSpace'), label: l10n.t('Free Space…') }] : []),
+      { id: 'compare', label: l10n.t('Compare With…') },
+      ...offeredActions([analysis.database, 'freeSpace', l10n.t('Free Space…')]),
       { id: againAction, label: l10n.t('Analyze Again'), isRefresh: true },
     ],
   };
@@ -89,11 +94,10 @@ export function spaceView(analysis: SpaceAnalysis): ReportView {
 
 interface AreaContext {
   readonly name: string;
-  readonly path: readonly number[];
   readonly grown: ReadonlySet<string>;
 }
 
-function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, path, grown }: AreaContext): ReportArea {
+function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, grown }: AreaContext): ReportArea<SpaceButton> {
   const { key, parts, rest, isPrefix } = area;
   const names = parts.map(part => partName(part, key.length, etcdPrefixes));
   const views = parts.map((part, index) => {
@@ -101,7 +105,7 @@ function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, path, grown }:
     // The resource `nodes` has the keys below `minions`, and a key can have the name of a prefix.
     const isUnique = names.indexOf(own) === names.lastIndexOf(own);
     const shown = isUnique ? own : shownKey(part.key.subarray(key.length));
-    return areaView(part, etcdPrefixes, { name: shown, path: [...path, index], grown });
+    return areaView(part, etcdPrefixes, { name: shown, grown });
   });
   const others =
     rest.keys === 0
@@ -110,7 +114,7 @@ function areaView(area: Area, etcdPrefixes: EtcdPrefixes, { name, path, grown }:
   return {
     name,
     values: valuesOf(area),
-    action: formatSpaceAction('area', ...path),
+    action: { id: 'actOnKeys', [about]: { key, isPrefix } },
     ...(isPrefix && grown.size > 0 && grown.has(keyText(key)) && { hasGrown: true }),
     ...(isPrefix &&
       parts.length > 0 && {
@@ -135,7 +139,7 @@ function partName({ key, isPrefix }: Area, start: number, etcdPrefixes: EtcdPref
   );
 }
 
-function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection {
+function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection<SpaceButton> {
   return {
     title: l10n.t('Largest Prefixes'),
     table: {
@@ -154,10 +158,7 @@ function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection {
         [writer === undefined ? '' : nameText(writer)],
       ]),
       numbers: [1, 2, 3],
-      rowActions: largestPrefixes.map(({ prefix }, index) => ({
-        id: formatSpaceAction('prefix', index),
-        label: l10n.t('Actions for {name}', { name: shownKey(prefix) }),
-      })),
+      rowActions: largestPrefixes.map(({ prefix }) => keysAction(prefix, true)),
     },
   };
 }
@@ -195,7 +196,7 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
   return { title, table: { head, rows, numbers: [1, 2, 3, 4] } };
 }
 
-function rankingTable(ranked: readonly RankedKey[], kind: 'largest' | 'written'): ReportTable {
+function rankingTable(ranked: readonly RankedKey[]): ReportTable<SpaceButton> {
   const shown = ranked.slice(0, maxRows);
   return {
     head: [[l10n.t('Key')], [l10n.t('Size')], [l10n.t('Writes')], [l10n.t('Last written by')]],
@@ -207,9 +208,10 @@ function rankingTable(ranked: readonly RankedKey[], kind: 'largest' | 'written')
       [writer === undefined ? '' : nameText(writer)],
     ]),
     numbers: [1, 2],
-    rowActions: shown.map(({ key }, index) => ({
-      id: formatSpaceAction(kind, index),
-      label: l10n.t('Actions for {name}', { name: shownKey(key) }),
-    })),
+    rowActions: shown.map(({ key }) => keysAction(key, false)),
   };
+}
+
+function keysAction(key: Uint8Array, isPrefix: boolean): ReportAction<SpaceButton> {
+  return { id: 'actOnKeys', label: l10n.t('Actions for {name}', { name: shownKey(key) }), [about]: { key, isPrefix } };
 }

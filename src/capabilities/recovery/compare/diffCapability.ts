@@ -15,8 +15,7 @@ import { prefixFromInput } from '../../../report/keyInput';
 import { atRevision, keysText, nameText, numberText, numberTexts } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
-import { jsonText } from '../../../report/writers/dataFormats';
-import { type Capability, field, inputOf, type RunContext } from '../../capability';
+import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
 import { resolveRevision } from '../../history/resolveRevision';
 import { atField, describeWrite, isNamed, namedKey, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
@@ -160,7 +159,7 @@ export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Dif
   },
   report: differencesReport,
   fails: ({ counts }) => sumOf(counts) > 0,
-  formats: [{ ending: 'json', description: l10n.t('the keys, with their changed fields'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the keys, with their changed fields'))],
 };
 
 /** Returns a source at the revision that a text names, or at its current one, so that all later reads see the same state. */

@@ -8,9 +8,8 @@ import { prefixFromInput } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import type { ReportSection, ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
-import { jsonText } from '../../../report/writers/dataFormats';
 import { beforeThisSections, filesOf } from '../../backups/rebuild/earlierMoment';
-import { type Capability, inputOf } from '../../capability';
+import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { usersOf } from '../../history/auditUsers';
 import { timeOfRevision } from '../../history/revisionTimes';
 import { utcSpanText } from '../../history/timeSpanTexts';
@@ -131,7 +130,7 @@ export const deletedCapability: Capability<'keyspace', ShapeType<typeof input>, 
   },
   report: deletedReport,
   fails: ({ hint }) => hint !== undefined,
-  formats: [{ ending: 'json', description: l10n.t('the keys, with their last revisions'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the keys, with their last revisions'))],
 };
 
 /** Returns where to search for a value that was written before a write-ahead log begins. */

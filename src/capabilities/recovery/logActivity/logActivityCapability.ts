@@ -1,9 +1,8 @@
 import * as l10n from '@vscode/l10n';
 import { delimitersFrom } from '../../../core/keyspace/delimiters';
 import { isIncompleteAt } from '../../../core/keyspace/keyspaceReader';
-import { jsonText } from '../../../report/writers/dataFormats';
 import { filesOf } from '../../backups/rebuild/earlierMoment';
-import { type Capability, inputOf } from '../../capability';
+import { type Capability, inputOf, jsonFormat } from '../../capability';
 import { isOfKine } from '../../sourceFacts';
 import { deletionRequest } from './deletionRequest';
 import { readLogActivity } from './logActivity';
@@ -38,5 +37,5 @@ export const logActivityCapability: Capability<'file', object, LogActivityConten
     };
   },
   report: logActivityView,
-  formats: [{ ending: 'json', description: l10n.t('the deleted keys and the known times'), write: jsonText }],
+  formats: [jsonFormat(l10n.t('the deleted keys and the known times'))],
 };

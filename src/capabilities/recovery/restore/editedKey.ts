@@ -23,7 +23,7 @@ import { shortened } from '../../../report/messageText';
 import type { RunContext } from '../../capability';
 import { type ClusterChange, refusedChange } from '../../clusterChange';
 import { optionName } from '../../commandText';
-import { historyCapability } from '../../history/historyCapability';
+import { readHistory } from '../../history/historyCapability';
 import type { ChangedCluster } from '../../keys/changedCluster';
 import type { Source } from '../../source';
 import { keyWrite } from '../../values/putCapability';
@@ -41,7 +41,7 @@ export async function revisionChoice(
   key: Uint8Array,
   context: RunContext,
 ): Promise<ClusterChange | undefined> {
-  const { writes } = await historyCapability.run(source, { key: keyText(key), limit: maxOffered }, context);
+  const { writes } = await readHistory(source, { key: keyText(key), limit: maxOffered }, context);
   const created = writes.items.findIndex(({ version }) => version === 1n);
   const edits = created < 0 ? writes.items : writes.items.slice(0, created);
   if (edits.length === 0) {

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import { listFormats } from '../../../capabilities/answer';
 import {
   type AuditAction,
   type AuditedCluster,
@@ -16,11 +17,12 @@ import { isRecord } from '../../../core/base/isRecord';
 import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { commands } from '../../../manifest/commands';
+import type { Button } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';
 import type { ClusterStatus, ClusterVerdict } from '../../shared/connections/clusterStatus';
 import { chooseConnection } from '../../shared/dialogs/chooseConnection';
-import { saveResult } from '../../shared/dialogs/saveReport';
+import { saveReport } from '../../shared/dialogs/saveReport';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { createConfiguration } from '../keyRollout/createConfiguration';
@@ -32,19 +34,19 @@ import type { VerdictMemory } from './verdictMemory';
 
 /** The audits of this window, one tab per connection. */
 export class Audits implements Disposable {
-  readonly tabs: ReportTabs<TabAudit>;
+  readonly tabs: ReportTabs<TabAudit, Button>;
 
   constructor(
     private readonly services: Services,
     private readonly status: ClusterStatus,
     private readonly verdicts: VerdictMemory,
   ) {
-    this.tabs = new ReportTabs<TabAudit>(services, 'encryptionAudit', {
+    this.tabs = new ReportTabs<TabAudit, Button>(services, 'encryptionAudit', {
       icon: 'shield',
       tabTitle: name => l10n.t('Encryption: {0}', name),
       view: tab => viewOfAudit(services, tab),
       rows: (query, { run }) => run?.rows.page(query),
-      act: (action, { content }, _change, row) => this.act(action as AuditAction, content, row),
+      act: ({ id }, { content }, _change, row) => this.act(id as AuditAction, content, row),
       keep: ({ request }) => savedAudit(request),
       restore: (connectionId, kept) => {
         const request = auditOf(kept);
@@ -139,10 +141,16 @@ export class Audits implements Disposable {
         return this.start(await withLog(request));
       case 'createConfiguration':
         return createConfiguration(this.services);
-      case 'openKey':
+      case 'openRow':
       case 'showRawBytes': {
         const key = run?.rows.row(row ?? -1)?.key;
-        return key && vscode.commands.executeCommand(commands[action], { connectionId, key });
+        return (
+          key &&
+          vscode.commands.executeCommand(action === 'openRow' ? commands.openKey : commands.showRawBytes, {
+            connectionId,
+            key,
+          })
+        );
       }
       case 'export': {
         const result = auditedCluster(services, audit);
@@ -201,11 +209,11 @@ export class Audits implements Disposable {
 /** Asks for a format and a file, writes the report and opens it. Returns true if it was written. */
 export function exportAudit(audit: AuditedCluster): Promise<boolean> {
   const placeHolder = l10n.t('Choose a format: none of them contains secret values');
-  return saveResult(
+  return saveReport(
     { title: l10n.t('Export the Audit'), name: 'encryption-audit', placeHolder },
     // An audit of the tab can lack a policy, and so the outcome that the capability reports.
-    { report: auditDocument, formats: auditFormats },
-    audit,
+    () => auditDocument(audit),
+    listFormats({ formats: auditFormats }, audit),
   );
 }
 

@@ -12,6 +12,7 @@ import {
 } from '../../../capabilities/encryption';
 import { isOfKine } from '../../../capabilities/sourceFacts';
 import { extensionId } from '../../../manifest/ids';
+import type { Button } from '../../../report/buttons';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { numberText, textLanguage } from '../../../report/messageText';
@@ -32,7 +33,7 @@ export interface TabAudit {
   readonly previous?: SavedVerdict | undefined;
 }
 
-export function viewOfAudit(services: Services, { name, content }: ReportTab<TabAudit>): ReportView {
+export function viewOfAudit(services: Services, { name, content }: ReportTab<TabAudit>): ReportView<Button> {
   const { request, run, previous } = content;
   const audit = auditedCluster(services, content);
   const file = request.configurationFile;

@@ -5,8 +5,8 @@ import {
   canCreateNextFile,
   isComplete,
   isWrittenByAll,
+  type RolloutButton,
   type RolloutFacts,
-  rolloutActions,
   rolloutView,
 } from '../../../capabilities/encryption';
 import { readConfiguration, readHashedConfiguration } from '../../../capabilities/encryption/atRest/readConfiguration';
@@ -42,7 +42,7 @@ const title = () => l10n.t('Rotate Encryption Key');
 
 /** The rollouts that this window follows, one tab per connection. */
 export class KeyRollouts extends DisposableOwner {
-  readonly tabs: ReportTabs<void>;
+  readonly tabs: ReportTabs<void, RolloutButton>;
   private readonly runs = new Map<string, RolloutRun>();
   private readonly remembered = new WeakMap<RolloutRun, Rollout>();
 
@@ -52,7 +52,7 @@ export class KeyRollouts extends DisposableOwner {
   ) {
     super();
     this.tabs = this.disposables.add(
-      new ReportTabs<void>(services, 'keyRollout', {
+      new ReportTabs<void, RolloutButton>(services, 'keyRollout', {
         icon: 'key',
         tabTitle: name => l10n.t('Key Rollout: {0}', name),
         view: tab => this.viewOf(tab),
@@ -153,33 +153,29 @@ export class KeyRollouts extends DisposableOwner {
     }
   }
 
-  private viewOf({ connectionId, name }: ReportTab<void>): ReportView {
+  private viewOf({ connectionId, name }: ReportTab<void>): ReportView<RolloutButton> {
     // A tab of an earlier window has no run yet.
     const run = this.runs.get(connectionId) ?? this.start(connectionId);
     const problem = run?.error === undefined ? undefined : errorSentence(run.error, this.services.connections);
     return run?.facts ? rolloutView(run.facts, { name, problem }) : emptyView(name, problem, run !== undefined);
   }
 
-  private async act(action: string, tab: ReportTab<void>): Promise<void> {
+  private async act({ id }: RolloutButton, tab: ReportTab<void>): Promise<void> {
     const { connectionId } = tab;
-    switch (action) {
-      case rolloutActions.saveSnapshot:
-        return vscode.commands.executeCommand(commands.saveSnapshot, { connectionId });
-      case rolloutActions.compact:
-        return vscode.commands.executeCommand(commands.compact, { connectionId });
-      case rolloutActions.audit:
+    switch (id) {
+      case 'audit':
         return vscode.commands.executeCommand(commands.auditEncryption, {
           connectionId,
           configurationFile: this.runs.get(connectionId)?.rollout.path,
         });
-      case rolloutActions.export:
+      case 'export':
         return this.export(tab);
-      case rolloutActions.again:
+      case 'again':
         this.start(connectionId);
         return this.tabs.update(connectionId);
-      case rolloutActions.end:
+      case 'end':
         return this.end(connectionId);
-      case rolloutActions.nextFile:
+      case 'nextFile':
         return this.createNextFile(connectionId);
     }
   }
@@ -352,6 +348,6 @@ function emptyView(name: string, problem: string | undefined, isStarting: boolea
       detail: '',
     },
     sections: [],
-    actions: isStarting ? [{ id: rolloutActions.again, label: l10n.t('Try Again') }] : [],
+    actions: isStarting ? [{ id: 'again', label: l10n.t('Try Again') }] : [],
   };
 }

@@ -1,20 +1,20 @@
 import { homedir } from 'node:os';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { beforeThisAction } from '../../../capabilities/backups/rebuild/earlierMoment';
-import type { RunContext } from '../../../capabilities/capability';
+import type { Answer } from '../../../capabilities/answer';
 import {
-  hasMomentBefore,
+  type Outage,
+  outageView,
   type Timeline,
+  type TimelineButton,
   type TimelineInput,
   whatChangedCapability,
-  whatChangedView,
   whyCapability,
+  writesView,
 } from '../../../capabilities/history';
 import { parseTime } from '../../../capabilities/history/resolveRevision';
 import { localTime } from '../../../capabilities/history/timeSpanTexts';
-import { type JournalEntry, journalSection } from '../../../capabilities/history/whatChanged/journal';
-import { withResolvedPrefix } from '../../../capabilities/namedInput';
+import { runCapability } from '../../../capabilities/runCapability';
 import { areSameClusters } from '../../../capabilities/sameCluster';
 import type { Source } from '../../../capabilities/source';
 import { emptyBytes } from '../../../core/base/bytes';
@@ -25,17 +25,11 @@ import type { TimelineLine, TimelineWrite } from '../../../core/inspection/whatC
 import { keyText } from '../../../core/keyspace/keyText';
 import { readablePrefixes } from '../../../core/keyspace/readableKeyspace';
 import { commands } from '../../../manifest/commands';
+import { about, type ButtonAbout } from '../../../report/buttons';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { lastSegment } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
-import {
-  againAction,
-  exportAction,
-  offeredActions,
-  type ReportAction,
-  type ReportView,
-} from '../../../report/reportView';
-import { causeText, effectTexts } from '../../../report/whatChangedTexts';
+import type { ReportView } from '../../../report/reportView';
 import { jsonText } from '../../../report/writers/dataFormats';
 import { fetchLog } from '../../../sources/tunnels/fetchLog';
 import { findAuditLog } from '../../shared/connections/auditLogs';
@@ -45,8 +39,8 @@ import { chooseConnection } from '../../shared/dialogs/chooseConnection';
 import { showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import { askForFile } from '../../shared/dialogs/saveText';
 import { pickKey } from '../../shared/keyPicker/keyPicker';
-import { defineActionIds, type PageAction } from '../../shared/panels/actionIds';
 import type { ReportKind } from '../../shared/panels/reportTabs';
+import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
 import { givenTarget } from '../../shared/targets/commandTarget';
 import { isKeyTarget } from '../../shared/targets/keyTarget';
@@ -63,7 +57,7 @@ interface ShownTimeline {
   readonly sourceId: string;
   /** An open write-ahead log of the cluster, if the history is too short. */
   readonly wal: Source['configuration'] | undefined;
-  readonly timeline: Timeline;
+  readonly answer: Answer<unknown, Timeline, TimelineButton>;
   /** Milliseconds since 1970. */
   readonly readAt: number;
   /** See `Connection.generation`. */
@@ -72,28 +66,18 @@ interface ShownTimeline {
   readonly opened?: TimelineLine | undefined;
 }
 
-/** What is shown if the cluster does not answer: why, and what etcdscope has seen and done before. */
-interface ShownOutage {
-  readonly sentence: string;
-  readonly journal: readonly JournalEntry[];
-}
-
-const timelineActions = defineActionIds({
-  plain: ['timeline', 'more', 'refresh', 'filter', 'audit', 'fetch', 'wal', 'before'],
-  indexed: ['line', 'open', 'diff'],
-});
-type TimelineAction = PageAction<typeof timelineActions>;
+/** `readLog` asks the same question of an open write-ahead log. */
+type PageButton = TimelineButton | ButtonAbout<'readLog', string>;
+type TimelineKind = ReportKind<ShownTimeline | Outage, PageButton>;
 
 const { title } = whatChangedCapability;
-/** The number of lines after Show More Lines. */
-const moreLines = 100;
 const maxPrefixes = 100;
 /** How far back the journal is shown if the span has no start time, in milliseconds. */
 const halfDay = 12 * 3_600_000;
 const maxJournal = 100;
 
 /** The page of What Changed. Each line opens its writes, and each write opens its diff. */
-export function whatChangedPage(services: Services): ReportKind<ShownTimeline | ShownOutage> {
+export function whatChangedPage(services: Services): TimelineKind {
   return {
     ...timelinePage(services),
     title,
@@ -121,7 +105,7 @@ export function whatChangedPage(services: Services): ReportKind<ShownTimeline | 
 }
 
 /** The same page for one object: that of a row or an editor, or one that the user names. */
-export function whyPage(services: Services): ReportKind<ShownTimeline | ShownOutage> {
+export function whyPage(services: Services): TimelineKind {
   return {
     ...timelinePage(services),
     title: whyCapability.title,
@@ -143,23 +127,26 @@ export function whyPage(services: Services): ReportKind<ShownTimeline | ShownOut
   };
 }
 
-function timelinePage(
-  services: Services,
-): Pick<ReportKind<ShownTimeline | ShownOutage>, 'icon' | 'exported' | 'view' | 'act'> {
+function timelinePage(services: Services): Pick<TimelineKind, 'icon' | 'exported' | 'view' | 'act'> {
   return {
     icon: 'eye',
     exported: {
       title: l10n.t('Export What Changed'),
       suffix: 'changes',
-      formats: whatChangedCapability.formats?.map(format => ({
-        ...format,
-        write: content => ('timeline' in content ? format.write(content.timeline) : jsonText(content)),
-      })),
+      formats: content =>
+        'answer' in content
+          ? content.answer.formats
+          : [
+              {
+                ending: 'json',
+                description: l10n.t('What etcdscope has seen and done'),
+                write: () => jsonText(content),
+              },
+            ],
     },
-    view: ({ content, name }) => ('timeline' in content ? viewOf(content) : outageView(content, name)),
-    act: async (id, { connectionId, content }, change) => {
-      const action = timelineActions.parse(id);
-      const next = action && 'timeline' in content ? await act(services, action, connectionId, content) : undefined;
+    view: ({ content, name }) => ('answer' in content ? viewOf(content) : outageView(content, name)),
+    act: async (button, { connectionId, content }, change) => {
+      const next = 'answer' in content ? await act(services, button, connectionId, content) : undefined;
       if (next) {
         change(next);
       }
@@ -170,14 +157,15 @@ function timelinePage(
 /** Returns what the tab shows next, if that is different. */
 async function act(
   services: Services,
-  action: TimelineAction,
+  button: PageButton,
   connectionId: string,
   content: ShownTimeline,
 ): Promise<ShownTimeline | undefined> {
-  const { timeline, opened, input, sourceId } = content;
+  const { input, sourceId } = content;
+  const timeline = content.answer.result;
   const again = async (changed: TimelineInput | undefined) => {
     const next = changed && (await read(services, connectionId, { ...content, input: changed }));
-    const since = next?.timeline.since ?? 0n;
+    const since = next?.answer.result.since ?? 0n;
     const isLoss =
       since > timeline.since && timeline.lines.some(line => !line.cause.isRecorded && line.revision <= since);
     const question = l10n.t(
@@ -185,46 +173,34 @@ async function act(
     );
     return !isLoss || (await showWarningMessage(question, { modal: true }, l10n.t('Replace Page'))) ? next : undefined;
   };
-  switch (action.kind) {
-    case 'line':
-      return { ...content, opened: timeline.lines[action.index] };
-    case 'timeline':
+  switch (button.id) {
+    case 'showWrites':
+      return { ...content, opened: button[about] };
+    case 'showAllLines':
       return { ...content, opened: undefined };
-    case 'more':
-      return again({ ...input, limit: moreLines, all: true });
-    case 'refresh':
-      return again(input);
+    case 'refine':
+      return again({ ...input, ...button[about] });
     case 'filter':
       return again(await askFilter(input));
-    case 'audit':
+    case 'openAuditLog':
       return again((await openAuditLog(services, { connectionId })) ? input : undefined);
-    case 'fetch':
+    case 'fetchLog':
       return fetchAndRead(services, connectionId, content);
-    case 'wal':
-      return read(services, connectionId, { ...content, sourceId: content.wal?.id ?? sourceId });
-    case 'open': {
-      const { cause, revision } = timeline.lines[action.index] ?? {};
-      await (cause &&
-        vscode.commands.executeCommand(
-          'vscode.open',
-          uriFromKey({ connectionId: sourceId, key: cause.key }, { revision }),
-        ));
+    case 'readLog':
+      return read(services, connectionId, { ...content, sourceId: button[about] });
+    case 'openChanged': {
+      const { key, revision } = button[about];
+      await vscode.commands.executeCommand('vscode.open', uriFromKey({ connectionId: sourceId, key }, { revision }));
       return undefined;
     }
-    case 'diff': {
-      const write = opened?.firstWrites[action.index];
-      await (write && openWrite(services, sourceId, content, write));
+    case 'compareWrite':
+      await openWrite(services, sourceId, content, button[about]);
+      return undefined;
+    case 'rebuildBefore': {
+      const revision = button[about].revision - 1n;
+      await vscode.commands.executeCommand(commands.rebuildSnapshot, { connectionId: sourceId, revision });
       return undefined;
     }
-    case 'before':
-      await (opened &&
-        vscode.commands.executeCommand(commands.rebuildSnapshot, {
-          connectionId: sourceId,
-          revision: String(opened.revision - 1n),
-        }));
-      return undefined;
-    default:
-      return action satisfies never;
   }
 }
 
@@ -276,17 +252,14 @@ async function read(
   // Unlike the tree, What Changed is not limited to the browsed revision.
   const source = await connectedSource(services.connections, sourceId);
   const progressTitle = l10n.t("Reading the writes of '{0}'", shortened(source.configuration.name));
-  const timeline = await withCancellableProgress(progressTitle, async (report, signal) => {
-    const context: RunContext = {
-      signal,
-      progress: share => report({ share }),
-      openSource: other => connectedSource(services.connections, other),
-      auditLog: await findAuditLog(id, signal),
-    };
+  const answer = await withWindowHost(services, progressTitle, (host): Promise<ShownTimeline['answer']> => {
+    // A write-ahead log is read with the audit logs of its cluster.
+    const ofTab = { ...host, findAuditLog: () => findAuditLog(id, host.signal) };
     return object === undefined
-      ? whatChangedCapability.run(source, ...(await withResolvedPrefix(source, input, context)))
-      : whyCapability.run(source, { key: object, limit: input.limit, all: input.all }, context);
+      ? runCapability(whatChangedCapability, source, input, ofTab)
+      : runCapability(whyCapability, source, { key: object, limit: input.limit, all: input.all }, ofTab);
   });
+  const timeline = answer.result;
   const [from = Date.now() - halfDay, to = Date.now()] = [input.since, input.until].map(text => parseTime(text ?? ''));
   const entries = object === undefined ? (await services.journal()).entriesOf(id) : [];
   const journal = entries.filter(({ time }) => time >= from && time <= to).slice(-maxJournal);
@@ -297,95 +270,34 @@ async function read(
     wal = file.kind === 'wal' && (await areSameClusters(file, source)) ? file.configuration : wal;
   }
   const { generation } = source;
-  return { input, object, sourceId, wal, timeline: { ...timeline, journal }, generation, readAt: Date.now() };
-}
-
-function zoneText(): string {
-  return l10n.t('time zone {0}', Intl.DateTimeFormat().resolvedOptions().timeZone);
-}
-
-function outageView({ sentence, journal }: ShownOutage, name: string): ReportView {
   return {
-    title,
-    facts: [name, zoneText()],
-    verdict: { level: 'bad', sentence: l10n.t('The writes of the cluster cannot be read'), detail: sentence },
-    sections: [journalSection(journal, localTime)],
-    actions: [
-      { id: exportAction, label: l10n.t('Export…') },
-      { id: againAction, label: l10n.t('Try Again'), isPrimary: true },
-    ],
+    input,
+    object,
+    sourceId,
+    wal,
+    answer: answer.with({ ...timeline, journal }),
+    generation,
+    readAt: Date.now(),
   };
 }
 
-function lineAction({ writes, cause }: TimelineLine, index: number): ReportAction | undefined {
-  if (writes === 0) {
-    return cause.action === 'deleted' || cause.action === 'missing'
-      ? undefined
-      : { id: timelineActions.format({ kind: 'open', index }), label: l10n.t('Open Key') };
-  }
-  return {
-    id: timelineActions.format({ kind: 'line', index }),
-    label: writes === 1 ? l10n.t('Show Write') : l10n.t('Show {0} Writes', numberText(writes)),
-  };
-}
-
-function viewOf({ timeline, opened, input, object, wal, readAt }: ShownTimeline): ReportView {
-  const view = whatChangedView(timeline, { timeText: localTime, actionOf: lineAction });
+function viewOf({ answer, opened, wal, readAt }: ShownTimeline): ReportView<PageButton> {
+  const { report, result } = answer;
   if (opened) {
-    return {
-      ...view,
-      ...writesView(opened, timeline),
-      verdictActions: hasMomentBefore(timeline, opened) ? [beforeThisAction()] : [],
-    };
+    return { ...report, ...writesView(result, opened) };
   }
-  const hasObjects = timeline.lines.some(({ cause }) => cause.object);
-  const actions = [
-    timeline.omittedLines + timeline.folded.count > 0 &&
-      !input.limit && { id: 'more', label: l10n.t('Show More Lines') },
-    hasObjects && !timeline.hasAuditLog && { id: 'audit', label: l10n.t('Open Audit Log…') },
-    object === undefined && { id: 'filter', label: l10n.t('Filter…') },
-    { id: exportAction, label: l10n.t('Export…') },
-    object === undefined && { id: againAction, label: l10n.t('Choose Span…'), isPrimary: true },
-    timeline.files.length === 0 && { id: 'refresh', label: l10n.t('Refresh'), isRefresh: true },
-  ];
-  return {
-    ...view,
-    facts: [...view.facts, l10n.t('checked {0}', localTime(readAt)), zoneText()],
-    verdictActions: offeredActions(
-      [wal, 'wal', l10n.t("Read Write-Ahead Log '{0}'", shortened(wal?.name ?? ''))],
-      [timeline.logCopy, 'fetch', l10n.t('Fetch Write-Ahead Log…')],
-    ),
-    actions: actions.filter(action => action !== false),
-  };
-}
-
-function writesView(line: TimelineLine, timeline: Timeline): Pick<ReportView, 'verdict' | 'sections' | 'actions'> {
-  const { writes, firstWrites } = line;
-  const actions = { created: l10n.t('created'), changed: l10n.t('changed'), deleted: l10n.t('deleted') };
-  const detail = effectTexts(line, timeline).map(({ label, text }) => `${label}: ${text}.`);
-  const table = {
-    head: [[l10n.t('Revision')], [l10n.t('Write')]],
-    rows: firstWrites.map(({ revision, action, key }) => [
-      [numberText(revision)],
-      [`${actions[action]} `, { code: keyText(key) }],
-    ]),
-    rowActions: firstWrites.map(({ revision }, index) => ({
-      id: timelineActions.format({ kind: 'diff', index }),
-      label: l10n.t('Compare before and after revision {0}', numberText(revision)),
-    })),
-  };
-  const first = l10n.t('The First {0} of {1} Writes', numberText(firstWrites.length), numberText(writes));
-  return {
-    verdict: { level: 'information', sentence: causeText(line), detail: detail.join(' ') },
-    sections: [{ title: writes > firstWrites.length ? first : l10n.t('Writes'), table }],
-    actions: [{ id: 'timeline', label: l10n.t('Show All Lines'), isPrimary: true }],
-  };
+  const view = { ...report, facts: [...report.facts, l10n.t('checked {0}', localTime(readAt))] };
+  if (!wal) {
+    return view;
+  }
+  const label = l10n.t("Read Write-Ahead Log '{0}'", shortened(wal.name));
+  return { ...view, verdictActions: [{ id: 'readLog', label, [about]: wal.id }, ...(report.verdictActions ?? [])] };
 }
 
 async function openWrite(
   { connections }: Services,
   connectionId: string,
-  { input: { from }, timeline, generation }: ShownTimeline,
+  { input: { from }, answer: { result: timeline }, generation }: ShownTimeline,
   { key, revision, action }: TimelineWrite,
 ): Promise<void> {
   requireGeneration(connections, connectionId, generation);

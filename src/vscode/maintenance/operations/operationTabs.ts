@@ -15,6 +15,7 @@ import type { Plan, StepReport } from '../../../core/operations';
 import { interruptedRun } from '../../../core/operations/runJournal';
 import { runPlan } from '../../../core/operations/runPlan';
 import { commands } from '../../../manifest/commands';
+import type { Button } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
@@ -40,7 +41,7 @@ type MakePlan<P extends Plan> = (store: EtcdStore, signal: AbortSignal) => Promi
 
 /** Shows plans in tabs, one per connection, and carries them out there. */
 export class OperationTabs<P extends Plan> implements Disposable {
-  private readonly tabs: ReportTabs<void>;
+  private readonly tabs: ReportTabs<void, Button>;
   /** By connection ID. Each state replaces the one before. */
   private readonly states = new Map<string, OperationState<P>>();
   private readonly stops = new Map<string, AbortController>();
@@ -50,12 +51,12 @@ export class OperationTabs<P extends Plan> implements Disposable {
     private readonly operation: Operation<P>,
   ) {
     const { panel, icon, title } = operation;
-    this.tabs = new ReportTabs<void>(services, panel, {
+    this.tabs = new ReportTabs<void, Button>(services, panel, {
       icon,
       tabTitle: title,
       exported: { title: l10n.t('Export the Log'), suffix: panel },
       view: ({ connectionId, name }) => operation.view(this.states.get(connectionId), name),
-      act: (action, tab) => this.act(action, tab),
+      act: ({ id: action }, tab) => this.act(action, tab),
       restore: () => undefined,
     });
   }

@@ -11,6 +11,7 @@ import { compareBytes } from '../../../core/base/bytes';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isInNamespace, isShortLived, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
 import { commands } from '../../../manifest/commands';
+import type { Button } from '../../../report/buttons';
 import { shownKey } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
 import type { Connections } from '../../shared/connections/connection';
@@ -51,7 +52,7 @@ function withoutRoutine({ listed, etcdPrefixes }: Compared): Part {
 }
 
 /** The page of What Changed between two states: every key that differs, to compare, restore or copy. */
-export function comparisonPage(services: Services): ReportKind<ShownComparison> {
+export function comparisonPage(services: Services): ReportKind<ShownComparison, Button> {
   const { connections } = services;
   return {
     icon: 'eye',
@@ -64,7 +65,7 @@ export function comparisonPage(services: Services): ReportKind<ShownComparison> 
       const configuration = request && connections.find(request.right.connectionId)?.configuration;
       return configuration && { configuration, content: showing(await compare(services, request)) };
     },
-    act: async (id, { content }, change) => {
+    act: async ({ id }, { content }, change) => {
       const action = comparisonActions.parse(id);
       const next = action && (await act(services, action, content));
       if (next) {

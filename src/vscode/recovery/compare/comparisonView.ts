@@ -9,6 +9,7 @@ import type { DifferenceKind } from '../../../core/keyspace/compare/compareKeysp
 import { delimitersFrom, nextDelimiter } from '../../../core/keyspace/delimiters';
 import { keyText } from '../../../core/keyspace/keyText';
 import { namespaceOfKey } from '../../../core/kubernetes/registryObjects';
+import type { Button } from '../../../report/buttons';
 import { isFile } from '../../../report/connectionConfiguration';
 import { quoted, shownKey } from '../../../report/keyInput';
 import { keysText, numberText, shortened } from '../../../report/messageText';
@@ -46,7 +47,7 @@ const maxDirectories = 50;
 const kinds = ['created', 'changed', 'deleted'] as const;
 
 /** Returns What Changed between two states, or how two places differ. */
-export function comparisonView(connections: Connections, content: ShownComparison): ReportView {
+export function comparisonView(connections: Connections, content: ShownComparison): ReportView<Button> {
   const { request, listed, shown, restored, unlisted, progress, tableVersion, takenAt } = content;
   const countsOf = (keys: readonly ListedDifference[]) =>
     byKind(connections, content, keys)
@@ -68,7 +69,7 @@ export function comparisonView(connections: Connections, content: ShownCompariso
     unlisted > 0 && l10n.t('{0} more differences are not listed. Compare a longer prefix.', numberText(unlisted)),
     restored > 0 && l10n.t('Not listed, because they were restored and only have new uids: {0}.', keysText(restored)),
   ];
-  const sections: readonly ReportSection[] = [
+  const sections: readonly ReportSection<Button>[] = [
     {
       title: directories.length < maxDirectories ? l10n.t('Directories') : l10n.t('Largest Directories'),
       table: {
@@ -137,7 +138,7 @@ export function keyActions(
   connections: Connections,
   { request, listed, etcdPrefixes }: Compared,
   keys: readonly ListedDifference[],
-): readonly ReportAction[] {
+): readonly ReportAction<Button>[] {
   const arePlaces = areTwoPlaces(connections, request);
   const isWritable = (side: Side) => {
     const connection = connections.find(request[side].connectionId);

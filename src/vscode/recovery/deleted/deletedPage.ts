@@ -27,6 +27,7 @@ import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
 import { addEtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import { commands } from '../../../manifest/commands';
+import type { Button } from '../../../report/buttons';
 import { isFile } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { findAuditLog } from '../../shared/connections/auditLogs';
@@ -69,7 +70,7 @@ interface Found
 type Page = Found & DeletedContent & { readonly selection: Selection };
 
 /** The page Deleted: what a cluster has lost, from its history and from the open files, with the values held until the page closes. */
-export function deletedPage(services: Services): ReportKind<Page> {
+export function deletedPage(services: Services): ReportKind<Page, Button> {
   const title = l10n.t('Deleted');
   const open = new Map<string, Page>();
   return {
@@ -94,7 +95,7 @@ export function deletedPage(services: Services): ReportKind<Page> {
       open.set(configuration.id, content);
       return { configuration, content };
     },
-    act: async (id, { connectionId, content }, change) => {
+    act: async ({ id }, { connectionId, content }, change) => {
       const action = deletedActions.parse(id);
       const next = action && (await act(services, action, content));
       if (next && open.has(connectionId)) {

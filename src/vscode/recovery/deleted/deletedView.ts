@@ -6,6 +6,7 @@ import { type DeletedRow, groupText, isOfCluster, missingValueHint } from '../..
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import type { Button } from '../../../report/buttons';
 import { userWords } from '../../../report/changeWords';
 import { counted } from '../../../report/foundObjects';
 import { shortenedKey } from '../../../report/keyInput';
@@ -63,7 +64,7 @@ export const deletedActions = defineActionIds({
 });
 export type DeletedAction = PageAction<typeof deletedActions>;
 
-export function deletedView(content: DeletedContent): ReportView {
+export function deletedView(content: DeletedContent): ReportView<Button> {
   const { name, filter, sources, rows, copy, existing, routine = 0, isPartlyHeld } = content;
   const notice = [
     ...sources.flatMap(source => source.gaps.map(gap => `${shortened(source.name)}: ${gap} `)),
@@ -103,7 +104,7 @@ export function deletedView(content: DeletedContent): ReportView {
       },
       { title: l10n.t('Sources'), isFolded: true, items: sources.map(sourceItem) },
       ...(copy ? [copySection(copy)] : []),
-    ].filter(({ tasks }: ReportSection) => tasks?.length !== 0),
+    ].filter(({ tasks }: ReportSection<Button>) => tasks?.length !== 0),
     actions: [
       { id: 'filter', label: l10n.t('Filter…') },
       { id: 'search', label: l10n.t('Search Again'), isRefresh: true },
@@ -111,7 +112,7 @@ export function deletedView(content: DeletedContent): ReportView {
   };
 }
 
-function tableSection({ rows, sources, etcdPrefixes, tableVersion = 0 }: DeletedContent): ReportSection {
+function tableSection({ rows, sources, etcdPrefixes, tableVersion = 0 }: DeletedContent): ReportSection<Button> {
   const shown = rows.slice(0, maxRows);
   const names = shown.map(row => groupText(row, etcdPrefixes));
   const notes = shown.map(row => notesOf(row, sources.length > 1));
@@ -311,7 +312,7 @@ function sourceItem(source: SearchedSource): Prose {
   return [{ strong: title }, ['', reach, doubtText(source), ...(source.limits ?? [])].join(' ')];
 }
 
-function copySection(copy: LogCopy): ReportSection {
+function copySection(copy: LogCopy): ReportSection<Button> {
   return {
     title: l10n.t('Copy the Write-Ahead Log'),
     isFolded: true,

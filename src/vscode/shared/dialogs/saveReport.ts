@@ -1,19 +1,12 @@
 import * as l10n from '@vscode/l10n';
-import type { Capability } from '../../../capabilities/capability';
-import type { ReportView } from '../../../report/reportView';
+import type { AnswerFormat } from '../../../capabilities/answer';
+import type { AnyReport } from '../../../report/reportView';
 import { htmlOfReport } from '../../../report/writers/reportHtml';
 import { markdownOfReport } from '../../../report/writers/reportMarkdown';
 import { showQuickPick } from './dialogs';
 import { type SaveQuestion, saveText } from './saveText';
 
 type ReportQuestion = Pick<SaveQuestion, 'title' | 'name'> & { readonly placeHolder?: string };
-
-export interface ReportFormat {
-  readonly label: string;
-  readonly description: string;
-  readonly ending: string;
-  readonly write: () => string;
-}
 
 /**
  * Asks for a format and a file, and writes a report to it. Returns false if the user closes a dialog.
@@ -22,10 +15,10 @@ export interface ReportFormat {
  */
 export async function saveReport(
   { title, name, placeHolder = l10n.t('Choose a format') }: ReportQuestion,
-  view: () => ReportView,
-  others: readonly ReportFormat[] = [],
+  view: () => AnyReport,
+  others: readonly AnswerFormat[] = [],
 ): Promise<boolean> {
-  const formats: readonly ReportFormat[] = [
+  const formats = [
     {
       label: 'HTML',
       description: l10n.t('the report, to read and to print'),
@@ -38,23 +31,8 @@ export async function saveReport(
       ending: 'md',
       write: () => markdownOfReport(view()),
     },
-    ...others,
+    ...others.map(format => ({ ...format, label: format.ending.toUpperCase() })),
   ];
   const chosen = await showQuickPick(formats, { title, placeHolder });
   return chosen !== undefined && saveText({ title, name, ending: chosen.ending, format: chosen.label }, chosen.write);
-}
-
-/** Like {@link saveReport}, for the result of a capability, in all of its formats. */
-export function saveResult<Result>(
-  question: ReportQuestion,
-  { report, formats = [] }: Pick<Capability<never, never, Result>, 'report' | 'formats'>,
-  result: Result,
-): Promise<boolean> {
-  const others = formats.map(({ ending, description, write }) => ({
-    label: ending.toUpperCase(),
-    description,
-    ending,
-    write: () => write(result),
-  }));
-  return saveReport(question, () => report(result), others);
 }

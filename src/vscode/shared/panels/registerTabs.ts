@@ -4,6 +4,7 @@ import type { Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
 import type { CommandName } from '../../../manifest/commands';
 import { panels } from '../../../manifest/ids';
+import type { Button } from '../../../report/buttons';
 import { shortened } from '../../../report/messageText';
 import { onFirstUse, registerCommands } from '../commandRegistry';
 import { showInformationMessage } from '../dialogs/dialogs';
@@ -26,11 +27,11 @@ type TabOwner = Disposable & (RestorableTabs | { readonly tabs: RestorableTabs }
 const owners = new Map<unknown, () => Promise<TabOwner>>();
 
 /** Registers a command that shows its result in a tab. The code loads on first use. */
-export function registerReport<T>(
+export function registerReport<T, Own extends Button>(
   services: Services,
   command: CommandName,
   name: PanelName,
-  loadKind: () => Promise<ReportKind<T>>,
+  loadKind: () => Promise<ReportKind<T, Own>>,
 ): Disposable {
   const create = async () => {
     const [{ ReportTabs }, kind] = await Promise.all([import('./reportTabs'), loadKind()]);

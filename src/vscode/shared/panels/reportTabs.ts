@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { DataFormat } from '../../../capabilities/capability';
+import type { AnswerFormat } from '../../../capabilities/answer';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { hasCode } from '../../../core/base/errors';
@@ -8,25 +8,28 @@ import { count, optional, record, text } from '../../../core/base/shape';
 import { visible } from '../../../core/base/visible';
 import type { StartData } from '../../../protocol/contract';
 import { maxCopiedText, report } from '../../../protocol/report';
+import { type Button, isTaskButton, type ReportButton } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened, textLanguage } from '../../../report/messageText';
 import {
+  type AnyReport,
   againAction,
   exportAction,
   isBlock,
   type ListPage,
   type ListQuery,
-  type ReportArea,
   type ReportView,
 } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
 import { unconfirmed } from '../../../report/verdict';
 import { showError } from '../commandRegistry';
-import { saveResult } from '../dialogs/saveReport';
+import { saveReport } from '../dialogs/saveReport';
 import type { Services } from '../services';
+import { OfferedButtons } from './offeredButtons';
 import { isPageName, type PanelName, pageList } from './pageList';
 import { Panel, type PanelOptions } from './panel';
+import { runTask } from './runTask';
 
 /** A report about a connection, in a tab. */
 export interface ReportTab<T> {
@@ -37,14 +40,14 @@ export interface ReportTab<T> {
   readonly content: T;
 }
 
-/** What distinguishes one kind of report from the others. */
-export interface ReportKind<T> {
+/** What distinguishes one kind of report from the others. `Own` is the union of the buttons that only it has. */
+export interface ReportKind<T, Own extends Button = never> {
   /** The title of the report, for a tab of an earlier window if there is no `restore`. */
   readonly title?: string;
   readonly tabTitle: (name: string) => string;
   /** The name of one of VS Code's icons that scripts/build.mjs writes for tabs. */
   readonly icon: string;
-  readonly view: (tab: ReportTab<T>) => ReportView;
+  readonly view: (tab: ReportTab<T>) => ReportView<Own>;
   /** Asks the questions of the command and runs it, also for {@link againAction}. Returns undefined if the user closes a question. */
   readonly run?: (
     target: unknown,
@@ -54,13 +57,13 @@ export interface ReportKind<T> {
   readonly exported?: {
     readonly title: string;
     readonly suffix: string;
-    readonly formats?: readonly DataFormat<T>[] | undefined;
+    readonly formats?: (content: T) => readonly AnswerFormat[];
   };
   /**
-   * Runs the actions that the report offers, except those for `run` and `exported`. `change` replaces what the tab shows; `row` is the
+   * Runs the buttons that only this report has, and `again` and `export` if there is no `run` or `exported`. `change` replaces what the tab shows; `row` is the
    * id of a row of its list. In a page of the kind `overview`, the pages that it opens appear in the same tab.
    */
-  readonly act?: (action: string, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
+  readonly act?: (button: Own, tab: ReportTab<T>, change: (content: T) => void, row: number | undefined) => unknown;
   /** Returns rows of the report's list. */
   readonly rows?: (query: ListQuery, content: T) => ListPage | undefined;
   /** Returns what `restore` needs besides the connection. Never a value or a result. */
@@ -86,7 +89,7 @@ const maxRows = 500;
 /** The content of a tab that VS Code has restored without what it showed. */
 const lost = Symbol();
 
-interface OpenTab<T> {
+interface OpenTab<T, Own extends Button> {
   readonly panel: Panel<typeof report>;
   tab: ReportTab<T | typeof lost>;
   /** Why the result could not be replaced with a new one. */
@@ -95,13 +98,22 @@ interface OpenTab<T> {
   writtenAt?: number;
   isActing?: boolean;
   /** What the page shows. It is left alone if nothing has changed, so that selected text stays selected. */
-  shown?: { readonly view: ReportView; readonly json: string };
+  shown?: ShownView<Own>;
+}
+
+interface ShownView<Own extends Button> {
+  /** What the view was made from. Two results can look the same, and still differ in what their buttons are about. */
+  readonly content: unknown;
+  readonly json: string;
+  /** Counts the different views of a tab. */
+  readonly version: number;
+  readonly buttons: OfferedButtons<Own>;
 }
 
 /** The reports of one kind, one page per connection. Which pages share a tab is in pageList.ts. */
-export class ReportTabs<T> extends DisposableOwner {
+export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
   private readonly changes = this.disposables.add(new Emitter<ReadonlySet<string>>());
-  private readonly open = new Map<string, OpenTab<T>>();
+  private readonly open = new Map<string, OpenTab<T, Own>>();
 
   /** Fires with the ids of the connections whose tab is visible, whenever these can have changed. */
   readonly onDidChangeVisibleTabs = this.changes.event;
@@ -109,7 +121,7 @@ export class ReportTabs<T> extends DisposableOwner {
   constructor(
     private readonly services: Services,
     private readonly panel: PanelName,
-    private readonly kind: ReportKind<T>,
+    private readonly kind: ReportKind<T, Own>,
   ) {
     super();
     const { connections } = services;
@@ -150,7 +162,7 @@ export class ReportTabs<T> extends DisposableOwner {
   }
 
   /** Runs the command, and shows its result. Returns what the tab shows; undefined if the user closes a question. */
-  async run(target: unknown, selected?: unknown): Promise<ReportView | undefined> {
+  async run(target: unknown, selected?: unknown): Promise<ReportView<Own> | undefined> {
     const result = await this.kind.run?.(target, selected);
     return result && this.kind.view(this.show(result.configuration, result.content));
   }
@@ -187,7 +199,7 @@ export class ReportTabs<T> extends DisposableOwner {
   update(connectionId: string): void {
     const entry = this.open.get(connectionId);
     if (entry?.panel.hasPage) {
-      this.send(entry, entry.shown?.json);
+      this.send(entry, 'ifChanged');
     }
   }
 
@@ -210,7 +222,7 @@ export class ReportTabs<T> extends DisposableOwner {
   }
 
   private add(
-    tab: OpenTab<T>['tab'],
+    tab: OpenTab<T, Own>['tab'],
     opening: Pick<PanelOptions<typeof report>, 'restoredTab' | 'preserveFocus'>,
   ): void {
     const { connectionId, name } = tab;
@@ -232,7 +244,7 @@ export class ReportTabs<T> extends DisposableOwner {
         requests: { rows: query => this.rows(query, entry) },
         events: {
           ready: () => {
-            this.send(entry);
+            this.send(entry, 'always');
             kind.shown?.(connectionId);
           },
           copy: ({ text: copied }) => void vscode.env.clipboard.writeText(copied),
@@ -240,7 +252,7 @@ export class ReportTabs<T> extends DisposableOwner {
         },
       },
     });
-    const entry: OpenTab<T> = { panel, tab };
+    const entry: OpenTab<T, Own> = { panel, tab };
     this.open.set(connectionId, entry);
     this.disposables.add(panel);
     const announce = () => this.changes.fire(new Set([...this.open.keys()].filter(id => this.isVisible(id))));
@@ -256,22 +268,25 @@ export class ReportTabs<T> extends DisposableOwner {
     announce();
   }
 
-  private change(entry: OpenTab<T>, tab: ReportTab<T>): void {
+  private change(entry: OpenTab<T, Own>, tab: ReportTab<T>): void {
     entry.tab = tab;
     this.update(tab.connectionId);
   }
 
-  /** @param known What the page already has. */
-  private send(entry: OpenTab<T>, known?: string): void {
+  private send(entry: OpenTab<T, Own>, when: 'always' | 'ifChanged'): void {
+    const { shown, tab } = entry;
     const view = this.viewOf(entry);
     const json = JSON.stringify(view);
-    if (json !== known) {
-      entry.shown = { view, json };
-      entry.panel.post('view', readable(json));
+    const isSame = shown?.json === json && shown.content === tab.content;
+    const version = (shown?.version ?? 0) + Number(!isSame);
+    const buttons = new OfferedButtons(view, version);
+    entry.shown = { content: tab.content, json, version, buttons };
+    if (when === 'always' || !isSame) {
+      entry.panel.post('view', readable(buttons.writeJson()));
     }
   }
 
-  private viewOf({ tab, failure: reason, writtenAt = 0 }: OpenTab<T>): ReportView {
+  private viewOf({ tab, failure: reason, writtenAt = 0 }: OpenTab<T, Own>): ReportView<Own> {
     if (!hasContent(tab)) {
       return lostView(this.kind.title ?? this.kind.tabTitle(tab.name), tab.name);
     }
@@ -288,32 +303,22 @@ export class ReportTabs<T> extends DisposableOwner {
     };
   }
 
-  private rows(query: ListQuery, { tab }: OpenTab<T>): ListPage {
+  private rows(query: ListQuery, { tab }: OpenTab<T, Own>): ListPage {
     const page = hasContent(tab) && this.kind.rows?.({ ...query, limit: Math.min(query.limit, maxRows) }, tab.content);
     return page ? readable(JSON.stringify(page)) : { total: 0, rows: [] };
   }
 
-  private async act(action: string, entry: OpenTab<T>, row: number | undefined): Promise<void> {
-    const { tab, shown, panel } = entry;
-    const { run, exported, act, view } = this.kind;
-    if (!shown || !offers(shown.view, action)) {
+  private async act(id: string, entry: OpenTab<T, Own>, row: number | undefined): Promise<void> {
+    const button = entry.shown?.buttons.find(id);
+    if (!button) {
       return;
     }
     entry.isActing = true;
     try {
-      if (action === againAction && run) {
-        await this.repeat(entry);
-      } else if (action === exportAction && exported && hasContent(tab)) {
-        const question = { title: exported.title, name: `${tab.name}-${exported.suffix}` };
-        await saveResult(question, { report: () => forFile(view(tab)), formats: exported.formats }, tab.content);
-      } else if (hasContent(tab)) {
-        const work = () => act?.(action, tab, content => this.change(entry, { ...tab, content }), row);
-        const isOverview = isPageName(this.panel) && pageList[this.panel].kind === 'overview';
-        await (isOverview ? panel.tab.hosting(work) : work());
-      }
+      await this.press(button, entry, row);
     } catch (error) {
       if (!hasCode(error, 'cancelled')) {
-        this.services.log.error(`${this.panel}: ${action}`, error);
+        this.services.log.error(`${this.panel}: ${button.id}`, error);
         await showError(this.services, error);
       }
     } finally {
@@ -321,8 +326,34 @@ export class ReportTabs<T> extends DisposableOwner {
     }
   }
 
+  private async press(button: ReportButton<Own>, entry: OpenTab<T, Own>, row: number | undefined): Promise<void> {
+    const { tab, panel } = entry;
+    const { run, exported, act, view } = this.kind;
+    if (button.id === againAction && run) {
+      await this.repeat(entry);
+      return;
+    }
+    if (!hasContent(tab)) {
+      return;
+    }
+    if (button.id === exportAction && exported) {
+      const question = { title: exported.title, name: `${tab.name}-${exported.suffix}` };
+      await saveReport(question, () => forFile(view(tab)), exported.formats?.(tab.content));
+      return;
+    }
+    const work = () =>
+      isTaskButton(button)
+        ? runTask(this.services.connections, button, tab.connectionId)
+        : act?.(button as Own, tab, content => this.change(entry, { ...tab, content }), row);
+    if (isPageName(this.panel) && pageList[this.panel].kind === 'overview') {
+      await panel.tab.hosting(work);
+    } else {
+      await work();
+    }
+  }
+
   /** Runs the command again. If that fails, the tab must not look current. */
-  private async repeat(entry: OpenTab<T>): Promise<void> {
+  private async repeat(entry: OpenTab<T, Own>): Promise<void> {
     const { connectionId } = entry.tab;
     try {
       await this.run({ connectionId });
@@ -341,7 +372,7 @@ function hasContent<T>(tab: ReportTab<T | typeof lost>): tab is ReportTab<T> {
 }
 
 /** Omits the sections that consist of buttons. */
-function forFile(view: ReportView): ReportView {
+function forFile(view: AnyReport): AnyReport {
   return { ...view, sections: view.sections.filter(({ tiles, tasks }) => !tiles && !tasks) };
 }
 
@@ -357,31 +388,6 @@ function lostView(title: string, name: string): ReportView {
     sections: [],
     actions: [{ id: againAction, label: l10n.t('Run Again'), isPrimary: true }],
   };
-}
-
-/** Returns true if the report has the action. A page is not trusted with any other. */
-function offers({ actions, finder, verdictActions = [], sections }: ReportView, id: string): boolean {
-  const offered = [
-    ...actions,
-    finder,
-    ...verdictActions,
-    ...sections.flatMap(({ findings = [], tiles = [], tasks = [], lines = [], table, list }) => [
-      ...tiles.flatMap(tile => tile.actions),
-      ...tasks,
-      ...lines.map(line => line.action),
-      ...findings.flatMap(({ action, nextActions = [], itemActions = [] }) => [action, ...nextActions, ...itemActions]),
-      ...(table?.rowActions ?? []),
-      ...(table?.rowLinks ?? []),
-      ...(list ? [{ id: list.openAction }, ...list.rowActions] : []),
-    ]),
-  ];
-  return (
-    offered.some(action => action?.id === id) || sections.some(({ treemap }) => treemap && hasAction(treemap.root, id))
-  );
-}
-
-function hasAction({ action, parts = [] }: ReportArea, id: string): boolean {
-  return action === id || parts.some(part => hasAction(part, id));
 }
 
 /** The maximum length of a text in characters. Longer than any sentence or command, but layout takes time for each. */

@@ -20,6 +20,7 @@ import { runCommandLine } from '../../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../../support/etcd/startEtcd';
 import { eventually } from '../../../support/eventually';
 import { putKubernetesKeys } from '../../../support/overviewKnowledge';
+import { runToResult } from '../../../support/runInTest';
 import { startTcpProxy, type TcpProxy } from '../../../support/tcpProxy';
 
 describe('what reads cost a cluster and a link', function () {
@@ -73,7 +74,7 @@ describe('what reads cost a cluster and a link', function () {
   it('a health check reads each value once, and its repetition none, with the same findings', async () => {
     const source = clusterSource({ id: 'a', name: 'a', endpoints: [far()] }, store);
     const check = async (keysFrom?: HealthFacts) => {
-      const outcome = await healthCapability.run(source, { keysFrom }, {});
+      const outcome = await runToResult(healthCapability, source, { keysFrom });
       return outcome.kind === 'examined' ? outcome : assert.fail();
     };
     const data = await measure(() => store.range(prefixRange(emptyBytes)));

@@ -1,0 +1,183 @@
+/** The one way to run a capability. Every front end gets its answer here, and so with the same names, keys and gaps. */
+
+import { EtcdscopeError } from '../core/base/errors';
+import type { AuditLog } from '../core/kubernetes/audit/auditLog';
+import type { Button } from '../report/buttons';
+import { longReplaySentence } from '../report/longReplaySentence';
+import { Answer } from './answer';
+import type { BackupAccess } from './backups/check/backupAccess';
+import type { Capability, Medium, RunnerContext, Sources } from './capability';
+import { Completeness, rangesOfInput } from './completeness';
+import type { Concealer } from './concealer';
+import type { AtRest } from './encryption/atRest/atRestValues';
+import { decrypting } from './encryption/atRest/decrypting';
+import { withResolvedName } from './namedInput';
+import type { Named } from './search/resolveName';
+import type { Source } from './source';
+import { corruptionSentence } from './sourceFacts';
+import { isCorruptedSnapshot } from './sourceGaps';
+
+/** What a front end gives the runner. Nothing is optional: a front end that lacks something has to say so. */
+export interface Host {
+  readonly medium: Medium;
+  readonly signal: AbortSignal;
+  /** Receives the part of the work that is done, from 0 to 1. */
+  progress(share: number): void;
+  /** Receives a remark as soon as it is known, such as how a name was understood. The answer has them all as `notes`. */
+  warn(sentence: string): void;
+  /** Opens what an input field of the type `source` names. The front end closes it. */
+  openSource(name: string): Promise<Source>;
+  /** Returns what decrypts and encrypts the values of a source; undefined if it has no keys, and nothing is written. */
+  openAtRest(source: Source, effect: Capability['effect']): Promise<AtRest | undefined>;
+  /** Returns the audit logs that the user has given for a source. */
+  findAuditLog(source: Source): Promise<AuditLog | undefined>;
+  /** Returns undefined if the location of the backups in a connection must not be read. */
+  openBackups(): Promise<BackupAccess | undefined>;
+  /** Returns the standard input; undefined if there is none. */
+  readPipe(maxBytes: number): Promise<Uint8Array | undefined>;
+  /** Returns undefined if nobody can be asked. */
+  askNewPassword(user: string): Promise<string | undefined>;
+  /** Returns undefined if the reader of the answer may see secrets. */
+  createConcealer(source: Source): Concealer | undefined;
+}
+
+/** What a front end has opened for a capability. The runner checks that a cluster or a file is of the needed kind. */
+export type Opened<Needs extends keyof Sources> =
+  | Sources[Needs]
+  | (Needs extends 'keyspace' | 'cluster' | 'file' | 'snapshot' ? Source : never);
+
+/**
+ * Runs a capability, and returns its result with its gaps.
+ * @param input Has the shape of `capability.input`. It can name objects as kubectl does.
+ * @throws EtcdscopeError `input.wrongSource`, `cancelled`, and the errors of the capability and of resolving a name.
+ */
+export async function runCapability<Needs extends keyof Sources, Input, Result, Own extends Button>(
+  capability: Capability<Needs, Input, Result, Own>,
+  opened: NoInfer<Opened<Needs>>,
+  input: NoInfer<Input>,
+  host: Host,
+): Promise<Answer<Input, Result, Own>> {
+  return (await prepareRun(capability, opened, input, host)).answer();
+}
+
+/** A run whose names are resolved. Call one of its methods, once. */
+export interface PreparedRun<Input, Result, Own extends Button> {
+  /** What the input has named. */
+  readonly named: Named | undefined;
+  answer(): Promise<Answer<Input, Result, Own>>;
+  /**
+   * Passes one of the `streams` of the capability to `write`, which must read it to its end. Returns the gaps.
+   * @throws Error if the capability has no such stream.
+   */
+  stream(
+    name: string,
+    write: (chunks: AsyncIterable<string | Uint8Array>) => Promise<void>,
+  ): Promise<readonly string[]>;
+}
+
+/** The first half of {@link runCapability}, for a front end that also prints streams. */
+export async function prepareRun<Needs extends keyof Sources, Input, Result, Own extends Button>(
+  capability: Capability<Needs, Input, Result, Own>,
+  opened: NoInfer<Opened<Needs>>,
+  typedInput: NoInfer<Input>,
+  host: Host,
+): Promise<PreparedRun<Input, Result, Own>> {
+  const source = isSource(opened) ? opened : undefined;
+  const needed = (source ? narrowSource(capability.needs, source) : opened) as Sources[Needs];
+  const completeness = new Completeness(rangesOfInput(typedInput), capability.ignoredGaps);
+  const notes: string[] = [];
+  const warn = (sentence: string) => {
+    notes.push(sentence);
+    host.warn(sentence);
+  };
+  // A capability that changes keys, or reads none, says itself what its sources lack.
+  const readsKeys = capability.effect === 'reads' && (capability.needs === 'keyspace' || capability.needs === 'file');
+  const use = (each: Source) => (readsKeys ? completeness.uses(each) : each);
+
+  /** Runs a part of the work. */
+  async function guarded<T>(work: () => Promise<T>): Promise<T> {
+    const replays = source?.store?.onWillReplay(revisions => warn(longReplaySentence(revisions)));
+    try {
+      return await work();
+    } catch (error) {
+      throw completeness.explain(error);
+    } finally {
+      replays?.dispose();
+    }
+  }
+
+  async function collectGaps(): Promise<readonly string[]> {
+    await completeness.settle(host.signal);
+    if (source && !readsKeys && isCorruptedSnapshot(source)) {
+      completeness.omit(corruptionSentence());
+    }
+    return completeness.sentences;
+  }
+
+  const unnamed = {
+    signal: host.signal,
+    progress: host.progress,
+    warn,
+    completeness,
+    openSource: async (name: string) => use(await host.openSource(name)),
+    openBackups: host.openBackups,
+    readPipe: host.readPipe,
+    askNewPassword: host.askNewPassword,
+    ...(source && (await openValues(capability, use(source), host))),
+  };
+  const [input, resolved] = source
+    ? await guarded(() => withResolvedName(capability, source, typedInput, unnamed))
+    : [typedInput, unnamed];
+  const context = resolved as RunnerContext;
+  return {
+    named: context.named,
+    answer: async () => {
+      const result = await guarded(() => capability.run(needed, input, context));
+      const gaps = await collectGaps();
+      const isDigestSkipped = source?.kind === 'snapshot' && source.integrity.isDigestSkipped === true;
+      const { conceal } = context;
+      return new Answer(capability, { input, result, gaps, notes, isDigestSkipped, medium: host.medium, conceal });
+    },
+    stream: async (name, write) => {
+      const stream = capability.streams?.[name];
+      if (!stream) {
+        throw new Error(`There is no stream ${name}.`);
+      }
+      await guarded(() => write(stream(needed, input, context)));
+      return collectGaps();
+    },
+  };
+}
+
+function isSource(opened: object): opened is Source {
+  return 'wholeReader' in opened;
+}
+
+/** Returns the parts of a context that decide how the values of a source are shown. */
+async function openValues(
+  { effect, usesAuditLog }: Pick<Capability, 'effect' | 'usesAuditLog'>,
+  source: Source,
+  host: Host,
+) {
+  const auditLog = usesAuditLog ? await host.findAuditLog(source) : undefined;
+  const atRest = await host.openAtRest(source, effect);
+  return {
+    auditLog,
+    atRest,
+    decrypt: atRest && decrypting({ atRest }, source.configuration.id, host.signal),
+    conceal: host.createConcealer(source),
+  };
+}
+
+/** Returns what a capability takes of a source. @throws EtcdscopeError `input.wrongSource`. */
+function narrowSource(needs: keyof Sources, source: Source): Sources[keyof Sources] {
+  const { configuration } = source;
+  if (needs === 'keyspace' || (needs === 'cluster' && source.store) || (needs === 'file' && source.file)) {
+    return source;
+  }
+  if (needs === 'snapshot' && source.kind === 'snapshot') {
+    const { file, integrity } = source;
+    return { configuration, databasePath: file.path, kine: file.kine, isChanged: integrity.change !== undefined };
+  }
+  throw new EtcdscopeError('input.wrongSource', { needs, name: configuration.name });
+}

@@ -1,0 +1,38 @@
+import type { Answer } from '../../src/capabilities/answer';
+import type { Capability, Sources } from '../../src/capabilities/capability';
+import { type Host, type Opened, runCapability } from '../../src/capabilities/runCapability';
+import type { Button } from '../../src/report/buttons';
+
+/** Runs a capability as a terminal does that has no keys, logs or other sources, unless `host` gives them. */
+export function runToAnswer<Needs extends keyof Sources, Input, Result, Own extends Button>(
+  capability: Capability<Needs, Input, Result, Own>,
+  opened: NoInfer<Opened<Needs>>,
+  input: NoInfer<Input>,
+  host: Partial<Host> = {},
+): Promise<Answer<Input, Result, Own>> {
+  const nothing = async () => undefined;
+  return runCapability(capability, opened, input, {
+    medium: 'terminal',
+    progress: () => undefined,
+    warn: () => undefined,
+    openSource: async name => Promise.reject(new Error(`The test has no source ${name}.`)),
+    openAtRest: nothing,
+    findAuditLog: nothing,
+    openBackups: nothing,
+    readPipe: nothing,
+    askNewPassword: nothing,
+    createConcealer: () => undefined,
+    ...host,
+    signal: host.signal ?? new AbortController().signal,
+  });
+}
+
+/** Like {@link runToAnswer}, and returns only the result. */
+export async function runToResult<Needs extends keyof Sources, Input, Result, Own extends Button>(
+  capability: Capability<Needs, Input, Result, Own>,
+  opened: NoInfer<Opened<Needs>>,
+  input: NoInfer<Input>,
+  host: Partial<Host> = {},
+): Promise<Result> {
+  return (await runToAnswer(capability, opened, input, host)).result;
+}
