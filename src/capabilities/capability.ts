@@ -7,7 +7,6 @@ import type { AuditLog } from '../core/kubernetes/audit/auditLog';
 import type { Button } from '../report/buttons';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import type { ReportView } from '../report/reportView';
-import type { CapabilityName } from '.';
 import type { BackupAccess, BackupSource } from './backups/check/backupAccess';
 import type { Completeness } from './completeness';
 import type { Concealer } from './concealer';
@@ -92,8 +91,8 @@ interface TextFormat<Result> {
   write(result: Result): string;
 }
 
-/** @param data Returns the fields; by default, those of the result. */
-export function jsonFormat<Result extends object>(
+/** @param data Returns the fields; by default, those of the result. An array has no place for the gaps. */
+export function jsonFormat<Result extends object & { readonly length?: never }>(
   description: string,
   data: (result: Result) => object = result => result,
 ): DataFormat<Result> {
@@ -139,7 +138,7 @@ export interface Capability<
   /** True if its answer refers to its file, which therefore cannot be the temporary copy of a pipe or of a remote file. */
   readonly requiresLocalFile?: boolean;
   /** The capability that answers instead if all files are data directories. */
-  readonly forDataDirectories?: CapabilityName;
+  readonly forDataDirectories?: 'diagnose';
   /** True if its key can also be a type of objects, such as `svc`. */
   readonly takesDirectory?: boolean;
   /** True if it can work on a whole namespace, without a name. */

@@ -10,7 +10,8 @@ import type { DecodedValue } from '../../../core/kubernetes';
 import { decodeValue } from '../../../core/kubernetes/decodeValue';
 import { type JsonValue, objectsAt, textAt } from '../../../core/kubernetes/json';
 import { numberText } from '../../../report/messageText';
-import { argument, type Capability, field, inputOf, jsonFormat, required } from '../../capability';
+import { jsonText } from '../../../report/writers/dataFormats';
+import { argument, type Capability, field, inputOf, required } from '../../capability';
 import { type BackupFile, cronFiles, systemdFiles } from './backupFiles';
 import { pkiWarning, schedules } from './backupScript';
 import { cronJobFiles } from './cronJob';
@@ -60,7 +61,7 @@ export const backupScheduleCapability: Capability<'cluster', ShapeType<typeof in
     })),
     actions: [],
   }),
-  formats: [jsonFormat(l10n.t('the text of each file'))],
+  formats: [{ ending: 'json', description: l10n.t('the text of each file'), write: jsonText }],
 };
 
 /**
