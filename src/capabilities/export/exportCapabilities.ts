@@ -1,9 +1,13 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../core/base/errors';
+import { type KeyRange, prefixRange } from '../../core/base/keyValue';
+import { replacePrivateFile } from '../../core/base/partialFiles';
 import type { ShapeType } from '../../core/base/shape';
-import { type ExportFormat, exportEnd, exportKeys } from '../../core/inspection/exportKeys';
+import { exportFolder } from '../../core/inspection/exportFolder';
+import { type ExportFormat, type ExportOptions, exportEnd, exportKeys } from '../../core/inspection/exportKeys';
 import type { InspectionProgress } from '../../core/inspection/inspect';
 import { countKeys, currentRevision } from '../../core/keyspace/countKeys';
+import type { HeldStates } from '../../core/keyspace/history/heldStates';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { readPast } from '../../core/keyspace/readKey';
 import { namespaceOfKey } from '../../core/kubernetes/registryObjects';
@@ -14,41 +18,96 @@ import { atField, namedReader, readerAt } from '../keyContent';
 import { knownRegistries, namespaceKeys } from '../knownRegistries';
 import { namespaceFields, prefixField } from '../nameFields';
 import { deletionTime } from '../recovery/logActivity/deletionRequest';
-import type { Source } from '../source';
+import { type Source, withHeldStates } from '../source';
 import { type SourceFacts, sourceFacts, sourceHeader } from '../sourceFacts';
 import { headerOf, lossLines, omissionLines, preparationLines } from './manifestHeader';
-import { collectManifests, type ReadObjects } from './manifestSource';
+import { collectManifests, type ManifestTarget, type ReadObjects } from './manifestSource';
 
 const keysInput = inputOf({ prefix: prefixField(), ...namespaceFields(), at: atField() });
-type KeysInput = ShapeType<typeof keysInput>;
+type KeysInput = ShapeType<typeof keysInput> & { readonly toFile?: FileExport };
 
-function streamOf(format: ExportFormat) {
-  return async function* ({ reader }: Source, input: KeysInput, context: RunContext) {
-    const options = readOptions(context);
-    let last: Unexported = { withoutValue: 0 };
-    let omitted = 0;
-    const named = await namedReader(reader, input.at, context);
-    if (context.named && (await countKeys(named, context.named.key, context)) === 0) {
-      context.completeness?.omit(noKeysText(context.named.key));
-    }
-    yield* exportKeys(named, format, {
+/** The keys of an export. */
+interface ExportedKeys {
+  readonly reader: KeyspaceReader;
+  readonly prefixes: readonly Uint8Array[];
+}
+
+/** An export of the rows that are selected in a window. A terminal prints a stream instead. */
+interface FileExport extends ExportedKeys {
+  readonly ranges: readonly KeyRange[];
+  /** A file that only its owner can read, or a new folder. */
+  readonly path: string;
+  /** Undefined for a folder with a file for each key. */
+  readonly format: ExportFormat | undefined;
+}
+
+/** One pass over the exported keys, which counts them and reports what it omits. */
+class Export {
+  private last: InspectionProgress = { inspected: 0, total: 0, withoutValue: 0 };
+  private omitted = 0;
+
+  constructor(
+    private readonly keys: ExportedKeys,
+    private readonly context: RunContext,
+  ) {}
+
+  get count(): number {
+    return this.last.inspected - this.last.withoutValue - this.omitted;
+  }
+
+  async *stream(format: ExportFormat): AsyncGenerator<Uint8Array> {
+    yield* exportKeys(this.keys.reader, format, this.options);
+    this.reportOmitted();
+    yield exportEnd(format, this.context.completeness?.sentences ?? []);
+  }
+
+  async writeFolder(path: string): Promise<void> {
+    await exportFolder(this.keys.reader, path, this.options);
+    this.reportOmitted();
+  }
+
+  private get options(): ExportOptions {
+    const options = readOptions(this.context);
+    return {
       ...options,
-      prefixes: [prefixFromInput(input.prefix ?? '')],
-      onOmitted: () => omitted++,
+      prefixes: this.keys.prefixes,
+      onOmitted: () => this.omitted++,
       onProgress: progress => {
-        last = progress;
+        this.last = progress;
         options.onProgress?.(progress);
       },
-    });
-    context.completeness?.omit(...unexportedSentences(last, omitted));
-    yield exportEnd(format, context.completeness?.sentences ?? []);
+    };
+  }
+
+  private reportOmitted(): void {
+    this.context.completeness?.omit(...unexportedSentences(this.last, this.omitted));
+  }
+}
+
+function streamOf(format: ExportFormat) {
+  return async function* (source: Source, input: KeysInput, context: RunContext) {
+    const reader = await namedReader(source.reader, input.at, context);
+    if (context.named && (await countKeys(reader, context.named.key, context)) === 0) {
+      context.completeness?.omit(noKeysText(context.named.key));
+    }
+    yield* new Export({ reader, prefixes: [prefixFromInput(input.prefix ?? '')] }, context).stream(format);
   };
 }
 
-type Unexported = Pick<InspectionProgress, 'withoutValue' | 'hasMoved'>;
+/** Returns the number of keys that were written. */
+async function exportToFile({ ranges, path, format, ...keys }: FileExport, context: RunContext): Promise<number> {
+  context.completeness?.isAbout(ranges);
+  const pass = new Export(keys, context);
+  if (format === undefined) {
+    await pass.writeFolder(path);
+  } else {
+    await replacePrivateFile(path, pass.stream(format));
+  }
+  return pass.count;
+}
 
 /** Returns what an export lacks. */
-export function unexportedSentences({ withoutValue, hasMoved }: Unexported, omitted: number): readonly string[] {
+function unexportedSentences({ withoutValue, hasMoved }: InspectionProgress, omitted: number): readonly string[] {
   return [
     hasMoved === true &&
       l10n.t(
@@ -59,7 +118,7 @@ export function unexportedSentences({ withoutValue, hasMoved }: Unexported, omit
   ].filter(sentence => sentence !== false);
 }
 
-/** Exports keys through its streams. The result of `run` only counts them. */
+/** Exports keys through its streams. `run` only counts them, unless a window gives it a file. */
 export const exportCapability: Capability<
   'keyspace',
   KeysInput,
@@ -72,10 +131,13 @@ export const exportCapability: Capability<
   needs: 'keyspace',
   effect: 'reads',
   input: keysInput,
-  run: async (source, { prefix = '', at }, context) => {
+  run: async (source, { prefix = '', at, toFile }, context) => {
     const reader = await namedReader(source.reader, at, context);
-    const count = await countKeys(reader, prefixFromInput(prefix), context);
-    return { source: sourceFacts(source, await currentRevision(reader, context)), count };
+    const revision = await currentRevision(reader, context);
+    const count = toFile
+      ? await exportToFile(toFile, context)
+      : await countKeys(reader, prefixFromInput(prefix), context);
+    return { source: sourceFacts(source, revision), count };
   },
   report: ({ source, count }) => ({
     ...sourceHeader(source),
@@ -98,7 +160,12 @@ const manifestsInput = inputOf({
   at: atField(),
   includeSecrets: field.flag(l10n.t('Includes Secrets. Everyone who can read the output can read them.')),
 });
-type ManifestsInput = ShapeType<typeof manifestsInput>;
+type ManifestsInput = ShapeType<typeof manifestsInput> & {
+  /** What is selected in a window, instead of `prefix` and `namespace`. */
+  readonly targets?: readonly ManifestTarget[];
+  /** The values of listed keys that a compaction may have removed. */
+  readonly held?: HeldStates | undefined;
+};
 
 interface Manifests extends ReadObjects {
   readonly source: SourceFacts;
@@ -120,32 +187,48 @@ async function namespaceKey(reader: KeyspaceReader, name: string, prefix: string
 
 async function readManifests(source: Source, input: ManifestsInput, context: RunContext): Promise<Manifests> {
   const reader = await readerAt(source.reader, input.at, context);
-  const { namespace, prefix = '' } = input;
   await knownRegistries(reader);
-  const target =
-    namespace === undefined
-      ? selectObjectOrPrefix(prefix, context)
-      : { key: await namespaceKey(reader, namespace, prefix) };
-  const stored =
-    target.key && (await readPast(reader, target.key, { revision: await currentRevision(reader, context) }));
-  if (
-    typeof stored === 'object' &&
-    namespaceOfKey(stored.key, reader.etcdPrefixes) &&
-    deletionTime(stored.key, stored.value) !== undefined
-  ) {
+  const targets = input.targets ?? [await findTarget(reader, input, context)];
+  const revision = await currentRevision(reader, context);
+  if (input.targets?.every(target => 'prefix' in target)) {
+    context.completeness?.isAbout(input.targets.map(({ prefix }) => prefixRange(prefix)));
+  }
+  const [only] = targets;
+  if (targets.length === 1 && only && 'key' in only && (await isDeletedNamespace(reader, only.key, revision))) {
     context.completeness?.omit(
       l10n.t(
         'At this revision, the namespace is already being deleted, so objects can be missing. Choose an earlier one.',
       ),
     );
   }
-  const objects = await collectManifests(reader, [target], context);
+  // Listed keys have their own revisions.
+  const hasListedKeys = targets.some(target => 'keys' in target);
+  const objects = await collectManifests(
+    hasListedKeys ? withHeldStates(source, input.held).wholeReader : reader,
+    targets,
+    context,
+  );
   context.completeness?.omit(...lossLines(objects.list.omitted));
-  return { ...objects, source: sourceFacts(source, await currentRevision(reader, context)) };
+  return { ...objects, source: sourceFacts(source, revision) };
 }
 
-function selectObjectOrPrefix(prefix: string, context: RunContext) {
-  return context.named?.kind === 'object' ? { key: context.named.key } : { prefix: prefixFromInput(prefix) };
+async function isDeletedNamespace(reader: KeyspaceReader, key: Uint8Array, revision: bigint): Promise<boolean> {
+  if (!namespaceOfKey(key, reader.etcdPrefixes)) {
+    return false;
+  }
+  const stored = await readPast(reader, key, { revision });
+  return typeof stored === 'object' && deletionTime(key, stored.value) !== undefined;
+}
+
+async function findTarget(
+  reader: KeyspaceReader,
+  { namespace, prefix = '' }: ManifestsInput,
+  { named }: RunContext,
+): Promise<ManifestTarget> {
+  if (namespace !== undefined) {
+    return { key: await namespaceKey(reader, namespace, prefix) };
+  }
+  return named?.kind === 'object' ? { key: named.key } : { prefix: prefixFromInput(prefix) };
 }
 
 export const manifestsCapability: Capability<'keyspace', ManifestsInput, Manifests> = {

@@ -1,21 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import type { RunContext } from '../../capabilities/capability';
-import { Completeness } from '../../capabilities/completeness';
-import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
+import type { AnswerOf } from '../../capabilities/answer';
 import { errorAbout } from '../../capabilities/errorAbout';
-import { collectManifests, headerOf, lossLines, omissionLines, type ReadObjects } from '../../capabilities/export';
-import { knownRegistries } from '../../capabilities/knownRegistries';
-import { withHeldStates } from '../../capabilities/source';
+import { headerOf, manifestsCapability, omissionLines } from '../../capabilities/export';
 import { emptyBytes } from '../../core/base/bytes';
-import { prefixRange } from '../../core/base/keyValue';
 import type { ManifestList } from '../../core/kubernetes';
 import { lastSegment } from '../../report/keyInput';
 import { numberText, shortened } from '../../report/messageText';
-import { connectedSource, shownSource } from '../shared/connections/connectedSource';
+import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
+import { showInformationMessage, showWarningMessage } from '../shared/dialogs/dialogs';
 import { askForFile, writeChosenFile } from '../shared/dialogs/saveText';
+import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
 import {
   type ConnectionTarget,
@@ -41,10 +37,7 @@ export async function exportManifests(services: Services, given: unknown, select
   }
   const targets = rows.length > 1 ? rows : [target];
   try {
-    const objects = await withCancellableProgress(l10n.t('Reading objects'), (report, signal) =>
-      collect(services, targets, { progress: share => report({ share }), signal }),
-    );
-    await save(services, target, { title, ...objects });
+    await save(services, target, title, await collect(services, target.connectionId, targets));
   } catch (error) {
     const { connectionId } = target;
     throw errorAbout(
@@ -59,31 +52,28 @@ async function chosenTarget(services: Services, title: string): Promise<Connecti
   return connection && { connectionId: connection.configuration.id };
 }
 
+type Manifests = AnswerOf<typeof manifestsCapability>;
+
 async function collect(
   services: Services,
-  targets: readonly ConnectionTarget[],
-  context: RunContext,
-): Promise<ReadObjects> {
-  const { connections } = services;
-  const [{ connectionId }] = targets as [ConnectionTarget];
-  // Listed keys have revisions of their own; everything else is exported as the tree shows it.
-  const { reader: shown } = await shownSource(connections, connectionId);
-  const listed = targets.find(isKeysTarget);
-  const reader = listed
-    ? withHeldStates(await connectedSource(connections, connectionId), listed.held).wholeReader
-    : shown;
-  await knownRegistries(shown);
-  const wanted = targets.map(target =>
+  connectionId: string,
+  selected: readonly ConnectionTarget[],
+): Promise<Manifests> {
+  const targets = selected.map(target =>
     isKeysTarget(target) || isKeyTarget(target) || isPrefixTarget(target) ? target : { prefix: emptyBytes },
   );
-  return collectManifests(reader, wanted, { ...context, decrypt: decrypting(services, connectionId, context.signal) });
+  const source = await shownSource(services.connections, connectionId);
+  const input = { targets, held: selected.find(isKeysTarget)?.held };
+  return runInWindow(services, manifestsCapability, source, input, { title: l10n.t('Reading objects') });
 }
 
 async function save(
   services: Services,
   target: ConnectionTarget,
-  { title, list, withoutValue }: ReadObjects & { readonly title: string },
+  title: string,
+  { result, gaps }: Manifests,
 ): Promise<void> {
+  const { list, withoutValue } = result;
   const omitted = omissionLines(list.omitted);
   if (list.count === 0) {
     const nothing = l10n.t('There are no Kubernetes objects to export here.');
@@ -99,12 +89,6 @@ async function save(
     return;
   }
   const connection = services.connections.find(target.connectionId);
-  const ranges = [isPrefixTarget(target) ? prefixRange(target.prefix) : prefixRange(emptyBytes)];
-  const completeness = new Completeness(ranges);
-  if (connection?.source) {
-    completeness.uses(connection.source);
-  }
-  const gaps = completeness.sentences;
   const header = headerOf(list, {
     connection: connection?.configuration.name ?? target.connectionId,
     revision: connection?.browsedRevision,
@@ -114,9 +98,8 @@ async function save(
   });
   const bytes = Buffer.from(header + list.text({ withoutSecrets: secrets === 'leftOut' }));
   await writeChosenFile(uri, bytes);
-  const missing = [...gaps, ...lossLines(list.omitted)];
-  if (missing.length > 0) {
-    void showWarningMessage(missing.join(' '));
+  if (gaps.length > 0) {
+    void showWarningMessage(gaps.join(' '));
   }
   // Unlike an extension, VS Code itself can open a file of more than 50 MB.
   await vscode.commands.executeCommand('vscode.open', uri, { preview: true });

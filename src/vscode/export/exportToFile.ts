@@ -1,31 +1,27 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { Completeness } from '../../capabilities/completeness';
-import { decrypting } from '../../capabilities/encryption/atRest/decrypting';
 import { errorAbout } from '../../capabilities/errorAbout';
-import { unexportedSentences } from '../../capabilities/export';
+import { exportCapability } from '../../capabilities/export';
 import { emptyBytes } from '../../core/base/bytes';
-import { prefixRange } from '../../core/base/keyValue';
-import { replacePrivateFile } from '../../core/base/partialFiles';
-import { exportFolder } from '../../core/inspection/exportFolder';
-import { type ExportFormat, type ExportOptions, exportEnd, exportKeys as read } from '../../core/inspection/exportKeys';
-import type { InspectionProgress } from '../../core/inspection/inspect';
+import type { ExportFormat } from '../../core/inspection/exportKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { lastSegment } from '../../report/keyInput';
 import { keysText, numberText, shortened } from '../../report/messageText';
 import { notWrittenSentence } from '../../report/notWrittenSentence';
 import { shownSource } from '../shared/connections/connectedSource';
 import { chooseConnection } from '../shared/dialogs/chooseConnection';
-import {
-  offerCommands,
-  showInformationMessage,
-  showQuickPick,
-  showWarningMessage,
-  withCancellableProgress,
-} from '../shared/dialogs/dialogs';
+import { offerCommands, showInformationMessage, showQuickPick, showWarningMessage } from '../shared/dialogs/dialogs';
 import { askForFile, showNotOnThisMachine } from '../shared/dialogs/saveText';
+import { runInWindow } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
-import { connectionIdOf, givenRows, type KeysRow, keyRowsOf, readerOfRows } from '../shared/targets/selectedRows';
+import {
+  connectionIdOf,
+  givenRows,
+  type KeysRow,
+  keyRowsOf,
+  rangeOfRow,
+  readerOfRows,
+} from '../shared/targets/selectedRows';
 
 interface FormatItem extends vscode.QuickPickItem {
   /** Absent for a folder of files. */
@@ -71,41 +67,14 @@ export async function exportKeys(services: Services, row: unknown, selected: unk
   }
   try {
     const shown = await shownSource(connections, connectionId);
-    const { reader, prefixes } = readerOfRows(shown.reader, rows);
-    let omitted = 0;
-    const ranges = rows.map(each => ('key' in each ? { key: each.key } : prefixRange(each.prefix)));
-    const completeness = new Completeness(ranges);
-    completeness.uses(shown);
-    const gapsOf = (progress: InspectionProgress) => [
-      ...completeness.sentences,
-      ...unexportedSentences(progress, omitted),
-    ];
-    const last = await withCancellableProgress(l10n.t('Exporting keys'), async (report, signal) => {
-      let result: InspectionProgress = { inspected: 0, total: 0, withoutValue: 0 };
-      const options: ExportOptions = {
-        prefixes,
-        signal,
-        decrypt: decrypting(services, connectionId, signal),
-        onOmitted: () => omitted++,
-        onProgress: progress => {
-          result = progress;
-          report({ share: progress.inspected / Math.max(1, progress.total) });
-        },
-      };
-      async function* content(chosen: ExportFormat) {
-        yield* read(reader, chosen, options);
-        yield exportEnd(chosen, gapsOf(result));
-      }
-      await (format === undefined
-        ? exportFolder(reader, uri.fsPath, options)
-        : replacePrivateFile(uri.fsPath, content(format)));
-      return result;
-    });
-    const count = last.inspected - last.withoutValue - omitted;
+    const toFile = { ...readerOfRows(shown.reader, rows), ranges: rows.map(rangeOfRow), path: uri.fsPath, format };
+    const {
+      result: { count },
+      gaps,
+    } = await runInWindow(services, exportCapability, shown, { toFile }, { title: l10n.t('Exporting keys') });
     log.info(`Exported ${count} keys of ${connectionId} as ${format ?? 'folder'}`);
     const [open, command] =
       format === undefined ? [l10n.t('Open Folder'), 'revealFileInOS'] : [l10n.t('Open File'), 'vscode.open'];
-    const gaps = gapsOf(last);
     const show = gaps.length > 0 ? showWarningMessage : showInformationMessage;
     await offerCommands(show, [l10n.t('Exported {0}.', keysText(count)), ...gaps].join(' '), [open, command, uri]);
   } catch (error) {
