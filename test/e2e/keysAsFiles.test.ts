@@ -1,19 +1,17 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Page } from 'playwright-core';
 import { bytesFromText } from '../../src/core/base/bytes';
 import { type EtcdStore, openEtcd } from '../../src/core/etcd';
 import { type RunningEtcd, startEtcd } from '../support/etcd';
-import { eventually } from '../support/eventually';
 import { useWorkbench } from './support/journey';
-import { dialog, dialogText, pressDialogButton } from './support/messages';
+import { dialog, waitForNotification } from './support/messages';
 import { clickRow } from './support/pointer';
 import { chooseFromContextMenu, expandRow, openViewContainer, treeRow } from './support/tree';
 
 const workspace = JSON.stringify({
   folders: [{ path: 'disk' }, { uri: 'etcd://lab/', name: 'cluster' }],
-  settings: { 'explorer.confirmDelete': false, 'explorer.confirmDragAndDrop': false, 'explorer.confirmUndo': 'light' },
+  settings: { 'explorer.confirmDragAndDrop': false },
 });
 
 const binary = Uint8Array.of(0, 255, 1, 254, 2, 0, 7);
@@ -25,19 +23,13 @@ describe('keys in the Explorer', function () {
   this.timeout(120_000);
   let etcd: RunningEtcd;
   let store: EtcdStore;
-  let lease: bigint;
   const widgetKey = bytesFromText('/widget');
-  const gadgetKey = bytesFromText('/gadget');
-  const leasedKey = bytesFromText('/leased');
 
   before(async () => {
     etcd = await startEtcd();
     store = await openEtcd({ endpoints: etcd.endpoints });
-    lease = BigInt(`0x${(await etcd.etcdctl(['lease', 'grant', '600'])).split(' ')[1]}`);
     await store.put(bytesFromText('/binary'), binary);
     await store.put(widgetKey, bytesFromText(widget));
-    await store.put(gadgetKey, bytesFromText(widget), { lease });
-    await store.put(leasedKey, bytesFromText('here'), { lease });
   });
   after(async () => {
     store?.close();
@@ -49,17 +41,6 @@ describe('keys in the Explorer', function () {
     workspace: 'prepared.code-workspace',
     settings: { 'etcdscope.connections': [{ id: 'lab', name: 'Laboratory', endpoints: etcd.endpoints }] },
   }));
-  const deleteSelected = async (page: Page) => {
-    await page.locator('.explorer-folders-view .monaco-list').press('Delete');
-    assert.match(await dialogText(page), /You can undo this/);
-    await pressDialogButton(page, 'Delete Key');
-  };
-  /** VS Code ignores the keys while it is still finishing the deletion. */
-  const undo = (page: Page, isUndone: () => Promise<boolean>) =>
-    eventually('VS Code to take Ctrl+Z', async () => {
-      await page.locator('.explorer-folders-view .monaco-list').press('ControlOrMeta+Z');
-      await eventually('the effect of Undo', isUndone, 2500);
-    });
 
   it('opens a binary key as a hex dump, and copies its value when it is moved to a disk', async () => {
     const { page, folder, screenshot } = workbench();
@@ -87,33 +68,19 @@ describe('keys in the Explorer', function () {
   it('keeps an object that is moved to a disk, where it is only a text', async () => {
     const { page, folder, screenshot } = workbench();
     await treeRow(page, 'widget').dragTo(treeRow(page, 'disk'));
-    await dialog(page).getByText("'/widget' was not deleted").waitFor();
+    await dialog(page).getByText('The Explorer only opens and saves keys').waitFor();
     await screenshot('move an object to a disk');
     await page.keyboard.press('Escape');
     assert.match(await readFile(join(folder, 'disk', 'widget'), 'utf8'), /^apiVersion: lab.example.com/);
     assert.ok(await store.get(widgetKey));
   });
 
-  it('restores the stored bytes and the lease when a deletion is undone', async () => {
+  it('creates no folder, and says where the commands are', async () => {
     const { page } = workbench();
-    await clickRow(treeRow(page, 'gadget'));
-    await deleteSelected(page);
-    await eventually('the key to be deleted', async () => !(await store.get(gadgetKey)));
-    await undo(page, async () => (await store.get(gadgetKey)) !== undefined);
-    const restored = await store.get(gadgetKey);
-    assert.equal(Buffer.from(restored?.value ?? []).toString(), widget);
-    assert.equal(restored?.lease, lease);
-  });
-
-  it('restores no key whose lease has expired', async () => {
-    const { page, screenshot } = workbench();
-    await clickRow(treeRow(page, 'leased'));
-    await deleteSelected(page);
-    await eventually('the key to be deleted', async () => !(await store.get(leasedKey)));
-    await etcd.etcdctl(['lease', 'revoke', lease.toString(16)]);
-    const refusal = page.getByText("the lease of '/leased'").first();
-    await undo(page, () => refusal.isVisible());
-    await screenshot('undo after the lease expired');
-    assert.equal(await store.get(leasedKey), undefined);
+    await chooseFromContextMenu(treeRow(page, 'cluster'), 'New Folder...');
+    const name = page.locator('.explorer-folders-view input');
+    await name.fill('empty');
+    await name.press('Enter');
+    await waitForNotification(page, /in the etcd view, use New Key/);
   });
 });

@@ -1,4 +1,4 @@
-/** Lets the editors of keys follow their new names. VS Code does so only for files that its Explorer renames. */
+/** Lets the editors of keys follow their new names. VS Code does so only for files that it renames itself. */
 import * as vscode from 'vscode';
 import { concatBytes, startsWithBytes } from '../../core/base/bytes';
 import type { MoveRequest } from '../../core/writes/moveKeys';

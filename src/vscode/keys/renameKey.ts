@@ -3,6 +3,7 @@ import * as vscode from 'vscode';
 import { errorAbout } from '../../capabilities/errorAbout';
 import { kubernetesLine } from '../../capabilities/keys/changeLines';
 import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
+import { keyMove } from '../../capabilities/keys/keyMoves';
 import { concatBytes, emptyBytes, equalBytes, startsWithBytes } from '../../core/base/bytes';
 import { EtcdscopeError } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
@@ -15,13 +16,12 @@ import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { etcdPrefixesOf } from '../shared/connections/connection';
 import { requireWriter } from '../shared/connections/writePermissions';
-import { showInformationMessage, showInputBox } from '../shared/dialogs/dialogs';
+import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
 import { isPrefixTarget } from '../shared/targets/keyTarget';
 import { rangeOfRow } from '../shared/targets/selectedRows';
-import { askToMove } from '../shared/writes/askToMove';
-import { clusterToChange } from '../shared/writes/clusterChanges';
+import { clusterToChange, confirmAndApply } from '../shared/writes/clusterChanges';
 import { isAllSaved } from '../shared/writes/unsavedKey';
 import { duplicateDirectory } from './duplicateDirectory';
 import { followKeys } from './followEditors';
@@ -106,8 +106,11 @@ export async function askAndMove(
     return false;
   }
   const cluster = await clusterToChange(services, connectionId);
+  const change = await withCancellableProgress(l10n.t('Looking for names that are taken'), (_report, signal) =>
+    keyMove(cluster, request, { changed, signal }),
+  );
   const outcome = await followKeys(connectionId, request, () =>
-    askToMove(services, cluster, request, { skipsDialog: !mustAsk, changed }),
+    confirmAndApply(services, cluster, change, { skipsDialog: !mustAsk }),
   );
   if (outcome?.moved) {
     const renamed = isPrefix ? { connectionId, prefix: to } : { connectionId, key: to };

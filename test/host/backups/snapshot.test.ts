@@ -134,7 +134,10 @@ describe('snapshot files', function () {
     const path = await fileOf('refusing.db');
     await open(path);
     const uri = uriOf(path);
-    await assert.rejects(async () => vscode.workspace.fs.delete(uri), /is a snapshot file, which cannot be changed/);
+    await assert.rejects(
+      async () => vscode.workspace.fs.writeFile(uri.with({ path: '/new' }), Uint8Array.of(1)),
+      /is a snapshot file, which cannot be changed/,
+    );
     await vscode.commands.executeCommand(commands.deleteKey, { connectionId: idOf(path), key: secretKey });
     assert.match((await openEditor(uri)).getText(), /^kind: Secret$/m);
   });

@@ -103,7 +103,9 @@ describe('keyspace', function () {
     await eventually('the row of the key', async () =>
       assert.equal(await reveal('/application/own'), '/application/own'),
     );
-    await answering(this, ['Delete Key'], async () => vscode.workspace.fs.delete(uriOf('/application/own')));
+    await answering(this, ['Delete Key'], async () =>
+      vscode.commands.executeCommand(commands.deleteKey, uriOf('/application/own')),
+    );
     await eventually('the row of the directory', async () =>
       assert.equal(await reveal('/application/own'), '/application/'),
     );

@@ -9,7 +9,7 @@ import { commands } from '../../../src/manifest/commands';
 import { type RunningEtcd, startEtcd } from '../../support/etcd';
 import { skip } from '../../support/skip';
 import { replaceFound, searchValues } from '../search/replaceInValues';
-import { closeEditors, startTestCluster, type TestCluster, uriOf } from '../testCluster';
+import { closeEditors, startTestCluster, type TestCluster } from '../testCluster';
 import { setConnections, untilConnected } from '../testConnections';
 
 /** How a person comes to the last question of a command. All other questions are answered with yes. */
@@ -21,7 +21,6 @@ interface Write {
   readonly text?: string;
   readonly file?: string;
   /** The file system must report a declined change as an error, or VS Code would take it for done. */
-  readonly rejection?: RegExp;
 }
 
 describe('a production connection', function () {
@@ -44,13 +43,9 @@ describe('a production connection', function () {
   const production = { connectionId: 'production' };
   const key = (name: string) => ({ ...production, key: bytesFromText(name) });
   const call = (command: string, ...rest: readonly unknown[]) => vscode.commands.executeCommand(command, ...rest);
-  const uri = (name: string) => uriOf(name, 'production');
 
   /** Returns what had to be typed, as the input boxes show it. With `accepts`, it is typed. */
-  async function typedIn(
-    { run, choices = [], text, file, rejection }: Write,
-    accepts = false,
-  ): Promise<readonly string[]> {
+  async function typedIn({ run, choices = [], text, file }: Write, accepts = false): Promise<readonly string[]> {
     const typed: string[] = [];
     const errors: string[] = [];
     const rest = [...choices];
@@ -72,7 +67,7 @@ describe('a production connection', function () {
       showOpenDialog: async () => (file === undefined ? undefined : [vscode.Uri.file(join(folder, file))]),
     });
     try {
-      await (rejection ? assert.rejects(async () => run(), rejection) : run());
+      await run();
       assert.deepEqual(errors, []);
     } finally {
       Object.assign(vscode.window, original);
@@ -129,15 +124,6 @@ describe('a production connection', function () {
     'Release a lock': { run: () => call(commands.showLocks, production), choices: [/^\/lock/, /^Release/] },
     Compact: { run: () => call(commands.compact, production), choices: [/^No History/] },
     Defragment: { run: () => call(commands.defragment, production), choices: [/./] },
-    "Delete in VS Code's Explorer": { run: () => vscode.workspace.fs.delete(uri('/a/1')), rejection: /Nothing was/ },
-    "Rename in VS Code's Explorer": {
-      run: () => vscode.workspace.fs.rename(uri('/a/1'), uri('/b')),
-      rejection: /Nothing was/,
-    },
-    "Copy in VS Code's Explorer": {
-      run: () => vscode.workspace.fs.copy(uri('/a/1'), uri('/b')),
-      rejection: /Nothing was/,
-    },
   };
   for (const [title, write] of Object.entries(writes)) {
     it(`is changed by ${title} only after its name or the prefix is typed`, async () => {

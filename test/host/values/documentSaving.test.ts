@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as vscode from 'vscode';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { commands } from '../../../src/manifest/commands';
 import { assertIncludes, eventually } from '../../support/eventually';
 import {
   answering,
@@ -401,7 +402,7 @@ describe('saving documents', function () {
       await cluster.put('/gone/key', 'here');
       const { uri } = await openEditor(uriOf('/gone/key'));
       assert.equal(isShown(uri), true);
-      await answering(this, ['Delete Key'], async () => vscode.workspace.fs.delete(uri));
+      await answering(this, ['Delete Key'], async () => vscode.commands.executeCommand(commands.deleteKey, uri));
       await eventually('the editor to close', () => !isShown(uri));
     });
 
@@ -409,7 +410,9 @@ describe('saving documents', function () {
       await cluster.put('/gone/unsaved', 'here');
       const document = await openEditor(uriOf('/gone/unsaved'));
       await typeText(document, 'unsaved work');
-      await answering(this, ['Delete Key'], async () => vscode.workspace.fs.delete(document.uri));
+      await answering(this, ['Delete Key'], async () =>
+        vscode.commands.executeCommand(commands.deleteKey, document.uri),
+      );
       assert.equal(await cluster.get('/gone/unsaved'), undefined);
       const { result } = await answering(this, ['Create Again'], async () => document.save());
       assert.equal(result, true);

@@ -6,7 +6,6 @@ import { documentFormats, targetFromUri, uriFromKey } from '../../../src/vscode/
 import { eventually } from '../../support/eventually';
 import { storedKeys } from '../../support/kubernetesA';
 import { seededRandom } from '../../support/seededRandom';
-import { MemoryDisk } from '../memoryDisk';
 import {
   answering,
   closeEditors,
@@ -265,7 +264,6 @@ describe('documents', function () {
       const missing = uriOf('/stat/missing');
       await assert.rejects(async () => vscode.workspace.fs.stat(missing), isFileSystemError('FileNotFound'));
       await assert.rejects(async () => vscode.workspace.fs.readFile(missing), isFileSystemError('FileNotFound'));
-      await assert.rejects(async () => vscode.workspace.fs.delete(missing), isFileSystemError('FileNotFound'));
       const notCanonical = missing.with({ path: '/stat//missing' });
       await assert.rejects(async () => vscode.workspace.fs.stat(notCanonical), isFileSystemError('FileNotFound'));
     });
@@ -282,19 +280,8 @@ describe('documents', function () {
       );
     });
 
-    it('copies the value of a key, and not what its document shows', async () => {
-      const value = Uint8Array.of(0xff, 0x00, 0x80);
-      await cluster.put('/copy/binary', value);
-      await vscode.workspace.fs.copy(uriOf('/copy/binary'), uriOf('/copy/second'));
-      assert.deepEqual((await cluster.get('/copy/second'))?.value, value);
-      await assert.rejects(
-        async () => vscode.workspace.fs.copy(uriOf('/copy/binary'), uriOf('/copy/second')),
-        isFileSystemError('FileExists'),
-      );
-      await assert.rejects(
-        async () => vscode.workspace.fs.copy(uriOf('/copy/binary').with({ path: '/copy' }), uriOf('/other')),
-        isFileSystemError('NoPermissions'),
-      );
+    it('writes no hex dump as the value of a key', async () => {
+      await cluster.put('/copy/binary', Uint8Array.of(0xff, 0x00, 0x80));
       // As Save As does: the text of the editor under a new name.
       const dump = await openEditor(uriOf('/copy/binary'));
       await eventually('the language of hex dumps', () => assert.equal(dump.languageId, 'etcd-binary'));
@@ -305,34 +292,40 @@ describe('documents', function () {
       assert.equal(await cluster.get('/copy/third'), undefined);
     });
 
-    it('renames keys and folders, and overwrites none', async function () {
-      const folder = (path: string) => uriOf('/x').with({ path });
-      await cluster.put('/rename/a', '1');
-      await cluster.put('/rename/dir/b', '2');
-      await cluster.put('/rename/dir/c/d', '3');
-      await vscode.workspace.fs.rename(uriOf('/rename/a'), uriOf('/rename/ab'));
-      assert.equal(await cluster.get('/rename/a'), undefined);
-      assert.equal(valueText(await cluster.get('/rename/ab')), '1');
-      await assert.rejects(
-        async () => vscode.workspace.fs.rename(uriOf('/rename/ab'), uriOf('/rename/dir/b')),
-        isFileSystemError('FileExists'),
-      );
-      // Many keys move only after a question.
-      const { dialogs } = await answering(this, ['Move'], async () =>
-        vscode.workspace.fs.rename(folder('/rename/dir'), folder('/rename/new')),
-      );
-      assert.equal(dialogs[0]?.message, "Move 2 keys from '/rename/dir/' to '/rename/new/'?");
-      assert.equal(valueText(await cluster.get('/rename/new/c/d')), '3');
+    it('renames, copies and deletes nothing, and says where the commands are', async () => {
+      await cluster.put('/refused/key', 'a');
+      const { revision } = await cluster.put('/refused/other', 'b');
+      const { fs } = vscode.workspace;
+      const key = uriOf('/refused/key');
+      const folder = uriOf('/refused');
+      const operations = [
+        () => fs.rename(key, uriOf('/refused/new')),
+        () => fs.rename(key, uriOf('/refused/other'), { overwrite: true }),
+        () => fs.rename(folder, uriOf('/elsewhere')),
+        () => fs.copy(key, uriOf('/refused/new')),
+        () => fs.copy(folder, uriOf('/elsewhere')),
+        () => fs.delete(key),
+        () => fs.delete(folder, { recursive: true }),
+      ];
+      for (const operation of operations) {
+        await assert.rejects(async () => operation(), {
+          code: 'NoPermissions',
+          message: /in the etcd view, use New Key, Rename or Move, Duplicate, Delete Key or Delete Prefix\./,
+        });
+      }
+      assert.equal((await cluster.store.range({ key: bytes('/refused/key') })).revision, revision);
     });
 
     it('says how many keys were deleted between the question and the move', async function () {
-      const folder = (path: string) => uriOf('/x').with({ path });
       for (const name of ['a', 'b', 'c']) {
         await cluster.put(`/fewer/${name}`, name);
       }
-      const { showInformationMessage } = vscode.window;
+      const { showInformationMessage, showInputBox } = vscode.window;
       const messages: string[] = [];
-      Object.assign(vscode.window, { showInformationMessage: async (message: string) => void messages.push(message) });
+      Object.assign(vscode.window, {
+        showInformationMessage: async (message: string) => void messages.push(message),
+        showInputBox: async () => '/moved/',
+      });
       try {
         await answering(this, ['Move'], async () => {
           const answer = vscode.window.showWarningMessage as (...question: readonly unknown[]) => Thenable<unknown>;
@@ -341,11 +334,12 @@ describe('documents', function () {
             return answer(...question);
           };
           Object.assign(vscode.window, { showWarningMessage });
-          await vscode.workspace.fs.rename(folder('/fewer'), folder('/moved'));
+          const { authority: connectionId } = uriOf('/fewer');
+          await vscode.commands.executeCommand(commands.renameKey, { connectionId, prefix: bytes('/fewer/') });
           await eventually('a message', () => messages.length > 0);
         });
       } finally {
-        Object.assign(vscode.window, { showInformationMessage });
+        Object.assign(vscode.window, { showInformationMessage, showInputBox });
       }
       assert.deepEqual(messages, ["Moved 2 keys to '/moved/'. Deleted by other clients in the meantime: 1 key."]);
     });
@@ -384,82 +378,25 @@ describe('documents', function () {
         async () => vscode.workspace.fs.writeFile(uri, bytes('water')),
         isFileSystemError('NoPermissions'),
       );
-      await assert.rejects(async () => vscode.workspace.fs.delete(uri), isFileSystemError('NoPermissions'));
       assert.equal(valueText(await cluster.get('/frozen')), 'ice');
     });
 
-    it('writes and creates for other extensions, and deletes once the user agrees', async function () {
+    it('writes and creates for other extensions', async () => {
       await cluster.put('/fs/first', 'a');
       await vscode.workspace.fs.writeFile(uriOf('/fs/first'), bytes('b'));
       await vscode.workspace.fs.writeFile(uriOf('/fs/second'), bytes('c'));
       assert.equal(valueText(await cluster.get('/fs/first')), 'b');
       assert.equal(valueText(await cluster.get('/fs/second')), 'c');
-      const remove = async () => vscode.workspace.fs.delete(uriOf('/fs/second'));
-      await answering(this, [undefined], () => assert.rejects(remove, isFileSystemError('Unavailable')));
-      assert.equal(valueText(await cluster.get('/fs/second')), 'c');
-      await answering(this, ['Delete Key'], remove);
-      assert.equal(await cluster.get('/fs/second'), undefined);
     });
 
-    it('creates keys below a new prefix, and shows a folder before it has any', async () => {
+    it('creates keys below a new prefix, whose folders VS Code creates first', async () => {
       await vscode.workspace.fs.writeFile(uriOf('/fresh/of/another/extension'), bytes('a'));
       assert.equal(valueText(await cluster.get('/fresh/of/another/extension')), 'a');
-      const folder = uriOf('/fresh/folder');
-      await vscode.workspace.fs.createDirectory(folder);
-      assert.equal((await vscode.workspace.fs.stat(folder)).type, vscode.FileType.Directory);
-      assert.deepEqual(await vscode.workspace.fs.readDirectory(uriOf('/fresh')), [
-        ['folder', vscode.FileType.Directory],
-        ['of', vscode.FileType.Directory],
-      ]);
-      await vscode.workspace.fs.delete(folder);
-      await assert.rejects(async () => vscode.workspace.fs.stat(folder), isFileSystemError('FileNotFound'));
-      await assert.rejects(
-        async () => vscode.workspace.fs.createDirectory(uriOf('/fresh/folder', 'frozen')),
-        isFileSystemError('NoPermissions'),
-      );
-    });
-
-    it('moves a key to a different file system, unless it is changed while it is copied', async function () {
-      const disk = new MemoryDisk();
-      const registration = vscode.workspace.registerFileSystemProvider('memory', disk);
-      const move = async () => {
-        const edit = new vscode.WorkspaceEdit();
-        edit.renameFile(uriOf('/fs/moved'), vscode.Uri.parse('memory:/moved'), { overwrite: true });
-        return vscode.workspace.applyEdit(edit);
-      };
-      try {
-        await cluster.put('/fs/moved', 'copied');
-        // In a tab, the read for the copy looks like one for the editor.
-        const document = await openEditor(uriOf('/fs/moved'));
-        await cluster.put('/fs/other', 'in front');
-        await openEditor(uriOf('/fs/other'));
-        await cluster.put('/fs/moved', 'copied too');
-        disk.afterWrite = () => cluster.put('/fs/moved', 'newer');
-        const { dialogs } = await answering(this, [], move);
-        assert.deepEqual(dialogs, []);
-        assert.equal(disk.text, 'copied too');
-        assert.equal(valueText(await cluster.get('/fs/moved')), 'newer');
-        assert.equal(document.isDirty, false);
-
-        disk.afterWrite = async () => undefined;
-        await answering(this, ['Delete Key'], move);
-        assert.equal(disk.text, 'newer');
-        assert.equal(await cluster.get('/fs/moved'), undefined);
-      } finally {
-        registration.dispose();
-      }
-    });
-
-    it('deletes no folder that has keys, as VS Code does after copying them to a disk that cannot hold them', async () => {
-      const folder = uriOf('/going');
-      await cluster.put('/going/a', 'file');
-      await cluster.put('/going/a/b', 'in a folder of the same name');
-      for (const each of [folder, folder.with({ path: '/%relative' })]) {
-        for (const recursive of [true, false]) {
-          await assert.rejects(async () => vscode.workspace.fs.delete(each, { recursive }), /Delete Prefix/);
-        }
-      }
-      assert.ok(await cluster.get('/going/a/b'));
+      // As New File in the Explorer does.
+      const edit = new vscode.WorkspaceEdit();
+      edit.createFile(uriOf('/fresh/from/the/explorer'), { contents: bytes('b') });
+      assert.equal(await vscode.workspace.applyEdit(edit), true);
+      assert.equal(valueText(await cluster.get('/fresh/from/the/explorer')), 'b');
     });
   });
 });

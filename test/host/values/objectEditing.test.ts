@@ -75,7 +75,6 @@ describe('editing objects like code', function () {
       await edit(bytes, '00 ff');
       await answering(this, [], async () => assert.equal(await bytes.save(), true));
       assert.deepEqual((await objectOf(key)).data, { password: 'bmV3', key: 'AP8=' });
-      await assert.rejects(async () => vscode.workspace.fs.delete(bytes.uri), /one entry of a key/);
     });
 
     it('of a ConfigMap has its language and its problems', async () => {

@@ -30,7 +30,7 @@ export async function askAndDelete(
  * Returns a key that is too long for the message, split into lines. Includes its end, which may be the only difference
  * from other keys.
  */
-export function exactKey(key: Uint8Array): readonly string[] {
+function exactKey(key: Uint8Array): readonly string[] {
   const text = keyText(key);
   if (text.length <= lineLength) {
     return [];

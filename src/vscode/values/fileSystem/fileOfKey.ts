@@ -33,7 +33,7 @@ export function isCurrentDocument(uri: vscode.Uri): boolean {
  * Returns the key of a URI that can be written to.
  * @throws vscode.FileSystemError for a URI with a revision or a format, which is read-only.
  */
-export function presentTarget(uri: vscode.Uri, { mayBeEntry = false } = {}): DocumentTarget {
+export function presentTarget(uri: vscode.Uri): DocumentTarget {
   const target = findTarget(uri);
   if (!target) {
     throw vscode.FileSystemError.FileNotFound(uri);
@@ -47,9 +47,6 @@ export function presentTarget(uri: vscode.Uri, { mayBeEntry = false } = {}): Doc
     throw vscode.FileSystemError.NoPermissions(
       l10n.t('This is a read-only view of the key. Open the key itself to change it.'),
     );
-  }
-  if (target.entry && !mayBeEntry) {
-    throw vscode.FileSystemError.NoPermissions(l10n.t('This is one entry of a key. Open the key itself to change it.'));
   }
   return target;
 }
@@ -70,11 +67,6 @@ export function statOf(baseRevision: BaseRevision | undefined): vscode.FileStat 
 export function fileContentOf({ keyValue, plaintext, rendered }: LoadedDocument): Uint8Array {
   const isText = !keyValue || rendered.form !== undefined || equalBytes(rendered.content, plaintext ?? keyValue.value);
   return isText ? rendered.content : keyValue.value;
-}
-
-/** Returns true if a copy of the file contains every stored byte. The text of an object omits some fields, and its encryption. */
-export function isCopiedWhole(document: LoadedDocument): boolean {
-  return document.keyValue === undefined || equalBytes(fileContentOf(document), document.keyValue.value);
 }
 
 /**

@@ -70,7 +70,7 @@ export class FileWriter extends DisposableOwner {
   async write(uri: vscode.Uri, content: Uint8Array, { create, overwrite }: WriteOptions): Promise<void> {
     const id = uri.toString();
     this.readAfterSave.delete(id);
-    const { entry, ...target } = presentTarget(uri, { mayBeEntry: true });
+    const { entry, ...target } = presentTarget(uri);
     if (this.isDescription(uri, content)) {
       throw vscode.FileSystemError.NoPermissions(
         l10n.t('Nothing was written: this text describes a binary value and is not the value itself.'),

@@ -9,17 +9,14 @@ import type { Connections } from '../../shared/connections/connection';
 import { FollowedConnections } from '../../shared/connections/followedConnections';
 import type { Services } from '../../shared/services';
 import { findOpenDocument, hasEditor, isOpenAsNotebook } from '../openDocuments';
-import { renderKey } from '../opening/loadDocument';
 import { digestOfText, toBaseRevision } from '../saving/baseRevision';
-import { fileContentOf, findTarget, isCopiedWhole, isReadByEditor, statOf } from './fileOfKey';
-import { copyFile, createFolder, deleteFile, renameFile, restoreFile } from './fileOperations';
+import { fileContentOf, findTarget, isReadByEditor, statOf } from './fileOfKey';
 import { fileReader, offerToConnect, requireConsent, waitForConnection } from './fileReader';
 import { explainUnreadable, fileSystemError } from './fileSystemError';
 import type { KeyFileSystemParts } from './fileSystemParts';
 import { FileWriter, type WriteOptions } from './fileWriter';
 import { isDirectory, readDirectory } from './keyDirectory';
 import type { LoadedFileSystem } from './lazyFileSystem';
-import { CopiedFiles, DeletedFiles, EmptyFolders } from './rememberedFiles';
 
 /** Maximum number of files to remember that could not be read. */
 const maxUnavailable = 100;
@@ -31,11 +28,10 @@ const maxUnavailable = 100;
  */
 export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   private readonly writer: FileWriter;
-  private readonly emptyFolders = new EmptyFolders();
-  private readonly deletedFiles = this.disposables.add(new DeletedFiles());
-  private readonly copiedFiles = this.disposables.add(new CopiedFiles());
   private readonly unreadFolders: UnreadFolders;
   private readonly unavailable = new LRUCache<string, true>({ max: maxUnavailable });
+  /** The URIs of the files or folders that the user is creating. VS Code does not report which of the two they are. */
+  private requestedFiles = new Set<string>();
 
   constructor(
     private readonly services: Services,
@@ -46,7 +42,13 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
     this.unreadFolders = new UnreadFolders(services.connections, folder => {
       this.showFolder(folder).catch(error => services.log.error(folder.path, error));
     });
-    this.disposables.addAll(this.writer, this.unreadFolders);
+    this.disposables.addAll(
+      this.writer,
+      this.unreadFolders,
+      vscode.workspace.onWillCreateFiles(({ files }) => {
+        this.requestedFiles = new Set(files.map(uri => uri.toString()));
+      }),
+    );
   }
 
   /** Returns true once for a file that could not be read because its cluster was not available. */
@@ -76,7 +78,7 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
         return stat;
       }
       const isFolder = await isDirectory(() => fileReader(this.services.connections, uri), uri.path);
-      if (!isFolder && !this.emptyFolders.has(uri)) {
+      if (!isFolder) {
         throw vscode.FileSystemError.FileNotFound(uri);
       }
       return { type: vscode.FileType.Directory, ctime: 0, mtime: 0, size: 0 };
@@ -100,11 +102,8 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
       }
       const { bases } = this.parts;
       const baseRevision = toBaseRevision(document);
-      this.deletedFiles.wasRead(uri);
       bases.wasRead(id, baseRevision);
-      const isByEditor = isReadByEditor(uri, baseRevision, bases);
-      this.copiedFiles.wasRead(uri, baseRevision, isByEditor);
-      if (uri.query === '' && !isByEditor) {
+      if (uri.query === '' && !isReadByEditor(uri, baseRevision, bases)) {
         return fileContentOf(document);
       }
       const open = findOpenDocument(id);
@@ -123,30 +122,8 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
   }
 
   writeFile(uri: vscode.Uri, content: Uint8Array, options: WriteOptions): Promise<void> {
-    return this.answer(uri, async () => {
-      const deleted = this.parts.bases.isBeingSaved(uri.toString()) ? undefined : this.deletedFiles.find(uri, content);
-      if (deleted) {
-        await restoreFile(this.services, deleted, uri);
-        this.parts.reads.forget(uri.toString());
-      } else {
-        await this.writer.write(uri, content, options);
-      }
-      this.deletedFiles.forget(uri);
-      this.emptyFolders.didWrite(uri);
-    });
-  }
-
-  delete(uri: vscode.Uri): Promise<void> {
-    return this.answer(uri, async () => {
-      await this.deleteKey(uri).catch(error => {
-        const hasNoKeys = error instanceof vscode.FileSystemError && error.code === 'FileNotFound';
-        if (!hasNoKeys || !this.emptyFolders.has(uri)) {
-          throw error;
-        }
-      });
-      this.emptyFolders.delete(uri);
-      this.parts.reads.forget(uri.toString());
-    });
+    this.requestedFiles.delete(uri.toString());
+    return this.answer(uri, () => this.writer.write(uri, content, options));
   }
 
   readDirectory(uri: vscode.Uri): Promise<[string, vscode.FileType][]> {
@@ -155,43 +132,30 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
       if (!entries) {
         throw vscode.FileSystemError.FileNotFound(uri);
       }
-      const types = new Map(this.emptyFolders.namesIn(uri).map(name => [name, vscode.FileType.Directory]));
-      for (const { name, isFile } of entries) {
-        types.set(name, isFile ? vscode.FileType.File : vscode.FileType.Directory);
-      }
-      return [...types];
+      return entries.map(({ name, isFile }) => [name, isFile ? vscode.FileType.File : vscode.FileType.Directory]);
     });
   }
 
-  copy(from: vscode.Uri, to: vscode.Uri, options: { readonly overwrite: boolean }): Promise<void> {
-    return this.answer(to, async () => {
-      requireConsent(this.services.connections, from);
-      await copyFile(this.services, this.parts.saver, { from, to, ...options });
-      this.parts.reads.forget(to.toString());
-    });
+  delete(): never {
+    throw refusedOperation();
   }
 
-  rename(from: vscode.Uri, to: vscode.Uri): Promise<void> {
-    return this.answer(to, async () => {
-      requireConsent(this.services.connections, from);
-      await renameFile(this.services, from, to);
-    });
+  rename(): never {
+    throw refusedOperation();
   }
 
-  createDirectory(uri: vscode.Uri): Promise<void> {
-    return this.answer(uri, () => createFolder(this.services, this.emptyFolders, uri));
+  copy(): never {
+    throw refusedOperation();
   }
 
-  private async deleteKey(uri: vscode.Uri): Promise<void> {
-    const { bases, forms } = this.parts;
-    const { generation } = this.services.connections.find(uri.authority) ?? {};
-    const deleted = await deleteFile(this.services, uri, {
-      isRequested: this.deletedFiles.isRequested(uri),
-      copied: this.copiedFiles.find(uri),
-      isCopiedWhole: async keyValue =>
-        isCopiedWhole(await renderKey(uri.authority, keyValue, forms.formOf(uri), this.services)),
-    });
-    this.deletedFiles.add(uri, deleted, generation, bases.digestsOf(uri.toString()));
+  /**
+   * Refuses a folder that the user asks for. VS Code also creates the missing parents of a file before it saves it.
+   * That succeeds without a write, because etcd has no folders.
+   */
+  createDirectory(uri: vscode.Uri): void {
+    if (this.requestedFiles.delete(uri.toString())) {
+      throw refusedOperation();
+    }
   }
 
   private async statOfKey(uri: vscode.Uri): Promise<vscode.FileStat | undefined> {
@@ -268,6 +232,14 @@ export class KeyFileSystem extends DisposableOwner implements LoadedFileSystem {
       throw failure;
     }
   }
+}
+
+function refusedOperation(): vscode.FileSystemError {
+  return vscode.FileSystemError.NoPermissions(
+    l10n.t(
+      'The Explorer only opens and saves keys: in the etcd view, use New Key, Rename or Move, Duplicate, Delete Key or Delete Prefix.',
+    ),
+  );
 }
 
 /**

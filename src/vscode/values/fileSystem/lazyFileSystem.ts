@@ -53,7 +53,7 @@ export class LazyFileSystem implements vscode.FileSystemProvider, Disposable {
     await (await this.load()).rename(from, to, options);
   }
 
-  /** Copies the stored value. Without this method, VS Code would write the text of the document, such as a hex dump. */
+  /** Without this method, VS Code would copy a key itself, and write the text of its document, such as a hex dump. */
   async copy(from: vscode.Uri, to: vscode.Uri, options: { readonly overwrite: boolean }): Promise<void> {
     await (await this.load()).copy(from, to, options);
   }

@@ -1,7 +1,6 @@
 /** Saves documents: decides what is written, if it may be written, and what happens if a different client wrote in the meantime. */
 
 import type { Protection } from '../../../capabilities/encryption/atRest/atRestValues';
-import { decrypted } from '../../../capabilities/encryption/atRest/connectionCodec';
 import { recordEdit } from '../../../capabilities/values/encodeDocument';
 import { equalBytes } from '../../../core/base/bytes';
 import { getOrCreate } from '../../../core/base/collections';
@@ -20,10 +19,6 @@ interface Answers {
   readonly encryption: Map<string, Promise<'current' | 'next'>>;
 }
 
-function newAnswers(): Answers {
-  return { objections: new Set(), encryption: new Map() };
-}
-
 export class DocumentSaver {
   constructor(private readonly options: DocumentSaverOptions) {}
 
@@ -37,7 +32,7 @@ export class DocumentSaver {
    */
   async save(request: SaveRequest, reader: KeyspaceReader, writer: KeyWriter): Promise<SaveResult> {
     const edit = new PendingEdit(request, reader, this.options);
-    const answers = newAnswers();
+    const answers: Answers = { objections: new Set(), encryption: new Map() };
     for (let attempt = 1; attempt <= maxWriteAttempts; attempt++) {
       const result = await this.attempt(request, { edit, answers }, reader, writer);
       if (result) {
@@ -82,34 +77,6 @@ export class DocumentSaver {
       .put(key, value, expectedState(current))
       .catch(error => void throwUnless(error, 'key.conflict'));
     return put && { kind: 'written', keyValue: written(key, value, put.revision, current), before: current, textValue };
-  }
-
-  /**
-   * Copies the stored value of a key to a different key, never the text that a document shows. An encrypted value is encrypted
-   * again, because its authentication covers the key (Kubernetes' aesgcm and kms).
-   * @throws EtcdscopeError as {@link save} does, and the reason why an encrypted value cannot be decrypted.
-   */
-  async copy(
-    { from, to, mayReplace }: { readonly from: KeyTarget; readonly to: KeyTarget; readonly mayReplace: boolean },
-    source: KeyspaceReader,
-    destination: KeyspaceReader,
-    writer: KeyWriter,
-  ): Promise<void> {
-    const { atRest, confirmWrite } = this.options;
-    const [copied] = (await source.range({ key: from.key })).keyValues;
-    if (!copied) {
-      throw new EtcdscopeError('key.notFound', keyFacts(from));
-    }
-    const [current] = (await destination.range({ key: to.key })).keyValues;
-    if (current && !mayReplace) {
-      throw alreadyExists(to, current);
-    }
-    const { plaintext, protection } = await decrypted(atRest, from, copied.value);
-    const replaced = current && (await atRest.open(to, current.value));
-    const answers = newAnswers();
-    await confirmWrite(to, { edited: plaintext, stored: replaced?.plaintext }, answers.objections);
-    const value = await this.seal(to, plaintext, protection, answers);
-    await writer.put(to.key, value, expectedState(current));
   }
 
   /** Returns the bytes to store, encrypted with the first key of the configuration, or with the current key if the user keeps it. */
