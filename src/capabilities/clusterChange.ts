@@ -2,11 +2,12 @@
 
 import * as l10n from '@vscode/l10n';
 import type { KeyRange } from '../core/base/keyValue';
+import type { EtcdStore } from '../core/etcd';
 import { numberText } from '../report/messageText';
 import type { ReportSection, ReportView } from '../report/reportView';
 import type { Level } from '../report/verdict';
-import type { RunContext } from './capability';
 import type { UndoableWrite } from './keys/undoableWrite';
+import type { ClusterSource } from './source';
 import { type ChangeExtent, type ChangeTarget, textToType, typingPrompt } from './typedConfirmation';
 
 /** The question that a person answers before a change. */
@@ -31,6 +32,28 @@ export interface ChangeEffect {
   readonly [detail: string]: unknown;
 }
 
+/** How a front end follows and stops a change. */
+export interface ChangeControl {
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the part of the work that is done, from 0 to 1. */
+  readonly progress?: ((share: number) => void) | undefined;
+  /** Receives what the user must know before the change ends, as a sentence. */
+  readonly warn?: ((sentence: string) => void) | undefined;
+}
+
+/**
+ * What a confirmed change gets. Only `vscode/shared/writes/clusterChanges.ts` and `cli/applyChange.ts` create it, so
+ * nothing is written without its question.
+ */
+export interface ApplyContext extends ChangeControl {
+  /**
+   * Returns the store that changes the cluster for which the change was planned. That can be long ago, so it connects
+   * again if necessary.
+   * @throws EtcdscopeError `cluster.replaced` if the cluster was restored or replaced since; the errors of connecting.
+   */
+  readonly writer: (planned: ClusterSource) => Promise<EtcdStore>;
+}
+
 export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> extends ChangeQuestion {
   /** What `apply` does. Never contains values. */
   readonly effects?: readonly ChangeEffect[];
@@ -47,7 +70,7 @@ export interface ClusterChange<Outcome extends ChangeOutcome = ChangeOutcome> ex
    * Checks the conditions again, and writes. Absent if there is nothing to do. After `context.signal` aborts, it finishes the current step,
    * and the outcome reports how much was done.
    */
-  readonly apply?: (context: RunContext) => Promise<Outcome>;
+  readonly apply?: (context: ApplyContext) => Promise<Outcome>;
 }
 
 /** A larger change that the user can ask for, which includes what was omitted for safety. It has its own question. */
@@ -73,7 +96,7 @@ export interface ChangeOutcome {
   /** Set if nothing was written, because the consequences are no longer those of the question. */
   readonly changedQuestion?: ClusterChange;
   /** Continues a change that an outage has interrupted. The outcome of `resume` includes this outcome. */
-  readonly resume?: ((context: RunContext) => Promise<ChangeOutcome>) | undefined;
+  readonly resume?: ((context: ApplyContext) => Promise<ChangeOutcome>) | undefined;
 }
 
 /** Lines of a question. Those that do not apply are omitted. */

@@ -1,8 +1,9 @@
-import type { AnyCapability, RunContext } from '../capabilities/capability';
-import type { ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
+import type { AnyCapability } from '../capabilities/capability';
+import type { ChangeControl, ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
 import { shellWord } from '../core/base/shellWord';
 import type { EtcdStore } from '../core/etcd';
+import { writerKey } from '../core/etcd/writerKey';
 import { interruptedChanges } from '../core/writes/changeJournal';
 import { levelSymbols } from '../report/levels';
 import { shortened, textLanguage } from '../report/messageText';
@@ -24,7 +25,7 @@ interface Answers {
 export async function applyChange(
   capability: AnyCapability,
   change: ClusterChange,
-  context: RunContext,
+  { signal, progress, warn }: ChangeControl,
   { output, yes, confirm }: Answers,
   session: Session,
 ): Promise<number> {
@@ -43,7 +44,7 @@ export async function applyChange(
   }
   if (apply && isConfirmed && !options.dryRun) {
     session.isChanging = true;
-    outcome = await apply(context);
+    outcome = await apply({ signal, progress, warn, writer: async ({ store }) => store[writerKey] });
   }
   if (isJson) {
     await terminal.write(formatChangeAsJson(change, isRefused, outcome));

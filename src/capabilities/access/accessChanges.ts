@@ -1,10 +1,11 @@
 /** Changes of users, roles and authentication. etcd has no transactions for them, so each is planned again right before it is written. */
+
 import * as l10n from '@vscode/l10n';
 import { bytesFromText, emptyBytes, equalBytes } from '../../core/base/bytes';
 import { EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../core/base/keyValue';
 import { text } from '../../core/base/shape';
-import type { Access, AccessStep } from '../../core/etcd';
+import type { Access, AccessStep, EtcdStore } from '../../core/etcd';
 import { findRegistries } from '../../core/health/kubernetes/findRegistries';
 import { isInRange, reaches } from '../../core/keyspace/partition';
 import { errorSentence } from '../../report/errors/errorSentences';
@@ -68,7 +69,7 @@ function accessChange<Input>(
           mustType: configuration.name,
           typingPrompt: l10n.t('This can lock out clients. Type the name of the connection to confirm.'),
         }),
-        apply: async ({ signal }) => {
+        apply: async ({ signal, writer }) => {
           const password = passwordOf === undefined ? '' : await context.askNewPassword?.(passwordOf);
           if (passwordOf !== undefined && !password) {
             return { level: 'bad', sentence: l10n.t('Nothing was changed: no password was given.') };
@@ -76,7 +77,7 @@ function accessChange<Input>(
           const current = await planNow();
           throwIfAborted(signal);
           return 'steps' in current && wordsOf(current) === wordsOf(planned)
-            ? carryOut(source, current, password ?? '')
+            ? carryOut(source, await writer(source), current, password ?? '')
             : {
                 level: 'bad',
                 sentence: l10n.t('Nothing was changed: users or roles have changed in the meantime.'),
@@ -90,8 +91,12 @@ function accessChange<Input>(
   return { ...texts, needs: 'cluster', effect: 'changes', run, report: change => changeReport(texts.title, change) };
 }
 
-async function carryOut(source: ClusterSource, plan: AccessPlan, password: string): Promise<ChangeOutcome> {
-  const { access } = source.store;
+async function carryOut(
+  source: ClusterSource,
+  { access }: EtcdStore,
+  plan: AccessPlan,
+  password: string,
+): Promise<ChangeOutcome> {
   const { done, passwordOf } = plan;
   const steps = plan.steps(password).filter(step => step !== false);
   const reasonOf = (error: unknown) => {

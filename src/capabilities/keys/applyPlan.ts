@@ -6,8 +6,7 @@ import { journaled } from '../../core/writes/changeJournal';
 import type { ChangePlan } from '../../core/writes/changePlan';
 import { continueChanges } from '../../core/writes/continueChanges';
 import { keysText, numberText } from '../../report/messageText';
-import type { RunContext } from '../capability';
-import type { ChangeOutcome, ClusterChange } from '../clusterChange';
+import type { ApplyContext, ChangeOutcome, ClusterChange } from '../clusterChange';
 import { type ChangedCluster, withReason } from './changedCluster';
 import { outcomeSentences } from './outcomeSentences';
 import { recoveryNote, recoveryNoteOf } from './recoveryNote';
@@ -28,10 +27,10 @@ export function applyingPlan(
   const connectionId = cluster.configuration.id;
   const all = plan.changes.length;
   const apply = async (
-    { signal, progress }: RunContext,
+    { signal, progress, writer }: ApplyContext,
     earlier: readonly AppliedChange[] = [],
   ): Promise<ChangeOutcome> => {
-    const store = await cluster.currentStore();
+    const store = await writer(cluster);
     const keys = plan.changes.map(({ key, before }) => ({ key, modRevision: before?.modRevision ?? 0n }));
     const { changes, reason, outcome } = await journaled(store, { connectionId, task, keys, isRepeatable: true }, () =>
       continueChanges(store, plan, earlier, { signal, onProgress: count => progress?.(count / all) }),

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, throwIfAborted } from '../../core/base/errors';
-import type { EtcdStore } from '../../core/etcd/etcdStore';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import type { ShownKeyspace } from '../../core/writes/concurrentChanges';
 import { errorSentence } from '../../report/errors/errorSentences';
 import type { KnownConnections } from '../../report/errors/knownConnections';
@@ -22,11 +22,6 @@ export interface ChangedCluster extends ClusterSource {
   readonly connections: KnownConnections;
   /** True if the front end offers Undo, and checks afterwards whether Kubernetes keeps restored objects. */
   readonly isFollowed: boolean;
-  /**
-   * Returns the store for a write that can come long after its plan.
-   * @throws EtcdscopeError `cluster.replaced`, and the errors of connecting.
-   */
-  currentStore(): Promise<EtcdStore>;
 }
 
 /** Returns the cluster for the run of a capability. @throws EtcdscopeError `store.readOnly`; `cancelled`. */
@@ -48,13 +43,18 @@ export async function writableCluster(source: ClusterSource, { atRest, signal }:
     atRest: atRest ?? openAtRest({ ...source, configuration: { id, name, endpoints } }),
     connections: { all: [source] },
     isFollowed: false,
-    currentStore: async () => store,
   };
 }
 
-/** Returns what reads the objects of a cluster, also encrypted ones. */
-export function objectReader(cluster: ChangedCluster): Omit<ShownKeyspace, 'revision'> {
-  return { reader: cluster.store, codec: valueCodec(cluster, cluster.configuration.id) };
+/**
+ * Returns what reads the objects of a cluster, also encrypted ones.
+ * @param reader A change passes its writer, because the connection of its plan can be closed by then.
+ */
+export function objectReader(
+  cluster: ChangedCluster,
+  reader: KeyspaceReader = cluster.store,
+): Omit<ShownKeyspace, 'revision'> {
+  return { reader, codec: valueCodec(cluster, cluster.configuration.id) };
 }
 
 /**

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../../core/base/errors';
 import { type KeyValue, prefixRange } from '../../core/base/keyValue';
+import type { EtcdStore } from '../../core/etcd';
 import { checkSample, deleteSampled, type KeySample, sampleKeys } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, registryPrefixes } from '../../core/kubernetes/registryPath';
@@ -16,8 +17,8 @@ import { expectedState } from '../../core/writes/writeAttempts';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 import { quoted } from '../../report/keyInput';
 import { keysText, numberText, shortened } from '../../report/messageText';
-import type { RunContext } from '../capability';
-import { type ChangeOutcome, type ChangeQuestion, type ClusterChange, noChange, questionOf } from '../clusterChange';
+import type { ChangeControl } from '../clusterChange';
+import { type ChangeOutcome, type ClusterChange, noChange, questionOf } from '../clusterChange';
 import { zeroDelimitedText } from '../keyContent';
 import { knownRegistries } from '../knownRegistries';
 import { singleOutcome, writeOf } from './applyPlan';
@@ -42,20 +43,20 @@ const maxObjects = 500_000;
 const maxLockKeys = 5000;
 
 /**
- * Returns the question before one key is deleted.
+ * Returns the deletion of a key. Its `apply` throws `key.conflict` if more than a status has changed.
  * @param isAskedAgain True if the key was changed since the last question.
  */
-export async function keyDeletionQuestion(
-  { configuration, store, etcdPrefixes }: ChangedCluster,
+export async function keyDeletion(
+  cluster: ChangedCluster,
   current: KeyValue,
-  undo: string,
   isAskedAgain = false,
-): Promise<ChangeQuestion> {
+): Promise<ClusterChange> {
+  const { configuration, etcdPrefixes } = cluster;
   const { key, modRevision, lease } = current;
   const revision = numberText(modRevision);
   // In Kubernetes, an entry of these objects is also called a key.
   const hasEntries = resourcesWithEntries.has(describeRegistryKey(key, etcdPrefixes)?.resource ?? '');
-  return questionOf(configuration, {
+  const question = questionOf(configuration, {
     question: l10n.t('Delete the key {0}?', quoted(key)),
     confirmLabel: l10n.t('Delete Key'),
     lines: [
@@ -65,38 +66,24 @@ export async function keyDeletionQuestion(
         ? l10n.t('It was changed at revision {0} in the meantime. Nothing has been deleted yet.', revision)
         : l10n.t('Last changed at revision {0}.', revision),
       lease !== 0n && l10n.t('It has a lease and is deleted automatically when the lease expires.'),
-      await lockLine(store, [current]),
+      await lockLine(cluster.store, [current]),
       keyMaterialLine([current], etcdPrefixes),
       kubernetesLine([key], etcdPrefixes),
-      undo,
+      undoLine(cluster, 'memory'),
     ],
     extent: { existingKeys: 1 },
   });
-}
-
-/** Returns the deletion of a key. Its `apply` throws `key.conflict` if more than a status has changed. */
-export async function keyDeletion(
-  cluster: ChangedCluster,
-  current: KeyValue,
-  isAskedAgain = false,
-): Promise<ClusterChange> {
-  const { key } = current;
   return {
-    effects: [{ action: 'delete', key: current.key }],
-    ...(await keyDeletionQuestion(cluster, current, undoLine(cluster, 'memory'), isAskedAgain)),
-    apply: async () =>
-      singleOutcome(cluster, key, await deleteShown(cluster, current), l10n.t('Deleted {0}.', quoted(key))),
+    effects: [{ action: 'delete', key }],
+    ...question,
+    apply: async ({ writer }) => {
+      const store = await writer(cluster);
+      const deleted = await writeIgnoringStatus(objectReader(cluster, store), current, state =>
+        store.delete(key, expectedState(state)),
+      );
+      return singleOutcome(cluster, key, deleted, l10n.t('Deleted {0}.', quoted(key)));
+    },
   };
-}
-
-/** Deletes a key, and returns its last state. @throws EtcdscopeError `key.conflict` if more than its status has changed. */
-export function deleteShown(
-  cluster: ChangedCluster,
-  shown: KeyValue,
-): Promise<{ readonly before: KeyValue; readonly revision: bigint }> {
-  return writeIgnoringStatus(objectReader(cluster), shown, state =>
-    cluster.store.delete(state.key, expectedState(state)),
-  );
 }
 
 /** Returns the deletion of all keys with a prefix. Its `apply` throws `key.conflict`, and deletes nothing, if keys were written since. */
@@ -136,19 +123,20 @@ export async function prefixDeletion(cluster: ChangedCluster, prefix: Uint8Array
     }),
     task,
     apply: async context => {
-      const current = { ...cluster, store: await cluster.currentStore() };
-      const registries = await knownRegistries(current.store).catch(() => registryPrefixes);
-      const hasObjects = await holdsWatchedObjects(current.store, prefix, { some: keys, registries });
+      const current = await context.writer(cluster);
+      const registries = await knownRegistries(current).catch(() => registryPrefixes);
+      const hasObjects = await holdsWatchedObjects(current, prefix, { some: keys, registries });
       throwIfAborted(context.signal);
       const range = prefixRange(prefix);
       const undo = { range, deletedPrefix: prefix, deletedSample: knownStatesOf(sample) };
-      const deletion = { prefix, sample, task, undo };
-      return { ...(await (hasObjects ? deleteObjects : deleteAtOnce)(current, deletion, context)), changed: [range] };
+      const deletion = { store: current, prefix, sample, task, undo };
+      return { ...(await (hasObjects ? deleteObjects : deleteAtOnce)(cluster, deletion, context)), changed: [range] };
     },
   };
 }
 
 interface ConfirmedDeletion {
+  readonly store: EtcdStore;
   readonly prefix: Uint8Array;
   readonly sample: KeySample;
   readonly task: string;
@@ -156,8 +144,8 @@ interface ConfirmedDeletion {
 }
 
 async function deleteAtOnce(
-  { configuration, store }: ChangedCluster,
-  { prefix, sample, undo }: ConfirmedDeletion,
+  { configuration }: ChangedCluster,
+  { store, prefix, sample, undo }: ConfirmedDeletion,
 ): Promise<ChangeOutcome> {
   const { deleted, revision } = await deleteSampled({ reader: store, writer: store }, prefix, sample);
   return {
@@ -174,10 +162,10 @@ async function deleteAtOnce(
  */
 async function deleteObjects(
   cluster: ChangedCluster,
-  { prefix, sample, task, undo }: ConfirmedDeletion,
-  { signal, progress }: RunContext,
+  { store, prefix, sample, task, undo }: ConfirmedDeletion,
+  { signal, progress }: ChangeControl,
 ): Promise<ChangeOutcome> {
-  const { configuration, store } = cluster;
+  const { configuration } = cluster;
   // The earlier revision shows whether this is the same cluster, although statuses have changed since.
   await checkSample(store, prefix, sample, { revision: sample.revision }).catch(error => {
     throwUnless(error, 'revision.compacted', 'revision.future');
@@ -188,7 +176,7 @@ async function deleteObjects(
     return { level: 'warning', sentence: tooManyText(maxObjects) };
   }
   const keys = plan.changes.flatMap(({ before }) => before ?? []);
-  const shown = { ...objectReader(cluster), revision: sample.revision };
+  const shown = { ...objectReader(cluster, store), revision: sample.revision };
   const changed = keys.filter(({ modRevision }) => modRevision > sample.revision);
   for await (const [, current] of withCurrentStates(store, changed, { signal })) {
     if (current && !(await isAsShown(shown, current))) {

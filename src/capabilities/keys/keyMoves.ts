@@ -78,14 +78,14 @@ export async function keyMove(
   const change: ClusterChange<MoveOutcome> = {
     ...questionOf(configuration, { question, confirmLabel, lines, extent: { existingKeys: isCopy ? 0 : free } }),
     task,
-    apply: async ({ signal, progress }) => {
-      const current = await cluster.currentStore();
+    apply: async ({ signal, progress, writer }) => {
+      const current = await writer(cluster);
       // A move with changed values is not journaled for resuming, because that would copy the remaining keys with their original values.
       const move = changed || !isRepeatable(request) ? {} : { move: request };
       const places = isPrefix ? { createsBelow: to, ...move } : { keys: [{ key: to, modRevision: 0n }] };
       const options = { signal, onProgress: (moved: number) => progress?.(moved / free), rewrite: changed?.rewrite };
       const report = await journaled(current, { connectionId: configuration.id, task, ...places }, () =>
-        moveKeys(current, request, { ...options, shown: { ...objectReader(cluster), reader: current, revision } }),
+        moveKeys(current, request, { ...options, shown: { ...objectReader(cluster, current), revision } }),
       );
       return outcomeOf(cluster, request, report, free);
     },

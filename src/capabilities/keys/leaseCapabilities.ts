@@ -72,10 +72,8 @@ export const revokeLeaseCapability: Capability<'cluster', { readonly id: string 
 };
 
 /** Reads the keys of the lease again, because clients can have attached others since it was shown. */
-export async function planRevocation(
-  { configuration, store }: Pick<ClusterSource, 'configuration' | 'store'>,
-  id: bigint,
-): Promise<ClusterChange> {
+export async function planRevocation(cluster: ClusterSource, id: bigint): Promise<ClusterChange> {
+  const { configuration, store } = cluster;
   const { keys } = (await store.leases.read(id, { withKeys: true })) ?? {};
   if (!keys) {
     return noChange(l10n.t('The lease does not exist, or has already expired.'));
@@ -93,13 +91,14 @@ export async function planRevocation(
       list: keys.length > 0 ? deletedList(keys) : undefined,
       extent: { existingKeys: keys.length },
     }),
-    apply: async () => {
+    apply: async ({ writer }) => {
+      const { leases } = await writer(cluster);
       const known = new Set(keys.map(hexFromBytes));
-      const now = await store.leases.read(id, { withKeys: true });
+      const now = await leases.read(id, { withKeys: true });
       if (now?.keys.some(key => !known.has(hexFromBytes(key)))) {
         return { level: 'warning', sentence: l10n.t('Nothing was deleted: keys were written in the meantime.') };
       }
-      await store.leases.revoke(id);
+      await leases.revoke(id);
       return {
         level: 'good',
         sentence: l10n.t('Revoked the lease and deleted {0}.', keysText(keys.length)),

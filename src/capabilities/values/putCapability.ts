@@ -301,12 +301,13 @@ async function planWrite(
       ],
       extent: { existingKeys: before ? 1 : 0 },
     }),
-    apply: async () => {
+    apply: async ({ writer }) => {
+      const current = await writer(cluster);
       const write = (lease?: bigint) =>
-        writeIgnoringStatus(objectReader(cluster), before, state =>
-          store.put(key, value, { ...expectedState(state), lease }),
+        writeIgnoringStatus(objectReader(cluster, current), before, state =>
+          current.put(key, value, { ...expectedState(state), lease }),
         );
-      const written = await (seconds ? withNewLease(store, seconds, write) : write());
+      const written = await (seconds ? withNewLease(current, seconds, write) : write());
       const sentence = l10n.t('Wrote {0}, at revision {1}.', quoted(key), numberText(written.revision));
       return singleOutcome(cluster, key, { ...written, value }, sentence);
     },

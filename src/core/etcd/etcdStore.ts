@@ -44,6 +44,7 @@ import { readUserPermissions, type UserPermissions } from './userPermissions';
 import { Replays } from './watch/replays';
 import { watchCluster } from './watch/watchCluster';
 import type { WatchOptions, WatchUpdate } from './watch/watchUpdate';
+import { writerKey } from './writerKey';
 
 /** All values are in milliseconds. */
 export interface Timeouts {
@@ -180,6 +181,11 @@ export class EtcdStore {
       operation => this.checkWritable(operation),
       timeouts.call,
     );
+  }
+
+  /** See {@link writerKey}. */
+  get [writerKey](): EtcdStore {
+    return this;
   }
 
   /** @throws {EtcdscopeError} `call.unsupported` for kine, which has no members, leases or maintenance. */

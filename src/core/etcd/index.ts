@@ -6,6 +6,7 @@ export type { HistoryMark } from './clusterHistory';
 export type { ClusterMember, DowngradeInfo, MemberStatus, Members } from './clusterMessages';
 export { detectTls } from './detectTls';
 export type { Endpoint } from './endpoint';
+export type { EtcdReader } from './etcdReader';
 export type {
   DeleteOptions,
   DeleteRangeOptions,
@@ -24,7 +25,7 @@ export type { UnusableAddress } from './members/advertisedAddress';
 export type { CertificateDetails } from './members/handshake';
 export type { HttpAnswer } from './members/httpGet';
 export type { Intermediary } from './members/intermediaries';
-export type { HttpOptions, MemberAccess } from './members/memberAccess';
+export type { HttpOptions, MemberAccess, MemberReader } from './members/memberAccess';
 export type { AuthenticationStatus, KeyspaceHash, MemberAlarm } from './members/memberMessages';
 export type { SnapshotChunk, SnapshotStreamOptions } from './members/snapshotStream';
 export { type EtcdOptions, openEtcd } from './openEtcd';

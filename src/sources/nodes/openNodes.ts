@@ -87,7 +87,8 @@ export async function openNodes({
     },
     openCluster: async ({ host, endpoint, client }, signal) => {
       const configuration: ConnectionConfiguration = {
-        id: 'repair',
+        // No connection can have this id, so a change of this cluster is never sent through one.
+        id: ':repair',
         name: host,
         endpoints: [endpoint],
         ssh: sshHost(host),

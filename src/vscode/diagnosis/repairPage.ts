@@ -10,11 +10,11 @@ import { againAction, exportAction, type ReportView } from '../../report/reportV
 import { goodIfSeen } from '../../report/verdict';
 import { openNodes } from '../../sources/nodes/openNodes';
 import { programTools } from '../shared/connections/remotePrompts';
-import { confirmByTyping, confirmDanger } from '../shared/dialogs/confirmation';
 import { showInputBox, showWarningMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { ReportKind } from '../shared/panels/reportTabs';
 import { createWindowHost } from '../shared/runInWindow';
 import type { Services } from '../shared/services';
+import { askToApply, type ConfirmedChange } from '../shared/writes/clusterChanges';
 import { askForHosts } from './askDiagnostics';
 
 type Request = Parameters<typeof repairCapability.run>[1] & { readonly hosts: readonly string[] };
@@ -77,8 +77,12 @@ export function repairPage(services: Services): ReportKind<ShownRepair, Button> 
       } else if (action !== 'run') {
         const more = await questions[action]?.(content.request);
         await (more && plan({ ...content.request, ...more }).then(change));
-      } else if ((await confirm(content.change)) && shown === content && !content.stop && !content.outcome) {
-        const { sentence, note = '' } = await carryOut(content, () => change(content));
+      } else {
+        const start = await confirm(services, content.change);
+        if (!start || shown !== content || content.stop || content.outcome) {
+          return;
+        }
+        const { sentence, note = '' } = await carryOut(content, start, () => change(content));
         services.log.info(`Repair: ${sentence}`);
         void (isOpen || showWarningMessage(`${sentence} ${note}`));
       }
@@ -136,21 +140,14 @@ const questions: Readonly<Record<string, (request: Request) => Promise<Partial<R
   undo: async () => ({ undo: true }),
 };
 
-async function confirm({
-  question,
-  losses,
-  confirmLabel,
-  mustType,
-  typingPrompt = '',
-}: RepairChange): Promise<boolean> {
-  const detail = [`${l10n.t('What You Lose')}:`, ...losses].join('\n');
-  return (
-    (await confirmDanger({ message: question, detail, confirmLabel })) &&
-    (mustType === undefined || confirmByTyping({ title, prompt: typingPrompt, expected: mustType }))
-  );
+type ConfirmedRepair = ConfirmedChange<ChangeOutcome, { readonly onProgress?: (progress: RepairProgress) => void }>;
+
+function confirm(services: Services, change: RepairChange): Promise<ConfirmedRepair | undefined> {
+  const intro = [`${l10n.t('What You Lose')}:`, ...change.losses];
+  return askToApply(services, { ...change, consequences: [] }, { intro });
 }
 
-async function carryOut(shown: ShownRepair, update: () => void): Promise<ChangeOutcome> {
+async function carryOut(shown: ShownRepair, start: ConfirmedRepair, update: () => void): Promise<ChangeOutcome> {
   shown.stop = new AbortController();
   const onProgress = (progress: RepairProgress) => {
     shown.progress = progress;
@@ -158,9 +155,9 @@ async function carryOut(shown: ShownRepair, update: () => void): Promise<ChangeO
   };
   update();
   try {
-    shown.outcome = await shown.change.apply?.({ signal: shown.stop.signal, onProgress });
+    shown.outcome = await start({ signal: shown.stop.signal, onProgress });
     await shown.nodes.close();
-    return shown.outcome as ChangeOutcome;
+    return shown.outcome;
   } finally {
     shown.stop = undefined;
     update();

@@ -6,6 +6,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import type { EtcdStore } from '../../../src/core/etcd';
 import { textOfReport } from '../../../src/report/writers/reportText';
+import { applyNow } from '../../support/applyNow';
 import { runCommandLine } from '../../support/commandLine';
 import { withEtcd } from '../../support/etcd';
 import { runToResult } from '../../support/runInTest';
@@ -28,7 +29,7 @@ async function run(store: EtcdStore, name: CapabilityName, input: object = {}) {
 
 async function change(store: EtcdStore, name: CapabilityName, input: object = {}): Promise<string> {
   const { apply, text } = await run(store, name, input);
-  const outcome = await apply?.({});
+  const outcome = await applyNow({ apply });
   assert.equal(outcome?.level, 'good', `${text} ${JSON.stringify(outcome)}`);
   assert.ok(!JSON.stringify([outcome, text]).includes(newPassword));
   return text;
@@ -96,7 +97,7 @@ describe('users, roles and permissions @newEtcd', () => {
       const { apply } = await run(store, 'access grant', { role: 'new', key: '/a', permission: 'write' });
       await etcd.etcdctl(['role', 'add', 'new']);
       await etcd.etcdctl(['user', 'grant-role', 'app', 'new']);
-      assert.match(JSON.stringify((await apply?.({}))?.changedQuestion), /Users with this role: app/);
+      assert.match(JSON.stringify((await applyNow({ apply }))?.changedQuestion), /Users with this role: app/);
       assert.deepEqual((await store.access.read()).roles.get('new'), []);
     }));
 
@@ -107,7 +108,7 @@ describe('users, roles and permissions @newEtcd', () => {
       const planned = await run(store, 'access enable');
       assert.equal(planned.mustType, 'lab');
       await put(store, '/registry/namespaces/default');
-      assert.match((await planned.apply?.({}))?.changedQuestion?.question ?? '', /lock out Kubernetes/);
+      assert.match((await applyNow(planned))?.changedQuestion?.question ?? '', /lock out Kubernetes/);
       await etcd.etcdctl(['user', 'add', 'api-server', '--no-password']);
       await change(store, 'access grant-role', { name: 'api-server', role: 'root' });
       await change(store, 'access enable');

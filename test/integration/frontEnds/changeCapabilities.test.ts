@@ -18,6 +18,7 @@ import { saveSnapshot } from '../../../src/core/operations';
 import { openSnapshot, openWriteAheadLog } from '../../../src/core/snapshot';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
+import { applyNow } from '../../support/applyNow';
 import { startEtcd } from '../../support/etcd';
 import { withEtcd } from '../../support/etcd/withEtcd';
 import { runToResult } from '../../support/runInTest';
@@ -77,7 +78,7 @@ describe('the capabilities that change keys, without VS Code', () => {
 
   async function change(...what: Parameters<typeof plan>): Promise<string> {
     const planned = await plan(...what);
-    const { level, sentence } = await (planned.apply ?? assert.fail(planned.question))({});
+    const { level, sentence } = (await applyNow(planned)) ?? assert.fail(planned.question);
     assert.equal(level, 'good', sentence);
     return sentence;
   }
@@ -116,7 +117,7 @@ describe('the capabilities that change keys, without VS Code', () => {
     const late = await plan('put', { key: '/app/a', file }, {}, { production: true });
     assert.equal(late.mustType, 'lab');
     await put('/app/a', 'theirs');
-    await assert.rejects(late.apply?.({}) ?? assert.fail(), error => hasCode(error, 'key.conflict'));
+    await assert.rejects(applyNow(late), error => hasCode(error, 'key.conflict'));
     await change('put', { key: '/app/a', file });
     assert.deepEqual([...((await stored('/app/a')) ?? [])], [0, 255]);
   });
@@ -231,7 +232,7 @@ describe('the capabilities that change keys, without VS Code', () => {
       said(planned),
       new RegExp(`Delete 11 keys.*restored from revision ${await revision()}\\..*and 1 more`, 's'),
     );
-    await planned.apply?.({});
+    await applyNow(planned);
     assert.deepEqual([await text('/app/2'), await text('/application')], [undefined, 'stays']);
     await change('restore', { key: '/app/1' });
     assert.deepEqual([await text('/app/1'), await text('/app/10')], ['value 1', undefined]);

@@ -14,6 +14,7 @@ import { type FieldPath, type JsonValue, listAt } from '../../../src/core/kubern
 import { replaceUids } from '../../../src/core/writes/restoration/replaceUids';
 import { carryOutRestoration, planRestoration } from '../../../src/core/writes/restoration/restoration';
 import { undoChanges } from '../../../src/core/writes/undo';
+import { applyNow } from '../../support/applyNow';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
 import { storedKeys } from '../../support/kubernetesA';
 import { busyDeployment, readField, updateField } from '../../support/production/workload';
@@ -47,7 +48,7 @@ describe('changes of an object that others write while the question is open', fu
   const read = async () => (await store.get(key)) ?? assert.fail('The key does not exist.');
   const set = (path: string, to: JsonValue) => updateField(store, busyDeployment, path.split('.'), () => to);
   const field = (path: string) => readField(store, busyDeployment, ...path.split('.'));
-  const apply = (change: ClusterChange) => change.apply?.({}).catch(error => throwUnless(error, 'key.conflict'));
+  const apply = (change: ClusterChange) => applyNow(change).catch(error => throwUnless(error, 'key.conflict'));
 
   const removals: Record<string, () => Promise<ClusterChange>> = {
     'deleting the key': () => keyDeletion(cluster, shown),

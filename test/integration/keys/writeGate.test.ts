@@ -16,6 +16,7 @@ import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { recordFields } from '../../../src/core/keyspace/keyRecord';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { replacementChange } from '../../../src/vscode/shared/replacements/writeReplacements';
+import { applyNow } from '../../support/applyNow';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';
 import { type SealedValues, sealedValues } from '../../support/sealedValues';
@@ -130,7 +131,7 @@ describe('the gate for writes', function () {
     await writeFile(path, content);
     return path;
   };
-  const confirm = async (change: ClusterChange) => (await change.apply?.({}))?.sentence ?? change.question;
+  const confirm = async (change: ClusterChange) => (await applyNow(change))?.sentence ?? change.question;
   const planMove = async ({ key, value }: Pick<Attempt, 'key' | 'value'>, isCopy: boolean) => {
     await put('/aside', value);
     return keyMove(cluster, { from: bytesFromText('/aside'), to: key, isPrefix: false, isCopy }, {});

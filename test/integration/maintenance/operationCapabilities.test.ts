@@ -22,6 +22,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { openFileSource } from '../../../src/sources/openFileSource';
+import { applyNow } from '../../support/applyNow';
 import { fillQuota, type RunningEtcd, rejectsWith, startEtcd } from '../../support/etcd';
 import { runToResult } from '../../support/runInTest';
 
@@ -44,8 +45,8 @@ describe('operations as capabilities', function () {
     await rm(folder, { recursive: true });
   });
 
-  const apply = (change: ClusterChange, signal?: AbortSignal) =>
-    (change.apply ?? assert.fail(change.question))({ signal });
+  const apply = async (change: ClusterChange, signal?: AbortSignal) =>
+    (await applyNow(change, { signal })) ?? assert.fail(change.question);
   const members = () => runToResult(membersCapability, source, {});
   const follower = async () => (await members()).view.members.find(({ role }) => role === 'follower') ?? assert.fail();
   const write = async () => {

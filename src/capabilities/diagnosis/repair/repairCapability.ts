@@ -4,8 +4,8 @@ import type { ShapeType } from '../../../core/base/shape';
 import { runRepair } from '../../../core/repair/runRepair';
 import { refuse } from '../../../core/repair/situation';
 import type { ReportView } from '../../../report/reportView';
-import { type Capability, field, inputOf, type RunContext } from '../../capability';
-import type { ChangeOutcome, ClusterChange } from '../../clusterChange';
+import { type Capability, field, inputOf } from '../../capability';
+import type { ApplyContext, ChangeOutcome, ClusterChange } from '../../clusterChange';
 import { maxPlanAge } from '../../maintenance/operations/changeOfPlan';
 import type { NodeAccess } from '../../nodeAccess';
 import { type ChosenRun, decideRepair } from './decideRepair';
@@ -38,7 +38,7 @@ export interface RepairChange extends ClusterChange {
   /** True if an interrupted repair can still be taken back. */
   readonly canUndo?: boolean;
   readonly apply?: (
-    context: RunContext & { readonly onProgress?: (progress: RepairProgress) => void },
+    context: ApplyContext & { readonly onProgress?: (progress: RepairProgress) => void },
   ) => Promise<ChangeOutcome>;
 }
 

@@ -8,7 +8,8 @@ import type { Button } from '../../../report/buttons';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
-import type { Capability, RunContext } from '../../capability';
+import type { Capability } from '../../capability';
+import type { ApplyContext } from '../../clusterChange';
 import { type ChangeOutcome, type ClusterChange, changeReport } from '../../clusterChange';
 import type { ClusterSource } from '../../source';
 import { textToType, typingPrompt } from '../../typedConfirmation';
@@ -38,14 +39,15 @@ export const maxPlanAge = 10 * 60 * 1000;
 export interface PlanChange extends ClusterChange {
   /** The plan as VS Code shows it. If the operation is not possible, the plan has no steps and its verdict is bad. */
   readonly view: ReportView;
-  readonly apply?: (context: RunContext & { readonly onStep?: (event: PlanEvent) => void }) => Promise<ChangeOutcome>;
+  readonly apply?: (context: ApplyContext & { readonly onStep?: (event: PlanEvent) => void }) => Promise<ChangeOutcome>;
 }
 
 export async function changeOfPlan<P extends Plan>(
-  { configuration, store }: ClusterSource,
+  cluster: ClusterSource,
   made: MadePlan<P>,
   texts: OperationTexts<P>,
 ): Promise<PlanChange> {
+  const { configuration, store } = cluster;
   const { plan, takenAt } = made;
   const { name } = configuration;
   const interrupted = await interruptedRun(plan.clusterId);
@@ -69,11 +71,11 @@ export async function changeOfPlan<P extends Plan>(
     consequences: [{ title: l10n.t('Summary'), findings: [summary] }, ...view.sections],
     mustType: textToType(configuration),
     typingPrompt: typingPrompt(configuration, {}),
-    apply: async ({ signal, progress, warn, onStep }) => {
+    apply: async ({ signal, progress, warn, writer, onStep }) => {
       if (Date.now() - takenAt > maxPlanAge) {
         return { level: 'bad', sentence: l10n.t('Nothing was changed: the plan is older than 10 minutes.') };
       }
-      const report = await runPlan(store, plan, {
+      const report = await runPlan(await writer(cluster), plan, {
         signal,
         onEvent: event => {
           progress?.((event.index + Number(event.state === 'ended')) / plan.steps.length);

@@ -139,9 +139,10 @@ export async function keyRestoration(
         isCorrupted: source.kind === 'snapshot' && corruption.length > 0,
       },
     }),
-    apply: async () => {
-      const { revision, before } = await writeIgnoringStatus(to, current, state =>
-        store.put(key, value, { ...expectedState(state), lease }),
+    apply: async ({ writer }) => {
+      const writable = await writer(cluster);
+      const { revision, before } = await writeIgnoringStatus({ ...to, reader: writable }, current, state =>
+        writable.put(key, value, { ...expectedState(state), lease }),
       );
       const sentence = l10n.t(
         'Restored {0} on {1}, at revision {2}.',

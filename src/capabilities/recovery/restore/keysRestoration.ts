@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import * as l10n from '@vscode/l10n';
 import { prefixRange } from '../../../core/base/keyValue';
+import type { EtcdReader } from '../../../core/etcd';
 import { keyText } from '../../../core/keyspace/keyText';
 import { readKey, readPast } from '../../../core/keyspace/readKey';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
@@ -22,6 +23,7 @@ import { namesOf, quoted } from '../../../report/keyInput';
 import { keysText, numberText } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
 import type { RunContext } from '../../capability';
+import type { ApplyContext } from '../../clusterChange';
 import {
   type ChangeOutcome,
   type ClusterChange,
@@ -275,9 +277,10 @@ async function restore(
   { cluster, source, compared, restoration }: Planned,
   chosen: readonly ListedDifference[],
   { bindings }: Obstacles,
-  { signal, progress }: RunContext,
+  { signal, progress, writer }: ApplyContext,
 ): Promise<RestorationOutcome> {
-  const { configuration, store } = cluster;
+  const { configuration } = cluster;
+  const store = await writer(cluster);
   const wanted = new Set(chosen.map(({ key }) => keyText(key)));
   const parts = restoration.parts.map(part => part.filter(({ key }) => wanted.has(keyText(key))));
   const keys = parts.flat().map(({ key, expectedModRevision: modRevision }) => ({ key, modRevision }));
@@ -314,7 +317,11 @@ async function restore(
       withoutOwnerText(withoutOwner, l10n.t('Check their ownerReferences.')),
   ];
   const { uids } = restoration;
-  const rest = async () => ({ ...compared, differences: await findRest(cluster, chosen, written), notes: [], uids });
+  const rest = async () => {
+    // The outage can have ended this connection.
+    const differences = await findRest(await writer(cluster), chosen, written);
+    return { ...compared, differences, notes: [], uids };
+  };
   return {
     level: done === wanted.size && withoutOwner.length === 0 ? 'good' : 'warning',
     sentence: withReason(cluster, sentences, reason),
@@ -348,11 +355,11 @@ export function writtenText(
 
 /** Returns the differences that an interrupted restoration has left: keys that were not written, and objects without their owners. */
 async function findRest(
-  cluster: ChangedCluster,
+  store: EtcdReader,
   differences: readonly ListedDifference[],
   written: readonly AppliedChange[],
 ): Promise<readonly ListedDifference[]> {
-  const settled = await settleChanges(await cluster.currentStore(), written);
+  const settled = await settleChanges(store, written);
   const states = new Map(
     written.map(({ change: { key, lease }, lacksOwner }, index) => [
       keyText(key),

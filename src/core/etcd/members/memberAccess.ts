@@ -56,6 +56,9 @@ const maxPreparationMilliseconds = 10_000;
 const defaultMostBytes = 4 * 1024 * 1024;
 const maxStatusBytes = 64 * 1024;
 
+/** The calls of {@link MemberAccess} that change nothing. */
+export type MemberReader = Omit<MemberAccess, 'change'>;
+
 /**
  * Calls individual members, at the endpoints of the connection and at those that the members advertise, always with the
  * TLS settings and the token of the connection. Therefore an advertised address is used only if the token cannot reach a

@@ -84,6 +84,6 @@ async function showKeys(services: Services, cluster: LiveCluster, lease: Lease):
     await openKey(services, { connectionId: configuration.id, key: chosen.key });
   } else if (chosen) {
     const changed = await clusterToChange(services, configuration.id);
-    await confirmAndApply(services, changed, await planRevocation(cluster, lease.id));
+    await confirmAndApply(services, changed, await planRevocation(changed, lease.id));
   }
 }

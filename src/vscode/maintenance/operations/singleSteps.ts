@@ -1,5 +1,4 @@
 import * as l10n from '@vscode/l10n';
-import type { ChangeQuestion } from '../../../capabilities/clusterChange';
 import {
   type ChosenSteps,
   changeOfSteps,
@@ -28,7 +27,7 @@ import {
 } from '../../shared/dialogs/dialogs';
 import type { Services } from '../../shared/services';
 import { isMemberTarget } from '../../shared/targets/keyTarget';
-import { confirmed } from '../../shared/writes/clusterChanges';
+import { askToApply } from '../../shared/writes/clusterChanges';
 import { askHistoryToKeep } from './historyQuestion';
 
 interface QuestionContext {
@@ -72,12 +71,12 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   const { plan, apply, ...question } = await withCancellableProgress(checking, (_report, signal) =>
     changeOfSteps(source, { title, facts, chosen }, signal),
   );
-  const inDialog: ChangeQuestion = { ...question, consequences: [dialogSection(plan)] };
+  const start = await askToApply(services, { ...question, apply, consequences: [dialogSection(plan)] });
   if (!apply) {
     void showInformationMessage(question.question);
-  } else if (await confirmed(inDialog)) {
+  } else if (start) {
     const { level, sentence } = await withCancellableProgress(`${title}: ${name}`, (progress, signal) =>
-      apply({
+      start({
         signal,
         onStep: event => {
           void services.journal().then(journal => journal.ranStep(configuration.id, plan, event));

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { RunContext } from '../../../capabilities/capability';
+import type { ApplyContext } from '../../../capabilities/clusterChange';
 import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../../../capabilities/clusterChange';
 import { type ChangedCluster, undoLine, withReason } from '../../../capabilities/keys/changedCluster';
 import { bypassLine, connectionLine } from '../../../capabilities/keys/changeLines';
@@ -59,8 +59,8 @@ export async function replacementChange(
     ],
     extent: { existingKeys: count },
   });
-  const apply = async ({ signal, progress }: RunContext): Promise<ChangeOutcome> => {
-    const sides = { store: await cluster.currentStore(), reader: await reader() };
+  const apply = async ({ signal, progress, writer }: ApplyContext): Promise<ChangeOutcome> => {
+    const sides = { store: await writer(cluster), reader: await reader() };
     const report = await journaled(sides.store, { connectionId: configuration.id, task, keys, count }, () =>
       rewriteValues(sides, request, rewrite, {
         signal,

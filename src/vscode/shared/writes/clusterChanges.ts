@@ -1,14 +1,20 @@
 /**
- * Every change of keys in VS Code goes through this file, which asks, shows progress, logs, updates the tree, reports the outcome and
- * offers Undo.
+ * Every change of a cluster in VS Code goes through this file, which asks its question and then gives it the writer.
+ * The one exception is saving a document: `vscode/values/fileSystem/fileWriter.ts`.
  */
 
 import * as l10n from '@vscode/l10n';
-import type { RunContext } from '../../../capabilities/capability';
-import type { ChangeOutcome, ChangeQuestion, ClusterChange } from '../../../capabilities/clusterChange';
+import type {
+  ApplyContext,
+  ChangeControl,
+  ChangeOutcome,
+  ChangeQuestion,
+  ClusterChange,
+} from '../../../capabilities/clusterChange';
 import type { ChangedCluster } from '../../../capabilities/keys/changedCluster';
 import { EtcdscopeError, isOutage } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
+import { writerKey } from '../../../core/etcd/writerKey';
 import { shortenedKey } from '../../../report/keyInput';
 import { showError } from '../commandRegistry';
 import { connectedCluster, liveStore } from '../connections/connectedSource';
@@ -31,13 +37,7 @@ export async function clusterToChange(
 ): Promise<ChangedCluster> {
   await requireWriter(connections, connectionId, ranges, extent);
   const source = await connectedCluster(connections, connectionId);
-  const currentStore = async () => {
-    // Connecting again reveals whether the cluster was replaced.
-    const current = await liveStore(connections, connectionId);
-    requireGeneration(connections, connectionId, source.generation);
-    return current;
-  };
-  return { ...source, atRest, connections, isFollowed: true, currentStore };
+  return { ...source, atRest, connections, isFollowed: true };
 }
 
 /**
@@ -111,6 +111,40 @@ async function askWithFewButtons(
   return answer === more ? (await showQuickPick(others, { title: question }))?.label : answer;
 }
 
+/** Carries out a change that the user has confirmed. */
+export type ConfirmedChange<Outcome, Control = unknown> = (control: ChangeControl & Control) => Promise<Outcome>;
+
+/**
+ * Asks the question of a change, for a caller that shows the progress and the outcome itself.
+ * @returns The function that carries it out; undefined if the user declines, or if there is nothing to do.
+ */
+export async function askToApply<Outcome, Control>(
+  { connections }: Pick<Services, 'connections'>,
+  change: ChangeQuestion & { readonly apply?: (context: ApplyContext & Control) => Promise<Outcome> },
+  options: AskOptions = {},
+): Promise<ConfirmedChange<Outcome, Control> | undefined> {
+  const { apply } = change;
+  return apply && (await confirmed(change, options)) ? withWriter(connections, apply) : undefined;
+}
+
+/** Gives a change the writer. Call it only after the question. */
+function withWriter<Outcome, Control>(
+  connections: Connections,
+  apply: (context: ApplyContext & Control) => Promise<Outcome>,
+): ConfirmedChange<Outcome, Control> {
+  const writer: ApplyContext['writer'] = async ({ configuration: { id }, generation, store }) => {
+    if (!connections.find(id)) {
+      // A repair opens its own connection to a node. The store of a removed connection is closed, and fails.
+      return store[writerKey];
+    }
+    // Connecting again reveals whether the cluster was replaced.
+    const current = await liveStore(connections, id);
+    requireGeneration(connections, id, generation);
+    return current[writerKey];
+  };
+  return control => apply({ ...control, writer });
+}
+
 export interface ChangeOptions extends AskOptions {
   /** The argument of a command that deletes keys, see `KeyChange`. */
   readonly calledOn?: unknown;
@@ -148,17 +182,14 @@ export async function confirmAndApply<Outcome extends ChangeOutcome>(
   if (!apply) {
     return chosen && askOverride();
   }
-  const outcome = await withTask(task, apply);
+  const outcome = await withTask(task, withWriter(services.connections, apply));
   if (outcome.changedQuestion) {
     return confirmAndApply(services, cluster, outcome.changedQuestion as ClusterChange<Outcome>, options);
   }
   return { ...outcome, write: await report(services, cluster, { task, outcome }, options) };
 }
 
-function withTask<Outcome>(
-  task: string | undefined,
-  apply: (context: RunContext) => Promise<Outcome>,
-): Promise<Outcome> {
+function withTask<Outcome>(task: string | undefined, apply: ConfirmedChange<Outcome>): Promise<Outcome> {
   return task === undefined
     ? apply({})
     : withCancellableProgress(task, (show, signal) => apply({ signal, progress: share => show({ share }) }));
@@ -216,7 +247,10 @@ async function offerRest(
   // `take` fails if the user has undone the write, in which case nothing is left to continue.
   while (resume && (await ask()) === retry && (!write || recentWrites.take(write))) {
     try {
-      await report(services, cluster, { task, outcome: await withTask(task, resume) });
+      await report(services, cluster, {
+        task,
+        outcome: await withTask(task, withWriter(services.connections, resume)),
+      });
       return;
     } catch (error) {
       // The retry has written nothing, so the earlier write is offered for Undo again.

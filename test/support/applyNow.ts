@@ -1,0 +1,10 @@
+import type { ChangeControl, ChangeOutcome, ClusterChange } from '../../src/capabilities/clusterChange';
+import { writerKey } from '../../src/core/etcd/writerKey';
+
+/** Carries out a change without its question. Returns undefined if it has nothing to do. */
+export async function applyNow<Outcome extends ChangeOutcome>(
+  { apply }: Pick<ClusterChange<Outcome>, 'apply'>,
+  control: ChangeControl = {},
+): Promise<Outcome | undefined> {
+  return apply?.({ ...control, writer: async ({ store }) => store[writerKey] });
+}
