@@ -18,4 +18,4 @@ export {
 export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
 export { lockLine } from './runningProcesses';
-export { parseTimeToLive, withNewLease } from './timeToLive';
+export { parseTimeToLive, timeToLiveChange } from './timeToLive';

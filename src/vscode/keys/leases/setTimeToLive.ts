@@ -1,13 +1,7 @@
 import * as l10n from '@vscode/l10n';
-import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
 import { errorAbout } from '../../../capabilities/errorAbout';
-import { parseTimeToLive, withNewLease } from '../../../capabilities/keys';
-import { type ChangedCluster, objectReader } from '../../../capabilities/keys/changedCluster';
-import { connectionLine, kubernetesLine } from '../../../capabilities/keys/changeLines';
-import { singleWrite } from '../../../capabilities/keys/undoableWrite';
-import type { KeyValue } from '../../../core/base/keyValue';
-import { writeIgnoringStatus } from '../../../core/writes/concurrentChanges';
-import { expectedState } from '../../../core/writes/writeAttempts';
+import { parseTimeToLive, timeToLiveChange } from '../../../capabilities/keys';
+import { kubernetesLine } from '../../../capabilities/keys/changeLines';
 import { quoted } from '../../../report/keyInput';
 import { durationText } from '../../../report/messageText';
 import { showInformationMessage, showInputBox } from '../../shared/dialogs/dialogs';
@@ -51,39 +45,7 @@ async function askAndWrite(services: Services, { connectionId, key }: KeyTarget)
   if (typed === undefined || (typed === '' && !lease)) {
     return;
   }
-  await confirmAndApply(services, cluster, expiry(cluster, current, parseTimeToLive(typed)), {
+  await confirmAndApply(services, cluster, timeToLiveChange(cluster, current, parseTimeToLive(typed)), {
     skipsDialog: !kubernetesLine([key], cluster.etcdPrefixes),
   });
-}
-
-function expiry(cluster: ChangedCluster, shown: KeyValue, seconds: number | undefined): ClusterChange {
-  const { configuration, store } = cluster;
-  const { key } = shown;
-  const time = seconds === undefined ? undefined : durationText(seconds * 1000);
-  return {
-    ...questionOf(configuration, {
-      question: time
-        ? l10n.t('Delete {0} in {1}?', quoted(key), time)
-        : l10n.t('Keep {0} until it is deleted?', quoted(key)),
-      confirmLabel: l10n.t('Set Time to Live'),
-      lines: [connectionLine(configuration), kubernetesLine([key], store.etcdPrefixes)],
-      extent: { existingKeys: 1 },
-    }),
-    apply: async () => {
-      const write = (lease: bigint) =>
-        writeIgnoringStatus(objectReader(cluster), shown, state =>
-          store.put(key, state.value, { ...expectedState(state), lease }),
-        );
-      const { revision, before } = await (seconds === undefined ? write(0n) : withNewLease(store, seconds, write));
-      return {
-        level: 'good',
-        sentence: time
-          ? l10n.t('{0} expires in {1}.', quoted(key), time)
-          : l10n.t('{0} no longer expires.', quoted(key)),
-        logLine: `Set the time to live of a key on ${configuration.id}: ${seconds ?? 'none'}, revision ${revision}`,
-        changed: [{ key }],
-        undo: singleWrite(key, { before, value: before.value, revision }),
-      };
-    },
-  };
 }
