@@ -19,3 +19,4 @@ export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
 export { lockLine } from './runningProcesses';
 export { parseTimeToLive, timeToLiveChange } from './timeToLive';
+export { lockRelease } from './lockRelease';

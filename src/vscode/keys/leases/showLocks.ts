@@ -1,18 +1,16 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterChange, questionOf } from '../../../capabilities/clusterChange';
 import {
   clientText,
   type HeldLock,
   type LockClient,
+  lockRelease,
   noLocksText,
   positionText,
   readClients,
   readLocks,
 } from '../../../capabilities/keys';
-import { connectionLine } from '../../../capabilities/keys/changeLines';
 import { leaseText } from '../../../core/base/keyValue';
-import { keyText } from '../../../core/keyspace/keyText';
 import { quoted, shortenedKey } from '../../../report/keyInput';
 import { durationText, firstTexts, numberText, shortened } from '../../../report/messageText';
 import { readableReader } from '../../shared/connections/connectedSource';
@@ -115,57 +113,11 @@ async function showClients(services: Services, cluster: LiveCluster, held: HeldL
     await openKey(services, { connectionId, key: chosen.key });
   } else if (chosen) {
     const changed = await clusterToChange(services, connectionId);
-    await confirmAndApply(services, changed, lockRelease(cluster, { ...held, holder }, clients[1]));
+    await confirmAndApply(services, changed, lockRelease(changed, { ...held, holder }, clients[1]));
   }
 }
 
 /** Names the lease, and the other keys that show where the client runs. */
 function clientDetail(client: LockClient): string {
   return [...holderTexts(client).slice(1), ...firstTexts(client.otherKeys, maxNamed, shortenedKey)].join(' · ');
-}
-
-function lockRelease(
-  { configuration, store }: LiveCluster,
-  { lock, holder, isElection }: HeldLock,
-  next: LockClient | undefined,
-): ClusterChange {
-  const name = quoted(lock.name);
-  const { key, modRevision } = holder.keyValue;
-  return {
-    ...questionOf(configuration, {
-      question: isElection
-        ? l10n.t('End the leadership of {0} in {1}?', clientText(holder), name)
-        : l10n.t('Release the lock {0}?', name),
-      confirmLabel: isElection ? l10n.t('End Leadership') : l10n.t('Release'),
-      lines: [connectionLine(configuration), ...consequences(isElection, next)],
-      extent: { existingKeys: 1 },
-    }),
-    apply: async () => {
-      // Only if the same client still holds it.
-      await store.delete(key, { expectedModRevision: modRevision });
-      return {
-        level: 'good',
-        sentence: isElection ? l10n.t('Ended the leadership in {0}.', name) : l10n.t('Released the lock {0}.', name),
-        logLine: `Released the lock ${keyText(lock.name)} on ${configuration.id}`,
-        changed: [{ key }],
-      };
-    },
-  };
-}
-
-function consequences(isElection: boolean, next: LockClient | undefined): readonly string[] {
-  if (isElection) {
-    return [
-      l10n.t('It is not stopped, and may still believe that it is the leader.'),
-      next
-        ? l10n.t('{0} becomes the leader at once. Both can then do the same work.', clientText(next))
-        : l10n.t('Any client can then become the leader.'),
-    ];
-  }
-  return [
-    l10n.t('Its holder is not stopped, and may still believe that it has the lock.'),
-    next
-      ? l10n.t('{0} gets the lock at once. Both can then do the same work.', clientText(next))
-      : l10n.t('Any client can then get the lock.'),
-  ];
 }

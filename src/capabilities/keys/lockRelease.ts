@@ -1,0 +1,59 @@
+import * as l10n from '@vscode/l10n';
+import { keyText } from '../../core/keyspace/keyText';
+import { quoted } from '../../report/keyInput';
+import { type ClusterChange, questionOf } from '../clusterChange';
+import type { ClusterSource } from '../source';
+import { connectionLine } from './changeLines';
+import { clientText, type HeldLock, type LockClient } from './lockClients';
+
+/**
+ * Returns the change that takes a lock from its holder. Its `apply` throws `key.conflict` if that has released it.
+ * @param next The client that waits first.
+ */
+export function lockRelease(
+  cluster: ClusterSource,
+  { lock, holder, isElection }: HeldLock,
+  next: LockClient | undefined,
+): ClusterChange {
+  const { configuration } = cluster;
+  const name = quoted(lock.name);
+  const { key, modRevision } = holder.keyValue;
+  return {
+    ...questionOf(configuration, {
+      question: isElection
+        ? l10n.t('End the leadership of {0} in {1}?', clientText(holder), name)
+        : l10n.t('Release the lock {0}?', name),
+      confirmLabel: isElection ? l10n.t('End Leadership') : l10n.t('Release'),
+      lines: [connectionLine(configuration), ...consequences(isElection, next)],
+      extent: { existingKeys: 1 },
+    }),
+    apply: async ({ writer }) => {
+      const store = await writer(cluster);
+      // Only if the same client still holds it.
+      await store.delete(key, { expectedModRevision: modRevision });
+      return {
+        level: 'good',
+        sentence: isElection ? l10n.t('Ended the leadership in {0}.', name) : l10n.t('Released the lock {0}.', name),
+        logLine: `Released the lock ${keyText(lock.name)} on ${configuration.id}`,
+        changed: [{ key }],
+      };
+    },
+  };
+}
+
+function consequences(isElection: boolean, next: LockClient | undefined): readonly string[] {
+  if (isElection) {
+    return [
+      l10n.t('It is not stopped, and may still believe that it is the leader.'),
+      next
+        ? l10n.t('{0} becomes the leader at once. Both can then do the same work.', clientText(next))
+        : l10n.t('Any client can then become the leader.'),
+    ];
+  }
+  return [
+    l10n.t('Its holder is not stopped, and may still believe that it has the lock.'),
+    next
+      ? l10n.t('{0} gets the lock at once. Both can then do the same work.', clientText(next))
+      : l10n.t('Any client can then get the lock.'),
+  ];
+}
