@@ -7,8 +7,8 @@ import { keyText } from '../../core/keyspace/keyText';
 import { describeRegistryKey, registryPrefixes } from '../../core/kubernetes/registryPath';
 import { applyChanges } from '../../core/writes/applyChanges';
 import { journaled } from '../../core/writes/changeJournal';
-import { type Rebase, withCurrentStates } from '../../core/writes/changePlan';
-import { isAsShown, writeIgnoringStatus } from '../../core/writes/concurrentChanges';
+import { type ChangePlan, type Rebase, withCurrentStates } from '../../core/writes/changePlan';
+import { ignoringStatus, isAsShown, writeIgnoringStatus } from '../../core/writes/concurrentChanges';
 import { holdsWatchedObjects } from '../../core/writes/distinctRevisions';
 import { knownStatesOf } from '../../core/writes/knownStates';
 import { planDeletion } from '../../core/writes/planDeletion';
@@ -21,7 +21,7 @@ import type { ChangeControl } from '../clusterChange';
 import { type ChangeOutcome, type ClusterChange, noChange, questionOf } from '../clusterChange';
 import { zeroDelimitedText } from '../keyContent';
 import { knownRegistries } from '../knownRegistries';
-import { singleOutcome, writeOf } from './applyPlan';
+import { applyingPlan, singleOutcome, writeOf } from './applyPlan';
 import { type ChangedCluster, objectReader, undoLine, withReason } from './changedCluster';
 import {
   connectionLine,
@@ -33,7 +33,7 @@ import {
 } from './changeLines';
 import { outcomeSentences } from './outcomeSentences';
 import { lockLine } from './runningProcesses';
-import type { UndoableWrite } from './undoableWrite';
+import { canUndo, type UndoableWrite } from './undoableWrite';
 
 const resourcesWithEntries: ReadonlySet<string> = new Set(['secrets', 'configmaps']);
 
@@ -83,6 +83,40 @@ export async function keyDeletion(
       );
       return singleOutcome(cluster, key, deleted, l10n.t('Deleted {0}.', quoted(key)));
     },
+  };
+}
+
+/** Returns the deletion of the keys of a plan, one by one. Keys that are written after the question stay. */
+export async function plannedDeletion(cluster: ChangedCluster, plan: ChangePlan): Promise<ClusterChange> {
+  const keys = plan.changes.map(({ key }) => key);
+  const [first] = keys;
+  if (!first) {
+    return noChange(l10n.t('These keys were already deleted.'));
+  }
+  return {
+    ...questionOf(cluster.configuration, {
+      question: l10n.t('Delete {0}?', keysText(keys.length)),
+      confirmLabel: deleteLabel(keys.length),
+      lines: [
+        connectionLine(cluster.configuration),
+        await lockLine(
+          cluster.store,
+          plan.changes.flatMap(({ before }) => before ?? []),
+        ),
+        kubernetesLine(keys, cluster.etcdPrefixes),
+        undoLine(cluster, canUndo(plan.changes) && 'memory'),
+      ],
+      list: deletedList(keys),
+      extent: { existingKeys: keys.length },
+    }),
+    ...applyingPlan(
+      cluster,
+      { ...plan, rebase: ignoringStatus(objectReader(cluster).codec) },
+      {
+        task: l10n.t('Deleting keys'),
+        done: (count, all) => l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(first)),
+      },
+    ),
   };
 }
 

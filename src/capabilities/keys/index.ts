@@ -1,5 +1,4 @@
 /** The capabilities of this subject, and what `src/vscode/keys` uses of their parts. */
-export { applyingPlan } from './applyPlan';
 export { deleteCapability } from './deleteCapability';
 export { exportedKeys, importCapability, importTexts } from './importCapability';
 export { interruptedProgress } from './interruptedProgress';
@@ -17,6 +16,5 @@ export {
 } from './lockClients';
 export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
-export { lockLine } from './runningProcesses';
 export { parseTimeToLive, timeToLiveChange } from './timeToLive';
 export { lockRelease } from './lockRelease';

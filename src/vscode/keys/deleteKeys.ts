@@ -1,18 +1,11 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { type ClusterChange, noChange, questionOf, refusedChange } from '../../capabilities/clusterChange';
+import { refusedChange } from '../../capabilities/clusterChange';
 import { errorAbout } from '../../capabilities/errorAbout';
-import { applyingPlan, lockLine } from '../../capabilities/keys';
-import { type ChangedCluster, objectReader, undoLine } from '../../capabilities/keys/changedCluster';
-import { connectionLine, deletedList, deleteLabel, kubernetesLine } from '../../capabilities/keys/changeLines';
-import { tooManyText } from '../../capabilities/keys/deletionChanges';
-import { canUndo, maxUndoBytes } from '../../capabilities/keys/undoableWrite';
-import type { ChangePlan } from '../../core/writes/changePlan';
-import { ignoringStatus } from '../../core/writes/concurrentChanges';
+import { plannedDeletion, tooManyText } from '../../capabilities/keys/deletionChanges';
+import { maxUndoBytes } from '../../capabilities/keys/undoableWrite';
 import { planDeletion } from '../../core/writes/planDeletion';
 import { commands } from '../../manifest/commands';
-import { quoted } from '../../report/keyInput';
-import { keysText } from '../../report/messageText';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { connectionIdOf, type KeysRow, keyRowsOf, rangeOfRow, readerOfRows } from '../shared/targets/selectedRows';
@@ -48,44 +41,11 @@ export async function deleteKeys(services: Services, row: unknown, selected: unk
     await confirmAndApply(
       services,
       cluster,
-      plan ? await prepareDeletion(cluster, plan) : refusedChange(tooManyText(maxKeys)),
+      plan ? await plannedDeletion(cluster, plan) : refusedChange(tooManyText(maxKeys)),
     );
   } catch (error) {
     throw errorAbout(error, only);
   }
-}
-
-async function prepareDeletion(cluster: ChangedCluster, plan: ChangePlan): Promise<ClusterChange> {
-  const keys = plan.changes.map(({ key }) => key);
-  const [first] = keys;
-  if (!first) {
-    return noChange(l10n.t('These keys were already deleted.'));
-  }
-  return {
-    ...questionOf(cluster.configuration, {
-      question: l10n.t('Delete {0}?', keysText(keys.length)),
-      confirmLabel: deleteLabel(keys.length),
-      lines: [
-        connectionLine(cluster.configuration),
-        await lockLine(
-          cluster.store,
-          plan.changes.flatMap(({ before }) => before ?? []),
-        ),
-        kubernetesLine(keys, cluster.etcdPrefixes),
-        undoLine(cluster, canUndo(plan.changes) && 'memory'),
-      ],
-      list: deletedList(keys),
-      extent: { existingKeys: keys.length },
-    }),
-    ...applyingPlan(
-      cluster,
-      { ...plan, rebase: ignoringStatus(objectReader(cluster).codec) },
-      {
-        task: l10n.t('Deleting keys'),
-        done: (count, all) => l10n.t('Deleted {0} of {1}, such as {2}.', count, all, quoted(first)),
-      },
-    ),
-  };
 }
 
 function isAtEarlierRevision({ connections }: Services, row: KeysRow): boolean {
