@@ -14,7 +14,15 @@ export {
   readClients,
   readLocks,
 } from './lockClients';
+export { lockRelease } from './lockRelease';
 export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
 export { parseTimeToLive, timeToLiveChange } from './timeToLive';
-export { lockRelease } from './lockRelease';
+export {
+  binaryValueChange,
+  changedKeyText,
+  readIfUnchanged,
+  replacedValueText,
+  type ValueFile,
+  valueFileQuestion,
+} from './valueFromFile';

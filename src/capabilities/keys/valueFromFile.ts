@@ -1,0 +1,122 @@
+import * as l10n from '@vscode/l10n';
+import type { KeyValue } from '../../core/base/keyValue';
+import { readKey } from '../../core/keyspace/readKey';
+import { isStatusUpdate, writeIgnoringStatus } from '../../core/writes/concurrentChanges';
+import { withIdentities } from '../../core/writes/restoration/identities';
+import { expectedState } from '../../core/writes/writeAttempts';
+import { quoted } from '../../report/keyInput';
+import { shortened } from '../../report/messageText';
+import type { ChangeQuestion, ClusterChange } from '../clusterChange';
+import { questionOf } from '../clusterChange';
+import type { WriteReview } from '../values/reviewWrite';
+import { reviewWrite } from '../values/reviewWrite';
+import type { CheckedWrite } from '../values/writeHazards';
+import { singleOutcome } from './applyPlan';
+import { type ChangedCluster, objectReader } from './changedCluster';
+import { bypassLine, connectionLine, plaintextRefusal } from './changeLines';
+
+/** A file whose content replaces the value of a key. */
+export interface ValueFile {
+  readonly path: string;
+  readonly bytes: Uint8Array;
+}
+
+/** The questions about a value that follow the first one. Each throws `cancelled` if the user declines. */
+export interface ValueQuestions {
+  confirmHazards(write: CheckedWrite): Promise<void>;
+  confirmObjection(review: WriteReview): Promise<void>;
+}
+
+/** Returns the question before the content of a file replaces the value of a key. */
+export function valueFileQuestion(
+  { configuration, etcdPrefixes }: ChangedCluster,
+  key: Uint8Array,
+  { path }: ValueFile,
+): ChangeQuestion {
+  return questionOf(configuration, {
+    question: l10n.t('Replace the value of {0} with the content of this file?', quoted(key)),
+    confirmLabel: l10n.t('Replace'),
+    lines: [shortened(path), connectionLine(configuration), bypassLine([{ key }], etcdPrefixes)],
+    extent: { existingKeys: 1 },
+  });
+}
+
+/** Returns the current state of a key; undefined if it was deleted, or if more than its status has changed. */
+export async function readIfUnchanged(cluster: ChangedCluster, shown: KeyValue): Promise<KeyValue | undefined> {
+  const { reader, codec } = objectReader(cluster);
+  const now = await readKey(reader, shown.key);
+  const isUnchanged = now && (now.modRevision === shown.modRevision || (await isStatusUpdate(codec, shown, now)));
+  return isUnchanged ? now : undefined;
+}
+
+export function changedKeyText(key: Uint8Array): string {
+  return l10n.t('Nothing was written: {0} was changed in the meantime.', quoted(key));
+}
+
+export function replacedValueText(key: Uint8Array): string {
+  return l10n.t('Replaced the value of {0}.', quoted(key));
+}
+
+/**
+ * Returns the change that writes the bytes of a file as they are, except that an object keeps its uid, and that
+ * plaintext never replaces an encrypted value.
+ */
+export function binaryValueChange(
+  cluster: ChangedCluster,
+  shown: KeyValue,
+  file: ValueFile,
+  questions: ValueQuestions,
+): ClusterChange {
+  const { key } = shown;
+  return {
+    ...valueFileQuestion(cluster, key, file),
+    apply: async ({ writer }) => {
+      const store = await writer(cluster);
+      const current = { ...cluster, store };
+      const before = await readIfUnchanged(current, shown);
+      if (!before) {
+        return { level: 'warning', sentence: changedKeyText(key) };
+      }
+      const value = await prepareValue(current, before, file.bytes, questions);
+      if (!value) {
+        return { level: 'bad', sentence: plaintextRefusal(key) };
+      }
+      const written = await writeIgnoringStatus(objectReader(current), before, state =>
+        store.put(key, value, expectedState(state)),
+      );
+      return singleOutcome(cluster, key, { ...written, value }, replacedValueText(key));
+    },
+  };
+}
+
+/** Returns the bytes to store, after the questions about them; undefined if they must be encrypted and cannot be. */
+async function prepareValue(
+  cluster: ChangedCluster,
+  before: KeyValue,
+  bytes: Uint8Array,
+  questions: ValueQuestions,
+): Promise<Uint8Array | undefined> {
+  const { atRest, configuration, etcdPrefixes } = cluster;
+  const { reader, codec } = objectReader(cluster);
+  const { key, lease } = before;
+  const target = { connectionId: configuration.id, key };
+  const [change] = await withIdentities([{ key, value: bytes, lease, before }], etcdPrefixes, {
+    codec,
+    keepsUids: true,
+  });
+  const value = change?.value ?? before.value;
+  const edited = await atRest.open(target, value);
+  const stored = await atRest.open(target, before.value);
+  // A value that was saved to a file can be loaded again without the key that decrypts it.
+  if (edited.protection?.kind === 'locked') {
+    await questions.confirmHazards({ key, value, before });
+  } else {
+    const values = { edited: edited.plaintext, stored: stored.plaintext };
+    await questions.confirmObjection(await reviewWrite({ atRest, reader }, target, values, etcdPrefixes));
+  }
+  if (edited.protection || !stored.protection) {
+    return value;
+  }
+  const sealed = await atRest.seal(target, value, { replaces: stored.protection, keepsKey: true });
+  return sealed.encryption ? sealed.value : undefined;
+}
