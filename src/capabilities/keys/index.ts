@@ -18,6 +18,7 @@ export { lockRelease } from './lockRelease';
 export { locksCapability } from './locksCapability';
 export { recoveryNote } from './recoveryNote';
 export { parseTimeToLive, timeToLiveChange } from './timeToLive';
+export { type UndoOutcome, undoChange } from './undoChange';
 export {
   binaryValueChange,
   changedKeyText,
