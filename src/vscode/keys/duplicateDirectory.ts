@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import type { ChangedCopies } from '../../capabilities/keys/keyMoves';
+import { skippedSentences } from '../../capabilities/search/skippedValues';
 import { concatBytes } from '../../core/base/bytes';
 import { keyText } from '../../core/keyspace/keyText';
 import type { MoveRequest } from '../../core/writes/moveKeys';
@@ -9,7 +10,6 @@ import { showInformationMessage, showInputBox, withCancellableProgress } from '.
 import { createReplacer, planReplacements, reviewedCopies } from '../shared/replacements/planReplacements';
 import type { TextChange } from '../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../shared/replacements/reviewReplacements';
-import { skippedSentences } from '../shared/replacements/skippedSentences';
 import type { Services } from '../shared/services';
 import { loadMessageTypes } from '../shared/values/messageTypes';
 import { requireGeneration } from '../shared/writes/clusterChanges';

@@ -6,6 +6,7 @@ import { type ChangedCluster, writableCluster } from '../../../src/capabilities/
 import { keyMove } from '../../../src/capabilities/keys/keyMoves';
 import { writesOfUndo } from '../../../src/capabilities/keys/plannedWrites';
 import { singleWrite } from '../../../src/capabilities/keys/undoableWrite';
+import { replacementChange } from '../../../src/capabilities/search/replacementChange';
 import { clusterSource } from '../../../src/capabilities/source';
 import { reviewWrite } from '../../../src/capabilities/values/reviewWrite';
 import { WriteHazards } from '../../../src/capabilities/values/writeHazards';
@@ -15,7 +16,6 @@ import type { EtcdStore } from '../../../src/core/etcd/etcdStore';
 import { openEtcd } from '../../../src/core/etcd/openEtcd';
 import { recordFields } from '../../../src/core/keyspace/keyRecord';
 import { keyText } from '../../../src/core/keyspace/keyText';
-import { replacementChange } from '../../../src/vscode/shared/replacements/writeReplacements';
 import { applyNow } from '../../support/applyNow';
 import { runCommandLine } from '../../support/commandLine';
 import { type RunningEtcd, startEtcd } from '../../support/etcd/startEtcd';

@@ -1,4 +1,6 @@
 import * as l10n from '@vscode/l10n';
+import { replacementChange } from '../../../capabilities/search';
+import { skippedSentences } from '../../../capabilities/search/skippedValues';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { prefixRange } from '../../../core/base/keyValue';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
@@ -18,8 +20,6 @@ import {
 } from '../../shared/replacements/planReplacements';
 import type { TextChange, ValueReplacer } from '../../shared/replacements/replaceInValue';
 import { reviewReplacements } from '../../shared/replacements/reviewReplacements';
-import { skippedSentences } from '../../shared/replacements/skippedSentences';
-import { replacementChange } from '../../shared/replacements/writeReplacements';
 import type { Services } from '../../shared/services';
 import { loadMessageTypes } from '../../shared/values/messageTypes';
 import { clusterToChange, confirmAndApply, requireGeneration } from '../../shared/writes/clusterChanges';

@@ -1,3 +1,4 @@
+import type { KeyGroup, SkippedValues, SkipReason } from '../../../capabilities/search/skippedValues';
 import { hexFromBytes } from '../../../core/base/bytes';
 import { type CallOptions, type KeyValue, prefixRange } from '../../../core/base/keyValue';
 import { yieldIfDue } from '../../../core/base/yieldIfDue';
@@ -9,13 +10,7 @@ import { pagesBelow, readPages } from '../../../core/writes/changePages';
 import type { CopyRewrite } from '../../../core/writes/moveKeys';
 import type { RewriteRequest } from '../../../core/writes/rewriteValues';
 import { type Excerpt, excerptsOf } from './excerpts';
-import {
-  type ReplacedValue,
-  type SkipReason,
-  type TextChange,
-  type ValueReplacer,
-  valueReplacer,
-} from './replaceInValue';
+import { type ReplacedValue, type TextChange, type ValueReplacer, valueReplacer } from './replaceInValue';
 
 /** The maximum number of keys to show before they are changed. */
 export const maxListed = 5000;
@@ -31,19 +26,12 @@ export interface PlannedValue {
   readonly excerpts: readonly Excerpt[];
 }
 
-/** The number of some keys, and the first ones. */
-export interface KeyGroup {
-  readonly count: number;
-  readonly first: readonly Uint8Array[];
-}
-
 export interface PlannedReplacements extends RewriteRequest {
   /** The first {@link maxListed} keys. */
   readonly values: readonly PlannedValue[];
   /** The size of all values before and after, in bytes. */
   readonly bytes: number;
-  /** Keys that have the text, but stay as they are. */
-  readonly kept: ReadonlyMap<SkipReason | 'denied', KeyGroup>;
+  readonly kept: SkippedValues;
 }
 
 export interface ReplacementRequest {

@@ -1,5 +1,6 @@
 /** The only place where a text is replaced in a value: turns the value into the text that its document shows, and back. */
 
+import type { SkipReason } from '../../../capabilities/search/skippedValues';
 import {
   chooseEditMode,
   type EditMode,
@@ -46,13 +47,6 @@ export interface ReplacedValue {
   /** True if the name or namespace of an object has the text, too. It is not replaced there, because the key contains it. */
   readonly keepsName: boolean;
 }
-
-/**
- * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited. `secret`: its text must not
- * be shown. `skipped`: the search takes too long in it. `named`: the text is only in the name of the object. `notText`: the value is
- * binary, or in a different encoding than UTF-8, so it is unknown if it has the text.
- */
-export type SkipReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
 
 export interface ValueReplacer {
   /**

@@ -1,10 +1,25 @@
 import * as l10n from '@vscode/l10n';
-import { quoted } from '../../../report/keyInput';
-import { keysText } from '../../../report/messageText';
-import type { KeyGroup, PlannedReplacements } from './planReplacements';
+import { quoted } from '../../report/keyInput';
+import { keysText } from '../../report/messageText';
+
+/**
+ * Why a text is not replaced in a value that has it. `refused`: the value would be invalid, or cannot be edited. `secret`: its text must not
+ * be shown. `skipped`: the search takes too long in it. `named`: the text is only in the name of the object. `notText`: the value is
+ * binary, or in a different encoding than UTF-8, so it is unknown if it has the text.
+ */
+export type SkipReason = 'refused' | 'secret' | 'skipped' | 'named' | 'notText';
+
+/** The number of some keys, and the first ones. */
+export interface KeyGroup {
+  readonly count: number;
+  readonly first: readonly Uint8Array[];
+}
+
+/** The keys that have a text but stay as they are, by the reason. */
+export type SkippedValues = ReadonlyMap<SkipReason | 'denied', KeyGroup>;
 
 /** Says in which keys a text is not replaced, and why. */
-export function skippedSentences(kept: PlannedReplacements['kept']): readonly string[] {
+export function skippedSentences(kept: SkippedValues): readonly string[] {
   const reasons = ['named', 'refused', 'skipped', 'secret', 'denied', 'notText'] as const;
   const [named, refused, skipped, secret, denied, notText] = reasons.map(why => groupText(kept.get(why)));
   return [

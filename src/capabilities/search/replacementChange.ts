@@ -1,24 +1,19 @@
 import * as l10n from '@vscode/l10n';
-import type { ApplyContext } from '../../../capabilities/clusterChange';
-import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../../../capabilities/clusterChange';
-import { type ChangedCluster, undoLine, withReason } from '../../../capabilities/keys/changedCluster';
-import { bypassLine, connectionLine } from '../../../capabilities/keys/changeLines';
-import { groupSentences, type OutcomeGroup } from '../../../capabilities/keys/outcomeSentences';
-import { writesOfRewrite } from '../../../capabilities/keys/plannedWrites';
-import { maxUndoBytes, rangeAround } from '../../../capabilities/keys/undoableWrite';
-import { gateChange } from '../../../capabilities/keys/writeGate';
-import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
-import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
-import type { AppliedChange } from '../../../core/writes/applyChanges';
-import { journaled } from '../../../core/writes/changeJournal';
-import {
-  type Rewrite,
-  type RewriteReport,
-  type RewriteRequest,
-  rewriteValues,
-} from '../../../core/writes/rewriteValues';
-import { keysText, numberText } from '../../../report/messageText';
-import { skippedSentences } from './skippedSentences';
+import { type CallOptions, prefixRange } from '../../core/base/keyValue';
+import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
+import type { AppliedChange } from '../../core/writes/applyChanges';
+import { journaled } from '../../core/writes/changeJournal';
+import { type Rewrite, type RewriteReport, type RewriteRequest, rewriteValues } from '../../core/writes/rewriteValues';
+import { keysText, numberText } from '../../report/messageText';
+import type { ApplyContext } from '../clusterChange';
+import { type ChangeOutcome, type ClusterChange, type Lines, questionOf } from '../clusterChange';
+import { type ChangedCluster, undoLine, withReason } from '../keys/changedCluster';
+import { bypassLine, connectionLine } from '../keys/changeLines';
+import { groupSentences, type OutcomeGroup } from '../keys/outcomeSentences';
+import { writesOfRewrite } from '../keys/plannedWrites';
+import { maxUndoBytes, rangeAround } from '../keys/undoableWrite';
+import { gateChange } from '../keys/writeGate';
+import { skippedSentences } from './skippedValues';
 
 export interface ConfirmedReplacements extends RewriteRequest {
   /** The size of all values before and after, in bytes. */
