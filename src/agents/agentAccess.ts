@@ -1,5 +1,5 @@
 import { isRecord } from '../core/base/isRecord';
-import type { EtcdStore } from '../core/etcd';
+import type { EtcdReader } from '../core/etcd';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { connectionsOfCluster } from '../sources/settings/protection';
 import type { SettingsFile } from '../sources/settings/userSettings';
@@ -33,7 +33,7 @@ export async function isOfExcludedCluster(
   connection: ConnectionConfiguration,
   setting: unknown,
   files: readonly SettingsFile[],
-  store?: EtcdStore,
+  store?: EtcdReader,
 ): Promise<boolean> {
   // The cluster of the command line's options can have the name of an entry by chance.
   const isEntry = files.some(({ entries }) =>

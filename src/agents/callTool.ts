@@ -13,7 +13,7 @@ import { type Host, runCapability } from '../capabilities/runCapability';
 import type { Source } from '../capabilities/source';
 import { isRecord } from '../core/base/isRecord';
 import { count } from '../core/base/shape';
-import type { EtcdStore } from '../core/etcd';
+import type { EtcdReader } from '../core/etcd';
 import type { ConnectionConfiguration } from '../report/connectionConfiguration';
 import { plainSentence } from '../report/errors/plainSentence';
 import { shortened } from '../report/messageText';
@@ -63,7 +63,7 @@ export async function callTool(
   let connections: readonly ConnectionConfiguration[] = [];
   try {
     const { connections: offered, agentAccess, files } = await host.connections();
-    const isExcluded = (connection: ConnectionConfiguration, store?: EtcdStore) =>
+    const isExcluded = (connection: ConnectionConfiguration, store?: EtcdReader) =>
       isOfExcludedCluster(connection, agentAccess, files, store);
     const excluded = await Promise.all(offered.map(each => isExcluded(each)));
     connections = offered.filter((_, index) => !excluded[index]);

@@ -1,6 +1,6 @@
 /** What capabilities read: an open cluster, snapshot or write-ahead log. `src/sources` opens them for all front ends. */
 
-import type { EtcdStore } from '../core/etcd';
+import type { EtcdReader } from '../core/etcd';
 import type { KeyCache } from '../core/keyspace/cache/keyCache';
 import type { HeldStates } from '../core/keyspace/history/heldStates';
 import { type KeyspaceReader, readerAtRevision } from '../core/keyspace/keyspaceReader';
@@ -33,7 +33,7 @@ interface CommonSource {
 
 export interface ClusterSource extends CommonSource {
   readonly kind: 'cluster';
-  readonly store: EtcdStore;
+  readonly store: EtcdReader;
   readonly readable: ReadableKeyspace;
   readonly writable: WritableKeys;
   /** Empty if the user may not read it. */
@@ -82,7 +82,7 @@ export interface SnapshotIntegrity {
   readonly change?: FileChange | undefined;
 }
 
-export function clusterSource(configuration: ConnectionConfiguration, store: EtcdStore, version = ''): ClusterSource {
+export function clusterSource(configuration: ConnectionConfiguration, store: EtcdReader, version = ''): ClusterSource {
   const readable = new ReadableKeyspace(store);
   const writable = new WritableKeys(store);
   return { kind: 'cluster', configuration, store, reader: readable, ...whole(store), readable, writable, version };
@@ -112,7 +112,7 @@ export function sourceAt<Kind extends Source>(source: Kind, revision: bigint | u
 }
 
 /** Returns the cluster whose current keys a source reads; undefined for a file and for an earlier revision. */
-export function currentStore({ store, revision }: Source): EtcdStore | undefined {
+export function currentStore({ store, revision }: Source): EtcdReader | undefined {
   return revision === undefined ? store : undefined;
 }
 

@@ -2,7 +2,7 @@ import type { AnyCapability } from '../capabilities/capability';
 import type { ChangeControl, ChangeOutcome, ClusterChange } from '../capabilities/clusterChange';
 import { interruptedProgress } from '../capabilities/keys/interruptedProgress';
 import { shellWord } from '../core/base/shellWord';
-import type { EtcdStore } from '../core/etcd';
+import type { EtcdReader } from '../core/etcd';
 import { writerKey } from '../core/etcd/writerKey';
 import { interruptedChanges } from '../core/writes/changeJournal';
 import { levelSymbols } from '../report/levels';
@@ -109,7 +109,7 @@ async function reportOutcome(
  * Says which changes of this cluster a killed run has left incomplete.
  * @param isPreview True to say it again before the next real change.
  */
-export async function reportInterrupted(store: EtcdStore, { terminal }: Session, isPreview: boolean): Promise<void> {
+export async function reportInterrupted(store: EtcdReader, { terminal }: Session, isPreview: boolean): Promise<void> {
   for await (const change of interruptedChanges(store, ({ isRepeatable }) => isRepeatable === true)) {
     const progress = await interruptedProgress(store, change);
     if (progress !== undefined) {

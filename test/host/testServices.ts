@@ -33,7 +33,7 @@ export function servicesOver(
     check: async () => undefined,
     reader: async () => reader,
     allowChanges: async () => false,
-    writer: () => Promise.reject(new Error('These services only read.')),
+    requireChangeable: () => Promise.reject(new Error('These services only read.')),
     connect: async () => undefined,
     disconnect: async () => undefined,
     browseAt: () => undefined,

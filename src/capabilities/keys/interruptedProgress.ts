@@ -1,11 +1,11 @@
 import * as l10n from '@vscode/l10n';
-import type { EtcdStore } from '../../core/etcd';
+import type { EtcdReader } from '../../core/etcd';
 import { countKeys } from '../../core/keyspace/countKeys';
 import { type InterruptedChange, writtenKeys } from '../../core/writes/changeJournal';
 import { keysText, numberText } from '../../report/messageText';
 
 /** Returns how far a change came; undefined if it was complete. */
-export async function interruptedProgress(store: EtcdStore, change: InterruptedChange): Promise<string | undefined> {
+export async function interruptedProgress(store: EtcdReader, change: InterruptedChange): Promise<string | undefined> {
   const { keys, count, move } = change;
   if (move && !move.isCopy) {
     const left = await countKeys(store, move.from);

@@ -1,6 +1,6 @@
 /** What a plan changes about when keys expire. etcd deletes a key together with its lease. */
 import * as l10n from '@vscode/l10n';
-import type { EtcdStore } from '../../core/etcd';
+import type { EtcdReader } from '../../core/etcd';
 import type { PlannedChange } from '../../core/writes/changePlan';
 import { durationText, keysText } from '../../report/messageText';
 
@@ -12,7 +12,7 @@ export type LeaseTimes = ReadonlyMap<bigint, number | undefined>;
 
 /** Reads the leases that keys are to have. */
 export async function readLeaseTimes(
-  store: Pick<EtcdStore, 'leases'>,
+  store: Pick<EtcdReader, 'leases'>,
   changes: readonly PlannedChange[],
   signal: AbortSignal | undefined,
 ): Promise<LeaseTimes> {

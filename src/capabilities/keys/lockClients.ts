@@ -5,7 +5,7 @@ import { equalBytes, textFromBytes } from '../../core/base/bytes';
 import { throwUnless } from '../../core/base/errors';
 import { type CallOptions, type KeyValue, leaseText } from '../../core/base/keyValue';
 import { Limiter } from '../../core/base/limiter';
-import type { EtcdStore } from '../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../core/etcd/etcdReader';
 import type { Lease } from '../../core/etcd/leases';
 import { keyText } from '../../core/keyspace/keyText';
 import { findLocks, isElection, type Lock } from '../../core/keyspace/locks';
@@ -107,7 +107,7 @@ export async function readClients(
 }
 
 /** etcd returns the keys of a lease only to users who can read all of them, and they can be too many. */
-async function readLease(store: EtcdStore, id: bigint, options: CallOptions): Promise<Lease | undefined> {
+async function readLease(store: EtcdReader, id: bigint, options: CallOptions): Promise<Lease | undefined> {
   for (const withKeys of [true, false]) {
     try {
       return await store.leases.read(id, { ...options, withKeys });

@@ -3,7 +3,7 @@
 import { bytesFromText } from '../base/bytes';
 import { type EtcdscopeError, throwIfUnexpected } from '../base/errors';
 import { type CallOptions, prefixRange } from '../base/keyValue';
-import type { EtcdStore } from '../etcd/etcdStore';
+import type { EtcdReader } from '../etcd/etcdReader';
 import { statusAlarms } from '../health/members/statusAlarms';
 import { type Evidence, factIn } from './evidence';
 import type { ListedMember } from './files/pastedOutput';
@@ -42,7 +42,7 @@ export interface Inquiry {
  * @throws EtcdscopeError any error of the store.
  */
 export async function readLiveAnswer(
-  store: EtcdStore,
+  store: EtcdReader,
   name: string,
   keyPrefix: string | undefined,
   options: CallOptions,

@@ -1,5 +1,5 @@
 import { bytesFromText } from '../base/bytes';
-import type { EtcdStore, KeyspaceHash } from '../etcd/index';
+import type { EtcdReader, KeyspaceHash } from '../etcd/index';
 import {
   type AuthenticationFacts,
   type CompactionFacts,
@@ -127,7 +127,7 @@ function factsOf({ value, problem }: Fact<KeyspaceHash>): Fact<HashFacts> {
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function authenticationFacts(
-  store: EtcdStore,
+  store: EtcdReader,
   endpoint: string,
   { deadline, signal }: DeadlineOptions,
 ): Promise<Fact<AuthenticationFacts>> {

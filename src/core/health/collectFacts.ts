@@ -1,6 +1,6 @@
 import { bytesFromText } from '../base/bytes';
 import { throwIfAborted } from '../base/errors';
-import type { EtcdStore } from '../etcd';
+import type { EtcdReader } from '../etcd';
 import { withinDeadline } from '../etcd/abort';
 import type { MemberStatus } from '../etcd/clusterMessages';
 import { copyKeyspace } from '../keyspace/copiedKeyspace';
@@ -55,7 +55,7 @@ const maxLightBytes = 256 * 1024;
  * Only reads, but the list of alarms goes through consensus, as it does for every client.
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
  */
-export async function collectFacts(store: EtcdStore, options: CollectFactsOptions = {}): Promise<HealthFacts> {
+export async function collectFacts(store: EtcdReader, options: CollectFactsOptions = {}): Promise<HealthFacts> {
   const { signal, isLight, deadlineMilliseconds = defaultDeadline } = options;
   store.requireEtcd();
   throwIfAborted(signal);
@@ -154,7 +154,7 @@ export async function collectFacts(store: EtcdStore, options: CollectFactsOption
  * @throws {EtcdscopeError} `cancelled`, and the error of the first read.
  */
 export async function collectKineFacts(
-  store: EtcdStore,
+  store: EtcdReader,
   { signal, isLight, skipsKeys }: CollectFactsOptions = {},
 ): Promise<HealthFacts> {
   const [takenAt, started] = [Date.now(), performance.now()];
@@ -212,7 +212,7 @@ async function copyIfSmall(
 
 /** Requests facts about the whole cluster from one member. */
 async function askCluster(
-  store: EtcdStore,
+  store: EtcdReader,
   choosing: Promise<ReachedMember | undefined>,
   options: DeadlineOptions,
 ): Promise<Pick<HealthFacts, 'alarmList' | 'authentication'>> {

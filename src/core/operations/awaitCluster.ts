@@ -1,5 +1,5 @@
 import { EtcdscopeError, throwIfAborted, throwUnless } from '../base/errors';
-import type { EtcdStore } from '../etcd';
+import type { EtcdReader } from '../etcd';
 import { pause } from '../etcd/abort';
 import type { ClusterFacts } from '../health/healthFacts';
 import { collectMembers } from '../health/members/collectMembers';
@@ -8,8 +8,8 @@ import type { Plan, PlanStep } from './plan';
 import { isSendingSnapshot } from './runningSnapshots';
 
 /** A plan and where it is carried out. Its members are those that the cluster should have now. */
-export interface PlanInProgress {
-  readonly store: EtcdStore;
+export interface PlanInProgress<Store extends EtcdReader = EtcdReader> {
+  readonly store: Store;
   readonly plan: Plan;
 }
 
@@ -79,7 +79,7 @@ const checkPatience = 5000;
  * Checks whether the first step of a plan can be carried out now, before somebody is asked to confirm it.
  * @throws {EtcdscopeError} `operation.stopped` with the reason; `cancelled`.
  */
-export async function checkPlan(store: EtcdStore, plan: Plan, options: AwaitOptions = {}): Promise<void> {
+export async function checkPlan(store: EtcdReader, plan: Plan, options: AwaitOptions = {}): Promise<void> {
   const [step] = plan.steps;
   if (step) {
     await awaitStep(step, { store, plan }, { patienceMilliseconds: checkPatience, ...options });

@@ -134,7 +134,7 @@ class PlanRun {
     }
   }
 
-  private get progress(): PlanInProgress {
+  private get progress(): PlanInProgress<EtcdStore> {
     return { store: this.store, plan: this.expected };
   }
 

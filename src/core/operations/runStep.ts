@@ -1,5 +1,7 @@
 /** How each kind of step is carried out. */
+
 import { hasCode, isEtcdscopeError, throwUnless } from '../base/errors';
+import type { EtcdStore } from '../etcd';
 import type { ClusterFacts, MemberFacts } from '../health/healthFacts';
 import { type MemberSpace, spaceOf } from '../health/members/memberSpace';
 import {
@@ -38,7 +40,11 @@ export interface StepResult {
  * Carries out one step.
  * @throws {EtcdscopeError} the errors of the calls, and `operation.stopped`.
  */
-export async function runStep(step: PlanStep, progress: PlanInProgress, options: StepOptions): Promise<StepResult> {
+export async function runStep(
+  step: PlanStep,
+  progress: PlanInProgress<EtcdStore>,
+  options: StepOptions,
+): Promise<StepResult> {
   const { maintenance } = progress.store;
   const { facts } = options;
   const leader = endpointOf(facts, facts.leader);
@@ -103,7 +109,7 @@ function votersOf({ members }: ClusterFacts): readonly MemberFacts[] {
  */
 async function untilFollowing(
   id: bigint | undefined,
-  progress: PlanInProgress,
+  progress: PlanInProgress<EtcdStore>,
   { facts, signal, onWait }: StepOptions,
 ): Promise<void> {
   const { maintenance, memberAccess } = progress.store;
@@ -163,7 +169,7 @@ async function checkMember(
  */
 export async function compact(
   revision: bigint,
-  { store }: Pick<PlanInProgress, 'store'>,
+  { store }: Pick<PlanInProgress<EtcdStore>, 'store'>,
   members: readonly Pick<MemberFacts, 'id' | 'endpoint'>[],
 ): Promise<readonly bigint[]> {
   const options = { timeoutMilliseconds: longCallMilliseconds };
@@ -189,7 +195,7 @@ export async function compact(
  */
 async function defragment(
   step: PlanStep & { readonly kind: 'defragment' },
-  progress: PlanInProgress,
+  progress: PlanInProgress<EtcdStore>,
   options: StepOptions,
 ): Promise<StepResult> {
   const { facts, signal } = options;

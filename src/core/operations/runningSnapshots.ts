@@ -1,4 +1,4 @@
-import type { MemberAccess } from '../etcd';
+import type { MemberReader } from '../etcd';
 import { Deadline } from '../health/members/deadline';
 import { fetchMetrics } from '../health/metrics/fetchMetrics';
 import { prometheusSamples } from '../health/metrics/prometheusText';
@@ -21,7 +21,7 @@ const handled = 'grpc_server_handled_total';
  * does not report its metrics.
  */
 export async function isSendingSnapshot(
-  access: MemberAccess,
+  access: MemberReader,
   { id, endpoint }: { readonly id: bigint; readonly endpoint: string },
   timeoutMilliseconds: number,
 ): Promise<boolean> {

@@ -9,7 +9,7 @@ import { EtcdscopeError, hasCode, isEtcdscopeError, throwIfAborted, throwIfUnexp
 import { free } from '../base/freeMemory';
 import { checkReplaceable, partialPath, removeWithProcess } from '../base/partialFiles';
 import { createPrivateFile, fullPath, openRegularFile, syncFolder } from '../base/regularFile';
-import type { EtcdStore, Intermediary, MemberAccess, MemberStatus } from '../etcd';
+import type { EtcdReader, Intermediary, MemberReader, MemberStatus } from '../etcd';
 import { collectMembers } from '../health/members/collectMembers';
 import { describeSnapshot, digestBytes, type SnapshotStatus, snapshotStatus } from '../snapshot';
 import { beginSnapshot } from './runningSnapshots';
@@ -80,7 +80,7 @@ const answerMilliseconds = 10_000;
  * error of a call to the member; `cancelled`.
  */
 export async function saveSnapshot(
-  store: EtcdStore,
+  store: EtcdReader,
   path: string,
   options: SaveSnapshotOptions = {},
 ): Promise<SavedSnapshot> {
@@ -104,7 +104,7 @@ class Saving {
   private readonly packed: string;
 
   constructor(
-    private readonly access: MemberAccess,
+    private readonly access: MemberReader,
     private readonly endpoint: string,
     private readonly path: string,
     private readonly options: SaveSnapshotOptions,

@@ -6,7 +6,7 @@ import { type BatchLimits, batchesOf } from '../base/collections';
 import { isRecord } from '../base/isRecord';
 import { type KeyValue, nextKey, prefixRange } from '../base/keyValue';
 import { leftNotes, type Note, sharedFolder, writeNote } from '../base/workNotes';
-import type { EtcdStore, HistoryMark } from '../etcd';
+import type { EtcdReader, HistoryMark } from '../etcd';
 import { withCurrentStates } from './changePlan';
 import type { MoveRequest } from './moveKeys';
 
@@ -47,7 +47,7 @@ const maxWaiting = 100;
  * @param folder Defaults to one that all processes of the user share.
  */
 export async function journaled<T>(
-  store: Pick<EtcdStore, 'history'>,
+  store: Pick<EtcdReader, 'history'>,
   change: JournaledChange,
   job: () => Promise<T>,
   folder = sharedFolder('changes'),
@@ -74,7 +74,7 @@ export async function journaled<T>(
  * @throws any error of the store.
  */
 export async function* interruptedChanges(
-  store: Pick<EtcdStore, 'history' | 'continues'>,
+  store: Pick<EtcdReader, 'history' | 'continues'>,
   isConcerned: (change: JournaledChange) => boolean,
   folder = sharedFolder('changes'),
 ): AsyncGenerator<InterruptedChange & Note, void, undefined> {
@@ -123,7 +123,7 @@ export interface WrittenKeys {
  * @throws any error of the store.
  */
 export async function writtenKeys(
-  store: Pick<EtcdStore, 'range' | 'ranges'>,
+  store: Pick<EtcdReader, 'range' | 'ranges'>,
   { keys = [], count, createsBelow, history }: InterruptedChange,
 ): Promise<WrittenKeys> {
   const written: Uint8Array[] = [];

@@ -8,7 +8,7 @@ import { batchesOf, groupBy } from '../base/collections';
 import { hasCode, throwUnless } from '../base/errors';
 import type { CallOptions, KeyValue } from '../base/keyValue';
 import { digestOf } from '../base/valueDigest';
-import type { EtcdStore } from '../etcd';
+import type { EtcdReader } from '../etcd';
 import type { KeySample } from '../keyspace/countKeys';
 import { readTogether } from './changePlan';
 
@@ -34,7 +34,7 @@ export function knownStatesOf({ keys, modRevisions, values = [], revision }: Key
  * @throws {EtcdscopeError} `cluster.replaced` if a key had a different state, and any other error of the store.
  */
 export async function checkHistory(
-  store: Pick<EtcdStore, 'ranges' | 'history'>,
+  store: Pick<EtcdReader, 'ranges' | 'history'>,
   states: readonly KnownState[],
   options: CallOptions = {},
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isLoopback } from '../../core/base/loopback';
-import type { EtcdStore } from '../../core/etcd';
+import type { EtcdReader } from '../../core/etcd';
 import { parseEndpoints } from '../../core/etcd/endpoint';
 import type { ConnectionConfiguration } from '../../report/connectionConfiguration';
 
@@ -22,7 +22,7 @@ const maxMemberUrls = 20;
 export async function connectionsOfCluster<Entry extends Place>(
   given: Place,
   all: readonly Entry[],
-  store?: Pick<EtcdStore, 'members'>,
+  store?: Pick<EtcdReader, 'members'>,
 ): Promise<readonly Entry[]> {
   if (all.length === 0) {
     return [];
@@ -40,7 +40,7 @@ export type Protection = Pick<ConnectionConfiguration, 'production' | 'readOnly'
 export async function findProtection(
   given: ConnectionConfiguration,
   all: readonly ConnectionConfiguration[],
-  store?: Pick<EtcdStore, 'members'>,
+  store?: Pick<EtcdReader, 'members'>,
 ): Promise<Protection | undefined> {
   const stricter = all.filter(each => (each.production && !given.production) || (each.readOnly && !given.readOnly));
   const same = await connectionsOfCluster(given, stricter, store);
@@ -74,7 +74,7 @@ async function resolved(host: string, port: number): Promise<readonly string[]> 
  * @param isHere True if the connection leads to this machine. A member that advertises 127.0.0.1 means its own.
  */
 async function memberAddresses(
-  store: Pick<EtcdStore, 'members'>,
+  store: Pick<EtcdReader, 'members'>,
   { ssh, kubectl }: Place,
   isHere: boolean,
 ): Promise<readonly string[]> {

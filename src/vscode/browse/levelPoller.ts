@@ -1,7 +1,7 @@
 import { bytesFromText } from '../../core/base/bytes';
 import { getOrCreate } from '../../core/base/collections';
 import { hasCode, isOutage } from '../../core/base/errors';
-import type { EtcdStore } from '../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../core/etcd/etcdReader';
 import type { KeyspaceReader } from '../../core/keyspace/keyspaceReader';
 import { checkLevel } from './checkLevel';
 import type { ConnectionTree } from './connectionTree';
@@ -35,7 +35,7 @@ export class LevelPoller {
   constructor(
     private readonly model: Pick<KeyspaceModel, 'show' | 'showRows'>,
     private readonly tree: ConnectionTree,
-    private readonly store: Pick<EtcdStore, 'range'>,
+    private readonly store: Pick<EtcdReader, 'range'>,
     private readonly logProblem: (error: unknown) => void,
   ) {}
 

@@ -1,8 +1,8 @@
 import { dirname } from 'node:path';
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { hasCode } from '../../core/base/errors';
 import { canAccess } from '../../core/base/regularFile';
+import { hasPrivateAuthority } from '../../sources/privateAuthority';
 import { separator } from '../shared/dialogs/dialogs';
 import { type ConnectionDraft, type TlsDraft, usualKeyFiles } from './connectionDraft';
 import { askChoice, askText, type Choice, iconChoice } from './quickInputs';
@@ -84,20 +84,6 @@ function chooseNextRow(changed: Action, tls: TlsDraft, isPrivate: boolean): Acti
     return 'done';
   }
   return isPrivate && changed === 'caFile' && tls.caFile ? 'certificateFile' : changed;
-}
-
-/** Milliseconds. The server has just answered whether it uses TLS. */
-const maxProbeTime = 1500;
-
-/** Returns true if this machine does not trust the CA of the servers. The probe sends no credentials. */
-async function hasPrivateAuthority(endpoints: readonly string[]): Promise<boolean> {
-  const { openEtcd } = await import('../../core/etcd');
-  try {
-    (await openEtcd({ endpoints, signal: AbortSignal.timeout(maxProbeTime) })).close();
-    return false;
-  } catch (error) {
-    return hasCode(error, 'tls.unknownAuthority');
-  }
 }
 
 /** Returns a short description of the chosen TLS settings. */

@@ -12,7 +12,7 @@ import { renamedCopies } from '../../core/writes/renamedCopies';
 import { namesOf, quoted } from '../../report/keyInput';
 import { keysText, shortened } from '../../report/messageText';
 import { connectedSource, shownSource } from '../shared/connections/connectedSource';
-import { requireWriter } from '../shared/connections/writePermissions';
+import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { showInformationMessage, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import type { CopyTarget } from '../shared/targets/copyTarget';
@@ -34,7 +34,7 @@ async function readAndCopy(services: Services, target: CopyTarget): Promise<void
   const source = first && connections.find(first.connectionId);
   const { name = to } = connections.find(to)?.configuration ?? {};
   // Fails before anything is read.
-  await requireWriter(connections, to, [prefixRange(mapping.to)], 'any');
+  await requireWriteAccess(connections, to, [prefixRange(mapping.to)], 'any');
   if (!source) {
     return;
   }

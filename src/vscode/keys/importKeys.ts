@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { exportedKeys, importTexts } from '../../capabilities/keys';
 import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
-import { requireWriter } from '../shared/connections/writePermissions';
+import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { connectionOfRow, pickWritableConnection } from '../shared/dialogs/chooseConnection';
 import type { Services } from '../shared/services';
 import { offeringRetry } from './tryAgain';
@@ -19,7 +19,7 @@ export async function importKeys(services: Services, row: unknown): Promise<void
   }
   const { configuration } = connection;
   // Fails before the user chooses a file.
-  await requireWriter(connections, configuration.id, [prefixRange(emptyBytes)], 'any');
+  await requireWriteAccess(connections, configuration.id, [prefixRange(emptyBytes)], 'any');
   const [file] =
     (await vscode.window.showOpenDialog({ title, filters: { 'JSON Lines': ['jsonl', 'ndjson', 'json'] } })) ?? [];
   if (!file) {

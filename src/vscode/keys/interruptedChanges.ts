@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { interruptedProgress } from '../../capabilities/keys';
 import { hexFromBytes } from '../../core/base/bytes';
 import type { Note } from '../../core/base/workNotes';
-import type { EtcdStore } from '../../core/etcd';
+import type { EtcdReader } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
 import {
   type InterruptedChange,
@@ -26,7 +26,7 @@ const maxListed = 5000;
 export async function reportInterruptedChanges(
   services: Services,
   connectionId: string,
-  store: EtcdStore,
+  store: EtcdReader,
 ): Promise<void> {
   const { connections, log } = services;
   const isConcerned = ({ connectionId: id }: JournaledChange) => id === connectionId || !connections.find(id);
@@ -66,14 +66,14 @@ async function offer(
   }
   if (move && answer === finish) {
     // Fails for a read-only connection.
-    await services.connections.writer(connectionId);
+    await services.connections.requireChangeable(connectionId);
     // From now on, it is a new change. It asks again with what is there now, and overwrites nothing.
     await change.remove();
     await askAndMove(services, connectionId, move, { mustAsk: true, preserveFocus: true });
   }
 }
 
-async function keyLines(store: EtcdStore, change: InterruptedChange): Promise<readonly string[]> {
+async function keyLines(store: EtcdReader, change: InterruptedChange): Promise<readonly string[]> {
   const { written, isComplete } = await writtenKeys(store, change);
   const names = new Set(written.map(hexFromBytes));
   const others = (change.keys ?? []).map(({ key }) => key).filter(key => !names.has(hexFromBytes(key)));

@@ -11,7 +11,7 @@ import { objectOfKey } from '../../core/kubernetes/registryObjects';
 import { registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPath';
 import { keyFromInput, shortenedKey } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import { requireWriter } from '../shared/connections/writePermissions';
+import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
@@ -38,7 +38,7 @@ export async function newKey(services: Services, target: unknown): Promise<void>
   const connectionId = connection.configuration.id;
   const parent = isPrefixTarget(target) ? target.prefix : emptyBytes;
   // Fails before the user types anything.
-  await requireWriter(connections, connectionId, [prefixRange(parent)], 'any');
+  await requireWriteAccess(connections, connectionId, [prefixRange(parent)], 'any');
   const prefix = keyText(parent);
   const text = await showInputBox({
     title: `${title}: ${shortened(connection.configuration.name)}`,

@@ -15,7 +15,7 @@ import { commands } from '../../manifest/commands';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { etcdPrefixesOf } from '../shared/connections/connection';
-import { requireWriter } from '../shared/connections/writePermissions';
+import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { showInformationMessage, showInputBox, withCancellableProgress } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
@@ -59,7 +59,7 @@ async function move(
   try {
     // Fails before the user types anything. A copy can have any name that the user may write.
     const ranges = [isCopy ? prefixRange(emptyBytes) : rangeOfRow(target)];
-    await requireWriter(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
+    await requireWriteAccess(services.connections, connectionId, ranges, isCopy ? 'any' : 'all');
     const isPrefix = 'prefix' in target;
     const from = isPrefix ? target.prefix : target.key;
     const to = given ?? (await askName(services, connectionId, { from, isPrefix, isCopy }));

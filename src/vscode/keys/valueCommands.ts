@@ -17,7 +17,7 @@ import { EtcdscopeError } from '../../core/base/errors';
 import type { KeyValue } from '../../core/base/keyValue';
 import { keyText } from '../../core/keyspace/keyText';
 import { shortened } from '../../report/messageText';
-import { requireWriter } from '../shared/connections/writePermissions';
+import { requireWriteAccess } from '../shared/connections/writePermissions';
 import { setStatusBarMessage, showInformationMessage, showQuickPick } from '../shared/dialogs/dialogs';
 import { writeChosenFile } from '../shared/dialogs/saveText';
 import type { Services } from '../shared/services';
@@ -84,7 +84,7 @@ export async function loadValue(services: Services, row: unknown): Promise<void>
   }
   try {
     // Fails before the user chooses a file.
-    await requireWriter(services.connections, target.connectionId, [{ key: target.key }]);
+    await requireWriteAccess(services.connections, target.connectionId, [{ key: target.key }]);
     const file = await chooseValueFile();
     if (!file) {
       return;

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import { LRUCache } from 'lru-cache';
-import type { EtcdStore } from '../../core/etcd';
+import type { EtcdReader } from '../../core/etcd';
 import { durationText } from '../../report/messageText';
 import type { EventEntry } from './listEntry';
 
@@ -11,7 +11,7 @@ const maxKnown = 500;
 export class LeaseWords {
   private readonly known = new LRUCache<bigint, number>({ max: maxKnown });
 
-  constructor(private readonly store: () => Pick<EtcdStore, 'leases'>) {}
+  constructor(private readonly store: () => Pick<EtcdReader, 'leases'>) {}
 
   /** Returns undefined if a deleted key did not expire. Never rejects: the user may not have the permission to read leases. */
   async wordsOf({ change, lease, leaseBefore }: EventEntry): Promise<string | undefined> {

@@ -2,7 +2,7 @@ import type { Disposable } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../core/base/errors';
 import type { KeyRange } from '../../core/base/keyValue';
-import type { EtcdStore, HistoryMark, WatchUpdate } from '../../core/etcd';
+import type { EtcdReader, HistoryMark, WatchUpdate } from '../../core/etcd';
 import type { Mark } from './listEntry';
 import type { WatchModel } from './watchModel';
 
@@ -26,8 +26,8 @@ export type RunState =
   | { readonly kind: 'ended'; readonly error?: unknown; readonly compactRevision?: bigint };
 
 /** The part of a store that a watch requires. */
-export type WatchSource = Pick<EtcdStore, 'watch' | 'continues'> & {
-  readonly history: Pick<EtcdStore['history'], 'known'>;
+export type WatchSource = Pick<EtcdReader, 'watch' | 'continues'> & {
+  readonly history: Pick<EtcdReader['history'], 'known'>;
 };
 
 export interface WatchRunOptions {

@@ -8,6 +8,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { type ErrorCode, hasCode, isEtcdscopeError } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
+import { writerKey } from '../../../src/core/etcd/writerKey';
 import type { ConnectionConfiguration } from '../../../src/report/connectionConfiguration';
 import { createOpenConnection, type SecretRequest } from '../../../src/sources/openConnection';
 import type { SecretKind } from '../../../src/sources/openedConnection';
@@ -136,12 +137,12 @@ describe('connections to a real etcd', () => {
   it('refuses to write where the connection is marked read-only, at both doors', async () => {
     const { manager } = createManager();
     manager.setConfigurations([{ ...local, readOnly: true }]);
-    await rejectsWith(manager.writer('local'), 'store.readOnly');
+    await rejectsWith(manager.requireChangeable('local'), 'store.readOnly');
     await manager.connect('local');
     const store = manager.find('local')?.source?.store;
     assert.ok(store);
     await assert.rejects(
-      async () => store.put(key, bytesFromText('2')),
+      async () => store[writerKey].put(key, bytesFromText('2')),
       error => hasCode(error, 'store.readOnly'),
     );
     assert.equal((await etcd.etcdctl(['get', '/a', '--print-value-only'])).trim(), '1');
@@ -151,7 +152,8 @@ describe('connections to a real etcd', () => {
   it('writes where it may', async () => {
     const { manager } = createManager();
     manager.setConfigurations([local]);
-    await (await manager.writer('local')).put(bytesFromText('/written'), bytesFromText('yes'));
+    await manager.requireChangeable('local');
+    await manager.find('local')?.source?.store?.[writerKey].put(bytesFromText('/written'), bytesFromText('yes'));
     assert.equal((await etcd.etcdctl(['get', '/written', '--print-value-only'])).trim(), 'yes');
     manager.dispose();
   });
@@ -159,7 +161,7 @@ describe('connections to a real etcd', () => {
   it('knows no connection that is not configured', async () => {
     const { manager } = createManager();
     await rejectsWith(manager.reader('gone'), 'configuration.invalid');
-    await rejectsWith(manager.writer('gone'), 'configuration.invalid');
+    await rejectsWith(manager.requireChangeable('gone'), 'configuration.invalid');
     await manager.disconnect('gone');
   });
 

@@ -3,6 +3,7 @@ import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
 import { prefixRange } from '../../../src/core/base/keyValue';
 import { openEtcd } from '../../../src/core/etcd';
+import { writerKey } from '../../../src/core/etcd/writerKey';
 import { registryPrefixes } from '../../../src/core/kubernetes/registryPath';
 import { createOpenConnection } from '../../../src/sources/openConnection';
 import { KeyspaceModel } from '../../../src/vscode/browse/keyspaceModel';
@@ -90,7 +91,7 @@ describe('the connection to a cluster that is restored or replaced', function ()
     watch.onDidChange(() => changes++);
     void watch.start({ from: 'now' });
     await afterChange('the watch to be live', () => assert.equal(watch.state.kind, 'live'));
-    const writer = await manager.writer(id);
+    const writer = (await liveStore(manager, id))[writerKey];
 
     await etcd.restore(backup);
     await put('new');

@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, isEtcdscopeError } from '../../../src/core/base/errors';
+import { writerKey } from '../../../src/core/etcd/writerKey';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { connectionThroughKubectl } from '../../../src/sources/tunnels/foundConnection';
@@ -70,7 +71,7 @@ describe('a cluster behind kubectl', function () {
     );
     opened = source;
     const { store } = source;
-    await store.put(key, key);
+    await store[writerKey].put(key, key);
     const { members } = await collectMembers(store, { deadlineMilliseconds: 30_000 });
     assert.deepEqual(
       members.map(({ status, metrics }) => status.problem ?? metrics.problem),
@@ -95,7 +96,7 @@ describe('a cluster behind kubectl', function () {
     api.objects.push(secret('db/login', { word: 'from the chart' }));
     const source = await openThroughKubectl(scope, { programs });
     opened = source;
-    await source.store.put(key, key);
+    await source.store[writerKey].put(key, key);
     const { stdout } = await runCommandLine(
       ['list', '--recursive', '--kube-context', 'lab'],
       api.environment as Environment,
@@ -188,6 +189,6 @@ describe('a cluster behind kubectl', function () {
     const configuration = { id: 'a', name: 'a', endpoints: etcd.endpoints, tls: { source: 'talosctl' } } as const;
     const source = await openClusterSource(configuration, {}, { programs: { environment: { PATH: folder } } });
     opened = source;
-    await source.store.put(key, key);
+    await source.store[writerKey].put(key, key);
   });
 });

@@ -7,9 +7,10 @@ import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { type EtcdscopeError, isEtcdscopeError, isOutage } from '../../../src/core/base/errors';
-import { type EtcdStore, openEtcd } from '../../../src/core/etcd';
+import { type EtcdReader, openEtcd } from '../../../src/core/etcd';
 import { parseEndpoints } from '../../../src/core/etcd/endpoint';
 import { watchKeys } from '../../../src/core/etcd/watch/watchKeys';
+import { writerKey } from '../../../src/core/etcd/writerKey';
 import { collectMembers } from '../../../src/core/health/members/collectMembers';
 import { listLevel } from '../../../src/core/keyspace/listLevel';
 import { saveSnapshot } from '../../../src/core/operations';
@@ -87,7 +88,7 @@ describe('a cluster behind ssh', function () {
       () => assert.fail('it succeeded'),
       ({ code, facts }: EtcdscopeError) => `${code} ${facts.reason ?? ''}`.trim(),
     );
-  const reachedBy = async (store: EtcdStore) => {
+  const reachedBy = async (store: EtcdReader) => {
     const { members } = await collectMembers(store, { deadlineMilliseconds: 30_000 });
     return members.toSorted((a, b) => a.name.localeCompare(b.name));
   };
@@ -112,7 +113,7 @@ describe('a cluster behind ssh', function () {
     assert.match((await run('members', '-c', 'lab')).stdout, /All 3 voting members reachable/);
     // The log is offered only if a part of the history is gone.
     const { store } = await open({});
-    const { revision } = await store.put(bytesFromText('/compacted'), key);
+    const { revision } = await store[writerKey].put(bytesFromText('/compacted'), key);
     assert.equal((await run('compact', String(revision), '-c', 'lab', '--yes', '--confirm=lab')).code, 0);
     assert.match(
       (await run('changes', '--since=1h', '-c', 'lab')).stdout,
@@ -129,9 +130,9 @@ describe('a cluster behind ssh', function () {
     );
     assert.equal(existsSync(archive), false);
     const { store } = await open({});
-    await store.put(key, bytesFromText('old'));
-    await store.put(key, bytesFromText('new'));
-    await store.put(bytesFromText('/last'), key);
+    await store[writerKey].put(key, bytesFromText('old'));
+    await store[writerKey].put(key, bytesFromText('new'));
+    await store[writerKey].put(bytesFromText('/last'), key);
     await placeDataDirectory(sshd, etcd);
     await fetchLog('node', archive, programs, signal);
     assert.equal((await stat(archive)).mode & 0o077, 0);
@@ -140,7 +141,7 @@ describe('a cluster behind ssh', function () {
 
   it('is browsed, edited, saved and defragmented through a jump host, with a tunnel for each member', async () => {
     const { store } = await open({ ssh: 'behind' });
-    await store.put(key, key);
+    await store[writerKey].put(key, key);
     assert.equal((await listLevel(store, bytesFromText('/app/'))).children.length, 1);
     const members = await reachedBy(store);
     assert.deepEqual(
@@ -148,7 +149,7 @@ describe('a cluster behind ssh', function () {
       endpoints.map(endpoint => [endpoint, undefined]),
     );
     for (const [index, endpoint] of endpoints.entries()) {
-      await store.maintenance.defragment(endpoint, patient);
+      await store[writerKey].maintenance.defragment(endpoint, patient);
       await saveSnapshot(store, join(sshd.home, `${index}.db`), { member: endpoint });
       assert.equal((await store.memberAccess.certificate(endpoint, patient))?.subject, 'elsewhere');
       assert.equal(await store.memberAccess.acceptsNoCertificate(endpoint, patient), false);
@@ -170,7 +171,7 @@ describe('a cluster behind ssh', function () {
     const store = await retryWhile('the connection through the bastion', isEtcdscopeError, () =>
       openWith(new Tunnels(sshForwarder('bastion', programs))),
     );
-    await store.put(key, key);
+    await store[writerKey].put(key, key);
   });
 
   it('forwards from a port, as on Windows', async () => {

@@ -9,6 +9,7 @@ import type { AnyCapability } from '../../../src/capabilities/capability';
 import type { Source } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { hasCode } from '../../../src/core/base/errors';
+import { writerKey } from '../../../src/core/etcd/writerKey';
 import { saveSnapshot } from '../../../src/core/operations';
 import { sourceKind } from '../../../src/report/connectionConfiguration';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
@@ -98,7 +99,7 @@ describe('the capabilities, without VS Code', () => {
     const { store } = cluster;
     undo.push(cluster.close);
     for (const [key, object] of Object.entries(objects)) {
-      await store.put(bytesFromText(key), bytesFromText(JSON.stringify(object)));
+      await store[writerKey].put(bytesFromText(key), bytesFromText(JSON.stringify(object)));
     }
     const { path } = await saveSnapshot(store, join(folder, 'backup.db'));
     const copy = join(folder, 'member');

@@ -19,6 +19,7 @@ import {
 } from '../../../src/capabilities/maintenance/operations/stepCapabilities';
 import type { ClusterSource } from '../../../src/capabilities/source';
 import { bytesFromText } from '../../../src/core/base/bytes';
+import { writerKey } from '../../../src/core/etcd/writerKey';
 import { markdownOfReport } from '../../../src/report/writers/reportMarkdown';
 import { openClusterSource } from '../../../src/sources/openCluster';
 import { openFileSource } from '../../../src/sources/openFileSource';
@@ -50,7 +51,7 @@ describe('operations as capabilities', function () {
   const members = () => runToResult(membersCapability, source, {});
   const follower = async () => (await members()).view.members.find(({ role }) => role === 'follower') ?? assert.fail();
   const write = async () => {
-    await source.store.put(key, key);
+    await source.store[writerKey].put(key, key);
     return (await source.store.range({ key })).revision;
   };
 
@@ -96,7 +97,7 @@ describe('operations as capabilities', function () {
 
   it('show the alarm of a full cluster, refuse to disarm it, and free the space', async () => {
     assert.equal((await runToResult(disarmCapability, source, {})).question, 'No NOSPACE alarm is active.');
-    await fillQuota(source.store);
+    await fillQuota(source.store[writerKey]);
     assert.match(membersCapability.report(await members()).verdict.sentence, /^NOSPACE alarm/);
     await rejectsWith(runToResult(disarmCapability, source, {}), 'operation.stopped', { reason: 'aboveQuota' });
     const change = await runToResult(freeSpaceCapability, source, { keepMinutes: 0 });

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type NameOptions, resolveName } from '../../../src/capabilities/search/resolveName';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import type { EtcdscopeError } from '../../../src/core/base/errors';
+import { writerKey } from '../../../src/core/etcd/writerKey';
 import { keyText } from '../../../src/core/keyspace/keyText';
 import { decodeValue } from '../../../src/core/kubernetes/decodeValue';
 import { objectOfKey } from '../../../src/core/kubernetes/registryObjects';
@@ -24,9 +25,9 @@ describe('the name of a key or an object', () => {
     etcd = await startEtcd();
     source = await openClusterSource({ id: 'lab', name: 'lab', endpoints: etcd.endpoints });
     withoutKubernetes = [await resolved('jobs'), await resolved('nodes/a')];
-    await putStoredKeys(source.store);
-    await source.store.put(bytesFromText('nodes/cp-1'), bytesFromText('of a different program'));
-    await source.store.delete(bytesFromText('/registry/configmaps/shop/ssa'));
+    await putStoredKeys(source.store[writerKey]);
+    await source.store[writerKey].put(bytesFromText('nodes/cp-1'), bytesFromText('of a different program'));
+    await source.store[writerKey].delete(bytesFromText('/registry/configmaps/shop/ssa'));
     source.close();
     source = await openClusterSource(source.configuration);
   });
@@ -92,26 +93,26 @@ describe('the name of a key or an object', () => {
 
   it('is no planted key if an option gives the namespace', async () => {
     const text = 'deploy/web -n shop';
-    await source.store.put(bytesFromText(text), bytesFromText(''));
+    await source.store[writerKey].put(bytesFromText(text), bytesFromText(''));
     const { key } = await resolveName(source, text, { use: 'change', hasScope: true });
-    await source.store.delete(bytesFromText(text));
+    await source.store[writerKey].delete(bytesFromText(text));
     assert.equal(keyText(key), '/registry/deployments/shop/web');
   });
 
   it('does not move to a second API server when the object of the first is deleted', async () => {
-    await source.store.put(bytesFromText('/kubernetes.io/configmaps/shop/ssa'), bytesFromText('{}'));
+    await source.store[writerKey].put(bytesFromText('/kubernetes.io/configmaps/shop/ssa'), bytesFromText('{}'));
     for (const use of ['read', 'change', 'restore'] as const) {
       assert.equal(await resolved('cm/ssa -n shop', use), 'input.notOneObject several', use);
     }
   });
 
   it('stays the same after everything was deleted', async () => {
-    await source.store.put(bytesFromText('node worker-3'), bytesFromText(''));
+    await source.store[writerKey].put(bytesFromText('node worker-3'), bytesFromText(''));
     for (const prefix of ['node ', '/kubernetes.io/']) {
-      await source.store.deletePrefix(bytesFromText(prefix));
+      await source.store[writerKey].deletePrefix(bytesFromText(prefix));
     }
     assert.equal(await resolved('node worker-3', 'change'), 'typed node worker-3');
-    await source.store.deletePrefix(bytesFromText('/registry/'));
+    await source.store[writerKey].deletePrefix(bytesFromText('/registry/'));
     assert.equal(await resolved('ns/shop', 'restore'), 'object /registry/namespaces/shop');
     assert.equal(await resolved('widgets -A'), 'directory /registry/lab.example.com/widgets/');
   });

@@ -43,7 +43,7 @@ export class FakeConnections implements Connections {
     return false;
   }
 
-  writer(): never {
+  requireChangeable(): never {
     throw new EtcdscopeError('store.readOnly');
   }
 

@@ -100,7 +100,7 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'writeGate',
   ],
   recovery: ['logActivity/logProblems'],
-  search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName'],
+  search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName', 'skippedValues'],
   values: ['documentFormat', 'encodeDocument', 'reviewWrite', 'writeHazards'],
 };
 
@@ -152,6 +152,17 @@ const loadedOnFirstUse = {
     'src/vscode/shared/panels/reportTabs',
   ],
 };
+
+/** The only files outside `core/etcd` that get the writer of a source. All others get it from an `ApplyContext`. */
+const importersOfWriterKey = [
+  'src/cli/applyChange.ts',
+  'src/vscode/shared/writes/clusterChanges.ts',
+  // Saving a document is the one write that is not a change.
+  'src/vscode/values/fileSystem/fileWriter.ts',
+];
+
+/** The names with which code opens a store that can write, declares one, or runs a change without its question. */
+const writingName = /\b(openEtcd|EtcdStore|KineStore|ApplyContext|applyChanges|runPlan|runRepair)\b/g;
 
 interface Import {
   readonly from: string;
@@ -242,6 +253,31 @@ describe('the imports', () => {
       [],
       'These are no longer needed.',
     );
+  });
+
+  it('give the writer of a source only to the files that ask the question of a change, and to saving', () => {
+    const importers = imports.filter(
+      ({ from, to }) => to === 'src/core/etcd/writerKey' && !isIn(from, 'src/core/etcd'),
+    );
+    assert.deepEqual(importers.map(({ from }) => from).sort(), importersOfWriterKey);
+  });
+
+  it('give VS Code no other way to write', () => {
+    // The whole text is searched, because `import()` does not name what it takes.
+    const files = new Set(importsBelow('src/vscode').map(({ from }) => from));
+    const found = [...files].flatMap(file => {
+      const names = new Set(readFileSync(join(repositoryRoot, file), 'utf8').match(writingName));
+      return [...names].map(name => `${file}: ${name}`);
+    });
+    assert.deepEqual(found.sort(), [
+      // It runs its plans itself, after `askToApply`.
+      'src/vscode/maintenance/operations/operationTabs.ts: ApplyContext',
+      'src/vscode/maintenance/operations/operationTabs.ts: EtcdStore',
+      'src/vscode/maintenance/operations/operationTabs.ts: runPlan',
+      // It passes the function on, and gets a source back.
+      'src/vscode/shared/connections/openClusterConnection.ts: openEtcd',
+      'src/vscode/shared/writes/clusterChanges.ts: ApplyContext',
+    ]);
   });
 
   it('are dynamic only at the edges, not in the logic', () => {

@@ -3,7 +3,7 @@ import { EtcdscopeError } from '../../../core/base/errors';
 import type { ShapeType } from '../../../core/base/shape';
 import { auditEncryption } from '../../../core/encryption/audit/auditEncryption';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { collectMembers } from '../../../core/health/members/collectMembers';
@@ -78,7 +78,7 @@ export const saveSnapshotCapability: Capability<'cluster', ShapeType<typeof inpu
   ],
 };
 
-export async function membersToSaveFrom(store: EtcdStore, signal: AbortSignal | undefined): Promise<ClusterFacts> {
+export async function membersToSaveFrom(store: EtcdReader, signal: AbortSignal | undefined): Promise<ClusterFacts> {
   return collectMembers(store, { isBrief: true, isCompared: true, signal });
 }
 

@@ -1,8 +1,8 @@
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import { restoredRevision } from '../../../core/health/checks/kubernetes';
 import { collectFacts } from '../../../core/health/collectFacts';
 
 /** Returns true if the health check would find a restore that has not raised the revision. It skips the slow checks. */
-export async function hasUnraisedRestore(store: EtcdStore, signal: AbortSignal | undefined): Promise<boolean> {
+export async function hasUnraisedRestore(store: EtcdReader, signal: AbortSignal | undefined): Promise<boolean> {
   return restoredRevision(await collectFacts(store, { signal, isLight: true })) !== undefined;
 }

@@ -1,5 +1,5 @@
 import * as l10n from '@vscode/l10n';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import { collectFacts } from '../../../core/health/collectFacts';
 import { type FreeSpaceOptions, type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
 import { field, inputOf } from '../../capability';
@@ -40,7 +40,7 @@ export interface FreeSpaceChoices extends Pick<FreeSpaceOptions, 'quota'> {
 }
 
 export async function makeFreeSpacePlan(
-  store: EtcdStore,
+  store: EtcdReader,
   { kept, quota }: FreeSpaceChoices,
   signal: AbortSignal | undefined,
 ): Promise<MadePlan<FreeSpacePlan>> {

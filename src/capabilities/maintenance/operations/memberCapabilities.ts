@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import { type ClusterFacts, type HealthFacts, settleAsFact } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
 import { collectMembers } from '../../../core/health/members/collectMembers';
@@ -25,7 +25,7 @@ export const memberChangeTexts: OperationTexts<MemberPlan> = {
 
 export type ChangeFacts = ClusterFacts & Pick<HealthFacts, 'membersWithoutNode'>;
 
-export async function collectChangeFacts(store: EtcdStore, signal: AbortSignal | undefined): Promise<ChangeFacts> {
+export async function collectChangeFacts(store: EtcdReader, signal: AbortSignal | undefined): Promise<ChangeFacts> {
   const facts = await collectMembers(store, { signal });
   // Without a quorum or the permission to read Nodes, this fact is omitted.
   const { value } = await settleAsFact(membersWithoutNode(store, facts.members, { signal }));

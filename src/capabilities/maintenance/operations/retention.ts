@@ -1,7 +1,7 @@
 /** How much history a compaction keeps. */
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
 import { field } from '../../capability';
 import { revisionAtTime } from '../../history/revisionTimes';
@@ -17,7 +17,7 @@ export interface Retention {
 const anyKey = Uint8Array.of(0);
 
 /** Returns the oldest readable revision and the current one. */
-export async function historyBounds(store: EtcdStore, signal: AbortSignal | undefined) {
+export async function historyBounds(store: EtcdReader, signal: AbortSignal | undefined) {
   const current = (await store.status({ signal })).header.revision;
   return { oldest: await oldestRevision(store, anyKey, current, { signal }), current };
 }
@@ -32,7 +32,7 @@ export const historyFields = {
  * @throws {EtcdscopeError} `operation.badInput`.
  */
 export async function resolveRetention(
-  store: EtcdStore,
+  store: EtcdReader,
   { revision, keepMinutes }: { readonly revision?: number | undefined; readonly keepMinutes?: number | undefined },
   signal: AbortSignal | undefined,
 ): Promise<Retention | undefined> {
@@ -64,7 +64,7 @@ export async function resolveRetention(
  * @param oldest The oldest readable revision. It is returned if the history is shorter than `age`.
  */
 export async function revisionToKeep(
-  store: EtcdStore,
+  store: EtcdReader,
   age: number,
   oldest: bigint,
   signal: AbortSignal | undefined,

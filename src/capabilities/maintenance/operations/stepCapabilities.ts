@@ -2,7 +2,7 @@
 
 import * as l10n from '@vscode/l10n';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { spaceOf } from '../../../core/health/members/memberSpace';
@@ -27,7 +27,7 @@ export type ChosenSteps = readonly PlanStep[] | string;
  * Returns the facts that single steps are planned from.
  * @throws EtcdscopeError if the cluster has an outage. Otherwise, a cluster that is down would seem to have no alarm.
  */
-export async function factsForSteps(store: EtcdStore, signal: AbortSignal | undefined): Promise<ClusterFacts> {
+export async function factsForSteps(store: EtcdReader, signal: AbortSignal | undefined): Promise<ClusterFacts> {
   // The quotas of older members are only in their metrics, which a brief collection omits.
   const facts = await collectMembers(store, { isCompared: true, signal });
   const { outage } = conditionOf(facts);
@@ -42,7 +42,7 @@ export async function factsForSteps(store: EtcdStore, signal: AbortSignal | unde
  * @throws {EtcdscopeError} `operation.stopped` if the first step is not possible now.
  */
 async function planOfSteps(
-  store: EtcdStore,
+  store: EtcdReader,
   facts: ClusterFacts,
   steps: readonly PlanStep[],
   signal: AbortSignal | undefined,

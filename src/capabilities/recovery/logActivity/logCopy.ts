@@ -3,7 +3,7 @@
 import { bytesFromText } from '../../../core/base/bytes';
 import { type CallOptions, prefixRange } from '../../../core/base/keyValue';
 import { shellWord } from '../../../core/base/shellWord';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { allDistributions, type DistributionId, distributions, isRancher } from '../../../core/nodes/distributions';
 
@@ -21,7 +21,7 @@ export interface LogCopy {
 const keptBytes = 4 * 64_000_000;
 
 /** @param host The host of ssh, if the connection has one. Defaults to the name of a member. */
-export async function describeLogCopy(store: EtcdStore, options: CallOptions = {}, host?: string): Promise<LogCopy> {
+export async function describeLogCopy(store: EtcdReader, options: CallOptions = {}, host?: string): Promise<LogCopy> {
   const known = allDistributions.filter(({ keyPrefix }) => keyPrefix);
   const ranges = known.map(({ keyPrefix = '' }) => ({ ...prefixRange(bytesFromText(keyPrefix)), countOnly: true }));
   const counts = await store.ranges(ranges, options).catch(() => []);

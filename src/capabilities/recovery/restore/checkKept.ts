@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as l10n from '@vscode/l10n';
 import type { CallOptions } from '../../../core/base/keyValue';
-import type { EtcdStore } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { AppliedChange } from '../../../core/writes/applyChanges';
 import {
@@ -61,7 +61,7 @@ export async function restoredObjects(
 
 /** Checks once. If the cluster fails during the check, the result has the reason. */
 export async function checkKept(
-  store: EtcdStore,
+  store: EtcdReader,
   atRest: AtRest,
   { connectionId, restored, newUids }: RestoredObjects,
   signal: AbortSignal | undefined,

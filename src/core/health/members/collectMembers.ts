@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../base/collections';
 import { throwIfAborted } from '../../base/errors';
-import type { ClusterMember, EtcdStore, MemberStatus, UnusableAddress } from '../../etcd';
+import type { ClusterMember, EtcdReader, MemberStatus, UnusableAddress } from '../../etcd';
 import { findRevisionGap, type MemberStanding } from '../clusterFacts';
 import {
   type ClusterFacts,
@@ -58,7 +58,7 @@ const ownAddressMilliseconds = 1000;
  *
  * @throws {EtcdscopeError} `cancelled` when the signal fires; nothing else.
  */
-export async function collectMembers(store: EtcdStore, options: CollectMembersOptions = {}): Promise<ClusterFacts> {
+export async function collectMembers(store: EtcdReader, options: CollectMembersOptions = {}): Promise<ClusterFacts> {
   store.requireEtcd();
   const facts = await surveyMembers(store, options);
   if (!options.isCompared) {
@@ -91,7 +91,7 @@ interface SurveyOptions extends CollectMembersOptions {
 }
 
 /** Does the same as {@link collectMembers}, and reports intermediate results. */
-export async function surveyMembers(store: EtcdStore, options: SurveyOptions): Promise<ClusterFacts> {
+export async function surveyMembers(store: EtcdReader, options: SurveyOptions): Promise<ClusterFacts> {
   const { signal, deadlineMilliseconds = defaultDeadlineMilliseconds } = options;
   throwIfAborted(signal);
   await store.memberAccess.prepare(signal);
@@ -112,7 +112,7 @@ class Survey {
   private first: FirstAnswers = { voters: 0, reachable: 0, size: 0 };
 
   constructor(
-    private readonly store: EtcdStore,
+    private readonly store: EtcdReader,
     private readonly deadline: Deadline,
     private readonly options: SurveyOptions,
   ) {
@@ -376,7 +376,7 @@ class Survey {
  * Ends the history of a store if all members belong to a different cluster than before. Its readers then begin again, instead of
  * the next command failing. An endpoint that leads elsewhere than the others proves nothing.
  */
-function noticeReplacement({ history }: EtcdStore, { members, unmatchedEndpoints }: ClusterFacts): void {
+function noticeReplacement({ history }: EtcdReader, { members, unmatchedEndpoints }: ClusterFacts): void {
   const before = history.known?.clusterId;
   const headers = members.flatMap(({ status }) => status.value?.header ?? []);
   const isReplaced =
@@ -389,12 +389,12 @@ function noticeReplacement({ history }: EtcdStore, { members, unmatchedEndpoints
 }
 
 /** The earlier metrics of each store, kept as long as the store is in use. */
-const memories = new WeakMap<EtcdStore, MetricsMemory>();
+const memories = new WeakMap<EtcdReader, MetricsMemory>();
 
 /** The last member list of each store. */
-const memberLists = new WeakMap<EtcdStore, readonly ClusterMember[]>();
+const memberLists = new WeakMap<EtcdReader, readonly ClusterMember[]>();
 
-type ResolvedAddress = ReturnType<EtcdStore['memberAccess']['resolve']>;
+type ResolvedAddress = ReturnType<EtcdReader['memberAccess']['resolve']>;
 
 /**
  * The maximum number of advertised addresses per member to dial: one inside the network of the cluster, and one outside. A server can

@@ -1,4 +1,4 @@
-import type { MemberAccess } from '../../etcd';
+import type { MemberReader } from '../../etcd';
 import type { RoundTrips } from '../../etcd/members/roundTrips';
 
 /** The minimum timeout of a request in milliseconds, so that no request is sent with a timeout of zero. */
@@ -61,7 +61,7 @@ export class Deadline {
 
 /** What every step of a check needs to send its requests. */
 export interface DeadlineOptions {
-  readonly access: MemberAccess;
+  readonly access: MemberReader;
   readonly deadline: Deadline;
   readonly signal?: AbortSignal;
 }

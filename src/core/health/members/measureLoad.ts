@@ -2,7 +2,7 @@
 
 import { throwIfAborted } from '../../base/errors';
 import { prefixRange } from '../../base/keyValue';
-import type { EtcdStore } from '../../etcd';
+import type { EtcdReader } from '../../etcd';
 import { currentRevision } from '../../keyspace/countKeys';
 import { type Fact, type MemberFacts, notAsked, settleAsFact } from '../healthFacts';
 import { fetchMetrics } from '../metrics/fetchMetrics';
@@ -52,7 +52,7 @@ const timeoutMilliseconds = 5000;
  * Takes the first readings, and returns a function that takes the second ones.
  * @throws {EtcdscopeError} `cancelled`; `call.unsupported` for kine.
  */
-export async function beginLoad(store: EtcdStore, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
+export async function beginLoad(store: EtcdReader, signal?: AbortSignal): Promise<() => Promise<ClusterLoad>> {
   const { members } = await collectMembers(store, { signal, isBrief: true });
   const readAll = () => Promise.all(members.map(member => readMember(store, member, signal)));
   const from = await settleAsFact(currentRevision(store, { signal }));
@@ -72,7 +72,7 @@ export async function beginLoad(store: EtcdStore, signal?: AbortSignal): Promise
 }
 
 async function readMember(
-  store: EtcdStore,
+  store: EtcdReader,
   { id, endpoint, status }: MemberFacts,
   signal?: AbortSignal,
 ): Promise<Fact<Reading>> {
@@ -133,7 +133,7 @@ const listedKeys = 10;
  * Counts the writes since a revision. They are read from the history afterwards, because a watch during the measurement would add to the
  * measured bytes.
  */
-async function writtenSince(store: EtcdStore, from: bigint, outer?: AbortSignal): Promise<WrittenKeys> {
+async function writtenSince(store: EtcdReader, from: bigint, outer?: AbortSignal): Promise<WrittenKeys> {
   const last = await currentRevision(store, { signal: outer });
   const counts = new Map<string, { key: Uint8Array; writes: number; bytes: number }>();
   const ended = new AbortController();

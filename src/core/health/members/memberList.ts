@@ -1,5 +1,5 @@
 import { getOrCreate } from '../../base/collections';
-import type { ClusterMember, Intermediary, MemberAccess, MemberCallOptions, MemberStatus, Members } from '../../etcd';
+import type { ClusterMember, Intermediary, MemberCallOptions, MemberReader, MemberStatus, Members } from '../../etcd';
 import { isListOfProxies } from '../../etcd/members/intermediaries';
 import { type EndpointFacts, type Fact, notAsked, type Problem, settleAsFact } from '../healthFacts';
 import { metricsOwnerAt } from '../metrics/fetchMetrics';
@@ -98,7 +98,7 @@ export class EndpointAnswers {
   private readonly lists = new Map<string, Promise<Fact<Members>>>();
 
   constructor(
-    private readonly access: MemberAccess,
+    private readonly access: MemberReader,
     private readonly deadline: Deadline,
     private readonly signal: AbortSignal | undefined,
   ) {}

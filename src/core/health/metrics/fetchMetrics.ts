@@ -1,6 +1,6 @@
 /** Fetches the /metrics of one member from wherever it serves them, and makes sure that they are its own. */
 import { getOrCreate } from '../../base/collections';
-import type { HttpAnswer, MemberAccess, MemberCallOptions } from '../../etcd';
+import type { HttpAnswer, MemberCallOptions, MemberReader } from '../../etcd';
 import { type Fact, notAsked, settleAsFact } from '../healthFacts';
 import { type DeadlineOptions, firstThat } from '../members/deadline';
 
@@ -24,7 +24,7 @@ export interface FetchedMetrics {
 const maxAttempts = 12;
 
 /**
- * Asks the client port, then the other addresses of {@link MemberAccess.metricsAddresses}. If all fail, the problem is that of the client
+ * Asks the client port, then the other addresses of {@link MemberReader.metricsAddresses}. If all fail, the problem is that of the client
  * port.
  * @throws {EtcdscopeError} `cancelled`.
  */
@@ -58,7 +58,7 @@ export async function fetchMetrics(request: MetricsRequest): Promise<FetchedMetr
 }
 
 /** The members whose metrics each endpoint of a connection has served. */
-const owners = new WeakMap<MemberAccess, Map<string, bigint | undefined>>();
+const owners = new WeakMap<MemberReader, Map<string, bigint | undefined>>();
 
 /**
  * Returns the member whose metrics an endpoint serves; undefined if it serves none. A gRPC proxy sends each call to the next member, but
@@ -66,7 +66,7 @@ const owners = new WeakMap<MemberAccess, Map<string, bigint | undefined>>();
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function metricsOwnerAt(
-  access: MemberAccess,
+  access: MemberReader,
   url: string,
   options: MemberCallOptions,
 ): Promise<bigint | undefined> {

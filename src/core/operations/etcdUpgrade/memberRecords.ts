@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import type { ClusterMember, EtcdStore } from '../../etcd';
+import type { ClusterMember, EtcdReader } from '../../etcd';
 import { collectMembers } from '../../health/members/collectMembers';
 import { describeSnapshot, type SnapshotMember } from '../../snapshot';
 import { saveSnapshot } from '../saveSnapshot';
@@ -50,7 +50,7 @@ export interface ReadRecordsOptions {
  * @throws EtcdscopeError the errors of `saveSnapshot`.
  */
 export async function readMemberRecords(
-  store: EtcdStore,
+  store: EtcdReader,
   path: string,
   { signal, onProgress }: ReadRecordsOptions = {},
 ): Promise<readonly MemberRecords[]> {

@@ -8,7 +8,7 @@ import { batchesOf } from '../../base/collections';
 import { type EtcdscopeError, throwIfAborted, throwIfUnexpected } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
 import { yieldIfDue } from '../../base/yieldIfDue';
-import type { EtcdStore } from '../../etcd';
+import type { EtcdReader } from '../../etcd';
 import { type KeyspaceReader, keysTogether } from '../../keyspace/keyspaceReader';
 import { keyText } from '../../keyspace/keyText';
 import { readPastKeys } from '../../keyspace/readKey';
@@ -118,7 +118,7 @@ interface ChangedKey {
  * @throws {EtcdscopeError} `cancelled`.
  */
 export async function checkRestored(
-  store: EtcdStore,
+  store: EtcdReader,
   restored: readonly RestoredKey[],
   options: CheckOptions = {},
 ): Promise<RestorationCheck> {
@@ -141,7 +141,7 @@ export async function checkRestored(
   }
 }
 
-async function readAgain(store: EtcdStore, part: readonly RestoredKey[], { signal }: CheckOptions) {
+async function readAgain(store: EtcdReader, part: readonly RestoredKey[], { signal }: CheckOptions) {
   const results = await store.ranges(
     part.map(({ key }) => ({ key, keysOnly: true })),
     { signal },
@@ -156,7 +156,7 @@ async function readAgain(store: EtcdStore, part: readonly RestoredKey[], { signa
 
 /** Finds out what is wrong with keys that have changed. Their values are only read if that depends on them. */
 async function withProblems(
-  store: EtcdStore,
+  store: EtcdReader,
   changed: readonly ChangedKey[],
   { signal, plaintextOf }: CheckOptions,
 ): Promise<readonly ChangedKey[]> {
@@ -228,7 +228,7 @@ function findingOf({ restored: { key, volume }, problem = 'deleted' }: ChangedKe
 
 /** Adds the causes, and leaves out what this connection has deleted. */
 async function explained(
-  store: EtcdStore,
+  store: EtcdReader,
   lost: readonly ChangedKey[],
   restored: readonly RestoredKey[],
   options: CheckOptions,

@@ -1,7 +1,7 @@
 import { batchesOf } from '../../base/collections';
 import { throwIfUnexpected } from '../../base/errors';
 import type { CallOptions, KeyValue } from '../../base/keyValue';
-import type { EtcdStore } from '../../etcd';
+import type { EtcdReader } from '../../etcd';
 import { keyText } from '../../keyspace/keyText';
 import { type PastKey, readPastKeys } from '../../keyspace/readKey';
 import { decodeValue, isJsonObject, type JsonValue } from '../../kubernetes';
@@ -63,7 +63,7 @@ const maxOwners = 4;
  * @throws {EtcdscopeError} `cancelled`, `cluster.replaced`.
  */
 export async function lossCauses(
-  store: EtcdStore,
+  store: EtcdReader,
   losses: readonly PastKey[],
   created: ReadonlySet<string>,
   options: CheckOptions,
@@ -191,7 +191,7 @@ function relatedKeys(
 
 /** Reads objects, each of them once. */
 async function readAround(
-  store: EtcdStore,
+  store: EtcdReader,
   places: readonly PastKey[],
   options: CheckOptions,
 ): Promise<ReadonlyMap<string, PastObject>> {
@@ -208,7 +208,7 @@ async function readAround(
 }
 
 async function readObjects(
-  store: EtcdStore,
+  store: EtcdReader,
   places: readonly PastKey[],
   { signal, plaintextOf }: CheckOptions,
 ): Promise<readonly (PastObject | undefined)[]> {

@@ -1,6 +1,6 @@
 import * as vscode from 'vscode';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import type { Services } from '../../shared/services';
 import { refreshesItself } from '../../shared/settings';
 import type { KeyspaceView } from '../keyspaceView';
@@ -8,7 +8,7 @@ import type { ParentNode } from '../treeNode';
 import { TreeFollower } from './treeFollower';
 
 interface Following {
-  readonly store: EtcdStore;
+  readonly store: EtcdReader;
   readonly follower: TreeFollower;
 }
 
@@ -23,7 +23,7 @@ export function followClusters(view: KeyspaceView, services: Services): Disposab
     following.get(id)?.follower.dispose();
     following.delete(id);
   };
-  const start = (id: string, store: EtcdStore) => {
+  const start = (id: string, store: EtcdReader) => {
     const follower = new TreeFollower(store, {
       loaded: () => model.loadedTree(id),
       isCollapsed: (node: ParentNode) => collapsed.has(node),
@@ -36,7 +36,7 @@ export function followClusters(view: KeyspaceView, services: Services): Disposab
     following.set(id, { store, follower });
   };
   const update = () => {
-    const wanted = new Map<string, EtcdStore>();
+    const wanted = new Map<string, EtcdReader>();
     if (refreshesItself() && tree.visible) {
       for (const { configuration, source, browsedRevision } of connections.all) {
         if (source?.store && browsedRevision === undefined) {

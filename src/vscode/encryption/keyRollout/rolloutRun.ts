@@ -13,7 +13,7 @@ import type { EncryptionConfiguration } from '../../../core/encryption/configura
 import { parseEncryptionConfiguration } from '../../../core/encryption/configuration/parseEncryptionConfiguration';
 import { configuredPrefixes } from '../../../core/encryption/rollout/configuredPrefixes';
 import { followKeyUse, type KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
 import { liveStore } from '../../shared/connections/connectedSource';
@@ -159,7 +159,7 @@ export class RolloutRun {
   }
 
   private async follow(
-    store: EtcdStore,
+    store: EtcdReader,
     configuration: EncryptionConfiguration,
     registries: readonly string[],
   ): Promise<void> {
@@ -187,7 +187,7 @@ export class RolloutRun {
   }
 
   /** Reads what the watch does not report. Never throws. */
-  private async checkOthers(store: EtcdStore, registries: readonly string[], signal: AbortSignal): Promise<void> {
+  private async checkOthers(store: EtcdReader, registries: readonly string[], signal: AbortSignal): Promise<void> {
     try {
       const running = await runningServers(store, registries, signal);
       const { servers = [] } = this.rollout;

@@ -3,7 +3,7 @@ import * as vscode from 'vscode';
 import { type ClusterView, clusterView, memberText, parseThresholds, statusJson } from '../../../capabilities/health';
 import { type Disposable, DisposableStore } from '../../../core/base/disposable';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { thresholdsWith } from '../../../core/health/thresholds';
@@ -132,7 +132,7 @@ export class DashboardPanel implements Disposable {
    * Returns the store of the connection. Connects when a tab is opened and when the user refreshes it. A connection that the user
    * has disconnected stays disconnected.
    */
-  private async store(): Promise<EtcdStore> {
+  private async store(): Promise<EtcdReader> {
     const { connections } = this.services;
     const { connectionId } = this;
     if (this.mayConnect) {

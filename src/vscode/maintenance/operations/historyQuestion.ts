@@ -1,12 +1,12 @@
 import * as l10n from '@vscode/l10n';
 import { parseRevision } from '../../../capabilities/history/resolveRevision';
 import { historyBounds, type Retention, revisionToKeep } from '../../../capabilities/maintenance';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import { numberText } from '../../../report/messageText';
 import { showInputBox, showQuickPick, withCancellableProgress } from '../../shared/dialogs/dialogs';
 
 /** Asks how much history a compaction keeps. Returns undefined if the user closes the question. */
-export async function askHistoryToKeep(store: EtcdStore, title: string): Promise<Retention | undefined> {
+export async function askHistoryToKeep(store: EtcdReader, title: string): Promise<Retention | undefined> {
   // The ages are in milliseconds. Kubernetes keeps five minutes itself.
   const offered = [
     { label: l10n.t('The Last 5 Minutes'), age: 5 * 60_000 },

@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
+import type { ApplyContext } from '../../../capabilities/clusterChange';
 import {
   type MadePlan,
   maxPlanAge,
@@ -8,9 +9,10 @@ import {
   operationActions,
   stepView,
 } from '../../../capabilities/maintenance';
+import { textToType, typingPrompt } from '../../../capabilities/typedConfirmation';
 import type { Disposable } from '../../../core/base/disposable';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader, EtcdStore } from '../../../core/etcd';
 import type { Plan, StepReport } from '../../../core/operations';
 import { interruptedRun } from '../../../core/operations/runJournal';
 import { runPlan } from '../../../core/operations/runPlan';
@@ -19,13 +21,12 @@ import type { Button } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { errorSentence } from '../../../report/errors/errorSentences';
 import { shortened } from '../../../report/messageText';
-import { liveStore } from '../../shared/connections/connectedSource';
-import { confirmDanger } from '../../shared/dialogs/confirmation';
+import { connectedCluster, liveStore } from '../../shared/connections/connectedSource';
 import { showInformationMessage, showWarningMessage, withCancellableProgress } from '../../shared/dialogs/dialogs';
 import type { PanelName } from '../../shared/panels/pageList';
 import { type ReportTab, ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import { confirmChange } from '../../shared/writes/confirmChange';
+import { askToApply } from '../../shared/writes/clusterChanges';
 
 /** What distinguishes one kind of guided operation from the others. */
 export interface Operation<P extends Plan> extends OperationTexts<P> {
@@ -37,7 +38,7 @@ export interface Operation<P extends Plan> extends OperationTexts<P> {
   readonly act: (action: string, tab: Pick<ReportTab<void>, 'connectionId' | 'name'>) => unknown;
 }
 
-type MakePlan<P extends Plan> = (store: EtcdStore, signal: AbortSignal) => Promise<MadePlan<P>>;
+type MakePlan<P extends Plan> = (store: EtcdReader, signal: AbortSignal) => Promise<MadePlan<P>>;
 
 /** Shows plans in tabs, one per connection, and carries them out there. */
 export class OperationTabs<P extends Plan> implements Disposable {
@@ -146,13 +147,25 @@ export class OperationTabs<P extends Plan> implements Disposable {
     const steps = state.plan.steps.map(
       (step, index) => `${index + 1}. ${stepView(step, undefined, state.plan).title.join('')}`,
     );
-    if (
-      !(await confirmDanger({ message, detail: [...steps, '', warning].join('\n').trimEnd(), confirmLabel })) ||
-      !(await confirmChange(confirmLabel, connection?.configuration))
-    ) {
+    const start =
+      connection &&
+      (await askToApply(
+        this.services,
+        {
+          question: message,
+          confirmLabel,
+          consequences: [],
+          mustType: textToType(connection.configuration),
+          typingPrompt: typingPrompt(connection.configuration, {}),
+          apply: async ({ writer }: ApplyContext) =>
+            writer(await connectedCluster(this.services.connections, connectionId)),
+        },
+        { intro: warning ? [...steps, '', warning] : steps },
+      ));
+    if (!start) {
       return;
     }
-    const store = await liveStore(this.services.connections, connectionId);
+    const store = await start({});
     if (this.services.connections.find(connectionId)?.generation !== state.generation) {
       throw new EtcdscopeError('cluster.replaced', { connectionId });
     }

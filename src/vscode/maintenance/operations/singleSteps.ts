@@ -11,7 +11,7 @@ import {
   possibleLeaders,
   stepView,
 } from '../../../capabilities/maintenance';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import type { ClusterFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
 import type { StepReport } from '../../../core/operations';
@@ -32,7 +32,7 @@ import { askHistoryToKeep } from './historyQuestion';
 
 interface QuestionContext {
   readonly title: string;
-  readonly store: EtcdStore;
+  readonly store: EtcdReader;
   /** The member whose menu was used. */
   readonly member?: MemberFacts | undefined;
 }
@@ -58,7 +58,7 @@ async function runSteps(services: Services, target: unknown, title: string, ask:
   const { configuration } = connection;
   const name = shortened(configuration.name);
   // Fails for a read-only connection before the user is asked anything.
-  await services.connections.writer(configuration.id);
+  await services.connections.requireChangeable(configuration.id);
   const source = await connectedCluster(services.connections, configuration.id);
   const { store } = source;
   const checking = l10n.t("Checking the members of '{0}'", name);

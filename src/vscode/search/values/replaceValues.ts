@@ -41,7 +41,7 @@ export async function replaceValues(services: Services, search: ValueSearch): Pr
     return false;
   }
   // Fails for a read-only connection before the user types anything.
-  await connections.writer(connectionId);
+  await connections.requireChangeable(connectionId);
   if (place.revision !== undefined) {
     void showInformationMessage(l10n.t('These are keys at an earlier revision, which cannot be changed.'));
     return false;

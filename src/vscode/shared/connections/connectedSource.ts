@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import { type ClusterSource, type FileSource, type Source, sourceAt } from '../../../capabilities/source';
 import { EtcdscopeError } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd/etcdStore';
+import type { EtcdReader } from '../../../core/etcd/etcdReader';
 import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { Span } from '../../../core/keyspace/partition';
 import { sampleFiles } from '../../../manifest/ids';
@@ -44,7 +44,7 @@ export async function connectedServer(connections: Connections, connectionId: st
 }
 
 /** Returns the store of {@link connectedCluster}. */
-export async function liveStore(connections: Connections, connectionId: string): Promise<EtcdStore> {
+export async function liveStore(connections: Connections, connectionId: string): Promise<EtcdReader> {
   return (await connectedCluster(connections, connectionId)).store;
 }
 

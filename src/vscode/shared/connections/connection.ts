@@ -3,7 +3,7 @@ import type { Disposable } from '../../../core/base/disposable';
 import type { Event } from '../../../core/base/emitter';
 import type { EtcdscopeError } from '../../../core/base/errors';
 import type { ClusterCondition } from '../../../core/health/members/quorum';
-import type { KeyspaceReader, KeyWriter } from '../../../core/keyspace/keyspaceReader';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 
@@ -54,10 +54,10 @@ export interface Connections {
   /** Returns the reader of a connection. Connects first if necessary, and throws the errors of connecting. */
   reader(id: string): Promise<KeyspaceReader>;
   /**
-   * Returns the writer of a connection, like {@link Connections.reader}. Throws `store.readOnly` if the connection is
-   * marked as read-only or cannot write. With `isAskedLater`, the caller must call {@link allowChanges} before it writes.
+   * Connects, and checks that the cluster may be changed. Throws `store.readOnly` if the connection is marked as
+   * read-only or cannot write. With `isAskedLater`, the caller must call {@link allowChanges} before it writes.
    */
-  writer(id: string, options?: { readonly isAskedLater: boolean }): Promise<KeyWriter>;
+  requireChangeable(id: string, options?: { readonly isAskedLater: boolean }): Promise<void>;
   /**
    * Asks before the first change on a new connection. Returns true if it has asked, and throws `cancelled` if the user declines.
    * @param saveLines Describe a save that the same question confirms.

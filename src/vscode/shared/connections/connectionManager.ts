@@ -1,7 +1,7 @@
 import { type Disposable, toDisposable } from '../../../core/base/disposable';
 import { Emitter } from '../../../core/base/emitter';
 import { EtcdscopeError, hasCode } from '../../../core/base/errors';
-import type { KeyspaceReader, KeyWriter } from '../../../core/keyspace/keyspaceReader';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { type ConnectionConfiguration, placeOf } from '../../../report/connectionConfiguration';
 import type { OpenConnection } from '../../../sources/openedConnection';
 import type { findProtection, Protection } from '../../../sources/settings/protection';
@@ -141,7 +141,7 @@ export class ConnectionManager implements Connections, Disposable {
     return (await this.session(id).connect()).wholeReader;
   }
 
-  async writer(id: string, { isAskedLater = false } = {}): Promise<KeyWriter> {
+  async requireChangeable(id: string, { isAskedLater = false } = {}): Promise<void> {
     this.requireWritable(id);
     await this.session(id).connect();
     await this.searches.get(id);
@@ -156,7 +156,6 @@ export class ConnectionManager implements Connections, Disposable {
     if (!isAskedLater) {
       await this.allowChanges(id);
     }
-    return store;
   }
 
   async allowChanges(id: string, saveLines?: readonly string[]): Promise<boolean> {

@@ -1,6 +1,6 @@
 import type * as vscode from 'vscode';
 import { isRecord } from '../../../core/base/isRecord';
-import type { EtcdStore, HistoryMark } from '../../../core/etcd';
+import type { EtcdReader, HistoryMark } from '../../../core/etcd';
 import type { OpenedConnection } from '../../../sources/openedConnection';
 import { Poller } from './poller';
 
@@ -53,14 +53,14 @@ export function keepClock(memory: vscode.Memento, connectionId: string, opened: 
   };
 }
 
-async function restoreClock(saved: unknown, store: EtcdStore, key: Uint8Array, signal: AbortSignal): Promise<void> {
+async function restoreClock(saved: unknown, store: EtcdReader, key: Uint8Array, signal: AbortSignal): Promise<void> {
   const mark = isRecord(saved) ? markFrom(saved.mark) : undefined;
   if (isRecord(saved) && mark && (await store.continues(mark, { key }, { signal }))) {
     store.clock.restore(saved.clock);
   }
 }
 
-function saveClock(memory: vscode.Memento, connectionId: string, { clock, history }: EtcdStore): Thenable<void> {
+function saveClock(memory: vscode.Memento, connectionId: string, { clock, history }: EtcdReader): Thenable<void> {
   const { [connectionId]: _, ...others } = savedClocks(memory);
   const mark = history.known && Object.fromEntries(Object.entries(history.known).map(([name, id]) => [name, `${id}`]));
   // The last one is the newest.

@@ -1,6 +1,5 @@
 import { EtcdscopeError } from '../../../core/base/errors';
 import type { KeyRange } from '../../../core/base/keyValue';
-import type { KeyWriter } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
 import type { Connection, Connections } from './connection';
 
@@ -21,19 +20,18 @@ export function canWriteKey(connection: Connection | undefined, key: Uint8Array)
 }
 
 /**
- * Returns the writer of a connection whose user can write these keys. Every command that writes calls it before its first question.
+ * Checks that a connection and its user can write these keys. Every command that writes calls it before its first question.
  * @param extent `any` if it is enough to write one key of each range, because the command asks for the key.
- * @throws EtcdscopeError as `Connections.writer`; `auth.permissionDenied`.
+ * @throws EtcdscopeError as `Connections.requireChangeable`; `auth.permissionDenied`.
  */
-export async function requireWriter(
+export async function requireWriteAccess(
   connections: Connections,
   connectionId: string,
   ranges: readonly KeyRange[],
   extent: 'all' | 'any' = 'all',
-): Promise<KeyWriter> {
-  const writer = await connections.writer(connectionId);
+): Promise<void> {
+  await connections.requireChangeable(connectionId);
   await requireWritable(connections, connectionId, ranges, extent);
-  return writer;
 }
 
 /** @throws EtcdscopeError `auth.permissionDenied` if the user is known to have no permission to write one of the ranges. */

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { equalBytes } from '../../../core/base/bytes';
 import { hasCode, throwUnless } from '../../../core/base/errors';
-import type { EtcdStore } from '../../../core/etcd';
+import type { EtcdReader } from '../../../core/etcd';
 import type { Services } from '../services';
 import type { KeyTarget } from './keyTarget';
 
@@ -13,7 +13,7 @@ const retryTime = 1000;
 
 /** Watches the key that a view shows, because other clients write it too. */
 export class KeyFollower {
-  private watched: { readonly store: EtcdStore; readonly key: Uint8Array } | undefined;
+  private watched: { readonly store: EtcdReader; readonly key: Uint8Array } | undefined;
   private controller = new AbortController();
 
   /** @param didChange Called after a change, and whenever there may have been one: also when the watch begins. */
@@ -46,7 +46,7 @@ export class KeyFollower {
 
 /** Watches one key until `signal` aborts or the connection ends. */
 async function followKey(
-  { store, key }: { readonly store: EtcdStore; readonly key: Uint8Array },
+  { store, key }: { readonly store: EtcdReader; readonly key: Uint8Array },
   signal: AbortSignal,
   didChange: () => void,
 ): Promise<void> {

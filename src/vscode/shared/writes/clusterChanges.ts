@@ -19,7 +19,7 @@ import { shortenedKey } from '../../../report/keyInput';
 import { showError } from '../commandRegistry';
 import { connectedCluster, liveStore } from '../connections/connectedSource';
 import type { Connections } from '../connections/connection';
-import { requireWritable, requireWriter } from '../connections/writePermissions';
+import { requireWritable, requireWriteAccess } from '../connections/writePermissions';
 import { confirmByTyping } from '../dialogs/confirmation';
 import { showInformationMessage, showQuickPick, showWarningMessage, withCancellableProgress } from '../dialogs/dialogs';
 import type { Services } from '../services';
@@ -27,7 +27,7 @@ import type { RecentWrite } from './recentWrites';
 
 /**
  * Returns the cluster of a connection, after checking that its user may write the keys. Call it before the first question.
- * @throws EtcdscopeError as `requireWriter` does.
+ * @throws EtcdscopeError as `requireWriteAccess` does.
  */
 export async function clusterToChange(
   { atRest, connections }: Services,
@@ -35,7 +35,7 @@ export async function clusterToChange(
   ranges: readonly KeyRange[] = [],
   extent: 'all' | 'any' = 'all',
 ): Promise<ChangedCluster> {
-  await requireWriter(connections, connectionId, ranges, extent);
+  await requireWriteAccess(connections, connectionId, ranges, extent);
   const source = await connectedCluster(connections, connectionId);
   return { ...source, atRest, connections, isFollowed: true };
 }

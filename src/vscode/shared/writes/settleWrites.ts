@@ -10,7 +10,7 @@ import { emptyBytes, equalBytes } from '../../../core/base/bytes';
 import type { Disposable } from '../../../core/base/disposable';
 import { hasCode, isOutage } from '../../../core/base/errors';
 import { type KeyRange, prefixRange } from '../../../core/base/keyValue';
-import type { EtcdStore, GuardedWrite, LostWrite } from '../../../core/etcd';
+import type { EtcdReader, GuardedWrite, LostWrite } from '../../../core/etcd';
 import { sampleKeys } from '../../../core/keyspace/countKeys';
 import { readPast } from '../../../core/keyspace/readKey';
 import { knownStatesOf } from '../../../core/writes/knownStates';
@@ -40,7 +40,7 @@ const unsettled = new Set<Lost>();
  * follow it.
  * @throws {EtcdscopeError} errors of reading while the cluster does not respond; `cancelled`.
  */
-export async function untilSettled(connectionId: string, store: EtcdStore): Promise<void> {
+export async function untilSettled(connectionId: string, store: EtcdReader): Promise<void> {
   const title = l10n.t('Waiting for writes that the cluster can still carry out');
   const nextKey = () => [...unsettled].find(lost => lost.connectionId === connectionId)?.write.ranges[0]?.key;
   await withCancellableProgress(title, async (_report, signal) => {
@@ -69,7 +69,7 @@ export function followLostWrites(services: Services): Disposable {
 
 interface Lost {
   readonly connectionId: string;
-  readonly store: EtcdStore;
+  readonly store: EtcdReader;
   readonly write: LostWrite;
 }
 
@@ -160,7 +160,7 @@ function prefixOf({ key, rangeEnd }: KeyRange): Uint8Array | undefined {
 
 /** Returns what Undo requires; undefined if the former state is not known. */
 async function prepareUndo(
-  store: EtcdStore,
+  store: EtcdReader,
   { ranges: [range], writes }: LostWrite,
   revision: bigint,
 ): Promise<Pick<RecentWrite, 'range' | 'revision' | 'applied' | 'deletedPrefix' | 'deletedSample'> | undefined> {
@@ -177,7 +177,7 @@ async function prepareUndo(
 }
 
 async function undoOfKey(
-  store: EtcdStore,
+  store: EtcdReader,
   { key, value, expectedModRevision, expectedValue }: GuardedWrite,
   revision: bigint,
 ): ReturnType<typeof prepareUndo> {

@@ -5,10 +5,12 @@ import * as vscode from 'vscode';
 import { singleWrite } from '../../../capabilities/keys/undoableWrite';
 import { DisposableOwner } from '../../../core/base/disposable';
 import { hasCode } from '../../../core/base/errors';
+import { writerKey } from '../../../core/etcd/writerKey';
 import { keyText } from '../../../core/keyspace/keyText';
 import { isEditError } from '../../../core/kubernetes/encode/editError';
 import { binaryLanguage } from '../../../manifest/ids';
 import { quoted } from '../../../report/keyInput';
+import { connectedCluster } from '../../shared/connections/connectedSource';
 import type { Services } from '../../shared/services';
 import type { DocumentTarget } from '../../shared/targets/keyUri';
 import { pendingKeys } from '../../shared/values/pendingKeys';
@@ -38,7 +40,10 @@ export interface WriteOptions {
   readonly overwrite: boolean;
 }
 
-/** Writes files: the text of open documents, and files that other extensions write. */
+/**
+ * Writes files: the text of open documents, and files that other extensions write. This is the one write that is not a
+ * `ClusterChange`: saving is the confirmation, and the value is known only after it was merged with the current one.
+ */
 export class FileWriter extends DisposableOwner {
   private readonly automaticSaves = this.disposables.add(new AutomaticSaves());
   private readonly statsAfterSave = new StatsAfterSave();
@@ -113,12 +118,11 @@ export class FileWriter extends DisposableOwner {
     const { connectionId } = request.target;
     const { saver } = this.parts;
     for (let attempt = 1; ; attempt++) {
-      const writer = await connections.writer(connectionId, { isAskedLater: true });
-      const reader = await connections.reader(connectionId);
+      await connections.requireChangeable(connectionId, { isAskedLater: true });
       // If the cluster is replaced after this point, the writer fails.
-      const generation = connections.find(connectionId)?.generation;
+      const { store, generation } = await connectedCluster(connections, connectionId);
       try {
-        return { result: await saver.save({ ...request, generation }, reader, writer), generation };
+        return { result: await saver.save({ ...request, generation }, store, store[writerKey]), generation };
       } catch (error) {
         if (!hasCode(error, 'cluster.replaced') || !request.origin || attempt === maxSaveAttempts) {
           throw error;
