@@ -94,10 +94,8 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'objectDetailTexts',
     'objectDetails',
     'omittedObjects',
-    'outcomeSentences',
     'plannedWrites',
     'undoableWrite',
-    'writeGate',
   ],
   recovery: ['logActivity/logProblems'],
   search: ['keyQuery', 'noMatchReason', 'rankedKeys', 'resolveName', 'skippedValues'],
@@ -161,8 +159,11 @@ const importersOfWriterKey = [
   'src/vscode/values/fileSystem/fileWriter.ts',
 ];
 
-/** The names with which code opens a store that can write, declares one, or runs a change without its question. */
-const writingName = /\b(openEtcd|EtcdStore|KineStore|ApplyContext|applyChanges|runPlan|runRepair)\b/g;
+/**
+ * The names with which code opens a store that can write, declares one, or runs a change without its question. After a
+ * slash, they only name a file.
+ */
+const writingName = /(?<!\/)\b(openEtcd|EtcdStore|KineStore|ApplyContext|applyChanges|runPlan|runRepair)\b/g;
 
 interface Import {
   readonly from: string;
