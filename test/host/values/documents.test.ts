@@ -301,9 +301,9 @@ describe('documents', function () {
       const operations = [
         () => fs.rename(key, uriOf('/refused/new')),
         () => fs.rename(key, uriOf('/refused/other'), { overwrite: true }),
-        () => fs.rename(folder, uriOf('/elsewhere')),
+        () => fs.rename(folder, uriOf('/refused-too')),
         () => fs.copy(key, uriOf('/refused/new')),
-        () => fs.copy(folder, uriOf('/elsewhere')),
+        () => fs.copy(folder, uriOf('/refused-too')),
         () => fs.delete(key),
         () => fs.delete(folder, { recursive: true }),
       ];
