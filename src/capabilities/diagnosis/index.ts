@@ -1,4 +1,4 @@
 export { diagnoseCapability } from './diagnoseCapability';
 export type { DiagnosisButton } from './diagnosisView';
-export { type RepairChange, repairCapability } from './repair/repairCapability';
-export type { RepairProgress } from './repair/repairView';
+export { type RepairInput, repairCapability } from './repair/repairCapability';
+export type { RepairButton, RepairProgress } from './repair/repairView';

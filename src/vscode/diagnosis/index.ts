@@ -1,3 +1,3 @@
 /** What `register.ts` loads on first use. */
 export { diagnosisPage } from './diagnosisPage';
-export { repairPage } from './repairPage';
+export { createRepairTabs, showRepair } from './repairPage';

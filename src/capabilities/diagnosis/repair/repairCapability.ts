@@ -5,8 +5,15 @@ import { runRepair } from '../../../core/repair/runRepair';
 import { refuse } from '../../../core/repair/situation';
 import type { ReportView } from '../../../report/reportView';
 import { type Capability, field, inputOf } from '../../capability';
-import type { ApplyContext, ChangeOutcome, ClusterChange } from '../../clusterChange';
-import { maxPlanAge } from '../../maintenance/operations/changeOfPlan';
+import type { ApplyContext } from '../../clusterChange';
+import {
+  type ChangeButton,
+  isPlanTooOld,
+  type LongChange,
+  type LongOutcome,
+  type RunObserver,
+  tooOldOutcome,
+} from '../../longChange';
 import type { NodeAccess } from '../../nodeAccess';
 import { type ChosenRun, decideRepair } from './decideRepair';
 import {
@@ -14,11 +21,15 @@ import {
   healthyVerdict,
   isUndo,
   listLosses,
+  planActions,
   planSections,
+  planView,
   progressText,
+  type RepairButton,
   type RepairProgress,
   refusalView,
   repairQuestion,
+  runView,
   stepsSection,
   successOutcome,
 } from './repairView';
@@ -30,21 +41,13 @@ const input = inputOf({
   undo: field.flag(l10n.t('Takes an interrupted repair back, up to the point that its plan has named.')),
 });
 
-export interface RepairChange extends ClusterChange {
-  /** Returns the plan, or how far it has come. */
-  view(progress?: RepairProgress): ReportView;
-  /** What it discards, in sentences. */
-  readonly losses: readonly string[];
-  /** True if an interrupted repair can still be taken back. */
-  readonly canUndo?: boolean;
-  readonly apply?: (
-    context: ApplyContext & { readonly onProgress?: (progress: RepairProgress) => void },
-  ) => Promise<ChangeOutcome>;
-}
+export type RepairInput = ShapeType<typeof input>;
+
+type RepairChange = LongChange<RepairProgress, RepairButton>;
 
 const title = l10n.t('Repair');
 
-export const repairCapability: Capability<'nodes', ShapeType<typeof input>, RepairChange> = {
+export const repairCapability: Capability<'nodes', RepairInput, RepairChange, ChangeButton | RepairButton> = {
   title,
   description: l10n.t(
     'Brings a broken etcd of kubeadm or systemd back: replaces a member, continues with the survivors, restores a backup, renews certificates, or frees space. Name all nodes with --ssh.',
@@ -71,9 +74,10 @@ function withoutSteps(
     question: `${verdict.sentence}. ${verdict.detail}`,
     confirmLabel: '',
     consequences: sections,
-    losses: [],
+    summary: [],
+    plannedAt: Date.now(),
     isRefused: verdict.level === 'bad',
-    view: () => ({ title, facts: [access.hosts.join(', ')], verdict, sections, actions: [] }),
+    view: () => ({ title, facts: [access.hosts.join(', ')], verdict, sections, actions: planActions() }),
   };
 }
 
@@ -84,37 +88,38 @@ async function offer(survey: Survey, chosen: ChosenRun): Promise<RepairChange> {
     return withoutSteps(survey, refusalView(survey, refuse('readOnly', marks.protectedBy ?? '')));
   }
   if (freeing && !freeing.apply) {
-    return withoutSteps(survey, { ...freeing.view, verdict: { ...freeing.view.verdict, level: 'bad' } });
+    const { verdict, sections } = freeing.view;
+    return withoutSteps(survey, { verdict: { ...verdict, level: 'bad' }, sections });
   }
-  const [question, sections, madeAt] = [repairQuestion(chosen), planSections(survey, chosen), Date.now()];
+  const question = repairQuestion(chosen);
+  const confirmLabel = isUndo(run) ? l10n.t('Undo Repair') : title;
+  const sections = planSections(survey, chosen);
+  const plannedAt = Date.now();
   const ofLoss = textForLoss(survey, chosen);
   const mustType = [marks?.production && marks.protectedBy, ofLoss].filter(Boolean).join('/') || undefined;
+  const plan: ReportView = {
+    title,
+    facts: [survey.access.hosts.join(', ')],
+    verdict: { level: ofLoss ? 'warning' : 'information', sentence: question, detail: '' },
+    sections,
+    actions: [],
+  };
   return {
+    plannedAt,
     question,
-    confirmLabel: isUndo(run) ? l10n.t('Undo Repair') : title,
+    confirmLabel,
     consequences: [...sections, stepsSection(run)],
     effects: [
       ...(freeing?.effects ?? []),
       ...run.steps.map(({ step }) => ({ action: step.kind, host: step.node.host })),
     ],
-    losses: listLosses(survey, chosen),
-    canUndo: !run.isNew && run.steps.some(({ part }) => part === 'reversible'),
+    summary: [`${l10n.t('What You Lose')}:`, ...listLosses(survey, chosen)],
     mustType,
     typingPrompt: l10n.t('Type {0} to confirm.', mustType ?? ''),
-    view: progress => ({
-      title,
-      facts: [survey.access.hosts.join(', ')],
-      verdict: {
-        level: ofLoss ? 'warning' : 'information',
-        sentence: progress && !progress.hasEnded ? progressText(run, progress.index) : question,
-        detail: '',
-      },
-      sections: progress ? [stepsSection(run, progress), ...sections] : [...sections, stepsSection(run)],
-      actions: [],
-    }),
+    view: state => (state ? runView(plan, run, state) : planView(plan, run, confirmLabel)),
     apply: async context => {
-      if (Date.now() - madeAt > maxPlanAge) {
-        return { level: 'bad', sentence: l10n.t('Nothing was changed: the plan is older than 10 minutes.') };
+      if (isPlanTooOld(plannedAt)) {
+        return tooOldOutcome();
       }
       if (!isDeepStrictEqual(await findMarks(survey), marks)) {
         return { level: 'bad', sentence: l10n.t('Nothing was changed: the marks of the connection have changed.') };
@@ -155,9 +160,9 @@ function textForLoss({ access }: Survey, { run, data, repeats }: ChosenRun): str
 async function carryOut(
   access: NodeAccess,
   { run, freeing }: ChosenRun,
-  context: Parameters<NonNullable<RepairChange['apply']>>[0],
-): Promise<ChangeOutcome> {
-  const { signal = new AbortController().signal, warn, onProgress } = context;
+  { onProgress, ...context }: ApplyContext & RunObserver<RepairProgress>,
+): Promise<LongOutcome> {
+  const { signal = new AbortController().signal, warn } = context;
   const freed = await freeing?.apply?.(context);
   if (freed?.level === 'bad' || (freed && signal.aborted)) {
     return freed;

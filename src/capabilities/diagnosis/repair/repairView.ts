@@ -18,15 +18,21 @@ import {
   withMembers,
 } from '../../../core/repair/situation';
 import type { Machine } from '../../../core/repair/surveyMachine';
-import type { Button } from '../../../report/buttons';
+import type { Button, PlainButton } from '../../../report/buttons';
 import { plainSentence } from '../../../report/errors/plainSentence';
 import { bytesText, keysText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import { describeNodeStep } from '../../../report/nodeStepTexts';
-import type { ReportSection, ReportStep, ReportView } from '../../../report/reportView';
-import { withoutButtons } from '../../../report/reportView';
-import type { Verdict } from '../../../report/verdict';
+import {
+  type ReportAction,
+  type ReportSection,
+  type ReportStep,
+  type ReportView,
+  withoutButtons,
+} from '../../../report/reportView';
+import { goodIfSeen, type Verdict } from '../../../report/verdict';
 import type { ChangeOutcome, Lines } from '../../clusterChange';
 import { utcTimeText } from '../../history/timeSpanTexts';
+import type { ChangeButton, ChangeRun, ChangeView } from '../../longChange';
 import { describeCause, diagnosisView } from '../diagnosisView';
 import { namesOfMembers } from '../remedies';
 import type { ChosenRun } from './decideRepair';
@@ -300,6 +306,52 @@ function keptFilesText({ run, reversible }: RepairPlan): string {
     `${nodeFolder}/${run}-*`,
   );
   return folders.size > 0 ? `${copies} ${l10n.t('The old data stays as {0}.', listed([...folders]))}` : copies;
+}
+
+/** Each of them changes the request. */
+export type RepairButton = PlainButton<'hosts' | 'gone' | 'from' | 'undo'>;
+
+/** Returns the buttons of a plan. The texts of a plan name the options of the command line, so these do too. */
+export function planActions(): readonly ReportAction<RepairButton>[] {
+  return [
+    { id: 'again', label: l10n.t('Check Again'), isRefresh: true },
+    { id: 'hosts', label: l10n.t('Nodes (--ssh)…') },
+    { id: 'gone', label: l10n.t('Lost Machines (--gone)…') },
+    { id: 'from', label: l10n.t('Backup (--from)…') },
+  ];
+}
+
+/** Returns a plan that has not begun. @param plan Its question and its sections, without the steps. */
+export function planView(plan: ReportView, run: RepairRun, confirmLabel: string): ChangeView<RepairButton> {
+  const verdictActions: ReportAction<ChangeButton | RepairButton>[] = [
+    { id: 'run', label: `${confirmLabel}…`, isPrimary: true },
+  ];
+  if (!run.isNew && run.steps.some(({ part }) => part === 'reversible')) {
+    verdictActions.push({ id: 'undo', label: `${l10n.t('Undo Repair')}…` });
+  }
+  return { ...plan, verdictActions, sections: [...plan.sections, stepsSection(run)], actions: planActions() };
+}
+
+/** Returns the progress or the outcome of a run. @param plan As for {@link planView}. */
+export function runView(
+  plan: ReportView,
+  run: RepairRun,
+  { progress, isStopping, outcome }: ChangeRun<RepairProgress>,
+): ChangeView {
+  const sections = [stepsSection(run, progress), ...plan.sections];
+  if (outcome) {
+    const { level, sentence, note: detail = '' } = outcome;
+    const verdict = goodIfSeen(level === 'good', { sentence, detail }, { level: 'bad', sentence, detail });
+    const again: ReportAction = { id: 'again', label: l10n.t('Check Again'), isPrimary: level !== 'good' };
+    return { ...plan, verdict, sections, actions: [{ id: 'export', label: l10n.t('Export…') }, again] };
+  }
+  const sentence = progress && !progress.hasEnded ? progressText(run, progress.index) : plan.verdict.sentence;
+  return {
+    ...plan,
+    verdict: { ...plan.verdict, sentence, detail: isStopping ? l10n.t('Stops after this step.') : '' },
+    sections,
+    actions: isStopping ? [] : [{ id: 'stop', label: l10n.t('Stop After This Step') }],
+  };
 }
 
 /** How far a run has come. */

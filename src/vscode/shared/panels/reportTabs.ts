@@ -52,7 +52,9 @@ export interface ReportKind<T, Own extends Button = never> {
   readonly run?: (
     target: unknown,
     selected?: unknown,
-  ) => Promise<{ readonly configuration: ConnectionConfiguration; readonly content: T } | undefined>;
+  ) => Promise<
+    { readonly configuration: Pick<ConnectionConfiguration, 'id' | 'name'>; readonly content: T } | undefined
+  >;
   /** For {@link exportAction}: the title of the dialog, the end of the file's name, and the formats besides HTML and Markdown. */
   readonly exported?: {
     readonly title: string;
@@ -70,6 +72,8 @@ export interface ReportKind<T, Own extends Button = never> {
   readonly keep?: (content: T) => object | undefined;
   /** Returns the content for a tab of an earlier window, or false to close it. Without this, the tab offers to run the command again. */
   readonly restore?: (connectionId: string, kept: unknown) => T | false;
+  /** Returns the view for a tab of an earlier window, if it must say more than that its result is gone. */
+  readonly lostView?: ((name: string) => ReportView) | undefined;
   /** Called whenever its page appears. */
   readonly shown?: (connectionId: string) => void;
   /** Called when a tab has closed. */
@@ -288,7 +292,7 @@ export class ReportTabs<T, Own extends Button = never> extends DisposableOwner {
 
   private viewOf({ tab, failure: reason, writtenAt = 0 }: OpenTab<T, Own>): ReportView<Own> {
     if (!hasContent(tab)) {
-      return lostView(this.kind.title ?? this.kind.tabTitle(tab.name), tab.name);
+      return this.kind.lostView?.(tab.name) ?? lostView(this.kind.title ?? this.kind.tabTitle(tab.name), tab.name);
     }
     const view = this.kind.view(tab);
     if (reason === undefined) {
