@@ -8,6 +8,7 @@ import type { ClusterChange } from '../../../src/capabilities/clusterChange';
 import { membersCapability } from '../../../src/capabilities/health/members/membersCapability';
 import { freeSpaceCapability } from '../../../src/capabilities/maintenance/operations/freeSpaceCapability';
 import {
+  addMemberCapability,
   promoteMemberCapability,
   removeMemberCapability,
 } from '../../../src/capabilities/maintenance/operations/memberCapabilities';
@@ -120,6 +121,19 @@ describe('operations as capabilities', function () {
       snapshot.close,
     );
     assert.match(restoreGuideCapability.report(plan).verdict.sentence, /^'lab' still works/);
+  });
+
+  it('plan a replacement, a member that votes at once, and the removal of a member that is gone', async () => {
+    const actions = ({ effects = [] }: ClusterChange) => effects.map(({ action }) => action).join(' ');
+    const added = { name: 'new', peerUrls: 'http://127.0.0.1:9' };
+    const { name } = await follower();
+    const replacement = await runToResult(addMemberCapability, source, { ...added, replaces: name });
+    assert.equal(replacement.question, `Replace ${name} in 'lab'?`);
+    assert.equal(actions(replacement), 'addMember awaitMember promoteMember removeMember');
+    const voter = await runToResult(addMemberCapability, source, { ...added, voting: true });
+    assert.equal(actions(voter), 'addMember awaitMember');
+    const gone = await runToResult(removeMemberCapability, source, { member: '0x1' });
+    assert.equal(gone.question, 'The member is no longer in the cluster');
   });
 
   it('report what prevents a change of the members as bad, and remove a member', async () => {

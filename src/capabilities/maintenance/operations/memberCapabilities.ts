@@ -1,7 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Shape } from '../../../core/base/shape';
 import type { EtcdReader } from '../../../core/etcd';
-import { type ClusterFacts, type HealthFacts, settleAsFact } from '../../../core/health/healthFacts';
+import { type ClusterFacts, type HealthFacts, type MemberFacts, settleAsFact } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import type { MemberChange } from '../../../core/operations/memberStart';
@@ -47,11 +47,20 @@ function memberCapability<Input>(
       const facts = await collectChangeFacts(source.store, signal);
       const plan = planMemberChange(
         facts,
-        changeOf(given, member => memberNamed(facts.members, member).id),
+        changeOf(given, member => resolveMemberId(facts.members, member)),
       );
       return changeOfPlan(source, { plan, takenAt: facts.takenAt }, memberChangeTexts);
     },
   });
+}
+
+/**
+ * Returns the ID of a member that the input names. With `0x`, the text is the ID even if the member list does not have it, so that
+ * the plan says why, or continues after the member was removed.
+ * @throws EtcdscopeError as `memberNamed` does.
+ */
+function resolveMemberId(members: readonly MemberFacts[], text: string): bigint {
+  return /^0x[\da-f]{1,16}$/.test(text) ? BigInt(text) : memberNamed(members, text).id;
 }
 
 const member = argument(required(field.text(l10n.t('The name, ID or endpoint of the member.'))));
@@ -66,8 +75,24 @@ const isName: Shape<string> = (value): value is string => typeof value === 'stri
 export const addMemberCapability = memberCapability(
   'add',
   l10n.t('Adds a member as a learner, waits until it is started and has the data, and promotes it.'),
-  inputOf({ name: argument(required(field.text(l10n.t('The name of the new member.'), isName))), peerUrls }),
-  given => ({ kind: 'add', name: given.name, peerUrls: given.peerUrls.split(','), isLearner: true }),
+  inputOf({
+    name: argument(required(field.text(l10n.t('The name of the new member.'), isName))),
+    peerUrls,
+    replaces: field.text(l10n.t('The member to remove: first if it is down, otherwise when the new one has the data.')),
+    voting: field.flag(
+      l10n.t('Gives it a vote at once, unless it replaces a member. It counts as failed until it has started.'),
+    ),
+    joined: field.text(l10n.t('The new member, if an earlier run has already added it.')),
+  }),
+  (given, idOf) => {
+    const { name, replaces, voting, joined } = given;
+    const added = { name, peerUrls: given.peerUrls.split(',') };
+    const change: MemberChange =
+      replaces === undefined
+        ? { ...added, kind: 'add', isLearner: !voting }
+        : { ...added, kind: 'replace', member: idOf(replaces) };
+    return joined === undefined ? change : { ...change, joined: idOf(joined) };
+  },
 );
 export const updateMemberCapability = memberCapability(
   'updatePeerUrls',
