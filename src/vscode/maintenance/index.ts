@@ -3,7 +3,7 @@
 export { etcdUpgradePage } from './etcdUpgradePage';
 export { kubernetesUpgradePage } from './kubernetesUpgradePage';
 export { leftoversPage } from './leftoversPage';
-export { FreeSpace } from './operations/freeSpace';
-export { MemberChanges } from './operations/memberChange';
+export { createFreeSpaceTabs, showFreeSpace } from './operations/freeSpace';
+export { changeMembers, createMemberTabs } from './operations/memberChange';
 export { singleSteps } from './operations/singleSteps';
 export { spacePage } from './spacePage';

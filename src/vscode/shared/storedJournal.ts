@@ -6,11 +6,10 @@ import {
   maxEntries,
   maxSentence,
 } from '../../capabilities/history/whatChanged/journal';
-import { conditionSentences, stepSentence } from '../../capabilities/history/whatChanged/journalSentences';
+import { conditionSentences } from '../../capabilities/history/whatChanged/journalSentences';
 import { DisposableOwner } from '../../core/base/disposable';
 import { Emitter } from '../../core/base/emitter';
 import type { ClusterCondition } from '../../core/health/members/quorum';
-import type { Plan, PlanEvent } from '../../core/operations';
 import { errorSummary } from '../../report/errors/errorSentences';
 import type { Connection, Connections } from './connections/connection';
 
@@ -48,12 +47,6 @@ export class Journal extends DisposableOwner {
   /** Records what etcdscope has done. The sentence must contain no value. */
   did(connectionId: string, sentence: string): void {
     this.add(connectionId, { time: Date.now(), origin: 'done', sentence });
-  }
-
-  ranStep(connectionId: string, plan: Plan, { state, report }: PlanEvent): void {
-    if (state === 'ended') {
-      this.did(connectionId, stepSentence(report, plan));
-    }
   }
 
   private observe({ configuration: { id, file }, state, generation = 0, condition: current }: Connection): void {

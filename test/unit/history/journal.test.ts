@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { stepSentence } from '../../../src/capabilities/maintenance/operations/stepTexts';
 import { Emitter } from '../../../src/core/base/emitter';
 import { EtcdscopeError } from '../../../src/core/base/errors';
 import type { ClusterCondition } from '../../../src/core/health/members/quorum';
@@ -50,8 +51,7 @@ describe('the journal of what etcdscope has seen and done', () => {
       sizeBefore: 96 << 20,
       sizeAfter: 22 << 20,
     } as const;
-    journal.ranStep('prod', plan, { index: 0, state: 'waiting', report });
-    journal.ranStep('prod', plan, { index: 0, state: 'ended', report });
+    journal.did('prod', stepSentence(report, plan));
     journal.did('other', 'Deleted 1 key.');
     const [last, ...seen] = sentences(open()).toSorted();
     assert.deepEqual(

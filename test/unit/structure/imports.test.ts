@@ -271,10 +271,6 @@ describe('the imports', () => {
       return [...names].map(name => `${file}: ${name}`);
     });
     assert.deepEqual(found.sort(), [
-      // It runs its plans itself, after `askToApply`.
-      'src/vscode/maintenance/operations/operationTabs.ts: ApplyContext',
-      'src/vscode/maintenance/operations/operationTabs.ts: EtcdStore',
-      'src/vscode/maintenance/operations/operationTabs.ts: runPlan',
       // It passes the function on, and gets a source back.
       'src/vscode/shared/connections/openClusterConnection.ts: openEtcd',
       'src/vscode/shared/writes/clusterChanges.ts: ApplyContext',

@@ -34,6 +34,7 @@ import {
   withMembers,
 } from '../../../core/repair/situation';
 import type { Machine } from '../../../core/repair/surveyMachine';
+import type { Button } from '../../../report/buttons';
 import type { PlanChange } from '../../maintenance/operations/changeOfPlan';
 import { freeSpaceChange } from '../../maintenance/operations/freeSpaceCapability';
 import { prepareBackup, prepareSurvivors, type RebuiltData } from './prepareData';
@@ -53,7 +54,7 @@ export interface ChosenRun {
   /** The run that has already restored the same backup. */
   readonly repeats?: string | undefined;
   /** Comes first, in a plan without other changes. */
-  readonly freeing?: PlanChange;
+  readonly freeing?: PlanChange<Button>;
 }
 
 export type Decision = ChosenRun | RepairRefusal | 'healthy';
@@ -258,11 +259,7 @@ async function decideFreeing({ access, signal }: Survey, situation: Situation): 
     return refuse('byHand');
   }
   const quotaBytes = Math.min(...serving.map(readQuota));
-  const freeing = await freeSpaceChange(
-    await access.openCluster(serving[0].node, signal),
-    { quota: quotaBytes || undefined },
-    signal,
-  );
+  const freeing = await freeSpaceChange(await access.openCluster(serving[0].node, signal), { quotaBytes }, signal);
   const changes = { guards: [], reversible: [], final: [], undo: [] };
   const plan: RepairPlan = {
     run: situation.run,

@@ -88,7 +88,7 @@ async function offer(survey: Survey, chosen: ChosenRun): Promise<RepairChange> {
     return withoutSteps(survey, refusalView(survey, refuse('readOnly', marks.protectedBy ?? '')));
   }
   if (freeing && !freeing.apply) {
-    const { verdict, sections } = freeing.view;
+    const { verdict, sections } = freeing.view();
     return withoutSteps(survey, { verdict: { ...verdict, level: 'bad' }, sections });
   }
   const question = repairQuestion(chosen);

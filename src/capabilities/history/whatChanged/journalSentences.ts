@@ -1,10 +1,8 @@
-/** The sentences of new entries of the journal. They are separate because they load the texts of all errors and operations. */
+/** The sentences of new entries of the journal. They are separate because they load the texts of all errors. */
 import * as l10n from '@vscode/l10n';
 import type { ClusterCondition } from '../../../core/health/members/quorum';
-import type { Plan, StepReport } from '../../../core/operations';
 import { errorSummary } from '../../../report/errors/errorSentences';
 import { firstNames, nameText } from '../../../report/messageText';
-import { doneText, stepView } from '../../maintenance/operations/stepTexts';
 
 /** Returns sentences about how the condition of a cluster has changed. Returns none for the first check of a healthy cluster. */
 export function conditionSentences(before: ClusterCondition | undefined, now: ClusterCondition): readonly string[] {
@@ -30,11 +28,4 @@ export function conditionSentences(before: ClusterCondition | undefined, now: Cl
     sentences.push(alarm ? l10n.t('The alarm {0} is active.', name) : l10n.t('No alarm is active.'));
   }
   return sentences.filter(sentence => sentence !== false);
-}
-
-/** Returns how a step of an operation has ended, with its member. */
-export function stepSentence(report: StepReport, plan: Plan): string {
-  const { title, detail } = stepView(report.step, report, plan);
-  const isPlain = report.outcome === 'done' && !report.unconfirmed?.length;
-  return isPlain ? doneText(report, plan) : `${title.join('')}: ${detail.join('')}`;
 }

@@ -1,16 +1,16 @@
 import * as l10n from '@vscode/l10n';
-import type { EtcdReader } from '../../../core/etcd';
+import type { ShapeType } from '../../../core/base/shape';
 import { collectFacts } from '../../../core/health/collectFacts';
-import { type FreeSpaceOptions, type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
+import { type FreeSpacePlan, planFreeSpace } from '../../../core/operations/planFreeSpace';
 import { field, inputOf } from '../../capability';
 import type { ClusterSource } from '../../source';
-import { changeOfPlan, type MadePlan, type OperationTexts, planCapability } from './changeOfPlan';
-import { freeSpaceView, isAlarmOnly } from './freeSpaceView';
-import { historyFields, type Retention, resolveRetention } from './retention';
+import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';
+import { type FreeSpaceButton, freeSpaceView, isAlarmOnly } from './freeSpaceView';
+import { historyFields, resolveRetention } from './retention';
 import { stepsQuestion } from './stepCapabilities';
 import { planWarnings } from './stepTexts';
 
-export const freeSpaceTexts: OperationTexts<FreeSpacePlan> = {
+const freeSpaceTexts: OperationTexts<FreeSpacePlan, FreeSpaceButton> = {
   view: freeSpaceView,
   question: (plan, name) =>
     isAlarmOnly(plan)
@@ -34,41 +34,31 @@ export const freeSpaceTexts: OperationTexts<FreeSpacePlan> = {
         },
 };
 
-/** The choices of the user for Free Space. */
-export interface FreeSpaceChoices extends Pick<FreeSpaceOptions, 'quota'> {
-  readonly kept?: Retention | undefined;
-}
+const freeSpaceInput = inputOf({
+  ...historyFields,
+  quotaBytes: field.count(l10n.t('The smallest --quota-backend-bytes of the members, if they do not report it.')),
+});
 
-export async function makeFreeSpacePlan(
-  store: EtcdReader,
-  { kept, quota }: FreeSpaceChoices,
-  signal: AbortSignal | undefined,
-): Promise<MadePlan<FreeSpacePlan>> {
-  const facts = await collectFacts(store, { signal });
-  const plan = planFreeSpace(facts, { quota, compactRevision: kept?.revision, keptHistory: kept?.age });
-  return { plan, takenAt: facts.takenAt };
-}
+export type FreeSpaceInput = ShapeType<typeof freeSpaceInput>;
 
 export const freeSpaceCapability = planCapability({
   title: l10n.t('Free Space'),
   description: l10n.t(
     'Compacts, defragments one member at a time, disarms the NOSPACE alarm, and checks that writes work.',
   ),
-  input: inputOf({
-    ...historyFields,
-    quotaBytes: field.count(l10n.t('The smallest --quota-backend-bytes of the members, if they do not report it.')),
-  }),
-  run: async (source, input, { signal }) => {
-    const kept = await resolveRetention(source.store, input, signal);
-    return freeSpaceChange(source, { kept, quota: input.quotaBytes || undefined }, signal);
-  },
+  input: freeSpaceInput,
+  run: (source, input, { signal }) => freeSpaceChange(source, input, signal),
 });
 
-/** Returns the change that frees the space of a cluster. */
+/** Returns the change that frees the space of a cluster. @throws EtcdscopeError as `resolveRetention` does. */
 export async function freeSpaceChange(
   source: ClusterSource,
-  choices: FreeSpaceChoices,
+  input: FreeSpaceInput,
   signal: AbortSignal | undefined,
-) {
-  return changeOfPlan(source, await makeFreeSpacePlan(source.store, choices, signal), freeSpaceTexts);
+): Promise<PlanChange<FreeSpaceButton>> {
+  const kept = await resolveRetention(source.store, input, signal);
+  const facts = await collectFacts(source.store, { signal });
+  const quota = input.quotaBytes || undefined;
+  const plan = planFreeSpace(facts, { quota, compactRevision: kept?.revision, keptHistory: kept?.age });
+  return changeOfPlan(source, { plan, takenAt: facts.takenAt }, freeSpaceTexts);
 }

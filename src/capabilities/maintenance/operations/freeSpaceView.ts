@@ -2,7 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { smallestQuota } from '../../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
-import type { Button } from '../../../report/buttons';
+import type { PlainButton } from '../../../report/buttons';
 import { sharedEndpointText } from '../../../report/intermediaryText';
 import { bytesText, millisecondsText, textLanguage } from '../../../report/messageText';
 import { nameCommand } from '../../../report/nameCommand';
@@ -16,28 +16,29 @@ import {
 } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
 import { concernVerdict } from '../../health/checks/concernVerdict';
+import type { ChangeButton, ChangeView } from '../../longChange';
 import { startAbsentText } from './memberTexts';
-import { forgottenView, type OperationState, operationActions, operationView } from './operationView';
+import { forgottenView, type OperationState, operationView } from './operationView';
 import { differentDataWarnings, memberName } from './stepTexts';
 
 export type FreeSpaceState = OperationState<FreeSpacePlan>;
 
-/** In addition to those of all guided operations. */
-export const freeSpaceActions = { keepHistory: 'keepHistory', enterQuota: 'enterQuota' } as const;
+export type FreeSpaceButton = PlainButton<'keepHistory' | 'enterQuota'>;
 
-/** Returns the plan, its progress, and its result as a report. Undefined for a tab of an earlier window. */
-export function freeSpaceView(state: FreeSpaceState | undefined, name: string): ReportView<Button> {
-  const title = l10n.t('Free Space');
-  if (!state) {
-    const detail = l10n.t(
-      'If it was being carried out, it has stopped, and an alarm can still be active. Check the cluster again.',
-    );
-    return forgottenView(title, detail, name);
-  }
+/** Returns the view for a tab of an earlier window. */
+export function forgottenFreeSpaceView(name: string): ReportView {
+  const detail = l10n.t(
+    'If it was being carried out, it has stopped, and an alarm can still be active. Check the cluster again.',
+  );
+  return forgottenView(l10n.t('Free Space'), detail, name);
+}
+
+/** Returns the plan, its progress, and its result as a report. */
+export function freeSpaceView(state: FreeSpaceState, name: string): ChangeView<FreeSpaceButton> {
   const { phase, report, plan, steps } = state;
   const verdict = phase === 'ended' && report ? resultVerdict(plan, report) : planVerdict(plan);
   return operationView(state, name, {
-    title,
+    title: l10n.t('Free Space'),
     verdict: plan.hasDifferentData ? differentDataVerdict(verdict, state) : verdict,
     leftOver: isStillFull(plan, steps) ? l10n.t('etcd still refuses to create or update keys.') : undefined,
     before: [membersSection(state)],
@@ -344,7 +345,7 @@ function isStillFull(plan: FreeSpacePlan, steps: readonly StepReport[]): boolean
   return plan.steps.some((step, index) => step.kind === 'disarmAlarm' && steps[index]?.outcome !== 'done');
 }
 
-function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection<Button> {
+function membersSection({ plan, steps, phase }: FreeSpaceState): ReportSection {
   const isFreeing = plan.steps.length > 0 && !isAlarmOnly(plan);
   const bar = (forecast: SpaceForecast): ReportBar => {
     const ended = steps.find(({ step, sizeAfter }) => 'member' in step && step.member === forecast.member && sizeAfter);
@@ -389,14 +390,14 @@ function appendForecast(detail: string, forecast: SpaceForecast, plan: FreeSpace
     : l10n.t('{detail}, at most {after} afterwards', { detail, after: bytesText(forecast.sizeAfter) });
 }
 
-function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection<Button>[] {
+function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly ReportSection[] {
   const text = l10n.t(
     'This cluster had never been compacted when the plan was made. Automatic compaction is off, or keeps more than fits, so it will fill up again. Set `--auto-compaction-mode=periodic` and `--auto-compaction-retention=1h` on every member.',
   );
   return lacksCompaction && steps.length > 0 ? [{ title: l10n.t('Automatic Compaction'), text: prose(text) }] : [];
 }
 
-function largestSection({ plan }: FreeSpaceState): readonly ReportSection<Button>[] {
+function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
   const rows = plan.largest.map(({ resource, count, estimatedBytes, isAtLeast }) => {
     const size = bytesText(estimatedBytes);
     return [
@@ -424,19 +425,15 @@ function largestSection({ plan }: FreeSpaceState): readonly ReportSection<Button
       ];
 }
 
-function actionsOf(plan: FreeSpacePlan): readonly ReportAction<Button>[] {
+function actionsOf(plan: FreeSpacePlan): readonly ReportAction<ChangeButton | FreeSpaceButton>[] {
   const { obstacles, steps, hasHistory } = plan;
   if (obstacles.some(({ reason }) => reason === 'quotaUnknown')) {
-    return [{ id: freeSpaceActions.enterQuota, label: l10n.t('Enter Quota…'), isPrimary: true }];
+    return [{ id: 'enterQuota', label: l10n.t('Enter Quota…'), isPrimary: true }];
   }
-  return steps.length === 0
-    ? []
-    : [
-        ...(hasHistory ? [{ id: freeSpaceActions.keepHistory, label: l10n.t('Keep History…') }] : []),
-        {
-          id: operationActions.run,
-          label: isAlarmOnly(plan) ? l10n.t('Disarm Alarm…') : l10n.t('Free Space…'),
-          isPrimary: isNeeded(plan),
-        },
-      ];
+  if (steps.length === 0) {
+    return [];
+  }
+  const label = isAlarmOnly(plan) ? l10n.t('Disarm Alarm…') : l10n.t('Free Space…');
+  const run = { id: 'run', label, isPrimary: isNeeded(plan) } as const;
+  return hasHistory ? [{ id: 'keepHistory', label: l10n.t('Keep History…') }, run] : [run];
 }

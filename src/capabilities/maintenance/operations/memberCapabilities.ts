@@ -4,16 +4,17 @@ import type { EtcdReader } from '../../../core/etcd';
 import { type ClusterFacts, type HealthFacts, type MemberFacts, settleAsFact } from '../../../core/health/healthFacts';
 import { membersWithoutNode } from '../../../core/health/kubernetes/memberNodes';
 import { collectMembers } from '../../../core/health/members/collectMembers';
+import type { StepReport } from '../../../core/operations';
 import type { MemberChange } from '../../../core/operations/memberStart';
 import { type MemberPlan, planMemberChange } from '../../../core/operations/planMembers';
 import { textOfSection } from '../../../report/writers/reportText';
 import { argument, field, type InputShape, inputOf, required } from '../../capability';
-import { memberNamed } from '../../health/members/memberFacts';
-import { changeOfPlan, type OperationTexts, planCapability } from './changeOfPlan';
+import { memberIdText, memberNamed } from '../../health/members/memberFacts';
+import { changeOfPlan, type OperationTexts, type PlanCapability, planCapability } from './changeOfPlan';
 import { memberChangeView, startSection } from './memberChangeView';
 import { changeLabel, changeQuestion } from './memberTexts';
 
-export const memberChangeTexts: OperationTexts<MemberPlan> = {
+const memberChangeTexts: OperationTexts<MemberPlan> = {
   view: memberChangeView,
   startCommands: ({ start, runsOnNodes }) => (start ? textOfSection(startSection(start, runsOnNodes)) : []),
   question: (plan, name) => ({
@@ -112,3 +113,44 @@ export const promoteMemberCapability = memberCapability(
   inputOf({ member }),
   (given, idOf) => ({ kind: 'promote', member: idOf(given.member) }),
 );
+
+/** A capability with an input that fits it. */
+interface MemberCommand {
+  readonly capability: PlanCapability<unknown>;
+  readonly input: unknown;
+}
+
+/** Returns the capability and the input that plan a change. */
+export function memberCommand(change: MemberChange): MemberCommand {
+  const command = <Input>(capability: PlanCapability<Input>, input: NoInfer<Input>) => ({ capability, input });
+  const idText = (id: bigint) => `0x${memberIdText(id)}`;
+  switch (change.kind) {
+    case 'add':
+    case 'replace':
+      return command(addMemberCapability, {
+        name: change.name,
+        peerUrls: change.peerUrls.join(),
+        replaces: change.kind === 'replace' ? idText(change.member) : undefined,
+        voting: change.kind === 'add' && !change.isLearner,
+        joined: change.joined === undefined ? undefined : idText(change.joined),
+      });
+    case 'updatePeerUrls':
+      return command(updateMemberCapability, { member: idText(change.member), peerUrls: change.peerUrls.join() });
+    case 'remove':
+      return command(removeMemberCapability, { member: idText(change.member) });
+    case 'promote':
+      return command(promoteMemberCapability, { member: idText(change.member) });
+  }
+}
+
+/** Returns what remains of a change after these steps: its new member may have been added, and the old one removed. */
+export function findRemainingChange(change: MemberChange, steps: readonly StepReport[]): MemberChange {
+  if (change.kind !== 'add' && change.kind !== 'replace') {
+    return change;
+  }
+  const joined = steps.find(({ added }) => added !== undefined)?.added;
+  const isRemoved = steps.some(({ step, outcome }) => step.kind === 'removeMember' && outcome === 'done');
+  const { name, peerUrls } = change;
+  const remaining: MemberChange = isRemoved ? { kind: 'add', name, peerUrls, isLearner: true } : change;
+  return joined === undefined ? remaining : { ...remaining, joined };
+}

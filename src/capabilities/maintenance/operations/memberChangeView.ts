@@ -10,26 +10,25 @@ import type {
   StepReport,
 } from '../../../core/operations';
 import { votesOf } from '../../../core/operations/plan';
-import type { Button } from '../../../report/buttons';
 import { millisecondsText, nameText } from '../../../report/messageText';
 import { quorumText } from '../../../report/quorumText';
 import type { ReportSeats, ReportSection, ReportView } from '../../../report/reportView';
 import { goodIfSeen } from '../../../report/verdict';
+import type { ChangeView } from '../../longChange';
 import { changeLabel, obstacleText } from './memberTexts';
-import { forgottenView, type OperationState, operationActions, operationView } from './operationView';
+import { forgottenView, type OperationState, operationView } from './operationView';
 import { memberName, stepView } from './stepTexts';
 
-/** In addition to those of all guided operations. */
-export const memberActions = { showMembers: 'showMembers', editConnection: 'editConnection' } as const;
+/** Returns the view for a tab of an earlier window. */
+export function forgottenMemberChangeView(name: string): ReportView {
+  const detail = l10n.t(
+    'If it was being carried out, it has stopped, and a new member can still be a learner. Show the member dashboard to check.',
+  );
+  return forgottenView(l10n.t('Change Members'), detail, name);
+}
 
 /** Returns the plan of a change of the members, its progress, and its result as a report. */
-export function memberChangeView(state: OperationState<MemberPlan> | undefined, name: string): ReportView<Button> {
-  if (!state) {
-    const detail = l10n.t(
-      'If it was being carried out, it has stopped, and a new member can still be a learner. Show the member dashboard to check.',
-    );
-    return forgottenView(l10n.t('Change Members'), detail, name);
-  }
+export function memberChangeView(state: OperationState<MemberPlan>, name: string): ChangeView {
   const { plan, phase, report, steps } = state;
   const isAdded = isDone(steps, 'addMember') || plan.steps.every(({ kind }) => kind !== 'addMember');
   // A member that has a vote must not start with an empty data directory: not the old one before, nor the new one after that.
@@ -43,13 +42,10 @@ export function memberChangeView(state: OperationState<MemberPlan> | undefined, 
     before: [...(isAwaited ? start : []), ...quorumSection(state)],
     after: isAwaited ? [] : start,
     next: [
-      { id: memberActions.editConnection, label: l10n.t('Edit Connection…') },
-      { id: memberActions.showMembers, label: l10n.t('Show Members') },
+      { id: 'editConnection', label: l10n.t('Edit Connection…') },
+      { id: 'showDashboard', label: l10n.t('Show Members') },
     ],
-    actions:
-      plan.steps.length === 0
-        ? []
-        : [{ id: operationActions.run, label: `${changeLabel(plan.change)}…`, isPrimary: true }],
+    actions: plan.steps.length === 0 ? [] : [{ id: 'run', label: `${changeLabel(plan.change)}…`, isPrimary: true }],
   });
 }
 
@@ -156,7 +152,7 @@ const unknownVotes: readonly (MemberObstacle['reason'] | undefined)[] = [
   'memberNotAsked',
 ];
 
-function quorumSection({ plan, phase }: OperationState<MemberPlan>): readonly ReportSection<Button>[] {
+function quorumSection({ plan, phase }: OperationState<MemberPlan>): readonly ReportSection[] {
   if (unknownVotes.includes(plan.obstacles[0]?.reason)) {
     return [];
   }
@@ -195,7 +191,7 @@ function lookOf({ id, isAbsent, isLearner }: PlanMember): ReportSeats['seats'][n
   return isLearner ? 'learner' : 'voter';
 }
 
-export function startSection(start: NodeStep<'launch'>, runsOnNodes: boolean): ReportSection<Button> {
+export function startSection(start: NodeStep<'launch'>, runsOnNodes: boolean): ReportSection {
   return {
     title: l10n.t('Start the New Member'),
     text: [

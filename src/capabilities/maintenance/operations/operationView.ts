@@ -4,6 +4,7 @@ import type { Button } from '../../../report/buttons';
 import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
 import { dateTimeText } from '../../../report/timeText';
+import type { ChangeButton, ChangeView } from '../../longChange';
 import { stepView } from './stepTexts';
 
 /** A plan, from its first display to its result. */
@@ -11,46 +12,39 @@ export interface OperationState<P extends Plan = Plan> {
   readonly plan: P;
   /** Milliseconds since 1970, when the facts behind the plan were collected. */
   readonly takenAt: number;
-  /** See `Connection.generation`: after a restore, the plan is outdated. */
-  readonly generation?: number | undefined;
   readonly phase: 'planned' | 'running' | 'ended';
   /** Of the steps that have begun. */
   readonly steps: readonly StepReport[];
   readonly isReadOnly?: boolean | undefined;
-  readonly isCancelling?: boolean;
+  readonly isCancelling?: boolean | undefined;
   readonly report?: PlanReport;
   /** The sentence about {@link PlanReport.reason}. */
-  readonly reason?: string;
+  readonly reason?: string | undefined;
   /** A run of an earlier window that ended in the middle. */
-  readonly interrupted?: JournalEntry;
+  readonly interrupted?: JournalEntry | undefined;
 }
 
-/** The actions that all guided operations have. */
-export const operationActions = {
-  run: 'run',
-  cancel: 'cancel',
-  again: 'again',
-  export: 'export',
-  saveSnapshot: 'saveSnapshot',
-} as const;
-
-export interface OperationParts {
+export interface OperationParts<Own extends Button> {
   readonly title: string;
   /** The verdict on the plan, and on its result if all steps were carried out. */
   readonly verdict: ReportView['verdict'];
   /** What remains to be done after a run that did not finish, in a full sentence. */
   readonly leftOver?: string | undefined;
   /** The sections before and after the steps. */
-  readonly before: readonly ReportSection<Button>[];
-  readonly after: readonly ReportSection<Button>[];
+  readonly before: readonly ReportSection[];
+  readonly after: readonly ReportSection[];
   /** The actions for a plan that has not been carried out yet, without the one that checks again. */
-  readonly actions: readonly ReportAction<Button>[];
+  readonly actions: readonly ReportAction<ChangeButton | Own>[];
   /** What to do after all steps were carried out, if not to check again. */
-  readonly next?: readonly ReportAction<Button>[];
+  readonly next?: readonly ReportAction[];
 }
 
 /** Returns a plan, its progress, or its result as a report. */
-export function operationView(state: OperationState, name: string, parts: OperationParts): ReportView<Button> {
+export function operationView<Own extends Button = never>(
+  state: OperationState,
+  name: string,
+  parts: OperationParts<NoInfer<Own>>,
+): ChangeView<Own> {
   const { phase, report, takenAt, plan, steps } = state;
   const stepsSection = {
     title: l10n.t('Steps'),
@@ -67,7 +61,7 @@ export function operationView(state: OperationState, name: string, parts: Operat
   };
 }
 
-function chooseVerdict(state: OperationState, parts: OperationParts): ReportView['verdict'] {
+function chooseVerdict(state: OperationState, parts: OperationParts<Button>): ReportView['verdict'] {
   const { phase, report } = state;
   const isUnfinished = phase === 'ended' && report?.outcome !== 'done';
   if (phase === 'running') {
@@ -77,7 +71,7 @@ function chooseVerdict(state: OperationState, parts: OperationParts): ReportView
 }
 
 /** Returns the view for a tab of an earlier window. */
-export function forgottenView(title: string, detail: string, name: string): ReportView<Button> {
+export function forgottenView(title: string, detail: string, name: string): ReportView {
   return {
     title,
     facts: [name],
@@ -87,7 +81,7 @@ export function forgottenView(title: string, detail: string, name: string): Repo
   };
 }
 
-function noticeOf({ interrupted, isReadOnly }: OperationState): Pick<ReportView<Button>, 'notice'> {
+function noticeOf({ interrupted, isReadOnly }: OperationState): Pick<ReportView, 'notice'> {
   if (isReadOnly) {
     return { notice: [l10n.t('The connection is read-only, so the plan cannot be carried out.')] };
   }
@@ -149,25 +143,25 @@ function unfinishedVerdict(
 }
 
 /** @param isPrimary True if a new plan is the next useful step. */
-function againAction(isPrimary = false): ReportAction<Button> {
-  return { id: operationActions.again, label: l10n.t('Check Again'), isPrimary, isRefresh: !isPrimary };
+function againAction(isPrimary = false): ReportAction {
+  return { id: 'again', label: l10n.t('Check Again'), isPrimary, isRefresh: !isPrimary };
 }
 
-function actionsOf(
+function actionsOf<Own extends Button>(
   { phase, plan, steps, isCancelling, isReadOnly, report }: OperationState,
-  { actions, next }: OperationParts,
-): readonly ReportAction<Button>[] {
+  { actions, next }: OperationParts<Own>,
+): readonly ReportAction<ChangeButton | Own>[] {
   if (phase === 'running') {
     const label = steps.at(-1)?.step.kind === 'awaitMember' ? l10n.t('Stop Waiting') : l10n.t('Stop After This Step');
-    return isCancelling ? [] : [{ id: operationActions.cancel, label }];
+    return isCancelling ? [] : [{ id: 'stop', label }];
   }
   if (phase === 'ended') {
     const following = report?.outcome === 'done' && next ? next : [againAction(report?.outcome !== 'done')];
-    return [{ id: operationActions.export, label: l10n.t('Export…') }, ...following];
+    return [{ id: 'export', label: l10n.t('Export…') }, ...following];
   }
   if (actions.length === 0 || isReadOnly) {
     return [againAction()];
   }
-  const save = { id: operationActions.saveSnapshot, label: l10n.t('Save Snapshot…') };
+  const save: ReportAction = { id: 'saveSnapshot', label: l10n.t('Save Snapshot…') };
   return [againAction(), ...(plan.steps.length > 0 ? [save] : []), ...actions];
 }

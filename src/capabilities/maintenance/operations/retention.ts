@@ -6,7 +6,7 @@ import { oldestRevision } from '../../../core/keyspace/history/oldestRevision';
 import { field } from '../../capability';
 import { revisionAtTime } from '../../history/revisionTimes';
 
-export interface Retention {
+interface Retention {
   /** The first revision to keep. */
   readonly revision: bigint;
   /** The age of that revision, in milliseconds; absent if unknown. */
@@ -27,13 +27,19 @@ export const historyFields = {
   keepMinutes: field.count(l10n.t('The minutes of history to keep, instead of a revision. 0 keeps none.')),
 };
 
+/** The values of {@link historyFields}. */
+export interface HistoryInput {
+  readonly revision?: number | undefined;
+  readonly keepMinutes?: number | undefined;
+}
+
 /**
  * Returns the history that the input wants to keep: undefined if it does not say, and the revision 0n if there is nothing older to remove.
  * @throws {EtcdscopeError} `operation.badInput`.
  */
 export async function resolveRetention(
   store: EtcdReader,
-  { revision, keepMinutes }: { readonly revision?: number | undefined; readonly keepMinutes?: number | undefined },
+  { revision, keepMinutes }: HistoryInput,
   signal: AbortSignal | undefined,
 ): Promise<Retention | undefined> {
   if (revision === undefined && keepMinutes === undefined) {

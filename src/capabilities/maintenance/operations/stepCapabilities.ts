@@ -16,12 +16,12 @@ import { argument, field, inputOf } from '../../capability';
 import { memberNamed } from '../../health/members/memberFacts';
 import type { ClusterSource } from '../../source';
 import { changeOfPlan, type OperationTexts, type PlanChange, planCapability } from './changeOfPlan';
-import { forgottenView, operationView } from './operationView';
+import { operationView } from './operationView';
 import { historyFields, resolveRetention } from './retention';
-import { type DescribedPlan, doneText, memberName, planWarnings } from './stepTexts';
+import { type DescribedPlan, doneText, memberName, planWarnings, stepView } from './stepTexts';
 
 /** The steps to carry out, or the reason why there are none. */
-export type ChosenSteps = readonly PlanStep[] | string;
+type ChosenSteps = readonly PlanStep[] | string;
 
 /**
  * Returns the facts that single steps are planned from.
@@ -88,7 +88,7 @@ export function possibleLeaders({ leader, members }: ClusterFacts): readonly Mem
   return members.filter(({ id, isLearner, status }) => id !== leader && !isLearner && status.value);
 }
 
-export function leaderSteps(facts: ClusterFacts, to: MemberFacts | undefined): ChosenSteps {
+function leaderSteps(facts: ClusterFacts, to: MemberFacts | undefined): ChosenSteps {
   requireOwnEndpoints(facts);
   const { leader } = facts;
   if (leader === undefined || !to) {
@@ -102,7 +102,7 @@ export function leaderSteps(facts: ClusterFacts, to: MemberFacts | undefined): C
     : [{ kind: 'moveLeader', member: leader, to: to.id }];
 }
 
-export function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): ChosenSteps {
+function defragmentSteps(facts: ClusterFacts, members: readonly MemberFacts[]): ChosenSteps {
   requireOwnEndpoints(facts);
   // Members that are down are skipped only if several were chosen. For a single member, the check of the plan reports that it is down.
   const skipped = members.length > 1 ? dispensableMembers(facts) : [];
@@ -111,7 +111,7 @@ export function defragmentSteps(facts: ClusterFacts, members: readonly MemberFac
   return steps.length === 0 ? l10n.t('Only voting members can be defragmented.') : steps;
 }
 
-export function disarmSteps({ members }: ClusterFacts): ChosenSteps {
+function disarmSteps({ members }: ClusterFacts): ChosenSteps {
   const full = members.flatMap(({ alarms }) => alarms).filter(({ type }) => type === 'NOSPACE');
   const steps = [...new Set(full.map(({ memberId }) => memberId))].map(
     (member): PlanStep => ({ kind: 'disarmAlarm', member, alarm: 'NOSPACE' }),
@@ -119,38 +119,28 @@ export function disarmSteps({ members }: ClusterFacts): ChosenSteps {
   return steps.length === 0 ? l10n.t('No NOSPACE alarm is active.') : [...steps, { kind: 'proveWrites' }];
 }
 
+/**
+ * Returns the change that carries out the steps that `choose` returns.
+ * @throws EtcdscopeError `operation.stopped` if the first step is not possible now.
+ */
 async function chooseSteps(
   source: ClusterSource,
   title: string,
   signal: AbortSignal | undefined,
-  choose: (facts: ClusterFacts) => ChosenSteps | Promise<ChosenSteps>,
+  choose: (facts: ClusterFacts) => ChosenSteps,
 ): Promise<PlanChange> {
   const facts = await factsForSteps(source.store, signal);
-  return changeOfSteps(source, { title, facts, chosen: await choose(facts) }, signal);
-}
-
-export interface StepsChange extends PlanChange {
-  readonly plan: DescribedPlan;
-}
-
-/**
- * Returns the change that carries out the chosen steps.
- * @throws EtcdscopeError `operation.stopped` if the first step is not possible now.
- */
-export async function changeOfSteps(
-  source: ClusterSource,
-  { title, facts, chosen }: { readonly title: string; readonly facts: ClusterFacts; readonly chosen: ChosenSteps },
-  signal: AbortSignal | undefined,
-): Promise<StepsChange> {
+  const chosen = choose(facts);
   const plan = await planOfSteps(source.store, facts, typeof chosen === 'string' ? [] : chosen, signal);
   const texts: OperationTexts<Plan> = {
     question: (_plan, name) => ({
       message: stepsQuestion(plan, name),
       warning: planWarnings(plan).join(' '),
       confirmLabel: title,
+      summary: summarizeSteps(plan),
     }),
     view: (state, name) => {
-      const { report } = state ?? {};
+      const { report } = state;
       const planned =
         typeof chosen === 'string' ? chosen : l10n.t('The members are checked before and after each step.');
       const wording = {
@@ -158,12 +148,21 @@ export async function changeOfSteps(
         detail: '',
       };
       const verdict = goodIfSeen(report?.outcome === 'done', wording, { ...wording, level: 'information' });
-      return state
-        ? operationView(state, name, { title, verdict, before: [], after: [], actions: [] })
-        : forgottenView(title, '', name);
+      return operationView(state, name, { title, verdict, before: [], after: [], actions: [] });
     },
   };
-  return { ...(await changeOfPlan(source, { plan, takenAt: facts.takenAt }, texts)), plan };
+  return changeOfPlan(source, { plan, takenAt: facts.takenAt }, texts);
+}
+
+/** No tab shows these steps, so their dialog also says what each of them means. */
+function summarizeSteps(plan: DescribedPlan): readonly string[] {
+  const lines = plan.steps.map(step => {
+    const { title, detail } = stepView(step, undefined, plan);
+    // The question already names the member.
+    const isAsked = plan.steps.length === 1 && step.kind === 'defragment';
+    return isAsked ? detail.join('') : `${title.join('')}. ${detail.join('')}`;
+  });
+  return [...planWarnings(plan), ...lines];
 }
 
 export const compactCapability = planCapability({

@@ -154,6 +154,13 @@ export function doneText(report: StepReport, plan: DescribedPlan): string {
   }
 }
 
+/** Returns how a step of an operation has ended, with its member. */
+export function stepSentence(report: StepReport, plan: Plan): string {
+  const { title, detail } = stepView(report.step, report, plan);
+  const isPlain = report.outcome === 'done' && !report.unconfirmed?.length;
+  return isPlain ? doneText(report, plan) : `${title.join('')}: ${detail.join('')}`;
+}
+
 /** Says what the step will mean for the users of the cluster. */
 function expectation(step: PlanStep, plan: DescribedPlan): string {
   switch (step.kind) {
