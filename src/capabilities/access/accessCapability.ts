@@ -3,6 +3,7 @@ import { throwIfAborted } from '../../core/base/errors';
 import type { Access, KeyPermission } from '../../core/etcd';
 import { keyText } from '../../core/keyspace/keyText';
 import { isInRange } from '../../core/keyspace/partition';
+import { buildTable, type TableColumn } from '../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
 import { keyFromInput, quoted } from '../../report/keyInput';
 import { andMore, numberText, shortened } from '../../report/messageText';
@@ -100,14 +101,12 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
   const surprising = grants.filter(isSurprising).length;
   const table = <T>(
     title: string,
-    head: readonly string[],
     rows: readonly T[],
-    cellsOf: (row: T) => readonly string[],
+    columns: readonly TableColumn<T>[],
     action?: (row: T) => ReportAction<AccessButton>,
   ): ReportSection<AccessButton> => {
     const shown = rows.slice(0, maxRows);
     const rowActions = canChange && action && shown.map(action);
-    const cells = shown.map(row => cellsOf(row).map(cell => [cell]));
     return rows.length === 0
       ? { title, text: [l10n.t('None.')] }
       : {
@@ -115,15 +114,14 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
           ...(rows.length > maxRows && {
             text: [l10n.t('The first {0} are listed. The JSON format has all.', numberText(maxRows))],
           }),
-          table: { head: head.map(cell => [cell]), rows: cells, ...(rowActions && { rowActions }) },
+          table: { ...buildTable(shown, columns), ...(rowActions && { rowActions }) },
         };
   };
-  const grantHead = [l10n.t('Role'), l10n.t('Can'), l10n.t('Keys'), l10n.t('Users')];
-  const grantCells = (grant: Grant) => [
-    shortened(grant.role),
-    rightsText(grant),
-    rangeText(grant),
-    namesText(usersOf(access, grant.role)),
+  const grantColumns: readonly TableColumn<Grant>[] = [
+    { title: l10n.t('Role'), cell: ({ role }) => shortened(role) },
+    { title: l10n.t('Can'), cell: rightsText },
+    { title: l10n.t('Keys'), cell: rangeText },
+    { title: l10n.t('Users'), cell: ({ role }) => namesText(usersOf(access, role)) },
   ];
   const ofRoot = { role: root, key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0), canRead: true, canWrite: true };
   const covering = [...(isComplete ? [ofRoot] : []), ...grants].filter(grant => key && isInRange(key, grant));
@@ -149,16 +147,18 @@ function accessView({ name, access, canChange, isOutdated, key, surprises }: Acc
     verdict: decideVerdict(access, surprising),
     verdictActions: offeredActions([canChange && !isEnabled, 'enable', l10n.t('Enable Authentication…')]),
     sections: [
-      ...(key ? [table(l10n.t('Permissions that cover {0}', quoted(key)), grantHead, covering, grantCells)] : []),
+      ...(key ? [table(l10n.t('Permissions that cover {0}', quoted(key)), covering, grantColumns)] : []),
       ...(surprising > 0 ? [{ title: l10n.t('Findings'), findings: [finding] }] : []),
       table(
         l10n.t('Users'),
-        [l10n.t('User'), l10n.t('Roles')],
         [...users],
-        ([user, own]) => [shortened(user), namesText(own)],
+        [
+          { title: l10n.t('User'), cell: ([user]) => shortened(user) },
+          { title: l10n.t('Roles'), cell: ([, own]) => namesText(own) },
+        ],
         ([name, roles]) => ({ id: 'user', label: l10n.t('Change…'), [about]: { name, roles } }),
       ),
-      table(l10n.t('Permissions'), grantHead, grants, grantCells, grant => ({
+      table(l10n.t('Permissions'), grants, grantColumns, grant => ({
         id: 'revoke',
         label: l10n.t('Revoke…'),
         [about]: grant,

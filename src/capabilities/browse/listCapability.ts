@@ -7,6 +7,7 @@ import type { LevelChild, LevelCursor } from '../../core/keyspace/level';
 import { listLevel } from '../../core/keyspace/listLevel';
 import { walkKeys } from '../../core/keyspace/walkKeys';
 import { usualDirectories } from '../../core/kubernetes/usualDirectories';
+import { buildTable } from '../../report/buildTable';
 import { keyFromInput, noKeysText, prefixFromInput } from '../../report/keyInput';
 import { keysText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -143,11 +144,14 @@ function listingView({ source, prefix, count, entries, next, note }: Listing): R
     sections: [
       {
         title: l10n.t('Entries'),
-        table: {
-          head: [[l10n.t('Key or directory')], entries.every(({ isLeaf }) => isLeaf) ? [] : [l10n.t('Keys')]],
-          rows: entries.map(({ key, isLeaf, count }) => [[{ code: keyText(key) }], isLeaf ? [] : [numberText(count)]]),
-          numbers: [1],
-        },
+        table: buildTable(entries, [
+          { title: l10n.t('Key or directory'), cell: ({ key }) => [{ code: keyText(key) }] },
+          {
+            title: entries.every(({ isLeaf }) => isLeaf) ? '' : l10n.t('Keys'),
+            cell: ({ isLeaf, count }) => (isLeaf ? [] : numberText(count)),
+            isNumber: true,
+          },
+        ]),
       },
     ].filter(() => entries.length > 0),
   };

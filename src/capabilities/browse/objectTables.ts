@@ -21,6 +21,7 @@ import { describeRegistryKey, type RegistryKey, registryOfKey } from '../../core
 import { ageTable, decodeForTable, findBuiltInTable, summarizeRow } from '../../core/kubernetes/tables/builtInTables';
 import { readCustomTable } from '../../core/kubernetes/tables/customTable';
 import type { ObjectHealth, TableLayout } from '../../core/kubernetes/tables/tableLayout';
+import type { TableColumn } from '../../report/buildTable';
 import { keysText } from '../../report/messageText';
 import type { RunContext } from '../capability';
 import { timeOfRevision } from '../history/revisionTimes';
@@ -52,6 +53,14 @@ export interface ObjectTables {
   readonly time: number | undefined;
   /** True if there are more objects than rows. */
   readonly isPartial: boolean;
+}
+
+/** A row before it is known which columns the table has. Its texts have no control characters. */
+interface SummarizedObject extends Omit<ObjectRow, 'cells'> {
+  readonly namespace: string;
+  readonly name: string;
+  /** One for each column of the layout. */
+  readonly summary: readonly string[];
 }
 
 export interface TableRequest {
@@ -127,13 +136,20 @@ class TableReading {
       ? (findBuiltInTable(described) ?? (await this.readCustomLayout(directory, described)))
       : ageTable;
     const rows = await this.readRows(directory, layout);
-    const hasNamespaces = rows.some(({ cells: [namespace] }) => namespace !== '');
-    const isShown = (_: string, column: number) => [hasNamespaces, !layout.hidesName][column] ?? true;
+    const nameColumns = [
+      { title: 'NAMESPACE', cell: row => row.namespace, isShown: rows.some(row => row.namespace !== '') },
+      { title: 'NAME', cell: row => row.name, isShown: !layout.hidesName },
+    ] satisfies readonly TableColumn<SummarizedObject>[];
+    const shown = nameColumns.filter(({ isShown }) => isShown);
     return {
       directory,
       resource: described?.resource ?? keyText(directory),
-      head: ['NAMESPACE', 'NAME', ...layout.columns.map(cleanCell)].filter(isShown),
-      rows: rows.map(row => ({ ...row, cells: row.cells.filter(isShown) })),
+      head: [...shown.map(({ title }) => title), ...layout.columns.map(cleanCell)],
+      rows: rows.map(row => ({
+        key: row.key,
+        cells: [...shown.map(({ cell }) => cell(row)), ...row.summary],
+        health: row.health,
+      })),
     };
   }
 
@@ -146,9 +162,9 @@ class TableReading {
     return readCustomTable(stored && decodeValue(key, await readShownContent(stored, context)).object);
   }
 
-  private async readRows(directory: Uint8Array, layout: TableLayout): Promise<readonly ObjectRow[]> {
+  private async readRows(directory: Uint8Array, layout: TableLayout): Promise<readonly SummarizedObject[]> {
     const { context } = this;
-    const rows: ObjectRow[] = [];
+    const rows: SummarizedObject[] = [];
     const nameStart = keyText(directory).length;
     for await (const { keyValues, revision } of walkValues(this.reader, [directory], {
       signal: context.signal,
@@ -160,21 +176,30 @@ class TableReading {
         const value =
           context.conceal || isEncryptedAtRest(stored.value) ? await readShownContent(stored, context) : stored.value;
         const row = this.makeRow(keyText(stored.key), nameStart, decodeForTable(layout, value), layout);
-        if (row && this.rowsLeft-- <= 0) {
+        if (!row) {
+          continue;
+        }
+        if (this.rowsLeft-- <= 0) {
           this.isPartial = true;
           return rows;
         }
-        rows.push(...(row ? [row] : []));
+        rows.push(row);
       }
     }
     return rows;
   }
 
   /** Returns undefined if the selector does not match. */
-  private makeRow(key: string, nameStart: number, decoded: DecodedValue, layout: TableLayout): ObjectRow | undefined {
+  private makeRow(
+    key: string,
+    nameStart: number,
+    decoded: DecodedValue,
+    layout: TableLayout,
+  ): SummarizedObject | undefined {
     const { selector, directories } = this.request;
     const [first = '', ...rest] = key.slice(nameStart).split('/');
-    const [namespace, name] = rest.length > 0 ? [first, rest.join('/')] : ['', first];
+    const namespace = rest.length > 0 ? cleanCell(first) : '';
+    const name = rest.length > 0 ? rest.join('/') : first;
     const { object, format } = decoded;
     if (object === undefined || corruptedAt(decoded) !== undefined) {
       this.unreadable++;
@@ -182,7 +207,7 @@ class TableReading {
       const cells = layout.columns.map((_, column) =>
         column === 0 ? `${mark}${layout.hidesName ? ` ${name}` : ''}` : '',
       );
-      return { key, cells: [namespace, name, ...cells].map(cleanCell), health: 'unreadable' };
+      return { key, namespace, name: cleanCell(name), summary: cells.map(cleanCell), health: 'unreadable' };
     }
     if (selector && !matchesSelector(selector, objectAt(object, 'metadata', 'labels'))) {
       return undefined;
@@ -190,7 +215,9 @@ class TableReading {
     const { cells, health = 'neutral' } = summarizeRow(layout, object, this.now);
     return {
       key,
-      cells: [namespace, directories.length > 1 ? `${nameKind(decoded)}/${name}` : name, ...cells].map(cleanCell),
+      namespace,
+      name: cleanCell(directories.length > 1 ? `${nameKind(decoded)}/${name}` : name),
+      summary: cells.map(cleanCell),
       health,
     };
   }

@@ -13,6 +13,7 @@ import { costsOf } from '../../core/diagnosis/rules/loadRules';
 import { countOf } from '../../core/health/metrics/histogram';
 import { nameRun } from '../../core/nodes/nodeStep';
 import { lossesOfData } from '../../core/repair/situation';
+import { buildTable } from '../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../report/buttons';
 import { plainSentence } from '../../report/errors/plainSentence';
 import { andMore, bytesText, millisecondsText, numberText, shortened, withoutControls } from '../../report/messageText';
@@ -342,16 +343,13 @@ function quorumText({ quorum, members, states, voters, main }: Cluster): string 
 }
 
 function costSection(cluster: Cluster, title: string, costs: (run: Run) => Run['ranges']): ReportSection | false {
-  const rows = costsOf(cluster, costs)
-    .slice(0, maxRows)
-    .map(({ name, count, total, maxBytes }) => [
-      [{ code: shortened(name) || '…' }],
-      [numberText(count)],
-      [millisecondsText(total)],
-      [bytesText(maxBytes)],
-    ]);
-  const head = [[''], [l10n.t('Slow requests')], [l10n.t('Total time')], [l10n.t('Largest response')]];
-  return rows.length > 0 && { title, table: { head, rows, numbers: [1, 2, 3] } };
+  const table = buildTable(costsOf(cluster, costs).slice(0, maxRows), [
+    { title: '', cell: ({ name }) => [{ code: shortened(name) || '…' }] },
+    { title: l10n.t('Slow requests'), cell: ({ count }) => numberText(count), isNumber: true },
+    { title: l10n.t('Total time'), cell: ({ total }) => millisecondsText(total), isNumber: true },
+    { title: l10n.t('Largest response'), cell: ({ maxBytes }) => bytesText(maxBytes), isNumber: true },
+  ]);
+  return table.rows.length > 0 && { title, table };
 }
 
 /** Returns a sentence for each member that could not be asked and each file that could not be read, and one for all unrelated files. */

@@ -4,37 +4,28 @@ import * as l10n from '@vscode/l10n';
 import type { Cluster } from '../../core/diagnosis/clusterPicture';
 import type { Member } from '../../core/diagnosis/knownMember';
 import { distributions } from '../../core/nodes/distributions';
+import { buildTable } from '../../report/buildTable';
 import { bytesText, nameText, numberText } from '../../report/messageText';
 import type { ReportSection } from '../../report/reportView';
 
 export function nodeSection({ members }: Cluster): ReportSection | false {
-  const rows = members
-    .filter(({ node, answer, silence, refusal }) => node ?? answer ?? silence ?? refusal)
-    .map(member => {
-      const { name, answer, node } = member;
-      return [
-        nameText(name),
-        stateText(member),
-        answer?.clusterId,
-        answer && numberText(answer.revision),
-        node?.distribution && distributions[node.distribution].label,
-        node?.freeBytes === undefined ? undefined : bytesText(node.freeBytes),
-      ].map(text => [text ?? '']);
-    });
-  const head = [
-    l10n.t('Member'),
-    l10n.t('State'),
-    l10n.t('Cluster ID'),
-    l10n.t('Revision'),
-    l10n.t('Distribution'),
-    l10n.t('Free disk space'),
-  ];
-  return (
-    rows.length > 0 && {
-      title: l10n.t('Members Now'),
-      table: { head: head.map(text => [text]), rows, numbers: [3, 5] },
-    }
-  );
+  const asked = members.filter(({ node, answer, silence, refusal }) => node ?? answer ?? silence ?? refusal);
+  const table = buildTable(asked, [
+    { title: l10n.t('Member'), cell: ({ name }) => nameText(name) },
+    { title: l10n.t('State'), cell: stateText },
+    { title: l10n.t('Cluster ID'), cell: ({ answer }) => answer?.clusterId ?? '' },
+    { title: l10n.t('Revision'), cell: ({ answer }) => (answer ? numberText(answer.revision) : ''), isNumber: true },
+    {
+      title: l10n.t('Distribution'),
+      cell: ({ node }) => (node?.distribution ? distributions[node.distribution].label : ''),
+    },
+    {
+      title: l10n.t('Free disk space'),
+      cell: ({ node }) => (node?.freeBytes === undefined ? '' : bytesText(node.freeBytes)),
+      isNumber: true,
+    },
+  ]);
+  return asked.length > 0 && { title: l10n.t('Members Now'), table };
 }
 
 function stateText({ answer, node, silence }: Member): string {

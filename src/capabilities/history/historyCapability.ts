@@ -6,6 +6,7 @@ import { keyText } from '../../core/keyspace/keyText';
 import { readKey } from '../../core/keyspace/readKey';
 import type { FoundUser } from '../../core/kubernetes/audit/auditLog';
 import { objectOfKey } from '../../core/kubernetes/registryObjects';
+import { buildTable } from '../../report/buildTable';
 import { unreadText, unrecordedReason, userWords, writerWords } from '../../report/changeWords';
 import { keyFromInput } from '../../report/keyInput';
 import { nameText, numberText } from '../../report/messageText';
@@ -178,25 +179,26 @@ function historyReport({ source, key, writes, statusWrites, end, notes }: Histor
       {
         title: l10n.t('Newest First'),
         text: [[...pageText(writes), ...unrecordedTexts(writes.items)].join(' ')].filter(Boolean),
-        table: {
-          head: [[l10n.t('Revision')], [l10n.t('Time')], [l10n.t('Written by')], [l10n.t('Change')]],
-          rows: writes.items.map(write => [
-            [revisionText(write.revision, write.isEstimate)],
-            [utcSpanText(write.time)],
-            [
-              write.user
-                ? [userWords(write.user), ...(write.origin?.kind === 'writer' ? [writerWords(write.origin)] : [])].join(
-                    ', ',
-                  )
-                : writerWords(write.origin),
-            ],
-            [write.summary],
-          ]),
-          numbers: [0],
-        },
+        table: buildTable(writes.items, [
+          {
+            title: l10n.t('Revision'),
+            cell: ({ revision, isEstimate }) => revisionText(revision, isEstimate),
+            isNumber: true,
+          },
+          { title: l10n.t('Time'), cell: ({ time }) => utcSpanText(time) },
+          { title: l10n.t('Written by'), cell: describeWriter },
+          { title: l10n.t('Change'), cell: ({ summary }) => summary },
+        ]),
       },
     ].filter(() => writes.items.length > 0),
   };
+}
+
+function describeWriter({ user, origin }: Write): string {
+  if (!user) {
+    return writerWords(origin);
+  }
+  return origin?.kind === 'writer' ? `${userWords(user)}, ${writerWords(origin)}` : userWords(user);
 }
 
 function describeRevisionCount(key: Uint8Array, count: number): string {

@@ -3,6 +3,7 @@ import { hexFromBytes } from '../../core/base/bytes';
 import { leaseText } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import type { Lease } from '../../core/etcd/leases';
+import { buildTable } from '../../report/buildTable';
 import { namesOf } from '../../report/keyInput';
 import { durationText, keysText, numberText } from '../../report/messageText';
 import { argument, type Capability, field, inputOf, jsonFormat, required } from '../capability';
@@ -44,17 +45,18 @@ export const leasesCapability: Capability<'cluster', ShapeType<typeof listInput>
   },
   fails: ({ isPartial }) => isPartial,
   report: ({ name, count, isPartial, leases }) => {
-    const head = [l10n.t('Lease'), l10n.t('Time left'), l10n.t('Granted for'), l10n.t('Keys')].map(cell => [cell]);
-    const rows = leases.items.map(({ id, remaining, granted, keys }) =>
-      [id, durationText(remaining * 1000), durationText(granted * 1000), namesOf(keys)].map(cell => [cell]),
-    );
+    const table = buildTable(leases.items, [
+      { title: l10n.t('Lease'), cell: ({ id }) => id },
+      { title: l10n.t('Time left'), cell: ({ remaining }) => durationText(remaining * 1000) },
+      { title: l10n.t('Granted for'), cell: ({ granted }) => durationText(granted * 1000) },
+      { title: l10n.t('Keys'), cell: ({ keys }) => namesOf(keys) },
+    ]);
     const detail = isPartial ? l10n.t('Only {0} of them were read.', numberText(leases.total)) : '';
     return {
       title: leasesCapability.title,
       facts: [name],
       verdict: { level: 'information', sentence: l10n.t('Leases: {0}', numberText(count)), detail },
-      sections:
-        rows.length > 0 ? [{ title: l10n.t('By Time Left'), text: pageText(leases), table: { head, rows } }] : [],
+      sections: leases.items.length > 0 ? [{ title: l10n.t('By Time Left'), text: pageText(leases), table }] : [],
       actions: [],
     };
   },

@@ -3,6 +3,7 @@ import { leaseText } from '../../core/base/keyValue';
 import type { ShapeType } from '../../core/base/shape';
 import { currentRevision } from '../../core/keyspace/countKeys';
 import { keyText } from '../../core/keyspace/keyText';
+import { buildTable } from '../../report/buildTable';
 import { prefixFromInput } from '../../report/keyInput';
 import { durationText, numberText } from '../../report/messageText';
 import type { ReportView } from '../../report/reportView';
@@ -78,15 +79,15 @@ export const locksCapability: Capability<'keyspace', ShapeType<typeof input>, Fo
 };
 
 function locksView({ source, prefix, count, clients }: FoundLocks): ReportView {
-  const rows = clients.items.map(({ lock, isElection, position, name, lease, remainingSeconds }) => [
-    [{ code: keyText(lock) }],
-    [name],
-    [positionText(position, isElection)],
-    [lease],
-    remainingSeconds === undefined ? [] : [durationText(remainingSeconds * 1000)],
-  ]);
-  const head = [l10n.t('Name'), l10n.t('Client'), l10n.t('State'), l10n.t('Lease'), l10n.t('Time left')].map(name => [
-    name,
+  const table = buildTable(clients.items, [
+    { title: l10n.t('Name'), cell: ({ lock }) => [{ code: keyText(lock) }] },
+    { title: l10n.t('Client'), cell: ({ name }) => name },
+    { title: l10n.t('State'), cell: ({ position, isElection }) => positionText(position, isElection) },
+    { title: l10n.t('Lease'), cell: ({ lease }) => lease },
+    {
+      title: l10n.t('Time left'),
+      cell: ({ remainingSeconds }) => (remainingSeconds === undefined ? [] : durationText(remainingSeconds * 1000)),
+    },
   ]);
   return {
     ...sourceHeader(source),
@@ -97,7 +98,6 @@ function locksView({ source, prefix, count, clients }: FoundLocks): ReportView {
         count === 0 ? noLocksText(prefix || source.name) : l10n.t('Locks and elections: {0}', numberText(count)),
       detail: '',
     },
-    sections:
-      count === 0 ? [] : [{ title: l10n.t('Holders and Queues'), text: pageText(clients), table: { head, rows } }],
+    sections: count === 0 ? [] : [{ title: l10n.t('Holders and Queues'), text: pageText(clients), table }],
   };
 }

@@ -7,6 +7,7 @@ import { settleAsFact } from '../../core/health/healthFacts';
 import { keyText } from '../../core/keyspace/keyText';
 import type { DescribedChange } from '../../core/kubernetes';
 import { maxCreationDelay } from '../../core/kubernetes/diff/writeOrigin';
+import { buildTable, type TableColumn } from '../../report/buildTable';
 import { changeWords, writerWords } from '../../report/changeWords';
 import { errorSentence } from '../../report/errors/errorSentences';
 import { noKeysText, prefixFromInput } from '../../report/keyInput';
@@ -190,12 +191,21 @@ export const watchCapability: Capability<'cluster', Input, Watched> = {
   report: watchedReport,
   formats: [jsonFormat(l10n.t('the writes, with their changed fields'))],
   preferredStream: 'text',
-  streams: { text: streamOf(write => `${cellsOf(write).join('\t').trimEnd()}\n`), jsonl: streamOf(jsonLine) },
+  streams: { text: streamOf(textLine), jsonl: streamOf(jsonLine) },
 };
 
-function cellsOf({ type, key, revision, change, kind, origin }: Write): readonly string[] {
-  const words = change ? changeWords({ change, kind }) : '';
-  return [String(revision), type, keyText(key), writerWords(origin), words];
+/** The columns of the report, which are also the fields of a line of the stream. */
+const writeColumns = [
+  { title: l10n.t('Revision'), cell: ({ revision }) => String(revision) },
+  { title: l10n.t('Type'), cell: ({ type }) => type },
+  { title: l10n.t('Key'), cell: ({ key }) => keyText(key) },
+  { title: l10n.t('Written by'), cell: ({ origin }) => writerWords(origin) },
+  { title: l10n.t('Change'), cell: ({ change, kind }) => (change ? changeWords({ change, kind }) : '') },
+] satisfies readonly TableColumn<Write>[];
+
+function textLine(write: Write): string {
+  const cells = writeColumns.map(({ cell }) => cell(write));
+  return `${cells.join('\t').trimEnd()}\n`;
 }
 
 function watchedReport({ name, seconds, writes, isInterrupted, notes }: Watched): ReportView {
@@ -211,12 +221,7 @@ function watchedReport({ name, seconds, writes, isInterrupted, notes }: Watched)
     sections: [
       {
         title: isCut ? l10n.t('The First {0}', numberText(writes.items.length)) : l10n.t('Writes'),
-        table: {
-          head: [l10n.t('Revision'), l10n.t('Type'), l10n.t('Key'), l10n.t('Written by'), l10n.t('Change')].map(
-            title => [title],
-          ),
-          rows: writes.items.map(write => cellsOf(write).map(cell => [cell])),
-        },
+        table: buildTable(writes.items, writeColumns),
       },
     ].filter(() => writes.total > 0),
     actions: [],

@@ -1,3 +1,4 @@
+import { buildTable } from '../buildTable';
 import type { Button } from '../buttons';
 import { levelSymbols } from '../levels';
 import { textLanguage } from '../messageText';
@@ -77,23 +78,26 @@ const maxAreas = 40;
 
 /** Returns a treemap as a table, for reports that have no canvas. */
 export function treemapTable({ measures, root }: ReportTreemap<Button>): ReportTable<Button> {
-  const listed = (area: ReportArea<Button>, path: string): readonly (readonly [string, ReportArea<Button>])[] =>
-    (area.parts ?? []).flatMap(part => [
-      [`${path}${part.name}`, part] as const,
-      ...listed(part, `${path}${part.name} › `),
-    ]);
-  const areas = listed(root, '')
-    .filter(([, { isRest }]) => isRest !== true)
-    .sort(([, a], [, b]) => (b.values[0] ?? 0) - (a.values[0] ?? 0))
+  const areas = listAreas(root, '')
+    .filter(({ isRest }) => isRest !== true)
+    .sort((a, b) => (b.values[0] ?? 0) - (a.values[0] ?? 0))
     .slice(0, maxAreas);
-  return {
-    head: [['Name'], ...measures.map(({ name }) => [name])],
-    rows: areas.map(([name, { values }]) => [
-      [{ code: name }],
-      ...measures.map(({ unit }, index) => [quantityText(values[index] ?? 0, unit, textLanguage)]),
-    ]),
-    numbers: measures.map((_, index) => index + 1),
-  };
+  return buildTable(areas, [
+    { title: 'Name', cell: ({ name }) => [{ code: name }] },
+    ...measures.map(({ name, unit }, index) => ({
+      title: name,
+      cell: ({ values }: ReportArea<Button>) => quantityText(values[index] ?? 0, unit, textLanguage),
+      isNumber: true,
+    })),
+  ]);
+}
+
+/** Returns all areas below one, each with its whole path as its name. */
+function listAreas({ parts = [] }: ReportArea<Button>, path: string): readonly ReportArea<Button>[] {
+  return parts.flatMap(part => [
+    { ...part, name: `${path}${part.name}` },
+    ...listAreas(part, `${path}${part.name} › `),
+  ]);
 }
 
 export const stepSymbols: Readonly<Record<ReportStep['state'], string>> = {

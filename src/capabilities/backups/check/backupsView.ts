@@ -1,7 +1,8 @@
 import * as l10n from '@vscode/l10n';
+import { buildTable } from '../../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { ageText, bytesText, numberText, shortened } from '../../../report/messageText';
-import type { Prose, ReportSection, ReportView } from '../../../report/reportView';
+import type { ReportSection, ReportView } from '../../../report/reportView';
 import { againAction, exportAction, offeredActions, type ReportAction } from '../../../report/reportView';
 import { sentencesOf } from '../../../report/sentences';
 import { goodIfSeen, type Verdict } from '../../../report/verdict';
@@ -167,22 +168,24 @@ function checkSection(title: string, { location, checks }: CheckedBackup): Repor
 
 function listSection({ rows, omitted, locations }: BackupSurvey): ReportSection<BackupsButton> {
   const areFiles = locations.length > 0;
-  const cells = rows.map((row): readonly Prose[] => [
-    [{ code: shortened(locations.length > 1 ? row.location : row.name) }],
-    [row.time === undefined ? '' : utcTimeText(row.time)],
-    [areFiles ? bytesText(row.bytes) : ''],
-    [describeRow(row)],
+  const table = buildTable(rows, [
+    {
+      title: l10n.t('Name'),
+      cell: ({ location, name }) => [{ code: shortened(locations.length > 1 ? location : name) }],
+    },
+    { title: l10n.t('Time'), cell: ({ time }) => (time === undefined ? '' : utcTimeText(time)) },
+    { title: l10n.t('Size'), cell: ({ bytes }) => (areFiles ? bytesText(bytes) : ''), isNumber: true },
+    { title: l10n.t('State'), cell: describeRow },
   ]);
   const rowActions = rows.map(({ name, location, state }): ReportAction<BackupsButton> | null =>
     areFiles && (state === 'unread' || state === 'truncated')
       ? { id: 'openBackup', label: l10n.t('Open {0}', shortened(name)), [about]: location }
       : null,
   );
-  const head = [l10n.t('Name'), l10n.t('Time'), l10n.t('Size'), l10n.t('State')].map(name => [name]);
   return {
     title: l10n.t('All Files'),
     ...(omitted > 0 && { text: [l10n.t('Older files that are not listed: {0}.', numberText(omitted))] }),
-    table: { head, rows: cells, numbers: [2], rowActions, actionText: l10n.t('Open') },
+    table: { ...table, rowActions, actionText: l10n.t('Open') },
   };
 }
 

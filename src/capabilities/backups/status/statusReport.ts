@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { DamageReason, SnapshotDescription } from '../../../core/snapshot';
 import type { KineOrigin } from '../../../core/snapshot/kine/convertKine';
+import { buildTable } from '../../../report/buildTable';
 import { bytesText, keysText, numberText, shortened, textLanguage } from '../../../report/messageText';
 import { shareText } from '../../../report/quantityText';
 import {
@@ -224,17 +225,14 @@ function clusterSection(description: SnapshotDescription): ReportSection {
 }
 
 function memberSection({ members }: SnapshotDescription): readonly ReportSection[] {
-  const head = [l10n.t('Name'), l10n.t('ID'), l10n.t('Peer URLs'), l10n.t('Client URLs'), l10n.t('Role')];
-  const rows = members
-    .slice(0, maxNamed)
-    .map(({ id, name, peerUrls, clientUrls, isLearner }): readonly Prose[] => [
-      [name === undefined ? l10n.t('not started') : code(name)],
-      [{ code: id.toString(16) }],
-      named(peerUrls),
-      named(clientUrls),
-      [isLearner ? l10n.t('learner') : l10n.t('voting member')],
-    ]);
-  return rows.length === 0 ? [] : [{ title: l10n.t('Members'), table: { head: head.map(name => [name]), rows } }];
+  const table = buildTable(members.slice(0, maxNamed), [
+    { title: l10n.t('Name'), cell: ({ name }) => [name === undefined ? l10n.t('not started') : code(name)] },
+    { title: l10n.t('ID'), cell: ({ id }) => [{ code: id.toString(16) }] },
+    { title: l10n.t('Peer URLs'), cell: ({ peerUrls }) => named(peerUrls) },
+    { title: l10n.t('Client URLs'), cell: ({ clientUrls }) => named(clientUrls) },
+    { title: l10n.t('Role'), cell: ({ isLearner }) => (isLearner ? l10n.t('learner') : l10n.t('voting member')) },
+  ]);
+  return members.length === 0 ? [] : [{ title: l10n.t('Members'), table }];
 }
 
 function accessSection({ isAuthEnabled, authRevision, users, roles, leases }: SnapshotDescription): ReportSection {
@@ -261,16 +259,22 @@ function accessSection({ isAuthEnabled, authRevision, users, roles, leases }: Sn
 
 function spaceSections(description: SnapshotDescription): readonly ReportSection[] {
   const { buckets, pages, freePages, pageSize, fileSize, status } = description;
-  const rows = [...buckets]
-    .sort((one, other) => other.bytes - one.bytes)
-    .slice(0, maxNamed)
-    .map(({ name, entries, bytes: size }): readonly Prose[] => [
-      [code(name)],
-      [numberText(entries)],
-      [size === 0 ? l10n.t('inline') : bytesText(size)],
-      [size === 0 ? '' : shareText(size / Math.max(1, status.totalSize), textLanguage)],
-    ]);
-  const head = [l10n.t('Bucket'), l10n.t('Entries'), l10n.t('Size'), l10n.t('Share')];
+  const largest = buckets.toSorted((one, other) => other.bytes - one.bytes).slice(0, maxNamed);
+  const totalSize = Math.max(1, status.totalSize);
+  const table = buildTable(largest, [
+    { title: l10n.t('Bucket'), cell: ({ name }) => [code(name)] },
+    { title: l10n.t('Entries'), cell: ({ entries }) => numberText(entries), isNumber: true },
+    {
+      title: l10n.t('Size'),
+      cell: bucket => (bucket.bytes === 0 ? l10n.t('inline') : bytesText(bucket.bytes)),
+      isNumber: true,
+    },
+    {
+      title: l10n.t('Share'),
+      cell: bucket => (bucket.bytes === 0 ? '' : shareText(bucket.bytes / totalSize, textLanguage)),
+      isNumber: true,
+    },
+  ]);
   const all = { pages: numberText(pages), size: bytesText(pageSize) };
   const free = { pages: numberText(freePages), share: shareText(freePages / Math.max(1, pages), textLanguage) };
   const pageRows = [
@@ -279,7 +283,7 @@ function spaceSections(description: SnapshotDescription): readonly ReportSection
     [[l10n.t('Free pages')], [l10n.t('{pages} ({share}), which defragmentation frees', free)]],
   ];
   return [
-    { title: l10n.t('Space by Bucket'), table: { head: head.map(name => [name]), rows, numbers: [1, 2, 3] } },
+    { title: l10n.t('Space by Bucket'), table },
     { title: l10n.t('Pages'), table: { rows: pageRows } },
   ];
 }

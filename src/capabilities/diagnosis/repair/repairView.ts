@@ -18,6 +18,7 @@ import {
   withMembers,
 } from '../../../core/repair/situation';
 import type { Machine } from '../../../core/repair/surveyMachine';
+import { buildTable } from '../../../report/buildTable';
 import type { Button, PlainButton } from '../../../report/buttons';
 import { plainSentence } from '../../../report/errors/plainSentence';
 import { bytesText, keysText, numberText, numberTexts, shortened } from '../../../report/messageText';
@@ -138,28 +139,19 @@ function causeSection(
 
 function competingSection(diagnosis: Diagnosis): ReportSection {
   const groups = groupByData(diagnosis);
-  const rows = groups.map(members => {
-    const { clusterId = '', revision = 0n, databaseBytes = 0, hasLeader } = members[0]?.answer ?? {};
-    return [
-      namesOfMembers(members),
-      clusterId,
-      numberText(revision),
-      bytesText(databaseBytes),
-      hasLeader ? l10n.t('yes') : l10n.t('no'),
-    ].map(cell => [cell]);
-  });
-  const head = [
-    l10n.t('Members'),
-    l10n.t('Cluster ID'),
-    l10n.t('Revision'),
-    l10n.t('Size'),
-    l10n.t('Accepts writes'),
-  ].map(cell => [cell]);
+  const rows = groups.map(members => ({ members, answer: members[0]?.answer }));
+  const table = buildTable(rows, [
+    { title: l10n.t('Members'), cell: ({ members }) => namesOfMembers(members) },
+    { title: l10n.t('Cluster ID'), cell: ({ answer }) => answer?.clusterId ?? '' },
+    { title: l10n.t('Revision'), cell: ({ answer }) => numberText(answer?.revision ?? 0n) },
+    { title: l10n.t('Size'), cell: ({ answer }) => bytesText(answer?.databaseBytes ?? 0) },
+    { title: l10n.t('Accepts writes'), cell: ({ answer }) => (answer?.hasLeader ? l10n.t('yes') : l10n.t('no')) },
+  ]);
   const commands = groups.map(
     (members, index) =>
       `etcdscope snapshot save side-${index + 1}.db --ssh ${shellWord(members.find(({ node }) => node)?.node?.sshHost ?? 'NODE')}`,
   );
-  return { title: l10n.t('The Sets of Data'), table: { head, rows }, commands };
+  return { title: l10n.t('The Sets of Data'), table, commands };
 }
 
 export function isUndo({ steps }: RepairRun): boolean {

@@ -6,6 +6,7 @@ import * as l10n from '@vscode/l10n';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import { maxPastKeys } from '../../../core/keyspace/history/pastValues';
 import { keyText } from '../../../core/keyspace/keyText';
+import { buildTable } from '../../../report/buildTable';
 import { numberText, numberTexts } from '../../../report/messageText';
 import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
 import { atRestText } from './atRestState';
@@ -152,34 +153,39 @@ function describeReadMethod(record: AuditedCluster['record']): string {
 }
 
 function resultSection({ view }: AuditedCluster): ReportSection {
-  const rows = view.resources.flatMap(({ name, segments }) =>
-    segments.map(({ label, state, count }): readonly Prose[] => [[name], [label], [stateText(state)], [String(count)]]),
-  );
+  const rows = view.resources.flatMap(({ name, segments }) => segments.map(segment => ({ ...segment, name })));
   const title = l10n.t('Result by Resource');
-  const head = [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('State')], [l10n.t('Objects')]];
-  return rows.length === 0
-    ? { title, text: [l10n.t('The audited resources have no objects.')] }
-    : { title, table: { head, rows, numbers: [3] } };
+  if (rows.length === 0) {
+    return { title, text: [l10n.t('The audited resources have no objects.')] };
+  }
+  const table = buildTable(rows, [
+    { title: l10n.t('Resource'), cell: ({ name }) => name },
+    { title: l10n.t('At rest'), cell: ({ label }) => label },
+    { title: l10n.t('State'), cell: ({ state }) => stateText(state) },
+    { title: l10n.t('Objects'), cell: ({ count }) => String(count), isNumber: true },
+  ]);
+  return { title, table };
 }
 
 function policySections({ report: { policy } }: AuditedCluster): readonly ReportSection[] {
   if (!policy) {
     return [];
   }
-  const rows = policy.rules.map(
-    ({ resource, providers, total, violations, unproven, isComplete }): readonly Prose[] => [
-      [resource],
-      [providers.length === 0 ? l10n.t('any provider') : providers.join(', ')],
-      [String(total)],
-      [String(violations)],
-      [describeRuleResult(violations, isComplete && unproven === 0)],
-    ],
-  );
-  const head = [l10n.t('Resource'), l10n.t('Permitted'), l10n.t('Objects'), l10n.t('Violations'), l10n.t('Result')].map(
-    text => [text],
-  );
+  const table = buildTable(policy.rules, [
+    { title: l10n.t('Resource'), cell: ({ resource }) => resource },
+    {
+      title: l10n.t('Permitted'),
+      cell: ({ providers }) => (providers.length === 0 ? l10n.t('any provider') : providers.join(', ')),
+    },
+    { title: l10n.t('Objects'), cell: ({ total }) => String(total), isNumber: true },
+    { title: l10n.t('Violations'), cell: ({ violations }) => String(violations), isNumber: true },
+    {
+      title: l10n.t('Result'),
+      cell: ({ violations, isComplete, unproven }) => describeRuleResult(violations, isComplete && unproven === 0),
+    },
+  ]);
   const text = [describePolicyResult(policy)];
-  return [{ title: l10n.t('Policy'), text, table: { head, rows, numbers: [2, 3] } }];
+  return [{ title: l10n.t('Policy'), text, table }];
 }
 
 function describeRuleResult(violations: number, isFullyChecked: boolean): string {
@@ -225,10 +231,14 @@ function changeSections({ record, report }: AuditedCluster): readonly ReportSect
   const gone = (previous.figures ?? [])
     .filter(([resource, atRest]) => audited.has(resource) && !now.has(`${resource} ${atRest}`))
     .map(([resource, atRest]): AuditFigure => [resource, atRest, 0]);
-  const rows = [...figures, ...gone].flatMap(([resource, atRest, count]): readonly (readonly Prose[])[] => {
-    const then = before.get(`${resource} ${atRest}`) ?? 0;
-    return then === count ? [] : [[[resource], [atRest], [String(then)], [String(count)]]];
-  });
+  const rows = [...figures, ...gone]
+    .map(([resource, atRest, count]) => ({
+      resource,
+      atRest,
+      count,
+      countBefore: before.get(`${resource} ${atRest}`) ?? 0,
+    }))
+    .filter(({ count, countBefore }) => count !== countBefore);
   const time = new Date(previous.at).toISOString();
   const isOtherConfiguration = previous.configurationDigest !== record.configuration?.digest;
   const text: Prose = [
@@ -245,8 +255,13 @@ function changeSections({ record, report }: AuditedCluster): readonly ReportSect
         ]
       : []),
   ];
-  const head = [[l10n.t('Resource')], [l10n.t('At rest')], [l10n.t('Before')], [l10n.t('Now')]];
-  return [{ title, text, ...(rows.length > 0 && { table: { head, rows, numbers: [2, 3] } }) }];
+  const table = buildTable(rows, [
+    { title: l10n.t('Resource'), cell: ({ resource }) => resource },
+    { title: l10n.t('At rest'), cell: ({ atRest }) => atRest },
+    { title: l10n.t('Before'), cell: ({ countBefore }) => String(countBefore), isNumber: true },
+    { title: l10n.t('Now'), cell: ({ count }) => String(count), isNumber: true },
+  ]);
+  return rows.length === 0 ? [{ title, text }] : [{ title, text, table }];
 }
 
 /** Returns the number of objects by resource, provider and key, for comparison with the next audit. */
@@ -352,15 +367,18 @@ const groupColumns: readonly { readonly state: string; readonly countOf: (group:
 
 function groupSections({ namespaces, types }: AuditView): readonly ReportSection[] {
   const section = (title: string, name: string, groups: readonly GroupView[]): readonly ReportSection[] => {
-    // A column of zeros would suggest that this was checked, even without a configuration.
-    const columns = groupColumns.filter(({ countOf }) => groups.some(group => countOf(group) > 0));
-    const rows = groups.map((group): readonly Prose[] => [
-      [group.name],
-      [String(group.total)],
-      ...columns.map(({ countOf }): Prose => [String(countOf(group))]),
+    const table = buildTable(groups, [
+      { title: name, cell: group => group.name },
+      { title: l10n.t('Objects'), cell: group => String(group.total), isNumber: true },
+      ...groupColumns.map(({ state, countOf }) => ({
+        title: state,
+        cell: (group: GroupView) => String(countOf(group)),
+        isNumber: true,
+        // A column of zeros would suggest that this was checked, even without a configuration.
+        isShown: groups.some(group => countOf(group) > 0),
+      })),
     ]);
-    const head: readonly Prose[] = [[name], [l10n.t('Objects')], ...columns.map(({ state }): Prose => [state])];
-    return groups.length === 0 ? [] : [{ title, table: { head, rows, numbers: head.map((_, at) => at).slice(1) } }];
+    return groups.length === 0 ? [] : [{ title, table }];
   };
   return [
     ...section(l10n.t('By Namespace'), l10n.t('Namespace'), namespaces),

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { KeyUseReport } from '../../../core/encryption/rollout/followKeyUse';
 import type { KeyUse } from '../../../core/encryption/rollout/keyUseTally';
 import { keyText } from '../../../core/keyspace/keyText';
+import { buildTable } from '../../../report/buildTable';
 import { shortenedKey } from '../../../report/keyInput';
 import { andMore, nameText, numberText, numberTexts, shortened } from '../../../report/messageText';
 import type { ReportAction, ReportSection, ReportView } from '../../../report/reportView';
@@ -221,21 +222,14 @@ function objectSections({ file, use }: RolloutFacts): readonly ReportSection[] {
       parts: [{ look: 'kept' as const, share: total === 0 ? 0 : fresh / total }],
     };
   });
-  const rows = use.uses
-    .toSorted((a, b) => a.resource.localeCompare(b.resource) || b.count - a.count)
-    .map(each => [[shortened(each.resource)], [keyOf(each)], [numberText(each.count)], [noteOf(each)]]);
-  return [
-    {
-      title: l10n.t('Objects by Key'),
-      bars,
-      table: {
-        head: [[l10n.t('Resource')], [l10n.t('Stored with')], [l10n.t('Objects')], [l10n.t('Note')]],
-        rows,
-        numbers: [2],
-      },
-    },
-    ...leftSections(file, use),
-  ];
+  const sorted = use.uses.toSorted((a, b) => a.resource.localeCompare(b.resource) || b.count - a.count);
+  const table = buildTable(sorted, [
+    { title: l10n.t('Resource'), cell: ({ resource }) => shortened(resource) },
+    { title: l10n.t('Stored with'), cell: each => [keyOf(each)] },
+    { title: l10n.t('Objects'), cell: ({ count }) => numberText(count), isNumber: true },
+    { title: l10n.t('Note'), cell: noteOf },
+  ]);
+  return [{ title: l10n.t('Objects by Key'), bars, table }, ...leftSections(file, use)];
 }
 
 function leftSections(file: RolloutFile, use: KeyUseReport): readonly ReportSection[] {

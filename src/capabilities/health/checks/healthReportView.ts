@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { groupBy } from '../../../core/base/collections';
 import type { CheckId } from '../../../core/health/healthReport';
 import { conditionOf } from '../../../core/health/members/quorum';
+import { buildTable } from '../../../report/buildTable';
 import type { PlainButton } from '../../../report/buttons';
 import { problemText } from '../../../report/errors/problemText';
 import { etcdctlCommand } from '../../../report/etcdctlCommand';
@@ -246,12 +247,13 @@ function passedSection({ facts }: HealthResult, views: readonly CheckView[]): re
     return [];
   }
   const absent = new Set(absentMembers(facts));
-  const rows = passed.map(({ name, found, limit, members }): readonly Prose[] => {
+  const describeFound = ({ found, members }: CheckView): Prose => {
     const silent = members.filter(member => member.status === 'unknown' && !absent.has(member.name));
-    const without =
-      silent.length === 0 ? [] : [` (${l10n.t('unknown for')} `, ...codes(silent.map(member => member.name)), ')'];
-    return [[name], [found, ...without], [limit ?? '']];
-  });
+    if (silent.length === 0) {
+      return [found];
+    }
+    return [found, ` (${l10n.t('unknown for')} `, ...codes(silent.map(member => member.name)), ')'];
+  };
   return [
     {
       title: passed.length === 1 ? l10n.t('1 passed') : l10n.t('{count} passed', { count: numberText(passed.length) }),
@@ -260,7 +262,11 @@ function passedSection({ facts }: HealthResult, views: readonly CheckView[]): re
       ...(absent.size > 0 && {
         text: [l10n.t('Members that are not reachable are not included:'), ' ', ...codes([...absent]), '.'],
       }),
-      table: { head: [[l10n.t('Check')], [l10n.t('Found')], [l10n.t('Limits')]], rows },
+      table: buildTable(passed, [
+        { title: l10n.t('Check'), cell: ({ name }) => name },
+        { title: l10n.t('Found'), cell: describeFound },
+        { title: l10n.t('Limits'), cell: ({ limit }) => limit ?? '' },
+      ]),
     },
   ];
 }

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Fact, HealthFacts, MemberFacts } from '../../../core/health/healthFacts';
 import { spaceOf } from '../../../core/health/members/memberSpace';
+import { buildTable, type TableColumn } from '../../../report/buildTable';
 import { problemText } from '../../../report/errors/problemText';
 import { bytesText, millisecondsText, numberText, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportSection } from '../../../report/reportView';
@@ -40,11 +41,15 @@ export function memberSection({ facts }: HealthResult, wording: Wording): Report
     return { title, ...lastMembers(facts) };
   }
   const rows = figures(wording)
-    .map(([name, figure]) => [name, ...members.map(member => figure(member, facts) ?? nothing)])
-    .filter(([, ...cells]) => cells.some(cell => cell !== nothing))
-    .map(cells => cells.map((cell): Prose => [cell]));
-  const names = members.map((member): Prose => [nameOf(member)]);
-  return { title, ...unmatched(facts, wording), table: { head: [[l10n.t('Member')], ...names], rows } };
+    .map(([name, figure]) => ({ name, read: (member: MemberFacts) => figure(member, facts) ?? nothing }))
+    .filter(({ read }) => members.some(member => read(member) !== nothing));
+  const table = buildTable(rows, [
+    { title: l10n.t('Member'), cell: ({ name }) => name },
+    ...members.map(
+      (member): TableColumn<(typeof rows)[number]> => ({ title: nameOf(member), cell: ({ read }) => [read(member)] }),
+    ),
+  ]);
+  return { title, ...unmatched(facts, wording), table };
 }
 
 /** Returns the members that the cluster had when one of them was last reachable. */

@@ -1,6 +1,7 @@
 import * as l10n from '@vscode/l10n';
 import type { Problem } from '../../../core/health/healthFacts';
 import type { ClusterLoad, MeasuredLoad, WrittenKeys } from '../../../core/health/members/measureLoad';
+import { buildTable } from '../../../report/buildTable';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import { problemText } from '../../../report/errors/problemText';
 import { shownKey } from '../../../report/keyInput';
@@ -46,7 +47,6 @@ const sum = (numbers: readonly number[]) => numbers.reduce((all, each) => all + 
 const rate = (amount: number, { seconds }: MeasuredLoad) => quantityText(amount / seconds, 'perSecond', textLanguage);
 const byteRate = (bytes: number, { seconds }: MeasuredLoad) => l10n.t('{0}/s', bytesText(Math.round(bytes / seconds)));
 const callsOf = ({ methods }: MeasuredLoad) => sum(methods.map(({ calls }) => calls));
-const cells = (row: readonly string[]) => row.map(text => [text]);
 
 /** Returns the methods of all members, with the most calls first. */
 function methodsOf(members: readonly LoadedMember[]) {
@@ -94,25 +94,13 @@ function tablesOf(members: readonly LoadedMember[]): readonly ReportSection[] {
           'Many Range calls with many bytes sent usually come from a client that lists again and again instead of watching.',
         ),
       ],
-      table: {
-        head: cells([
-          l10n.t('Member'),
-          l10n.t('Requests'),
-          l10n.t('Sent'),
-          l10n.t('Received'),
-          l10n.t('Slow requests'),
-        ]),
-        rows: members.map(each =>
-          cells([
-            each.name,
-            rate(callsOf(each), each),
-            byteRate(each.sentBytes, each),
-            byteRate(each.receivedBytes, each),
-            numberText(each.slowApplies),
-          ]),
-        ),
-        numbers: [1, 2, 3, 4],
-      },
+      table: buildTable(members, [
+        { title: l10n.t('Member'), cell: member => member.name },
+        { title: l10n.t('Requests'), cell: member => rate(callsOf(member), member), isNumber: true },
+        { title: l10n.t('Sent'), cell: member => byteRate(member.sentBytes, member), isNumber: true },
+        { title: l10n.t('Received'), cell: member => byteRate(member.receivedBytes, member), isNumber: true },
+        { title: l10n.t('Slow requests'), cell: member => numberText(member.slowApplies), isNumber: true },
+      ]),
     },
     {
       title: l10n.t('Methods'),
@@ -123,31 +111,20 @@ function tablesOf(members: readonly LoadedMember[]): readonly ReportSection[] {
           ...(methods.length > maxMethods ? [l10n.t('The first {0} are listed.', numberText(maxMethods))] : []),
         ].join(' '),
       ],
-      table: {
-        head: cells([
-          l10n.t('Method'),
-          l10n.t('Member'),
-          l10n.t('Calls'),
-          l10n.t('Rate'),
-          l10n.t('Responses'),
-          l10n.t('Failed'),
-          ...(isTimed ? [l10n.t('Over 128 ms')] : []),
-        ]),
-        rows: methods
-          .slice(0, maxMethods)
-          .map(({ method, member, calls, messages, failed, slow }) =>
-            cells([
-              nameText(method),
-              member.name,
-              numberText(calls),
-              rate(calls, member),
-              numberText(messages),
-              numberText(failed),
-              ...(isTimed ? [slow === undefined ? '–' : numberText(slow)] : []),
-            ]),
-          ),
-        numbers: [2, 3, 4, 5, 6],
-      },
+      table: buildTable(methods.slice(0, maxMethods), [
+        { title: l10n.t('Method'), cell: ({ method }) => nameText(method) },
+        { title: l10n.t('Member'), cell: ({ member }) => member.name },
+        { title: l10n.t('Calls'), cell: ({ calls }) => numberText(calls), isNumber: true },
+        { title: l10n.t('Rate'), cell: ({ calls, member }) => rate(calls, member), isNumber: true },
+        { title: l10n.t('Responses'), cell: ({ messages }) => numberText(messages), isNumber: true },
+        { title: l10n.t('Failed'), cell: ({ failed }) => numberText(failed), isNumber: true },
+        {
+          title: l10n.t('Over 128 ms'),
+          cell: ({ slow }) => (slow === undefined ? '–' : numberText(slow)),
+          isNumber: true,
+          isShown: isTimed,
+        },
+      ]),
     },
   ];
 }
@@ -161,11 +138,11 @@ function keysOf({ keys, writes, isComplete }: WrittenKeys): ReportSection {
         : l10n.t('Only a part of the writes was counted, so the order can be different.'),
     ],
     ...(keys.length > 0 && {
-      table: {
-        head: cells([l10n.t('Key'), l10n.t('Writes'), l10n.t('Bytes written')]),
-        rows: keys.map(each => [[{ code: shownKey(each.key) }], [numberText(each.writes)], [bytesText(each.bytes)]]),
-        numbers: [1, 2],
-      },
+      table: buildTable(keys, [
+        { title: l10n.t('Key'), cell: each => [{ code: shownKey(each.key) }] },
+        { title: l10n.t('Writes'), cell: each => numberText(each.writes), isNumber: true },
+        { title: l10n.t('Bytes written'), cell: each => bytesText(each.bytes), isNumber: true },
+      ]),
     }),
   };
 }
@@ -178,7 +155,7 @@ export function loadReport(load: Load): ReportView {
     facts: [name, ...(members.length > 0 ? [l10n.t('measured for {0} s', numberText(seconds))] : [])],
     verdict: decideVerdict(load),
     sections: [
-      ...(gaps.length > 0 ? [{ title: l10n.t('Not Measured'), items: cells(gaps) }] : []),
+      ...(gaps.length > 0 ? [{ title: l10n.t('Not Measured'), items: gaps.map(gap => [gap]) }] : []),
       ...(members.length > 0 ? tablesOf(members) : []),
       ...(written ? [keysOf(written)] : []),
       {

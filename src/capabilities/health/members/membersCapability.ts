@@ -3,6 +3,7 @@ import type { ShapeType } from '../../../core/base/shape';
 import type { ClusterFacts } from '../../../core/health/healthFacts';
 import { collectMembers } from '../../../core/health/members/collectMembers';
 import { thresholdsWith } from '../../../core/health/thresholds';
+import { buildTable } from '../../../report/buildTable';
 import type { NoteView } from '../../../report/membersView';
 import type { ReportFinding, ReportView } from '../../../report/reportView';
 import { withoutPeriod } from '../../../report/sentences';
@@ -56,26 +57,18 @@ function membersReport({ name, view: { facts, quorum, problem = '', members, til
     ...(quorum?.notes ?? []).map(note => finding(l10n.t('Quorum'), note)),
     ...members.flatMap(member => member.notes.map(note => finding(member.name, note))),
   ];
-  const head = [
-    l10n.t('Member'),
-    'ID',
-    l10n.t('State'),
-    l10n.t('Version'),
-    l10n.t('Size'),
-    l10n.t('Quota'),
-    l10n.t('Lag'),
-    l10n.t('Endpoint'),
-  ];
-  const rows = members.map(({ name: member, id, reach, roleText, reachText, facts: figures, endpoints }) => [
-    member,
-    id,
-    reach === 'reachable' ? roleText : reachText,
-    ...[figures.version, figures.size, figures.quota, figures.lag].map(({ text }) => text),
-    endpoints[0] ?? '',
+  const table = buildTable(members, [
+    { title: l10n.t('Member'), cell: member => member.name },
+    { title: 'ID', cell: member => member.id },
+    { title: l10n.t('State'), cell: member => (member.reach === 'reachable' ? member.roleText : member.reachText) },
+    { title: l10n.t('Version'), cell: member => member.facts.version.text },
+    { title: l10n.t('Size'), cell: member => member.facts.size.text, isNumber: true },
+    { title: l10n.t('Quota'), cell: member => member.facts.quota.text },
+    { title: l10n.t('Lag'), cell: member => member.facts.lag.text, isNumber: true },
+    { title: l10n.t('Endpoint'), cell: member => member.endpoints[0] ?? '' },
   ]);
   // The dashboard shows a full database as a red bar. A table has no bars, so the verdict reports it.
   const [fullest] = ['bad', 'warning'].flatMap(each => members.filter(member => member.facts.quota.level === each));
-  const cells = (row: readonly string[]) => row.map(text => [text]);
   return {
     title: l10n.t('Members'),
     facts: [name, ...facts],
@@ -92,7 +85,7 @@ function membersReport({ name, view: { facts, quorum, problem = '', members, til
             { level: level === 'good' ? 'information' : level, sentence, detail },
           ),
     sections: [
-      { title: l10n.t('Members'), table: { head: cells(head), rows: rows.map(cells), numbers: [4, 6] } },
+      { title: l10n.t('Members'), table },
       ...(tiles.length === 0
         ? []
         : [

@@ -10,6 +10,7 @@ import { fieldHistory, fieldName } from '../../../core/kubernetes/blame/fieldHis
 import { leafPaths } from '../../../core/kubernetes/blame/fieldPaths';
 import { isCompanion } from '../../../core/kubernetes/diff/fieldNames';
 import { writeJson } from '../../../core/kubernetes/render/renderValue';
+import { buildTable } from '../../../report/buildTable';
 import { keyFromInput } from '../../../report/keyInput';
 import { numberText, shortened } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
@@ -175,23 +176,24 @@ function blameReport({ source, key, content, fields, isChosen, notes }: Blame): 
     noFields: l10n.t("'{key}' has no fields to list: it is not an object, or is encrypted, secret or too large", names),
     fields: l10n.t("Fields of '{key}': {count}", names),
   };
-  const cells = (write: FieldWrite, of: BlamedField) =>
-    [valueText(write, of), whoText(write), whenText(write, utcSpanText)].map(text => [text]);
-  const head = [l10n.t('Value'), l10n.t('Written by'), l10n.t('Time')].map(text => [text]);
+  const summarize = (write: FieldWrite, field: BlamedField) =>
+    [valueText(write, field), whoText(write), whenText(write, utcSpanText)].join(' · ');
   const timelines = fields.items.map(each => ({
     title: each.name,
     text: [each.notes.join(' ')],
-    table: {
-      head: [...head, [l10n.t('Source')]],
-      rows: each.writes.map(write => [...cells(write, each), [write.source]]),
-    },
+    table: buildTable(each.writes, [
+      { title: l10n.t('Value'), cell: write => valueText(write, each) },
+      { title: l10n.t('Written by'), cell: whoText },
+      { title: l10n.t('Time'), cell: write => whenText(write, utcSpanText) },
+      { title: l10n.t('Source'), cell: write => write.source },
+    ]),
   }));
   const routine = fields.items.filter(({ isRoutine }) => isRoutine);
   const others = {
     title: l10n.t('Fields of status and identity: {0}', numberText(routine.length)),
     isOptional: true,
     items: routine.flatMap(each =>
-      each.writes.slice(0, 1).map(write => [{ code: each.name }, `: ${cells(write, each).join(' · ')}`]),
+      each.writes.slice(0, 1).map(write => [{ code: each.name }, `: ${summarize(write, each)}`]),
     ),
   };
   const isInexact = fields.items.some(({ writes }) => writes[0]?.isExact === false);

@@ -1,6 +1,7 @@
 /** What etcdscope has observed and done, which What Changed lists with the writes of others. */
 import * as l10n from '@vscode/l10n';
 import { count, list, oneOf, record, type ShapeType, text } from '../../../core/base/shape';
+import { buildTable } from '../../../report/buildTable';
 import type { ReportSection } from '../../../report/reportView';
 
 /** The maximum number of entries, for all connections together. */
@@ -23,12 +24,12 @@ export function journalSection(entries: readonly JournalEntry[], timeText: (time
   const origins = { seen: l10n.t('observed'), done: l10n.t('action') };
   return {
     title: l10n.t('What etcdscope Saw and Did'),
-    table: {
-      head: [[l10n.t('Time')], [l10n.t('What happened')]],
-      rows: entries.map(({ time, origin, sentence }) => [
-        [timeText(time)],
-        [{ strong: `${origins[origin]}: ` }, sentence],
-      ]),
-    },
+    table: buildTable(entries, [
+      { title: l10n.t('Time'), cell: ({ time }) => timeText(time) },
+      {
+        title: l10n.t('What happened'),
+        cell: ({ origin, sentence }) => [{ strong: `${origins[origin]}: ` }, sentence],
+      },
+    ]),
   };
 }

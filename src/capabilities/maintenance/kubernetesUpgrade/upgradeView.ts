@@ -1,5 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type { StoredResource } from '../../../core/inspection/versions/storedVersions';
+import { buildTable } from '../../../report/buildTable';
 import { about } from '../../../report/buttons';
 import {
   counted,
@@ -191,24 +192,32 @@ function decideVerdict(
     : goodIfSeen(isCurrent, upToDate, { ...upToDate, level: 'information' });
 }
 
+interface VersionRow {
+  readonly resource: string;
+  /** Absent for the objects whose version is unknown. */
+  readonly apiVersion?: string;
+  readonly count: number;
+  readonly removedIn?: string | undefined;
+}
+
+function listVersions({ resource, versions, unknown }: StoredResource): readonly VersionRow[] {
+  const rows = versions.map(version => ({ ...version, resource }));
+  return unknown.count > 0 ? [...rows, { resource, count: unknown.count }] : rows;
+}
+
 function versionTable({ stored: { resources }, checkedOn }: UpgradeCheck): ReportSection {
-  const rows = resources.flatMap(({ resource, versions, unknown }: StoredResource) => [
-    ...versions.map(({ apiVersion, count, removedIn }) => [
-      [{ code: resource }],
-      [{ code: apiVersion }],
-      [numberText(count)],
-      [removedIn ?? ''],
-    ]),
-    ...(unknown.count > 0 ? [[[{ code: resource }], [l10n.t('unknown')], [numberText(unknown.count)], ['']]] : []),
-  ]);
   return {
     title: l10n.t('Stored API Versions'),
     isFolded: true,
     text: [l10n.t('Removals are known as of {date}.', { date: checkedOn })],
-    table: {
-      head: [[l10n.t('Resource')], [l10n.t('Stored as')], [l10n.t('Objects')], [l10n.t('No longer served in')]],
-      rows,
-      numbers: [2],
-    },
+    table: buildTable(resources.flatMap(listVersions), [
+      { title: l10n.t('Resource'), cell: ({ resource }) => [{ code: resource }] },
+      {
+        title: l10n.t('Stored as'),
+        cell: ({ apiVersion }) => (apiVersion === undefined ? l10n.t('unknown') : [{ code: apiVersion }]),
+      },
+      { title: l10n.t('Objects'), cell: ({ count }) => numberText(count), isNumber: true },
+      { title: l10n.t('No longer served in'), cell: ({ removedIn }) => removedIn ?? '' },
+    ]),
   };
 }

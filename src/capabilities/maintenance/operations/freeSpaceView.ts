@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import { smallestQuota } from '../../../core/health/members/memberSpace';
 import type { FreeSpacePlan, PlanObstacle, PlanReport, SpaceForecast, StepReport } from '../../../core/operations';
 import { maxQuotaUse, roomyQuotaUse } from '../../../core/operations/plan';
+import { buildTable } from '../../../report/buildTable';
 import type { PlainButton } from '../../../report/buttons';
 import { sharedEndpointText } from '../../../report/intermediaryText';
 import { bytesText, millisecondsText, textLanguage } from '../../../report/messageText';
@@ -398,15 +399,19 @@ function compactionSection({ lacksCompaction, steps }: FreeSpacePlan): readonly 
 }
 
 function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
-  const rows = plan.largest.map(({ resource, count, estimatedBytes, isAtLeast }) => {
-    const size = bytesText(estimatedBytes);
-    return [
-      [{ code: resource }],
-      [count.toLocaleString(textLanguage)],
-      [isAtLeast ? l10n.t('at least {size}', { size }) : size],
-    ];
-  });
-  return rows.length === 0 || isAlarmOnly(plan)
+  const table = buildTable(plan.largest, [
+    { title: l10n.t('Prefix or resource'), cell: ({ resource }) => [{ code: resource }] },
+    { title: l10n.t('Keys'), cell: ({ count }) => count.toLocaleString(textLanguage), isNumber: true },
+    {
+      title: l10n.t('Estimated size'),
+      cell: ({ estimatedBytes, isAtLeast }) => {
+        const size = bytesText(estimatedBytes);
+        return isAtLeast ? l10n.t('at least {size}', { size }) : size;
+      },
+      isNumber: true,
+    },
+  ]);
+  return plan.largest.length === 0 || isAlarmOnly(plan)
     ? []
     : [
         {
@@ -416,11 +421,7 @@ function largestSection({ plan }: FreeSpaceState): readonly ReportSection[] {
               'These are current keys. Free space first: old revisions often take more. To delete keys that are not needed, use **Delete Prefix…**, which lists them first. Delete Kubernetes objects with `kubectl` as long as it works, because it respects their finalizers.',
             ),
           ),
-          table: {
-            head: [[l10n.t('Prefix or resource')], [l10n.t('Keys')], [l10n.t('Estimated size')]],
-            rows,
-            numbers: [1, 2],
-          },
+          table,
         },
       ];
 }

@@ -2,6 +2,7 @@ import * as l10n from '@vscode/l10n';
 import type { SpaceReport } from '../../../core/inspection/space/measureSpace';
 import { nothing, type PrefixTotals, type Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
+import { buildTable } from '../../../report/buildTable';
 import { shownKey } from '../../../report/keyInput';
 import { nameText, numberText, textLanguage } from '../../../report/messageText';
 import { quantityText } from '../../../report/quantityText';
@@ -10,20 +11,22 @@ import { type EarlierAnalysis, minInterval, type SpaceAnalysis } from './spaceAn
 
 const maxRows = 20;
 
+/** The database file has only a size. */
+interface ChangeRow extends Partial<Totals> {
+  readonly name: Prose;
+}
+
 /** Returns what has changed since the analysis before, by the first levels. */
 export function changesSection({ report, before, takenAt, database }: SpaceAnalysis): readonly ReportSection[] {
   if (!before) {
     return [];
   }
   const changes = changesOf(before, report).slice(0, maxRows);
-  const signed = (value: number, unit: 'bytes' | 'count') =>
-    `${formatSign(value)}${quantityText(Math.abs(value), unit, textLanguage)}`;
-  const row = (name: Prose, { bytes, keys, writes }: Totals): readonly Prose[] => [
-    name,
-    [signed(bytes, 'bytes')],
-    [signed(keys, 'count')],
-    [signed(writes, 'count')],
-  ];
+  const rows: ChangeRow[] = [{ name: [l10n.t('All keys')], ...difference(report.root, before.whole) }];
+  if (database && before.database) {
+    rows.push({ name: [l10n.t('Database file')], bytes: database.size - before.database.size });
+  }
+  rows.push(...changes.map(({ prefix, ...totals }) => ({ name: [{ code: shownKey(prefix) }], ...totals })));
   const title = l10n.t('What Has Changed');
   return before.source === undefined && before.revision === report.revision
     ? [{ title, text: [l10n.t('Nothing has been written since {time}.', { time: before.time })] }]
@@ -41,19 +44,18 @@ export function changesSection({ report, before, takenAt, database }: SpaceAnaly
               ? [l10n.t(' Analyze again 10 minutes after it to see when the database reaches its quota.')]
               : []),
           ],
-          table: {
-            head: [[l10n.t('Prefix')], [l10n.t('Size')], [l10n.t('Keys')], [l10n.t('Writes')]],
-            rows: [
-              row([l10n.t('All keys')], difference(report.root, before.whole)),
-              ...(database && before.database
-                ? [[[l10n.t('Database file')], [signed(database.size - before.database.size, 'bytes')], [''], ['']]]
-                : []),
-              ...changes.map(({ prefix, ...totals }) => row([{ code: shownKey(prefix) }], totals)),
-            ],
-            numbers: [1, 2, 3],
-          },
+          table: buildTable(rows, [
+            { title: l10n.t('Prefix'), cell: ({ name }) => name },
+            { title: l10n.t('Size'), cell: ({ bytes }) => signedText(bytes, 'bytes'), isNumber: true },
+            { title: l10n.t('Keys'), cell: ({ keys }) => signedText(keys, 'count'), isNumber: true },
+            { title: l10n.t('Writes'), cell: ({ writes }) => signedText(writes, 'count'), isNumber: true },
+          ]),
         },
       ];
+}
+
+function signedText(value: number | undefined, unit: 'bytes' | 'count'): string {
+  return value === undefined ? '' : `${formatSign(value)}${quantityText(Math.abs(value), unit, textLanguage)}`;
 }
 
 function formatSign(value: number): string {

@@ -4,6 +4,7 @@ import type { SpaceCause, SpaceReport } from '../../../core/inspection/space/mea
 import type { Area, Totals } from '../../../core/inspection/space/spaceTree';
 import { keyText } from '../../../core/keyspace/keyText';
 import { type EtcdPrefixes, registryDirectoryName } from '../../../core/kubernetes/registryPath';
+import { buildTable } from '../../../report/buildTable';
 import { about, type ButtonAbout, type PlainButton } from '../../../report/buttons';
 import { counted, gapText } from '../../../report/foundObjects';
 import { shownKey } from '../../../report/keyInput';
@@ -143,21 +144,16 @@ function prefixSection({ largestPrefixes, root }: SpaceReport): ReportSection<Sp
   return {
     title: l10n.t('Largest Prefixes'),
     table: {
-      head: [
-        [l10n.t('Prefix')],
-        [l10n.t('Size')],
-        [l10n.t('Share')],
-        [l10n.t('Keys')],
-        [l10n.t('Writer of the first key')],
-      ],
-      rows: largestPrefixes.map(({ prefix, bytes, keys, writer }) => [
-        [{ code: shownKey(prefix) }],
-        [bytesText(bytes)],
-        [shareText(bytes / root.bytes, textLanguage)],
-        [quantityText(keys, 'count', textLanguage)],
-        [writer === undefined ? '' : nameText(writer)],
+      ...buildTable(largestPrefixes, [
+        { title: l10n.t('Prefix'), cell: ({ prefix }) => [{ code: shownKey(prefix) }] },
+        { title: l10n.t('Size'), cell: ({ bytes }) => bytesText(bytes), isNumber: true },
+        { title: l10n.t('Share'), cell: ({ bytes }) => shareText(bytes / root.bytes, textLanguage), isNumber: true },
+        { title: l10n.t('Keys'), cell: ({ keys }) => quantityText(keys, 'count', textLanguage), isNumber: true },
+        {
+          title: l10n.t('Writer of the first key'),
+          cell: ({ writer }) => (writer === undefined ? '' : nameText(writer)),
+        },
       ]),
-      numbers: [1, 2, 3],
       rowActions: largestPrefixes.map(({ prefix }) => keysAction(prefix, true)),
     },
   };
@@ -172,19 +168,9 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
     leases: l10n.t('Leases'),
   };
   const rows = (Object.keys(names) as SpaceCause[])
-    .filter(cause => causes[cause].bytes > 0)
-    .sort((a, b) => causes[b].bytes - causes[a].bytes)
-    .map(cause => {
-      const { bytes, keys, writes } = causes[cause];
-      const isPart = cause === 'managedFields';
-      return [
-        [names[cause]],
-        [bytesText(bytes)],
-        [shareText(bytes / root.bytes, textLanguage)],
-        [isPart ? '' : quantityText(keys, 'count', textLanguage)],
-        [isPart || writes === 0 ? '' : quantityText(writes, 'count', textLanguage)],
-      ];
-    });
+    .map(cause => ({ ...causes[cause], name: names[cause], isPart: cause === 'managedFields' }))
+    .filter(({ bytes }) => bytes > 0)
+    .sort((a, b) => b.bytes - a.bytes);
   const title = l10n.t('What Often Fills etcd');
   if (rows.length === 0) {
     const text = l10n.t(
@@ -192,22 +178,34 @@ function causeSection({ causes, root }: SpaceReport): ReportSection {
     );
     return { title, text: [text] };
   }
-  const head = [[l10n.t('Cause')], [l10n.t('Size')], [l10n.t('Share')], [l10n.t('Keys')], [l10n.t('Writes')]];
-  return { title, table: { head, rows, numbers: [1, 2, 3, 4] } };
+  const table = buildTable(rows, [
+    { title: l10n.t('Cause'), cell: ({ name }) => name },
+    { title: l10n.t('Size'), cell: ({ bytes }) => bytesText(bytes), isNumber: true },
+    { title: l10n.t('Share'), cell: ({ bytes }) => shareText(bytes / root.bytes, textLanguage), isNumber: true },
+    {
+      title: l10n.t('Keys'),
+      cell: ({ isPart, keys }) => (isPart ? '' : quantityText(keys, 'count', textLanguage)),
+      isNumber: true,
+    },
+    {
+      title: l10n.t('Writes'),
+      cell: ({ isPart, writes }) => (isPart || writes === 0 ? '' : quantityText(writes, 'count', textLanguage)),
+      isNumber: true,
+    },
+  ]);
+  return { title, table };
 }
 
 function rankingTable(ranked: readonly RankedKey[]): ReportTable<SpaceButton> {
   const shown = ranked.slice(0, maxRows);
   return {
-    head: [[l10n.t('Key')], [l10n.t('Size')], [l10n.t('Writes')], [l10n.t('Last written by')]],
-    rows: shown.map(({ key, bytes, writes, writer }) => [
-      [{ code: shownKey(key) }],
-      [bytesText(bytes)],
+    ...buildTable(shown, [
+      { title: l10n.t('Key'), cell: ({ key }) => [{ code: shownKey(key) }] },
+      { title: l10n.t('Size'), cell: ({ bytes }) => bytesText(bytes), isNumber: true },
       // kine does not count the writes of a key.
-      [writes === 0 ? '' : numberText(writes)],
-      [writer === undefined ? '' : nameText(writer)],
+      { title: l10n.t('Writes'), cell: ({ writes }) => (writes === 0 ? '' : numberText(writes)), isNumber: true },
+      { title: l10n.t('Last written by'), cell: ({ writer }) => (writer === undefined ? '' : nameText(writer)) },
     ]),
-    numbers: [1, 2],
     rowActions: shown.map(({ key }) => keysAction(key, false)),
   };
 }

@@ -4,6 +4,7 @@ import { groupBy } from '../../../core/base/collections';
 import { shellWord } from '../../../core/base/shellWord';
 import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
 import { keyText } from '../../../core/keyspace/keyText';
+import { buildTable } from '../../../report/buildTable';
 import { counted } from '../../../report/foundObjects';
 import { firstNames, nameText, numberText, numberTexts } from '../../../report/messageText';
 import { prose, type ReportSection, type ReportView } from '../../../report/reportView';
@@ -91,29 +92,23 @@ export function logActivityView(content: LogActivityContent): ReportView {
   };
   const rows = groups.slice(0, maxGroups).map(({ name, keys }) => {
     const sorted = lostTogether(keys).toSorted((a, b) => Number(a.revision - b.revision));
-    return [
-      [{ code: name }],
-      [numberText(keys.length)],
-      [revisionText(revisionBefore(sorted, content.requests), sorted[0]?.isEstimate ?? false)],
-      [utcSpanText(timeOf(sorted, known))],
-      [contentsOf(keys)],
-    ];
+    return { name, keys, sorted };
   });
   const counts = numberTexts({ shown: rows.length, count: groups.length });
   const deleted: ReportSection = {
     title: l10n.t('Deleted and Not Created Again'),
     text: groups.length > rows.length ? [l10n.t('The largest {shown} of {count}:', counts)] : [],
-    table: {
-      head: [
-        l10n.t('Namespace or directory'),
-        l10n.t('Keys'),
-        l10n.t('Revision before'),
-        l10n.t('Time'),
-        l10n.t('What'),
-      ].map(title => [title]),
-      rows,
-      numbers: [1, 2],
-    },
+    table: buildTable(rows, [
+      { title: l10n.t('Namespace or directory'), cell: ({ name }) => [{ code: name }] },
+      { title: l10n.t('Keys'), cell: ({ keys }) => numberText(keys.length), isNumber: true },
+      {
+        title: l10n.t('Revision before'),
+        cell: ({ sorted }) => revisionText(revisionBefore(sorted, content.requests), sorted[0]?.isEstimate ?? false),
+        isNumber: true,
+      },
+      { title: l10n.t('Time'), cell: ({ sorted }) => utcSpanText(timeOf(sorted, known)) },
+      { title: l10n.t('What'), cell: ({ keys }) => contentsOf(keys) },
+    ]),
   };
   const namespaces = groups.flatMap(({ keys }) => (keys.some(({ isNamespace }) => isNamespace) ? [keys] : []));
   const commands = namespaces.slice(0, maxNamespaces).flatMap(keys => {
