@@ -58,12 +58,14 @@ async function openAs(services: SnapshotServices, { path, isLog }: FileKind, may
   const names = connections.all.map(({ configuration }) => configuration.name);
   const entry = snapshotEntry(path, names, isLog ? logSources(services, path) : undefined);
   await openSnapshots.add(entry);
+  services.selection.choose?.(entry.id);
   try {
     await connections.connect(entry.id);
     await rememberSnapshot(memory, entry);
     void reportDamage(services, entry.id, path);
     void offerLaterChanges(path).catch((error: unknown) => services.log.error('Finding incremental backups', error));
-    await vscode.commands.executeCommand(commands.revealInTree, { connectionId: entry.id }, { preserveFocus: true });
+    const options = { preserveFocus: true, isLate: true };
+    await vscode.commands.executeCommand(commands.revealInTree, { connectionId: entry.id }, options);
     return true;
   } catch (error) {
     if (hasCode(error, 'cancelled')) {

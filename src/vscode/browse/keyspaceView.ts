@@ -63,6 +63,8 @@ interface RevealOptions {
    * then.
    */
   readonly preserveFocus?: boolean;
+  /** For the end of a long command, which has called {@link KeyspaceView.choose} at its start. */
+  readonly isLate?: boolean;
 }
 
 /** Number of rows below a connection that are scrolled into view together with it. */
@@ -78,6 +80,13 @@ export class KeyspaceView extends DisposableOwner {
   readonly collapsed = new WeakSet<TreeNode>();
   private lastReveal: Promise<void> = Promise.resolve();
   private lastSelected: readonly TreeNode[] = [];
+  /**
+   * The connection that the user has turned to last, with a click or a command. The selection decides where a command
+   * of the Command Palette goes, so work that ends later must not move it to a different connection.
+   */
+  private chosenId: string | undefined;
+  /** The row that VS Code has been asked to select. That selection is not a choice of the user. */
+  private selecting: TreeNode | undefined;
 
   constructor(
     readonly model: KeyspaceModel,
@@ -109,6 +118,10 @@ export class KeyspaceView extends DisposableOwner {
     this.disposables.addAll(
       this.view.onDidChangeSelection(({ selection }) => {
         this.lastSelected = selection;
+        const [row] = selection;
+        if (row && row !== this.selecting) {
+          this.choose(row.connectionId);
+        }
       }),
       connections.onDidChangeState(connection => this.openConnection(connection)),
       connections.onDidChangeList(() => this.followShown()),
@@ -167,15 +180,31 @@ export class KeyspaceView extends DisposableOwner {
     return selection;
   }
 
+  /** Records that the user has turned to a connection. From now on, only its rows are selected automatically. */
+  choose(connectionId: string): void {
+    this.chosenId = connectionId;
+  }
+
+  /** Returns true if the user has turned to a different connection than that of a row, and that one still exists. */
+  private isOvertaken({ connectionId }: TreeNode): boolean {
+    const { chosenId = connectionId } = this;
+    return chosenId !== connectionId && this.services.connections.find(chosenId) !== undefined;
+  }
+
   /**
-   * Selects the row of a target, or the nearest one if it has none, after loading the levels above it.
+   * Selects the row of a target, or the nearest one if it has none, after loading the levels above it. Selects nothing
+   * if the user turns to a different connection in the meantime.
    * @throws what connecting and listing throw.
    */
   async reveal(target: ConnectionTarget, options: RevealOptions = {}): Promise<RowLocation['outcome']> {
+    if (!options.isLate) {
+      this.choose(target.connectionId);
+    }
     const row = rowTargetOf(target);
     if (!row) {
       const node = this.model.connectionNode(target.connectionId);
-      await this.scrollBelow(node);
+      // VS Code can lack a row while it updates the view. That must not leave a different connection selected.
+      await this.scrollBelow(node).catch(error => this.services.log.error('Scrolling to a connection', error));
       await this.select(node, options);
       return 'found';
     }
@@ -214,6 +243,7 @@ export class KeyspaceView extends DisposableOwner {
 
   /** Loads a page and selects its row next to the existing ones, because the row that was clicked is gone. */
   async loadMore(node: LoadMoreNode): Promise<void> {
+    this.choose(node.connectionId);
     const beside = await this.model.loadMore(node);
     if (beside) {
       await this.select(beside);
@@ -226,7 +256,7 @@ export class KeyspaceView extends DisposableOwner {
    */
   private async scrollBelow(node: ConnectionNode): Promise<void> {
     const last = (await this.listFirstRows(node)).slice(0, rowsBelow).at(-1);
-    if (last) {
+    if (last && !this.isOvertaken(node)) {
       await this.show(last, { select: false, focus: false });
     }
   }
@@ -241,7 +271,10 @@ export class KeyspaceView extends DisposableOwner {
     return node.kind === 'connection' && only?.kind === 'prefix' && rows.length === 1 ? this.listFirstRows(only) : rows;
   }
 
-  /** Selects a row, and gives it the focus unless the focus must be preserved. */
+  /**
+   * Selects a row, and gives it the focus unless the focus must be preserved. Does nothing if the user has turned to a
+   * different connection: see {@link choose}.
+   */
   async select(node: TreeNode, { expand = false, preserveFocus = false } = {}): Promise<void> {
     await this.provider.publisher.whenPublished(node.connectionId);
     // While rows are being updated, for example after connecting, VS Code loses a selection, or rejects because it lacks the row.
@@ -253,7 +286,7 @@ export class KeyspaceView extends DisposableOwner {
       }
       try {
         await this.show(node, { select: true, focus: !preserveFocus, expand });
-        if (!this.view.visible || this.view.selection[0] === node) {
+        if (!this.view.visible || this.view.selection[0] === node || this.isOvertaken(node)) {
           return;
         }
       } catch (error) {
@@ -286,7 +319,17 @@ export class KeyspaceView extends DisposableOwner {
    * A reveal fails if the view loads its level at that moment, so it has a second attempt.
    */
   private show(node: TreeNode, options: Parameters<vscode.TreeView<TreeNode>['reveal']>[1]): Promise<void> {
-    const attempt = () => this.view.reveal(node, options);
+    const attempt = async () => {
+      if (options?.select && this.isOvertaken(node)) {
+        return;
+      }
+      this.selecting = options?.select ? node : undefined;
+      try {
+        await this.view.reveal(node, options);
+      } finally {
+        this.selecting = undefined;
+      }
+    };
     const reveal = () => attempt().then(undefined, attempt);
     this.lastReveal = this.lastReveal.then(reveal, reveal);
     return this.lastReveal;

@@ -40,6 +40,7 @@ export function register(services: Services): Disposable {
   );
   const view = disposables.add(new KeyspaceView(model, services));
   services.selection.targets = () => (view.tree.visible ? view.selection : []);
+  services.selection.choose = connectionId => view.choose(connectionId);
   services.selection.focused = async () => (await load()).rowsInFocus(view);
   const add = (id: CommandId, handler: (target: unknown, others: unknown) => unknown) =>
     disposables.add(registerCommand(services, id, handler));
@@ -100,8 +101,9 @@ export function register(services: Services): Disposable {
   add(commands.loadMore, node => (isTreeNode(node) && node.kind === 'loadMore' ? view.loadMore(node) : undefined));
   add(commands.revealInTree, (target, options) => {
     const key = revealTargetOf(target);
+    const { preserveFocus, isLate } = isRecord(options) ? options : {};
     return key
-      ? view.revealAndReport(key, { preserveFocus: isRecord(options) && options.preserveFocus === true })
+      ? view.revealAndReport(key, { preserveFocus: preserveFocus === true, isLate: isLate === true })
       : void showInformationMessage(l10n.t('Open a key to reveal it in the etcd view.'));
   });
   const isCaller = (argument: unknown) => argument === 'focused';

@@ -20,6 +20,7 @@ export async function rowsInFocus(view: KeyspaceView): Promise<readonly TreeNode
   const rows = await focusedRows(view.tree);
   const [row, ...others] = rows;
   if (row && others.length === 0) {
+    view.choose(row.connectionId);
     await view.select(row);
   }
   return rows.filter(({ kind }) => kind !== 'group');

@@ -44,6 +44,7 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
   if (draft !== undefined) {
     const isFirst = !services.connections.all.some(isCluster) && !services.memory?.get(hasAddedKey);
     const id = await services.connectionSettings.add(draft);
+    services.selection.choose?.(id);
     if (isFirst) {
       void services.memory?.update(hasAddedKey, true);
       // Before connecting, which can take long: by then, the user may have opened something else.
@@ -53,7 +54,8 @@ export async function addConnection(services: ConnectionFeatureServices, given?:
     // Otherwise, the next command would be about the row that was selected before, such as the sample.
     const hasOthers = services.connections.all.length > 1;
     if ((await connectAndReport(services, id)) && hasOthers) {
-      await vscode.commands.executeCommand(commands.revealInTree, { connectionId: id }, { preserveFocus: true });
+      const options = { preserveFocus: true, isLate: true };
+      await vscode.commands.executeCommand(commands.revealInTree, { connectionId: id }, options);
     }
   }
 }

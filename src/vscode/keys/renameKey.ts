@@ -105,6 +105,7 @@ export async function askAndMove(
   if (!isCopy && !isAllSaved(connectionId, [isPrefix ? prefixRange(from) : { key: from }])) {
     return false;
   }
+  services.selection.choose?.(connectionId);
   const cluster = await clusterToChange(services, connectionId);
   const change = await withCancellableProgress(l10n.t('Looking for names that are taken'), (_report, signal) =>
     keyMove(cluster, request, { changed, signal }),
@@ -114,7 +115,7 @@ export async function askAndMove(
   );
   if (outcome?.moved) {
     const renamed = isPrefix ? { connectionId, prefix: to } : { connectionId, key: to };
-    await vscode.commands.executeCommand(commands.revealInTree, renamed, { preserveFocus });
+    await vscode.commands.executeCommand(commands.revealInTree, renamed, { preserveFocus, isLate: true });
   }
   return outcome !== undefined;
 }

@@ -30,6 +30,11 @@ export interface Services {
 export interface Selection {
   /** Returns the selected rows; none while the view is hidden. */
   targets: () => readonly ConnectionTarget[];
+  /**
+   * Records that the user has turned to a connection. A long command calls this at its start, and reveals its row with
+   * `isLate` at its end. That selects nothing if the user has turned to a different connection in the meantime.
+   */
+  choose?: (connectionId: string) => void;
   /** Selects the row that has the focus, unless it is one of several selected ones, and returns what is selected then. */
   focused?: () => Promise<readonly ConnectionTarget[]>;
 }

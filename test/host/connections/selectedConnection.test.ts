@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands } from '../../../src/manifest/commands';
+import { views } from '../../../src/manifest/ids';
 import { eventually } from '../../support/eventually';
+import { treeView } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
-import { acceptUntilEnd, quickPickOf } from './quickInput';
+import { untilConnected } from '../testConnections';
+import { acceptUntilEnd, closeUntilEnd, quickPickOf } from './quickInput';
 
 describe('a command of the palette', function () {
   this.timeout(60_000);
@@ -18,12 +21,82 @@ describe('a command of the palette', function () {
 
   const select = (connectionId: string) => vscode.commands.executeCommand(commands.revealInTree, { connectionId });
 
+  /** Runs a task during which VS Code first calls `beforeScrolling` for each row that it is only to scroll to. */
+  async function whileScrolling(beforeScrolling: () => Promise<unknown>, task: () => Thenable<unknown>): Promise<void> {
+    const view = treeView(views.keyspace);
+    const { reveal } = view;
+    view.reveal = async (row, options) => {
+      if (options?.select === false && !options.expand) {
+        await beforeScrolling();
+      }
+      return reveal(row, options);
+    };
+    try {
+      await task();
+    } finally {
+      view.reveal = reveal;
+    }
+  }
+
+  async function assertWatchesOn(name: string): Promise<void> {
+    await acceptUntilEnd(vscode.commands.executeCommand(commands.watch));
+    const label = () => vscode.window.tabGroups.activeTabGroup.activeTab?.label ?? '';
+    await eventually('the tab of the watch', () => label().startsWith('Watch: '));
+    assert.equal(label(), `Watch: ${name}`);
+  }
+
   it('watches on the connection that is selected', async () => {
     await select('frozen');
-    await acceptUntilEnd(vscode.commands.executeCommand(commands.watch));
-    await eventually('the tab of the watch', () =>
-      assert.equal(vscode.window.tabGroups.activeTabGroup.activeTab?.label, 'Watch: Frozen'),
+    await assertWatchesOn('Frozen');
+  });
+
+  it('watches on a revealed connection whose rows VS Code has failed to scroll to', async () => {
+    await select('writable');
+    await whileScrolling(
+      () => Promise.reject(new Error('Tree element not found')),
+      () => select('frozen'),
     );
+    await assertWatchesOn('Frozen');
+  });
+
+  it('watches on the connection that the user has selected during a slow reveal', async () => {
+    await select('frozen');
+    const view = treeView(views.keyspace);
+    const [frozenRow] = view.selection;
+    await select('production');
+    await whileScrolling(
+      async () => view.reveal(frozenRow, { select: true }),
+      () => select('writable'),
+    );
+    await assertWatchesOn('Frozen');
+  });
+
+  it('watches on the connection that the user has selected before an earlier command has ended', async () => {
+    await select('frozen');
+    const options = { preserveFocus: true, isLate: true };
+    await vscode.commands.executeCommand(commands.revealInTree, { connectionId: 'writable' }, options);
+    await assertWatchesOn('Frozen');
+  });
+
+  it('asks if the selected connection is closed, although only one is open', async () => {
+    const { showQuickPick } = vscode.window;
+    let offered: readonly string[] = [];
+    try {
+      await vscode.commands.executeCommand(commands.disconnect, { connectionId: 'production' });
+      await vscode.commands.executeCommand(commands.disconnect, { connectionId: 'frozen' });
+      await select('frozen');
+      Object.assign(vscode.window, {
+        showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+          offered = items.map(({ label }) => label);
+        },
+      });
+      await closeUntilEnd(vscode.commands.executeCommand(commands.watch));
+      assert.deepEqual(offered, ['Writable', 'Frozen']);
+    } finally {
+      Object.assign(vscode.window, { showQuickPick });
+      await untilConnected('frozen');
+      await untilConnected('production');
+    }
   });
 
   it('searches on the connection that is selected', async function () {

@@ -24,7 +24,8 @@ export interface ConnectionQuestion {
 
 /**
  * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected one,
- * or the one that the user picks. The last two are only closed connections if none is open. Returns undefined if the user closes the list.
+ * or the one that the user picks. While a connection is open, a closed one is only offered, and only if it is selected.
+ * Returns undefined if the user closes the list.
  *
  * @throws EtcdscopeError `configuration.invalid` if the tree item's connection was removed.
  */
@@ -45,11 +46,14 @@ export async function chooseConnection(
   const implied =
     connections.all.find(each => each.configuration.id === connectionOfActiveTab() && applies(each)) ??
     (selected && isOffered(selected) ? selected : undefined);
+  // If the selected connection is closed, the only open one must not be taken in its place without a question.
+  const selectedId = services.selection.targets()[0]?.connectionId;
+  const isCandidate = (each: Connection) => isOffered(each) || (each.configuration.id === selectedId && applies(each));
   return (
     connectionOfRow(connections, target) ??
     (implied && !question.isAmbiguous?.(implied)
       ? implied
-      : pickConnection(connections, { ...question, applies: isOffered }))
+      : pickConnection(connections, { ...question, applies: isCandidate }))
   );
 }
 
