@@ -28,7 +28,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, readonly [string, 
     blame: ['deploy/web -n shop', 'deploy/web -n shop --field spec.replicas'],
     changes: ['--since 30m', 'backup.db -n shop'],
     diff: ['backup.db', '--since 500 -n shop'],
-    deleted: ['', 'cm -n shop'],
+    deleted: ['', 'cm -n shop --all'],
     wal: ['member.tgz', 'member.tgz -o json'],
   },
   'Change keys': {

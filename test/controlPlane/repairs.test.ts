@@ -55,7 +55,7 @@ describe('findings and restores, with a real API server', function () {
     // The garbage collector takes up to 30 seconds to learn of a new resource.
     await Promise.all(['child', 'unrelated'].map(name => api.delete(`${configMaps}/${name}`)));
     assert.match(await run('restore', 'wg/a', '-n', 'default', '--dry-run'), /restore it first.*widgets.example.com/);
-    assert.match(await run('deleted', 'wg', '-A'), /widgets\/default\/b/);
+    assert.match(await run('deleted', 'wg', '-A', '--all'), /widgets\/default\/b/);
     assert.match(
       await run('restore', '/registry/apiextensions.k8s.io/customresourcedefinitions/widgets.example.com', '--yes'),
       /Wrote 4 of 4 keys/,
@@ -180,7 +180,10 @@ describe('findings and restores, with a real API server', function () {
     assert.match(await run('history', '/registry/example.com/'), /taken as one key, not as a prefix/);
     assert.match(await run('search', 'k get -n wg-tests wg'), /namespace wg-tests does not exist/);
     await Promise.all([api.delete(`${widgets}/short`), api.delete(`${services}/gone`)]);
-    assert.match(await run('deleted', 'wg', '-n', 'default'), /etcdscope restore KEY\..*widgets\/default\/short/s);
+    assert.match(
+      await run('deleted', 'wg', '-n', 'default', '--all'),
+      /widgets\/default\/short.*etcdscope restore KEY\./s,
+    );
     assert.match(
       await run('deleted', '/registry/services/default/gone'),
       /Nothing was found\. Did you mean.*services\/specs\/default\/gone/,

@@ -1,8 +1,10 @@
+import { deletedReport } from '../../src/capabilities/recovery/deleted/deletedReport';
 import type { LinkedDeletion } from '../../src/capabilities/recovery/deleted/deletionGroups';
-import { deletedRows, type SearchedSource } from '../../src/capabilities/recovery/deleted/locateDeleted';
-import { bytesFromText } from '../../src/core/base/bytes';
+import type { SearchedSource } from '../../src/capabilities/recovery/deleted/locateDeleted';
+import type { DeletedSearch } from '../../src/capabilities/recovery/deleted/searchDeleted';
+import { deletedRows, type SelectedDeletions } from '../../src/capabilities/recovery/deleted/selectDeleted';
+import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
 import type { AnyReport } from '../../src/report/reportView';
-import { type DeletedContent, deletedView } from '../../src/vscode/recovery/deleted/deletedView';
 
 /** Returns a deleted key whose last value was written just before its deletion. */
 export function deletedKey(key: string, revision: number, more: Partial<LinkedDeletion> = {}): LinkedDeletion {
@@ -12,15 +14,34 @@ export function deletedKey(key: string, revision: number, more: Partial<LinkedDe
 }
 
 export function searchedSource(kind: SearchedSource['kind'], ...keys: readonly LinkedDeletion[]): SearchedSource {
-  return { connectionId: kind, name: kind, kind, keys, hasDiverged: false, relation: 'same', gaps: [] };
+  const history = { since: 2n, revision: 9n, isComplete: true, limit: undefined };
+  return {
+    connectionId: kind,
+    name: kind,
+    kind,
+    keys,
+    hasDiverged: false,
+    relation: 'same',
+    omissions: [],
+    gaps: [],
+    history,
+  };
 }
 
-export function viewOfDeleted(sources: readonly SearchedSource[], more: Partial<DeletedContent> = {}): AnyReport {
-  return deletedView({
-    name: 'production',
-    filter: '',
-    rows: deletedRows(sources, () => true, undefined),
-    ...more,
-    sources,
-  });
+/** Returns what a tab shows of some sources. */
+export function viewOfDeleted(
+  [own = searchedSource('cluster'), ...files]: readonly SearchedSource[],
+  { heldValues, ...selected }: Partial<SelectedDeletions & Pick<DeletedSearch, 'heldValues'>> = {},
+): AnyReport {
+  const search: DeletedSearch = {
+    source: { name: 'production', revision: 9n },
+    sources: [own, ...files],
+    etcdPrefixes: undefined,
+    takenAt: 0,
+    heldValues,
+    times: new Map(),
+  };
+  const rows = deletedRows(search.sources, () => true, undefined);
+  const listed = { items: [...rows], skip: 0, total: rows.length };
+  return deletedReport({ search, selection: { prefix: emptyBytes }, rows, listed, routine: 0, ...selected }, 'tab');
 }

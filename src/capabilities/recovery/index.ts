@@ -11,20 +11,13 @@ export {
 } from './compare/comparisonRequest';
 export { diffCapability } from './compare/diffCapability';
 export { differenceLines, type ListedDifference } from './compare/differenceList';
-export { deletedCapability, missingValueHint } from './deleted/deletedCapability';
-export { groupOf, groupText, maxReadBytes } from './deleted/deletionGroups';
-export {
-  type DeletedRow,
-  deletedRows,
-  type ExistingKeys,
-  findExisting,
-  isOfCluster,
-  locateDeleted,
-  type SearchedSource,
-} from './deleted/locateDeleted';
-export { revisionBeforeDeletions } from './deleted/revisionBeforeDeletions';
+export { type DeletedInput, deletedCapability } from './deleted/deletedCapability';
+export { findMomentBefore } from './deleted/deletedKeyList';
+export type { DeletedButton, DeletedKeys, KeysOfSource } from './deleted/deletedReport';
+export { maxReadBytes } from './deleted/deletionGroups';
+export type { SearchedSource } from './deleted/locateDeleted';
+export { type DeletedSelection, selectDeleted } from './deleted/selectDeleted';
 export { logActivityCapability } from './logActivity/logActivityCapability';
-export { describeLogCopy, type LogCopy } from './logActivity/logCopy';
 export { checkKept, keptVerdict, type RestoredObjects, restoredObjects, settlingTime } from './restore/checkKept';
 export { definitionContent } from './restore/definitionContent';
 export { keyRestoration, readFormerState } from './restore/keyRestoration';

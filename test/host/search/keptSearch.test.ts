@@ -122,7 +122,7 @@ describe('the keys that a search has kept', function () {
     const found = JSON.stringify(await deleted('wdg -n shop'));
     assert.deepEqual([/gone/.test(found), /shop\/old/.test(found)], [true, false]);
     const { verdict } = await deleted('/registry/services/shop/old');
-    assert.match(verdict.detail ?? '', /^Did you mean \/registry\/services\/specs\/shop\/old\?/);
+    assert.match(verdict.sentence, /Did you mean \/registry\/services\/specs\/shop\/old\?/);
     await closeEditors();
   });
 

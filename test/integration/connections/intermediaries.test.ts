@@ -86,8 +86,8 @@ describe('what is between a connection and its members @slow', function () {
 
     it('ends the search of the history, and says if that is not certain', async () => {
       const complete = await answer(whole, 'deleted', '--prefix=/team/');
-      assert.match(complete, /: 1 key\n[\s\S]+\/team\/a/);
-      assert.doesNotMatch(complete, /There can be more/);
+      assert.match(complete, /1 deleted key was found\n[\s\S]+\/team\/a/);
+      assert.doesNotMatch(complete, /did not confirm/);
       // The last write is outside of the namespace.
       assert.match(await answer(team, 'changes', '--since=1'), /did not confirm[\s\S]+a was deleted/);
     });

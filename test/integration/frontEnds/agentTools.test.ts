@@ -122,7 +122,7 @@ const questions: readonly (readonly [
   [
     'What was deleted in the cluster?',
     'find',
-    { what: 'deleted' },
+    { what: 'deleted', all: true },
     /\d+ +\/registry\/configmaps\/data-platform\/kube-root/,
   ],
   [

@@ -73,7 +73,7 @@ const cases: Readonly<Record<string, readonly [input: object, expected: RegExp]>
   search: [{ text: 'horse', in: 'values' }, /Found 1 key[\s\S]+secrets\/shop\/db/],
   history: [{ key: '/registry/secrets/shop/db' }, /1 revision of[\s\S]+new Secret/],
   blame: [{ key: '/registry/secrets/shop/db' }, /stringData\.password`: \(hidden\)/],
-  deleted: [{}, /Deleted since revision \d and still missing: 0 keys/],
+  deleted: [{}, /Nothing that was deleted since .+ is still missing/],
   changes: [{ since: '2' }, /Secret shop\/db was created[\s\S]+1 ConfigMap created/],
   why: [{ key: '/registry/secrets/shop/db' }, /no trouble with Secret shop\/db/],
   locks: [{}, /has no locks/],

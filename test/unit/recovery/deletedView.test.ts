@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { Concealer } from '../../../src/capabilities/concealer';
 import { groupText, readLinks } from '../../../src/capabilities/recovery/deleted/deletionGroups';
-import {
-  deletedRows,
-  locateDeleted,
-  type SearchedSource,
-} from '../../../src/capabilities/recovery/deleted/locateDeleted';
+import { locateDeleted, type SearchedSource } from '../../../src/capabilities/recovery/deleted/locateDeleted';
+import { deletedRows } from '../../../src/capabilities/recovery/deleted/selectDeleted';
 import { bytesFromText, emptyBytes } from '../../../src/core/base/bytes';
 import { HeldStates } from '../../../src/core/keyspace/history/heldStates';
 import { openFileSource } from '../../../src/sources/openFileSource';
@@ -13,14 +11,12 @@ import { deletedKey, searchedSource, viewOfDeleted } from '../../support/deleted
 import { WrittenHistory } from '../../support/recordedIncidents';
 import { repositoryRoot } from '../../support/repositoryRoot';
 
-describe('the page Deleted', () => {
+describe('the report Deleted', () => {
   const rowsOf = (...sources: readonly SearchedSource[]) =>
     viewOfDeleted(sources).sections[0]?.table?.rows.map(row => row.join(' | '));
   const inIncident = async (name: string) => {
     const log = await openFileSource(join(repositoryRoot, 'test/fixtures/incidents', `${name}.tar.gz`));
-    const source = await locateDeleted(log, log, { prefix: emptyBytes, held: new HeldStates(0) }).finally(() =>
-      log.close(),
-    );
+    const source = await locateDeleted(log, log, { prefix: emptyBytes }).finally(() => log.close());
     assert.ok(source.keys.length > 0);
     return deletedRows([source], () => true, undefined)
       .flatMap(row => (row.isRoutine ? [] : groupText(row, undefined)))
@@ -94,15 +90,23 @@ describe('the page Deleted', () => {
     assert.deepEqual([verdict.sentence, verdictActions], ['1 deleted key was found', []]);
   });
 
+  it('names an object by its key if that has a token, so that agents do not see it', () => {
+    const token = 'q7Zk2LmP9xWv4RtY8bNc3HsJ6dFg';
+    const report = viewOfDeleted([searchedSource('cluster', deletedKey(`/registry/secrets/a/${token}`, 3))]);
+    assert.ok(JSON.stringify(report).includes(token));
+    assert.ok(!JSON.stringify(new Concealer(undefined).answer(report, {})).includes(token));
+  });
+
   it('does not promise values that have not fitted into memory', async () => {
     const held = new HeldStates(1500);
     const history = new WrittenHistory(['/a', '/b'].map(key => [key, new Uint8Array(1000)]));
     await readLinks(held.over(history), [deletedKey('/a', 3), deletedKey('/b', 4)], {});
     assert.deepEqual([!!held.find(bytesFromText('/a'), 2n), !!held.find(bytesFromText('/b'), 3n)], [false, true]);
-    const { verdict, notice } = viewOfDeleted([searchedSource('cluster', deletedKey('/a', 3))], {
-      isPartlyHeld: held.isFull,
-    });
-    assert.doesNotMatch(verdict.detail, /stay available/);
-    assert.match(String(notice), /Make a backup now/);
+    assert.ok(held.isFull);
+    const sources = [searchedSource('cluster', deletedKey('/a', 3))];
+    assert.match(JSON.stringify(viewOfDeleted(sources, { heldValues: 'all' })), /stay available/);
+    const partly = viewOfDeleted(sources, { heldValues: 'some' });
+    assert.doesNotMatch(JSON.stringify(partly), /stay available/);
+    assert.match(String(partly.notice), /Make a backup now/);
   });
 });

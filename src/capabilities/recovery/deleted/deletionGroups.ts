@@ -9,6 +9,8 @@ import { keyText } from '../../../core/keyspace/keyText';
 import { kindOfKey } from '../../../core/kubernetes/references/objectKinds';
 import { namespaceOfKey, objectOfKey, placeOfStoredKey } from '../../../core/kubernetes/registryObjects';
 import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { replaceOpaque } from '../../../core/kubernetes/secrets/opaqueText';
+import { isSecretPath } from '../../../core/kubernetes/secrets/secretNames';
 import { linksOf, type ObjectLinks, whatItDependsOn } from '../../../core/writes/restoration/objectLinks';
 import { publishedNames } from '../../../core/writes/restoration/planReturn';
 import { usableStates } from '../../../core/writes/restoration/usableStates';
@@ -146,7 +148,13 @@ export function groupText({ cause, keys }: DeletionGroup, etcdPrefixes: EtcdPref
     const shared = first.findIndex((byte, index) => byte !== last[index]);
     return `${shownKey(shared < 0 ? first : first.subarray(0, shared))}*, ${keysText(keys.length)}`;
   }
-  const object = objectOfKey(cause.key, etcdPrefixes);
+  // A token is hidden from agents only as a part of its key.
+  const object = hasToken(cause.key) ? undefined : objectOfKey(cause.key, etcdPrefixes);
   const name = object ? objectText({ ...object, kind: kindOfKey(object) }) : shownKey(cause.key);
   return keys.length === 1 ? name : l10n.t('{0}, {1} objects', name, numberText(keys.length));
+}
+
+function hasToken(key: Uint8Array): boolean {
+  const text = shownKey(key);
+  return isSecretPath(key) && replaceOpaque(text, '', () => '') !== text;
 }

@@ -1,4 +1,4 @@
-/** The search for deleted keys. The page Deleted, `deleted` and `restore` all list what it finds. */
+/** The search for deleted keys. `deleted` and `restore` both list what it finds. */
 
 import { throwUnless } from '../../../core/base/errors';
 import type { CallOptions } from '../../../core/base/keyValue';

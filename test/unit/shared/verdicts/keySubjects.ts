@@ -6,6 +6,7 @@ import { upgradeView } from '../../../../src/capabilities/maintenance/kubernetes
 import { leftoverView } from '../../../../src/capabilities/maintenance/leftovers/leftoverView';
 import { spaceView } from '../../../../src/capabilities/maintenance/space/spaceView';
 import type { SearchedSource } from '../../../../src/capabilities/recovery/deleted/locateDeleted';
+import type { SelectedDeletions } from '../../../../src/capabilities/recovery/deleted/selectDeleted';
 import { verdictText as restoreVerdict } from '../../../../src/capabilities/recovery/restore/restoreCheckTexts';
 import { bytesFromText } from '../../../../src/core/base/bytes';
 import { EtcdscopeError } from '../../../../src/core/base/errors';
@@ -19,7 +20,6 @@ import { measureSpace } from '../../../../src/core/inspection/space/measureSpace
 import { storedVersions } from '../../../../src/core/inspection/versions/storedVersions';
 import type { SnapshotDescription } from '../../../../src/core/snapshot';
 import type { RestorationCheck } from '../../../../src/core/writes/restoration/checkRestored';
-import type { DeletedContent } from '../../../../src/vscode/recovery/deleted/deletedView';
 import { deletedKey, searchedSource, viewOfDeleted } from '../../../support/deletedKeys';
 import { MemoryReader } from '../../../support/memoryReader';
 import { changed, type Subject } from './subject';
@@ -155,9 +155,10 @@ export const audit: Subject = {
 };
 
 const source = searchedSource('cluster');
-const recoverySituations: Readonly<Record<string, Partial<DeletedContent>>> = {
+type DeletedSituation = Partial<SelectedDeletions> & { readonly sources?: readonly SearchedSource[] };
+const recoverySituations: Readonly<Record<string, DeletedSituation>> = {
   'deleted keys in the history': { sources: [searchedSource('cluster', deletedKey('/web', 5))] },
-  'nothing deleted': { filter: '' },
+  'nothing deleted': { selection: { prefix: bytesFromText('') } },
   'nothing matches': {},
   'the key exists': { existing: { count: 1, isMore: false, first: bytesFromText('/registry/pods/shop/web') } },
   'many such keys exist': { existing: { count: 100, isMore: true, first: bytesFromText('/registry/pods/shop/web') } },
@@ -173,7 +174,11 @@ export const recovery: Subject = {
   situations: Object.keys(recoverySituations),
   gaps: Object.keys(recoveryGaps),
   verdictOf: async (situation, missing) => {
-    const content = { filter: 'web', sources: [source], ...recoverySituations[situation] };
+    const content = {
+      selection: { prefix: bytesFromText('web') },
+      sources: [source],
+      ...recoverySituations[situation],
+    };
     const sources = content.sources.map(each => changed(each, recoveryGaps, missing));
     return viewOfDeleted(sources, content).verdict;
   },

@@ -1,0 +1,84 @@
+/** Searches a source and further files for deleted keys. */
+
+import { throwIfAborted } from '../../../core/base/errors';
+import type { HeldStates } from '../../../core/keyspace/history/heldStates';
+import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { plainSentence } from '../../../report/errors/plainSentence';
+import { nameText } from '../../../report/messageText';
+import type { Source } from '../../source';
+import { type SourceFacts, sourceFacts } from '../../sourceFacts';
+import { type LocateOptions, locateDeleted, type SearchedSource } from './locateDeleted';
+
+/** Everything that was found below a prefix. It has no values. */
+export interface DeletedSearch {
+  readonly source: SourceFacts;
+  /** The source itself, then the further files. */
+  readonly sources: readonly [SearchedSource, ...SearchedSource[]];
+  readonly etcdPrefixes: EtcdPrefixes;
+  /** In milliseconds since 1970. */
+  readonly takenAt: number;
+  /** Whether the values that a cluster has lost are held in memory; absent if nobody holds them. */
+  readonly heldValues?: 'all' | 'some' | undefined;
+  /** The times of deletions, by connection and revision. Each is read once: a compaction removes the Leases that show it. */
+  readonly times: Map<string, TimeSpan | undefined>;
+}
+
+export interface SearchOptions extends Omit<LocateOptions, 'earlier'> {
+  readonly etcdPrefixes: EtcdPrefixes;
+  /** Further files, which are searched for keys that the source does not have. */
+  readonly files: readonly Source[];
+  /** The keyspace in which the keys of the source are missing, if the source is a file of a connected cluster. */
+  readonly cluster?: Source | undefined;
+  /** An earlier search of the same generation of a cluster, with the same `held`. */
+  readonly earlier?: DeletedSearch | undefined;
+}
+
+/**
+ * Finds the deleted keys of a source and of further files, and gives its omissions to `completeness`. A further file
+ * that cannot be read is one of them.
+ * @throws EtcdscopeError what the source throws; `cancelled`.
+ */
+export async function searchDeleted(source: Source, options: SearchOptions): Promise<DeletedSearch> {
+  const { etcdPrefixes, files, cluster = source, earlier, held, completeness } = options;
+  const own = await locateDeleted(source, cluster, { ...options, earlier: earlier?.sources[0].keys });
+  const others: SearchedSource[] = [];
+  for (const file of files) {
+    others.push(await searchFile(file, source, { ...options, earlier: undefined }));
+  }
+  for (const { name, omissions } of [own, ...others]) {
+    completeness?.omit(...omissions.map(each => (others.length > 0 ? `${nameText(name)}: ${each}` : each)));
+  }
+  return {
+    source: sourceFacts(source, own.history?.revision ?? 0n),
+    sources: [own, ...others],
+    etcdPrefixes,
+    takenAt: Date.now(),
+    heldValues: held && describeHeld(held),
+    times: earlier?.times ?? new Map(),
+  };
+}
+
+function describeHeld({ isFull }: HeldStates): DeletedSearch['heldValues'] {
+  return isFull ? 'some' : 'all';
+}
+
+async function searchFile(file: Source, missingIn: Source, options: LocateOptions): Promise<SearchedSource> {
+  try {
+    return await locateDeleted(file, missingIn, options);
+  } catch (error) {
+    throwIfAborted(options.signal);
+    const { id: connectionId, name } = file.configuration;
+    const gaps = [plainSentence(error, { all: [file, missingIn] })];
+    return {
+      connectionId,
+      name,
+      kind: file.kind,
+      keys: [],
+      hasDiverged: false,
+      relation: 'unknown',
+      omissions: gaps,
+      gaps,
+    };
+  }
+}

@@ -1,0 +1,239 @@
+/** Turns what a search has found into rows. It searches no history, so it also works while the cluster is down. */
+
+import { startsWithBytes } from '../../../core/base/bytes';
+import { groupBy } from '../../../core/base/collections';
+import type { CallOptions } from '../../../core/base/keyValue';
+import type { TimeSpan } from '../../../core/keyspace/history/revisionClock';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
+import { searchKeys } from '../../../core/keyspace/searchKeys';
+import { isShortLived } from '../../../core/kubernetes/registryObjects';
+import type { EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { timeOfRevision } from '../../history/revisionTimes';
+import { collectPage, type Listed } from '../../listed';
+import { keyQuery } from '../../search/keyQuery';
+import { noMatchReason } from '../../search/noMatchReason';
+import type { Source } from '../../source';
+import { type DeletionGroup, deletionGroups, groupOf, type LinkedDeletion } from './deletionGroups';
+import type { SearchedSource } from './locateDeleted';
+import type { DeletedSearch } from './searchDeleted';
+
+/** Which deletions are listed, and how. */
+export interface DeletedSelection {
+  readonly prefix: Uint8Array;
+  /** `text` is what the user has typed; empty for all keys. */
+  readonly filter?: { readonly text: string; readonly matches: (key: Uint8Array) => boolean } | undefined;
+  /** The only group, whose keys each have their own row. `keys` are in the notation of `keyText`. */
+  readonly opened?: { readonly name: string; readonly connectionId: string; readonly keys: ReadonlySet<string> };
+  /** True if each key has its own row, with the revision of its last value. */
+  readonly listsKeys?: boolean | undefined;
+  readonly hasRoutine?: boolean | undefined;
+  readonly limit?: number | undefined;
+  readonly skip?: number | undefined;
+}
+
+export interface SelectedDeletions {
+  /** Its filter can have a different spelling than the given one. */
+  readonly selection: DeletedSelection;
+  /** Newest first. */
+  readonly rows: readonly DeletedRow[];
+  /** The page of `rows` that is shown. */
+  readonly listed: Listed<TimedRow>;
+  /** The number of matching keys that have no row, because they are routine. */
+  readonly routine: number;
+  /** Why the filter cannot match what the user means. */
+  readonly hint?: string | undefined;
+  /** Present if no deleted key matches the filter, but others do. */
+  readonly existing?: ExistingKeys | undefined;
+}
+
+export interface TimedRow extends DeletedRow {
+  readonly time?: TimeSpan | undefined;
+}
+
+export interface SelectOptions extends CallOptions {
+  /** Returns the source of a connection; undefined if it is no longer open. */
+  readonly findSource: (connectionId: string) => Source | undefined;
+}
+
+/**
+ * Returns the rows of a selection, with their times. If there are none, it finds out why.
+ * @throws EtcdscopeError what the sources throw; `cancelled`.
+ */
+export async function selectDeleted(
+  search: DeletedSearch,
+  given: DeletedSelection,
+  options: SelectOptions,
+): Promise<SelectedDeletions> {
+  const { findSource, signal } = options;
+  const source = findSource(search.sources[0].connectionId);
+  const explain = async ({ prefix, filter }: DeletedSelection) =>
+    source && noMatchReason(source, filter?.text ?? '', { prefix: keyText(prefix), signal });
+  let selection = given;
+  let matching = findMatchingRows(search, selection);
+  let noMatch = matching.length === 0 ? await explain(selection) : undefined;
+  if (noMatch?.full) {
+    const filter = { text: noMatch.full, matches: keyQuery(noMatch.full, search.etcdPrefixes).matches };
+    selection = { ...given, filter };
+    matching = findMatchingRows(search, selection);
+    noMatch = matching.length === 0 ? await explain(selection) : undefined;
+  }
+  const text = selection.filter?.text;
+  const existing = source && noMatch && text ? await findExisting(source.reader, text, { signal }) : undefined;
+  const isListed = ({ isRoutine }: DeletedRow) => selection.hasRoutine || !isRoutine;
+  const rows = matching.filter(isListed);
+  const page = await collectPage(rows, selection);
+  return {
+    selection,
+    rows,
+    listed: { ...page, items: await addTimes(page.items, search.times, options) },
+    routine: matching.reduce((sum, row) => sum + (isListed(row) ? 0 : row.keys.length), 0),
+    hint: noMatch?.reason,
+    existing,
+  };
+}
+
+/** Returns the test of a filter. A namespace includes its objects, as it does for a restore. */
+export function createKeyTest({ filter }: DeletedSelection, etcdPrefixes: EtcdPrefixes): (key: Uint8Array) => boolean {
+  if (!filter) {
+    return () => true;
+  }
+  const namespace = /^(?:ns|namespaces?)[/ ]([a-z\d-]+)(?: -A)?$/i.exec(filter.text)?.[1];
+  const inside = namespace === undefined ? undefined : keyQuery('', etcdPrefixes, { namespace });
+  return key => filter.matches(key) || inside?.matches(key) === true;
+}
+
+/** A group stays whole if its cause matches. Of the other groups, each matching key becomes a row. */
+function findMatchingRows(
+  { sources, etcdPrefixes }: DeletedSearch,
+  selection: DeletedSelection,
+): readonly DeletedRow[] {
+  const { prefix, opened, listsKeys } = selection;
+  const matches = createKeyTest(selection, etcdPrefixes);
+  const groups = deletedRows(
+    sources.filter(({ connectionId }) => !opened || connectionId === opened.connectionId),
+    key => startsWithBytes(key, prefix) && (!opened || opened.keys.has(keyText(key))),
+    etcdPrefixes,
+  );
+  const rows = groups.flatMap(group => {
+    const isWhole = group.cause
+      ? matches(group.cause.key)
+      : !selection.filter?.text && group.keys.every(({ key }) => matches(key));
+    if (isWhole && !opened && !listsKeys) {
+      return [group];
+    }
+    const keys = isWhole ? group.keys : group.keys.filter(({ key }) => matches(key));
+    return keys.map(each => ({ ...group, ...groupOf([each], each, group.isRoutine) }));
+  });
+  return sortRows(rows);
+}
+
+/** Each time can take several reads. Further rows show their revision instead. */
+const maxTimedRows = 200;
+
+async function addTimes(
+  rows: readonly DeletedRow[],
+  times: DeletedSearch['times'],
+  { findSource, signal }: SelectOptions,
+): Promise<TimedRow[]> {
+  const timed: TimedRow[] = [];
+  for (const row of rows) {
+    const id = `${row.source.connectionId} ${row.revision}`;
+    const reader = findSource(row.source.connectionId)?.reader;
+    if (reader && timed.length < maxTimedRows && !times.has(id)) {
+      times.set(id, await timeOfRevision(reader, row.revision, { signal, isExact: true }));
+    }
+    timed.push({ ...row, time: times.get(id) });
+  }
+  return timed;
+}
+
+/** A group of deletions, and the source to restore it from. */
+export interface DeletedRow extends DeletionGroup {
+  readonly source: SearchedSource;
+  /** True if a different source has a later value of one of its keys. */
+  readonly isOutdated: boolean;
+}
+
+/** Returns true if the revisions of a source are those of the cluster. */
+export function isOfCluster({ relation, hasDiverged }: SearchedSource): boolean {
+  return relation === 'same' && !hasDiverged;
+}
+
+/** Returns the groups of all sources, the newest first, without those that add nothing to the others. Doubtful sources come last. */
+export function deletedRows(
+  sources: readonly SearchedSource[],
+  includes: (key: Uint8Array) => boolean,
+  etcdPrefixes: EtcdPrefixes,
+): readonly DeletedRow[] {
+  const all = sources.flatMap(source =>
+    deletionGroups(
+      source.keys.filter(({ key, recreatedBy }) => recreatedBy !== 'thisWindow' && includes(key)),
+      etcdPrefixes,
+    ).map(group => ({ ...group, source, isOutdated: false })),
+  );
+  const latest = new Map<string, bigint>();
+  const writtenAt = ({ left, isValueMissing }: LinkedDeletion) =>
+    isValueMissing ? 0n : BigInt(left?.modRevision ?? 0);
+  const latestOf = ({ key }: LinkedDeletion) => latest.get(keyText(key)) ?? -1n;
+  const rows: DeletedRow[] = [];
+  // A compaction in the middle of a deletion leaves the cluster a part of what the log has as a whole.
+  for (const row of all
+    .filter(({ source }) => isOfCluster(source))
+    .sort((a, b) => b.keys.length - a.keys.length || Number(b.revision - a.revision))) {
+    const later = row.keys.filter(each => writtenAt(each) > latestOf(each));
+    for (const each of later) {
+      latest.set(keyText(each.key), writtenAt(each));
+    }
+    if (later.length > 0) {
+      rows.push(row);
+    }
+  }
+  return sortRows([
+    ...rows.map(row => ({ ...row, isOutdated: row.keys.some(each => writtenAt(each) < latestOf(each)) })),
+    ...all.filter(({ source }) => !isOfCluster(source)),
+  ]);
+}
+
+/** The newest come first. Each doubtful source follows by itself, because its revisions are not those of the others. */
+function sortRows(rows: readonly DeletedRow[]): readonly DeletedRow[] {
+  const parts = groupBy(rows, ({ source }) => (isOfCluster(source) ? undefined : source));
+  return [...parts.values()].flatMap(part => part.toSorted((a, b) => Number(b.revision - a.revision)));
+}
+
+/** Returns the source that all rows are from; undefined without rows, or with several sources. */
+export function findOnlySource(rows: readonly DeletedRow[]): SearchedSource | undefined {
+  const source = rows[0]?.source;
+  return rows.every(row => row.source === source) ? source : undefined;
+}
+
+/** Keys that exist and match what somebody believes to be deleted. */
+export interface ExistingKeys {
+  readonly count: number;
+  /** True if there are more than were counted. */
+  readonly isMore: boolean;
+  readonly first: Uint8Array;
+}
+
+const maxExisting = 100;
+
+/** Returns the existing keys that match a text for `keyQuery`, without Events and the like; undefined if there are none. */
+async function findExisting(
+  reader: KeyspaceReader,
+  text: string,
+  options: CallOptions,
+): Promise<ExistingKeys | undefined> {
+  let count = 0;
+  let first: Uint8Array | undefined;
+  for await (const { key } of searchKeys(reader, keyQuery(text, reader.etcdPrefixes).matches, options)) {
+    if (isShortLived(key, reader.etcdPrefixes)) {
+      continue;
+    }
+    if (count === maxExisting) {
+      return first && { count, isMore: true, first };
+    }
+    first ??= key;
+    count++;
+  }
+  return first && { count, isMore: false, first };
+}
