@@ -1,16 +1,26 @@
 /** The capabilities of this subject, and what `src/vscode/recovery` uses of their parts. */
 
-export { type ListedComparison, listComparison } from './compare/compareSources';
+export type { Comparison } from './compare/comparison';
+export { type ComparisonButton, type KeysButton, keysButtons, kindText } from './compare/comparisonButtons';
 export {
   type ComparedConnection,
   type ComparedPart,
   type ComparisonRequest,
-  hasTwoPrefixes,
   mappingFrom,
   type Side,
+  swapSides,
 } from './compare/comparisonRequest';
-export { diffCapability } from './compare/diffCapability';
+export { undescribedRows } from './compare/describeRows';
+export { type DiffInput, diffCapability } from './compare/diffCapability';
 export { differenceLines, type ListedDifference } from './compare/differenceList';
+export {
+  addFilter,
+  type DifferenceFilter,
+  type Differences,
+  filterOfKeys,
+  type Selection,
+  selectDifferences,
+} from './compare/selectDifferences';
 export { type DeletedInput, deletedCapability } from './deleted/deletedCapability';
 export { findMomentBefore } from './deleted/deletedKeyList';
 export type { DeletedButton, DeletedKeys, KeysOfSource } from './deleted/deletedReport';

@@ -95,7 +95,7 @@ describe('comparing a snapshot with its cluster', () => {
     await button('/registry/configmaps/shop/flags').waitFor();
     await screenshot('compare differences');
     await panelPage(page).getByText('1 created, 2 changed, 2 deleted').first().waitFor();
-    await panelPage(page).getByText('Filter: without Events and Leases').first().waitFor();
+    await panelPage(page).getByText('Not listed, because they change all the time').first().waitFor();
     await assertAccessible(page);
   });
 

@@ -117,7 +117,7 @@ const questions: readonly (readonly [
     'What is different since the backup?',
     'changes',
     { what: 'diff', from: 'backup-db' },
-    /deleted \/registry\/configmaps\/data-platform\/kube-root/,
+    /\/registry\/configmaps\/data-platform\/kube-root\S+ +deleted/,
   ],
   [
     'What was deleted in the cluster?',

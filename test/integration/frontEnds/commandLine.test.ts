@@ -113,13 +113,13 @@ describe('the command line', function () {
       [1, /was deleted. Run history .* get with --at 966/, 'why', 'cm/dead', '--snapshot', sample],
       [1, /was deleted. Run history/, 'blame', 'cm/dead', '--snapshot', sample],
       [0, /To list more, add --limit \d\d?\./, 'changes', '--limit', '1', '--snapshot', sample],
-      [1, /created +\S+deployments\/shop\/web/, 'diff', '--since', '1', '--prefix', 'deploy/web', '-n', 'shop'],
+      [1, /\S+deployments\/shop\/web +created/, 'diff', '--since', '1', '--prefix', 'deploy/web', '-n', 'shop'],
       [1, /'\/none\/\*' does not exist/, 'diff', '--since', '1', '--prefix', '/none/', '-n', 'shop'],
       [0, /deployments\/shop\/web/, 'search', 'replicas', '--in=values', '--prefix', 'deploy/web', '-n', 'shop'],
       [1, /No key matches '\/none\/'/, 'search', 'web', '--prefix', '/none/'],
       [0, /configmaps\/to-be-deleted/, 'deleted', 'ns/to-be-deleted', '--all', '--snapshot', sample],
       [0, /ConfigMap to-be-deleted\/cfg/, 'deleted', '--prefix', 'cm', '-n', 'to-be-deleted', '--snapshot', sample],
-      [1, /only \S+specs\/shop\/web .+• 1 created/s, 'diff', '--since', '1', '--prefix', 'svc/web', '-n', 'shop'],
+      [1, /'\S+specs\/shop\/web' .+• 1 created/s, 'diff', '--since', '1', '--prefix', 'svc/web', '-n', 'shop'],
       [
         1,
         /was found\n +Only the names/,
@@ -422,7 +422,7 @@ describe('the command line', function () {
     await store.deletePrefix(bytesFromText('/night/'));
     await store.put(bytesFromText('/later'), bytesFromText(''));
     await cp(join(etcd.members[0]?.dataDirectory ?? '', 'member/wal'), copy, { recursive: true });
-    assert.match((await run(['diff', backup])).stdout, /1 created, 0 changed, 0 deleted/);
+    assert.match((await run(['diff', backup])).stdout, /^• 1 created$/m);
     const { code, stdout } = await run(['restore', '/night/', '--prefix', '--from', copy, '--from', backup, '--yes']);
     assert.deepEqual([code, await countKeys(store, bytesFromText('/night/'))], [0, 2], stdout);
   });

@@ -1,4 +1,4 @@
-/** Compares two sources. What Changed, `diff` and `restore` all list what these functions find. */
+/** Compares two sources. `diff` and `restore` both list what these functions find. */
 
 import { equalBytes } from '../../../core/base/bytes';
 import { EtcdscopeError, isEtcdscopeError, throwIfUnexpected } from '../../../core/base/errors';
@@ -194,11 +194,17 @@ export interface ListedComparison extends DifferenceList, Pick<SourceDifferences
   readonly etcdPrefixes: EtcdPrefixes;
 }
 
+export interface ListOptions extends Pick<CompareSourcesOptions, 'includes'> {
+  /** Receives every difference, also those that are beyond the maximum length of the list. */
+  readonly onDifference?: (difference: ListedDifference) => void;
+}
+
 /** Like {@link compareSources}, at the revisions and for the keys of a request. It reads to the end. */
 export async function listComparison(
   sides: Readonly<Record<Side, ComparedSource>>,
   request: ComparisonRequest,
   context: RunContext,
+  { includes = () => true, onDifference }: ListOptions = {},
 ): Promise<ListedComparison> {
   const at = (side: Side) => ({ ...sides[side], source: sourceAt(sides[side].source, request[side].revision) });
   const etcdPrefixes = await prefixesOfSources(sides.left.source, sides.right.source);
@@ -206,14 +212,14 @@ export async function listComparison(
   const { isLimited, differences } = await compareSources(at('left'), at('right'), {
     prefix: request.prefix,
     leftPrefix: request.leftPrefix,
-    includes: key => isSelected(key, request, etcdPrefixes),
+    includes: key => isSelected(key, request, etcdPrefixes) && includes(key),
     signal: context.signal,
     onProgress: next => {
       progress = next;
       context.progress?.(next.compared / Math.max(1, next.total));
     },
   });
-  return { ...(await listDifferences(differences)), isLimited, progress, etcdPrefixes };
+  return { ...(await listDifferences(differences, onDifference)), isLimited, progress, etcdPrefixes };
 }
 
 /** Returns how the keys of the left side are named on the right side; undefined if they have the same names. */

@@ -45,6 +45,13 @@ export function mappingFrom(side: Side, { prefix, leftPrefix = prefix }: Sides):
   return side === 'left' ? mapping : reversedMapping(mapping);
 }
 
+/** Returns the request for the same comparison in the other direction. */
+export function swapSides(request: ComparisonRequest): ComparisonRequest {
+  const { left, right, prefix, leftPrefix } = request;
+  const swapped = { ...request, left: right, right: left };
+  return leftPrefix ? { ...swapped, prefix: leftPrefix, leftPrefix: prefix } : swapped;
+}
+
 export function hasTwoPrefixes({ prefix, leftPrefix }: Sides): boolean {
   return leftPrefix !== undefined && !equalBytes(leftPrefix, prefix);
 }

@@ -1,30 +1,27 @@
 import * as l10n from '@vscode/l10n';
-import { getOrCreate } from '../../../core/base/collections';
 import { EtcdscopeError } from '../../../core/base/errors';
+import { prefixRange } from '../../../core/base/keyValue';
 import type { ShapeType } from '../../../core/base/shape';
-import type { DifferenceKind, KeyDifference } from '../../../core/keyspace/compare/compareKeyspaces';
-import { countKeys, currentRevision } from '../../../core/keyspace/countKeys';
+import { countKeys } from '../../../core/keyspace/countKeys';
 import { keyText } from '../../../core/keyspace/keyText';
-import { readPast } from '../../../core/keyspace/readKey';
-import type { DescribedChange } from '../../../core/kubernetes';
 import { isEncryptedAtRest } from '../../../core/kubernetes/atRest/atRestNames';
-import { isShortLived } from '../../../core/kubernetes/registryObjects';
-import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
-import { changeWords, withoutCompanions } from '../../../report/changeWords';
 import { prefixFromInput } from '../../../report/keyInput';
-import { atRevision, keysText, nameText, numberText, numberTexts } from '../../../report/messageText';
-import type { ReportView } from '../../../report/reportView';
-import { goodIfSeen } from '../../../report/verdict';
 import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
+import { gapSentence } from '../../completeness';
 import { resolveRevision } from '../../history/resolveRevision';
-import { atField, describeWrite, isNamed, namedKey, revisionOfKey } from '../../keyContent';
+import { atField, isNamed, namedKey, revisionOfKey } from '../../keyContent';
 import { namespaceKeys, prefixesOfSources } from '../../knownRegistries';
-import { collectPage, type Listed, pageFields, pageText } from '../../listed';
+import { pageFields } from '../../listed';
 import { earlierStateFields, namespaceFields, prefixOption } from '../../nameFields';
 import { areDifferentClusters } from '../../sameCluster';
 import { type Source, sourceAt } from '../../source';
-import { type SourceFacts, sourceFacts, sourceHeader } from '../../sourceFacts';
-import { compareSources } from './compareSources';
+import { type ComparedSource, listComparison } from './compareSources';
+import { areTwoPlaces, type Comparison, sideFacts } from './comparison';
+import type { ComparisonButton } from './comparisonButtons';
+import { comparisonReport } from './comparisonReport';
+import { type ComparedConnection, type ComparisonRequest, hasTwoPrefixes, type Side } from './comparisonRequest';
+import { describeRows } from './describeRows';
+import { type Differences, DifferenceTally, namespaceName, type Selection } from './selectDifferences';
 
 const input = inputOf({
   ...earlierStateFields(),
@@ -36,210 +33,167 @@ const input = inputOf({
   ...pageFields(),
 });
 
-type Counts = Record<DifferenceKind, number>;
-
-export interface Differences {
-  readonly earlier: SourceFacts;
-  readonly source: SourceFacts;
-  readonly isOtherCluster: boolean;
-  readonly filters: readonly string[];
-  readonly counts: Counts;
-  /** The namespaces with most differences. */
-  readonly namespaces: readonly (Counts & { readonly name: string })[];
-  /** The number of omitted keys that change all the time. */
-  readonly routine: number;
-  /** The number of restored Kubernetes objects that differ only in their new uids. They do not count as changed. */
-  readonly restored: number;
-  readonly keys: Listed<{
-    readonly action: DifferenceKind;
-    readonly key: Uint8Array;
-    readonly write?: DescribedChange;
-  }>;
+/** What only a window can give. */
+interface WindowInput extends Pick<Selection, 'filter'> {
+  /** Replaces `from`, `since`, `at` and `prefix`. Its right side is the source of the run. */
+  readonly request?: ComparisonRequest;
+  /** In a window, each connection has its own keys. By default, those of the right side are used for both. */
+  readonly codecs?: Readonly<Record<Side, ComparedSource['codec']>>;
+  /** The delimiter that the tree uses. */
+  readonly delimiter?: string;
+  /** A result that is not compared again. The run only adds the changed fields that its rows lack. */
+  readonly earlier?: Differences;
 }
 
-const maxCounted = 10_000;
-const maxNamespaces = 20;
-const none = (): Counts => ({ created: 0, changed: 0, deleted: 0 });
-const sumOf = ({ created, changed, deleted }: Counts) => created + changed + deleted;
+export type DiffInput = ShapeType<typeof input> & WindowInput;
 
-export const diffCapability: Capability<'keyspace', ShapeType<typeof input>, Differences> = {
+type Sides = Readonly<Record<Side, Source>>;
+
+export const diffCapability: Capability<'keyspace', DiffInput, Differences, ComparisonButton> = {
   title: l10n.t('Compare'),
   description: l10n.t('Lists what was created, changed and deleted since a backup, a revision or a time.'),
   needs: 'keyspace',
   effect: 'reads',
   input,
-  run: async (source, input, context) => {
-    const { signal, progress } = context;
-    const other = input.from === undefined ? input.since && source : await context.openSource?.(input.from);
-    if (!other) {
-      throw new EtcdscopeError('input.noEarlierState');
+  run: async (source, given, context) => {
+    const sides = { left: await openLeft(source, given, context), right: source };
+    if (given.earlier) {
+      // A restored cluster has different values at the same revisions.
+      const { left, right } = given.earlier.comparison;
+      const isSameHistory = left.generation === sides.left.generation && right.generation === source.generation;
+      return isSameHistory ? describeRows(given.earlier, sides, context) : given.earlier;
     }
-    const [earlier, later, etcdPrefixes] = await Promise.all([
-      pinned(other, input.since, context),
-      pinned(source, input.at, context),
-      prefixesOfSources(other, source),
-    ]);
-    const [{ reader: left, revision: leftRevision }, { reader: right, revision: rightRevision }] = [earlier, later];
-    const codec = {
-      plaintextOf: async (key: Uint8Array, value: Uint8Array) =>
-        (isEncryptedAtRest(value) && (await context.decrypt?.({ key, value }))) || value,
-    };
-    const { differences } = await compareSources(
-      { source: earlier, codec },
-      { source: later, codec },
-      {
-        prefix: prefixFromInput(input.prefix ?? ''),
-        includes: key =>
-          isNamed(context, key) &&
-          (input.namespace === undefined || namespaceName(key, etcdPrefixes) === input.namespace),
-        signal,
-        onProgress: ({ compared, total }) => progress?.(compared / Math.max(1, total)),
-      },
-    );
-    const [counts, byNamespace] = [none(), new Map<string, Counts>()];
-    let [routine, restored] = [0, 0];
-    async function* wanted(): AsyncGenerator<KeyDifference> {
-      for await (const difference of differences) {
-        const { key, kind, isRestored } = difference;
-        const namespace = namespaceName(key, etcdPrefixes);
-        if (isRestored) {
-          restored++;
-          continue;
-        }
-        if (!input.all && isShortLived(key, etcdPrefixes)) {
-          routine++;
-          continue;
-        }
-        counts[kind]++;
-        if (namespace !== undefined && (byNamespace.has(namespace) || byNamespace.size < maxCounted)) {
-          getOrCreate(byNamespace, namespace, none)[kind]++;
-        }
-        yield difference;
-      }
+    const request = given.request ?? (await resolveRequest(sides, given, context));
+    const differences = await compare(sides, request, given, context);
+    noteGaps(differences.comparison, sides, context);
+    if (!given.request) {
+      await rejectMisspelled(differences.comparison, source, context);
     }
-    const listed = await collectPage(wanted(), input);
-    const { prefix = '', namespace } = input;
-    // A misspelled prefix or namespace must not be reported as "No differences".
-    if (listed.total + routine + restored === 0) {
-      if (prefix !== '' && (await countKeys(right, prefixFromInput(prefix), { signal })) === 0) {
-        throw new EtcdscopeError('key.notFound', { key: `${prefix}*` });
-      }
-      if (namespace !== undefined && (await namespaceKeys(right, namespace, '')).length === 0) {
-        throw new EtcdscopeError('key.notFound', { key: `namespaces/${namespace}` });
-      }
-    }
-    const items: Differences['keys']['items'] = [];
-    for (const { kind, key } of listed.items) {
-      const before = kind === 'changed' ? await readPast(left, key, { revision: leftRevision, signal }) : undefined;
-      const after = before && (await readPast(right, key, { revision: rightRevision, signal }));
-      const areRead = typeof before === 'object' && typeof after === 'object';
-      items.push({
-        action: kind,
-        key,
-        ...(areRead && {
-          write: withoutOrigin(
-            await describeWrite(key, before.value, after.value, etcdPrefixes, context, { namesManagers: true }),
-          ),
-        }),
-      });
-    }
-    return {
-      earlier: sourceFacts(other, leftRevision),
-      source: sourceFacts(source, rightRevision),
-      isOtherCluster: other !== source && (await areDifferentClusters(other, source)),
-      filters: [prefix, namespace].flatMap(text => text || []),
-      counts,
-      namespaces: Array.from(byNamespace, ([name, each]) => ({ name, ...each }))
-        .sort((a, b) => sumOf(b) - sumOf(a))
-        .slice(0, maxNamespaces),
-      routine,
-      restored,
-      keys: { ...listed, items },
-    };
+    return describeRows(differences, sides, context);
   },
-  report: differencesReport,
-  fails: ({ counts }) => sumOf(counts) > 0,
-  formats: [jsonFormat(l10n.t('the keys, with their changed fields'))],
+  report: comparisonReport,
+  fails: ({ rows }) => rows.total > 0,
+  formats: [jsonFormat(l10n.t('the keys, with their changed fields'), differencesData)],
 };
 
-/** Returns a source at the revision that a text names, or at its current one, so that all later reads see the same state. */
-async function pinned(
-  source: Source,
-  at: string | undefined,
-  context: RunContext,
-): Promise<Source & { readonly revision: bigint }> {
-  const [{ reader }, { signal }] = [source, context];
-  const revision =
-    at === undefined
-      ? await currentRevision(reader, { signal })
-      : await revisionOfKey(reader, namedKey(context), (await resolveRevision(reader, at, signal)).revision, context);
-  return { ...sourceAt(source, revision), revision };
+/** @throws EtcdscopeError `input.noEarlierState` if the input names none, and the errors of opening a source. */
+async function openLeft(source: Source, { request, from, since }: DiffInput, context: RunContext): Promise<Source> {
+  if (request?.left.connectionId === source.configuration.id || (from === undefined && since)) {
+    return source;
+  }
+  const name = request?.left.connectionId ?? from;
+  const left = name === undefined ? undefined : await context.openSource?.(name);
+  if (!left) {
+    throw new EtcdscopeError('input.noEarlierState');
+  }
+  return left;
 }
 
-/** Returns the namespace that an object is in, or the name of a Namespace itself. */
-function namespaceName(key: Uint8Array, etcdPrefixes: EtcdPrefixes): string | undefined {
-  const described = describeRegistryKey(key, etcdPrefixes);
-  return described?.what === 'namespace' ? described.name : described?.namespace;
+async function resolveRequest(sides: Sides, given: DiffInput, context: RunContext): Promise<ComparisonRequest> {
+  const [left, right] = await Promise.all([
+    resolveSide(sides.left, given.since, context),
+    resolveSide(sides.right, given.at, context),
+  ]);
+  return { left, right, prefix: prefixFromInput(given.prefix ?? '') };
 }
 
-function differencesReport(differences: Differences): ReportView {
-  const { earlier, source, isOtherCluster, counts, namespaces, routine, restored, keys } = differences;
-  const gap = source.gap ?? earlier.gap;
-  const kinds = { created: l10n.t('created'), changed: l10n.t('changed'), deleted: l10n.t('deleted') };
-  const detail = [
-    ...(isOtherCluster ? [l10n.t('These are two different clusters.')] : []),
-    ...(restored > 0
-      ? [l10n.t('Not listed, because they were restored and only have new uids: {0}.', keysText(restored))]
-      : []),
-    ...(routine > 0
-      ? [l10n.t('Not listed, because they change all the time, such as Events and Leases: {0}.', keysText(routine))]
-      : []),
-  ].join(' ');
+/** @param at A revision or a time. */
+async function resolveSide(source: Source, at: string | undefined, context: RunContext): Promise<ComparedConnection> {
+  const { configuration, reader } = source;
+  if (at === undefined) {
+    return { connectionId: configuration.id };
+  }
+  const { revision } = await resolveRevision(reader, at, context.signal);
   return {
-    ...sourceHeader({ ...source, ...(gap && { gap }) }),
-    title: l10n.t('What Changed'),
-    facts: [
-      `${atRevision(earlier.name, earlier.revision)} → ${atRevision(source.name, source.revision)}`,
-      ...differences.filters.map(filter => l10n.t('only {0}', nameText(filter))),
-    ],
-    verdict:
-      keys.total > 0
-        ? {
-            level: 'information',
-            sentence: l10n.t('{created} created, {changed} changed, {deleted} deleted', numberTexts(counts)),
-            detail,
-          }
-        : goodIfSeen(
-            gap === undefined,
-            { sentence: l10n.t('No differences'), detail },
-            { level: 'information', sentence: l10n.t('No differences were found, but keys can be missing'), detail },
-          ),
-    sections: [
-      {
-        title: l10n.t('Namespaces With Most Differences'),
-        table: {
-          head: [[l10n.t('Namespace')], [l10n.t('Created')], [l10n.t('Changed')], [l10n.t('Deleted')]],
-          rows: namespaces.map(({ name, created, changed, deleted }) => [
-            [{ code: nameText(name) }],
-            ...[created, changed, deleted].map(count => [numberText(count)]),
-          ]),
-          numbers: [1, 2, 3],
-        },
-      },
-      {
-        title: l10n.t('Keys'),
-        text: pageText(keys),
-        items: keys.items.map(({ action, key, write }) => [
-          `${kinds[action]} `,
-          { code: keyText(key) },
-          ...(write ? [`: ${changeWords({ ...write, change: withoutCompanions(write.change) })}`] : []),
-        ]),
-      },
-    ].filter(({ table, items }) => (table?.rows ?? items ?? []).length > 0),
+    connectionId: configuration.id,
+    revision: await revisionOfKey(reader, namedKey(context), revision, context),
   };
 }
 
-/** The last writer has usually only updated the status. Each field names its own manager instead. */
-function withoutOrigin({ origin: _, ...described }: DescribedChange): DescribedChange {
-  return described;
+async function compare(
+  { left, right }: Sides,
+  request: ComparisonRequest,
+  { namespace, codecs, delimiter, all, filter, limit, skip }: DiffInput,
+  context: RunContext,
+): Promise<Differences> {
+  const codec = {
+    plaintextOf: async (key: Uint8Array, value: Uint8Array) =>
+      (isEncryptedAtRest(value) && (await context.decrypt?.({ key, value }))) || value,
+  };
+  const sides = {
+    left: { source: left, codec: codecs?.left ?? codec },
+    right: { source: right, codec: codecs?.right ?? codec },
+  };
+  const etcdPrefixes = await prefixesOfSources(left, right);
+  const tally = new DifferenceTally({ all, filter, limit, skip }, etcdPrefixes);
+  const [listed, isOtherCluster] = await Promise.all([
+    listComparison(sides, request, context, {
+      includes: key =>
+        isNamed(context, key) && (namespace === undefined || namespaceName(key, etcdPrefixes) === namespace),
+      onDifference: difference => tally.add(difference),
+    }),
+    left !== right && areDifferentClusters(left, right),
+  ]);
+  const { leftRevision = 0n, rightRevision = 0n } = listed.progress ?? {};
+  return tally.finish({
+    ...listed,
+    request,
+    namespace,
+    left: sideFacts(left, leftRevision),
+    right: sideFacts(right, rightRevision),
+    isOtherCluster,
+    arePlaces: areTwoPlaces(request, left.configuration, right.configuration),
+    delimiter: delimiter ?? right.configuration.delimiter ?? '/',
+    takenAt: Date.now(),
+  });
+}
+
+/** Notes for which keys and revisions the gaps of the sources count. */
+function noteGaps({ request, isLimited }: Comparison, { left }: Sides, { completeness }: RunContext): void {
+  // With two prefixes, each user needs only the permission for one of them.
+  completeness?.isAbout(hasTwoPrefixes(request) ? [] : [prefixRange(request.prefix)]);
+  if (hasTwoPrefixes(request) && isLimited) {
+    completeness?.omit(gapSentence('permissions'));
+  }
+  if (request.right.revision !== undefined) {
+    completeness?.readsAt(request.right.revision);
+  }
+  // A write-ahead log can lack more keys at an earlier revision.
+  if (request.left.revision !== undefined && left.kind === 'wal') {
+    completeness?.uses(sourceAt(left, request.left.revision));
+  }
+}
+
+/**
+ * A misspelled prefix or namespace must not be reported as "No differences".
+ * @throws EtcdscopeError `key.notFound` if nothing differs because it does not exist.
+ */
+async function rejectMisspelled(comparison: Comparison, source: Source, { signal }: RunContext): Promise<void> {
+  const { listed, restored, request, namespace, right } = comparison;
+  if (listed.length + restored > 0) {
+    return;
+  }
+  const { reader } = sourceAt(source, right.source.revision);
+  if (request.prefix.length > 0 && (await countKeys(reader, request.prefix, { signal })) === 0) {
+    throw new EtcdscopeError('key.notFound', { key: `${keyText(request.prefix)}*` });
+  }
+  if (namespace !== undefined && (await namespaceKeys(reader, namespace, '')).length === 0) {
+    throw new EtcdscopeError('key.notFound', { key: `namespaces/${namespace}` });
+  }
+}
+
+function differencesData({ comparison, counts, namespaces, routine, rows, writes }: Differences): object {
+  const { left, right, isOtherCluster, request, namespace, restored } = comparison;
+  const items = rows.items.map(row => ({ action: row.kind, key: row.key, write: writes.get(row) }));
+  return {
+    earlier: left.source,
+    source: right.source,
+    isOtherCluster,
+    filters: [keyText(request.prefix), namespace].filter(Boolean),
+    counts,
+    namespaces,
+    routine,
+    restored,
+    keys: { ...rows, items },
+  };
 }

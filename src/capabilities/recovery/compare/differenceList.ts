@@ -34,15 +34,20 @@ export interface DifferenceList {
   readonly restored: number;
 }
 
+/** @param onDifference Receives all but the restored objects, also beyond {@link maxListed}. */
 export async function listDifferences(
   found: AsyncIterable<ListedDifference & { readonly isRestored?: boolean }>,
+  onDifference?: (difference: ListedDifference) => void,
 ): Promise<DifferenceList> {
   const listed: ListedDifference[] = [];
   let [unlisted, restored] = [0, 0];
   for await (const difference of found) {
     if (difference.isRestored) {
       restored++;
-    } else if (listed.length < maxListed) {
+      continue;
+    }
+    onDifference?.(difference);
+    if (listed.length < maxListed) {
       listed.push(difference);
     } else {
       unlisted++;

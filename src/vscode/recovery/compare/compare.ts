@@ -1,53 +1,56 @@
 import * as l10n from '@vscode/l10n';
+import type { Answer } from '../../../capabilities/answer';
 import { valueCodec } from '../../../capabilities/encryption/atRest/connectionCodec';
 import {
+  type Comparison,
+  type ComparisonButton,
   type ComparisonRequest,
-  type ListedComparison,
+  type Differences,
+  type DiffInput,
+  diffCapability,
   type ListedDifference,
   limitedText,
-  listComparison,
-  type Side,
   unlistedText,
 } from '../../../capabilities/recovery';
-import { areDifferentClusters } from '../../../capabilities/sameCluster';
+import { runCapability } from '../../../capabilities/runCapability';
 import { connectedSource } from '../../shared/connections/connectedSource';
-import { withCancellableProgress } from '../../shared/dialogs/dialogs';
+import { withWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
+import { delimiterOf } from '../../shared/settings';
 import { restoreKeys } from '../restore/restoreKeys';
 
-export interface Compared extends ListedComparison {
-  readonly request: ComparisonRequest;
-  /** The generation of the right side: see `Connection.generation`. */
-  readonly generation: number | undefined;
-  /** True if the sides are known to be of different clusters. */
-  readonly areOthers: boolean;
-  /** In milliseconds since 1970. */
-  readonly takenAt: number;
-}
+export type ComparisonAnswer = Answer<DiffInput, Differences, ComparisonButton>;
 
 /** The number of calls of KMS plugins that a comparison can make for each side, to recognize restored objects. */
 const maxPluginCalls = 100;
 
-/** Compares two connections, with a notification that can cancel it. */
-export function compare(services: Services, request: ComparisonRequest): Promise<Compared> {
-  const open = async (side: Side) => ({
-    source: await connectedSource(services.connections, request[side].connectionId),
-    codec: valueCodec(services, request[side].connectionId, maxPluginCalls),
+/** Compares two connections, with a notification that can cancel it. @throws what `runCapability` throws. */
+export function runComparison(
+  services: Services,
+  request: ComparisonRequest,
+  input: Pick<DiffInput, 'all' | 'filter' | 'limit' | 'earlier'>,
+): Promise<ComparisonAnswer> {
+  const codecs = {
+    left: valueCodec(services, request.left.connectionId, maxPluginCalls),
+    right: valueCodec(services, request.right.connectionId, maxPluginCalls),
+  };
+  return withWindowHost(services, l10n.t('Comparing keys'), async host => {
+    const source = await connectedSource(services.connections, request.right.connectionId);
+    const delimiter = delimiterOf(source.configuration);
+    return runCapability(diffCapability, source, { ...input, request, codecs, delimiter }, host);
   });
-  return withCancellableProgress(l10n.t('Comparing keys'), async (report, signal) => {
-    const sides = { left: await open('left'), right: await open('right') };
-    const comparison = await listComparison(sides, request, { signal, progress: share => report({ share }) });
-    const areOthers = await areDifferentClusters(sides.left.source, sides.right.source);
-    return { ...comparison, request, areOthers, generation: sides.right.source.generation, takenAt: Date.now() };
-  });
+}
+
+/** Like {@link runComparison}, for a command that shows no rows. */
+export async function compare(services: Services, request: ComparisonRequest): Promise<Comparison> {
+  return (await runComparison(services, request, { limit: 0 })).result.comparison;
 }
 
 export function restoreDifferences(
   services: Services,
-  compared: Compared,
+  { request, unlisted, isLimited, right }: Comparison,
   differences: readonly ListedDifference[],
 ): Promise<void> {
-  const { request, unlisted, isLimited, generation } = compared;
   const notes = [unlistedText(unlisted), isLimited && limitedText()];
-  return restoreKeys(services, request, { ...request, differences, notes }, generation);
+  return restoreKeys(services, request, { ...request, differences, notes }, right.generation);
 }

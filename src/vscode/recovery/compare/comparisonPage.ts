@@ -1,73 +1,54 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
 import {
-  differenceLines,
+  addFilter,
+  type ComparisonButton,
+  type DifferenceFilter,
+  type Differences,
+  diffCapability,
+  filterOfKeys,
+  type KeysButton,
+  keysButtons,
+  kindText,
   type ListedDifference,
-  mappingFrom,
-  type Side,
-  unlistedText,
+  type Selection,
+  selectDifferences,
+  swapSides,
+  undescribedRows,
 } from '../../../capabilities/recovery';
-import { compareBytes } from '../../../core/base/bytes';
-import { keyText } from '../../../core/keyspace/keyText';
-import { isInNamespace, isShortLived, namespaceOfKey } from '../../../core/kubernetes/registryObjects';
-import { commands } from '../../../manifest/commands';
-import type { Button } from '../../../report/buttons';
+import { throwIfUnexpected } from '../../../core/base/errors';
+import { about } from '../../../report/buttons';
 import { shownKey } from '../../../report/keyInput';
 import { keysText } from '../../../report/messageText';
-import type { Connections } from '../../shared/connections/connection';
 import { showQuickPick } from '../../shared/dialogs/dialogs';
 import { pickSeveral } from '../../shared/dialogs/pickSeveral';
-import { saveText } from '../../shared/dialogs/saveText';
 import { pickFilter } from '../../shared/keyPicker/keyPicker';
 import type { ReportKind } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
-import type { CopyTarget } from '../../shared/targets/copyTarget';
-import type { KeysTarget } from '../../shared/targets/keyTarget';
-import { restoreKey } from '../restore/restoreKey';
+import { actOnKeys } from './actOnKeys';
 import { askComparison } from './askComparison';
-import { type Compared, compare, restoreDifferences } from './compare';
-import {
-  byDirectory,
-  byKind,
-  type ComparisonAction,
-  comparisonActions,
-  comparisonView,
-  keyActions,
-  kindText,
-  type Part,
-  type ShownComparison,
-} from './comparisonView';
+import { type ComparisonAnswer, runComparison } from './compare';
 import { openDifference } from './openDifference';
 
-let tableVersions = 0;
+/** The maximum number of rows. The filter finds the others. */
+const limit = 300;
 
-function showing(compared: Compared, shown = withoutRoutine(compared)): ShownComparison {
-  return { ...compared, shown, tableVersion: ++tableVersions };
-}
-
-/** Events and Leases differ between any two states, and would hide the rest. */
-function withoutRoutine({ listed, etcdPrefixes }: Compared): Part {
-  const keys = listed.filter(({ key }) => !isShortLived(key, etcdPrefixes));
-  return { name: keys.length < listed.length ? l10n.t('without Events and Leases') : '', keys };
-}
-
-/** The page of What Changed between two states: every key that differs, to compare, restore or copy. */
-export function comparisonPage(services: Services): ReportKind<ShownComparison, Button> {
+/** The page of a comparison: every key that differs, to compare, restore or copy. */
+export function comparisonPage(services: Services): ReportKind<ComparisonAnswer, ComparisonButton> {
   const { connections } = services;
   return {
     icon: 'eye',
-    title: l10n.t('What Changed'),
+    title: diffCapability.title,
     tabTitle: name => l10n.t('Between Two States: {0}', name),
     closesWithConnection: true,
-    view: ({ content }) => comparisonView(connections, content),
+    view: ({ content }) => content.report,
     run: async target => {
       const request = await askComparison(connections, target);
       const configuration = request && connections.find(request.right.connectionId)?.configuration;
-      return configuration && { configuration, content: showing(await compare(services, request)) };
+      return configuration && { configuration, content: await runComparison(services, request, { limit }) };
     },
-    act: async ({ id }, { content }, change) => {
-      const action = comparisonActions.parse(id);
-      const next = action && (await act(services, action, content));
+    act: async (button, { content }, change) => {
+      const next = await act(services, button, content);
       if (next) {
         change(next);
       }
@@ -75,158 +56,99 @@ export function comparisonPage(services: Services): ReportKind<ShownComparison, 
   };
 }
 
-/** Returns what the page shows next, if that is different. An action without the number of a row is about all keys that pass the filter. */
+/** Returns what the page shows next, if that is different. */
 async function act(
   services: Services,
-  action: ComparisonAction,
-  page: ShownComparison,
-): Promise<ShownComparison | undefined> {
-  const { connections } = services;
-  const { request, shown } = page;
-  const keys = action.index === undefined ? shown.keys : shown.keys.slice(action.index, action.index + 1);
-  const narrowed = (part: Part | undefined) =>
-    part && showing(page, { ...part, name: [shown.name, part.name].filter(Boolean).join(' · ') });
-  switch (action.kind) {
-    case 'all':
-      return showing(page, { name: '', keys: page.listed });
-    case 'kind':
-      return narrowed(byKind(connections, page, shown.keys)[action.index]);
-    case 'directory':
-      return narrowed(byDirectory(connections, page)[action.index]);
-    case 'filter':
-      return narrowed(await askFilter(services, page));
+  button: ComparisonButton,
+  answer: ComparisonAnswer,
+): Promise<ComparisonAnswer | undefined> {
+  const { result } = answer;
+  const { comparison, selection } = result;
+  const { request } = comparison;
+  const narrow = (filter: DifferenceFilter | undefined) =>
+    filter && select(services, answer, addFilter(selection, filter));
+  switch (button.id) {
     case 'select':
-      return narrowed(await askKeys(connections, page));
-    case 'compare':
-      return showing(await compare(services, request));
-    case 'swap': {
-      const { left, right, prefix, leftPrefix = prefix } = request;
-      const prefixes = request.leftPrefix && { prefix: leftPrefix, leftPrefix: prefix };
-      return showing(await compare(services, { ...request, left: right, right: left, ...prefixes }));
-    }
-    case 'open':
-      await (keys[0] &&
-        openDifference(services, request, keys[0], { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true }));
+      return select(services, answer, button[about]);
+    case 'askFilter':
+      return narrow(await askFilter(services, result));
+    case 'askKeys':
+      return narrow(await askKeys(result));
+    case 'compareAgain':
+      return runComparison(services, request, { limit });
+    case 'swap':
+      return runComparison(services, swapSides(request), { limit });
+    case 'openDifference': {
+      const beside = { viewColumn: vscode.ViewColumn.Beside, preserveFocus: true };
+      await openDifference(services, request, button[about], beside);
       return undefined;
-    case 'menu': {
-      const title = keys.length === 1 && keys[0] ? shownKey(keys[0].key) : keysText(keys.length);
-      const picked = await showQuickPick(keyActions(connections, page, keys), { title });
-      return actAndRefresh(services, picked?.id, page, keys);
     }
-    case 'restore':
-    case 'copyLeft':
-    case 'copyRight':
-      return actAndRefresh(services, action.kind, page, keys);
+    case 'menu': {
+      const picked = await askAction(result, button[about]);
+      return picked && actAndCompareAgain(services, picked, result);
+    }
     default:
-      return action satisfies never;
+      return actAndCompareAgain(services, button, result);
   }
 }
 
-/** Runs one of {@link keyActions}. Returns a new comparison if keys were written. */
-async function actAndRefresh(
+/** Shows other keys of the same comparison. It reads only the values of rows that were not shown before. */
+async function select(services: Services, answer: ComparisonAnswer, selection: Selection): Promise<ComparisonAnswer> {
+  const earlier = selectDifferences(answer.result, selection);
+  if (undescribedRows(earlier).length === 0) {
+    return answer.with(earlier);
+  }
+  try {
+    return answer.with((await runComparison(services, earlier.comparison.request, { earlier })).result);
+  } catch (error) {
+    // A filter also works while a side is unreachable. Its rows then lack their changed fields.
+    throwIfUnexpected(error);
+    return answer.with(earlier);
+  }
+}
+
+/** Returns a new comparison if keys were written. */
+async function actAndCompareAgain(
   services: Services,
-  id: string | undefined,
-  page: ShownComparison,
-  keys: readonly ListedDifference[],
-): Promise<ShownComparison | undefined> {
+  button: KeysButton,
+  { comparison, selection, keys }: Differences,
+): Promise<ComparisonAnswer | undefined> {
   let writes = 0;
   const counting = services.keyChanges.event(() => writes++);
-  await actOnKeys(services, id, page, keys).finally(() => counting.dispose());
-  return writes > 0 ? comparedAgain(services, page) : undefined;
+  await actOnKeys(services, button, comparison).finally(() => counting.dispose());
+  if (writes === 0) {
+    return undefined;
+  }
+  // The next button must not act on more keys than the last one.
+  const filter = selection.filter && filterOfKeys(selection.filter.name, keys);
+  return runComparison(services, comparison.request, { ...selection, filter });
 }
 
-/** Keeps the filter, so that the next button does not act on more keys than the last one. */
-async function comparedAgain(services: Services, { request, shown }: ShownComparison): Promise<ShownComparison> {
-  const compared = await compare(services, request);
-  const names = new Set(shown.keys.map(({ key }) => keyText(key)));
-  return showing(
-    compared,
-    shown.name ? { ...shown, keys: compared.listed.filter(({ key }) => names.has(keyText(key))) } : undefined,
-  );
+async function askAction(
+  { comparison }: Differences,
+  keys: readonly ListedDifference[],
+): Promise<KeysButton | undefined> {
+  const title = keys.length === 1 && keys[0] ? shownKey(keys[0].key) : keysText(keys.length);
+  const items = keysButtons(comparison, keys).map(button => ({ label: button.label, button }));
+  return (await showQuickPick(items, { title }))?.button;
 }
 
-async function askFilter(services: Services, { shown, request }: ShownComparison): Promise<Part | undefined> {
-  const question = { title: l10n.t('Filter What Changed'), among: shown.keys.map(({ key }) => key) };
-  const filter = await pickFilter(services, request.right.connectionId, question);
-  return filter && { name: filter.text, keys: shown.keys.filter(({ key }) => filter.matches(key)) };
+async function askFilter(services: Services, { comparison, keys }: Differences): Promise<DifferenceFilter | undefined> {
+  const question = { title: l10n.t('Filter the Differences'), among: keys.map(({ key }) => key) };
+  const filter = await pickFilter(services, comparison.request.right.connectionId, question);
+  return filter && { name: filter.text, matches: ({ key }) => filter.matches(key) };
 }
 
-async function askKeys(connections: Connections, page: ShownComparison): Promise<Part | undefined> {
-  const items = page.shown.keys.map(difference => ({
+async function askKeys({ comparison, keys }: Differences): Promise<DifferenceFilter | undefined> {
+  const items = keys.map(difference => ({
     label: shownKey(difference.key),
-    description: kindText(connections, page, difference.kind),
+    description: kindText(comparison, difference.kind),
     difference,
   }));
   const picked = await pickSeveral(items, {
-    title: l10n.t('Filter What Changed'),
+    title: l10n.t('Filter the Differences'),
     placeholder: l10n.t('Choose what is shown'),
   });
-  const keys = picked?.map(({ difference }) => difference).sort((a, b) => compareBytes(a.key, b.key));
-  return keys?.length ? { name: l10n.t('Selection'), keys } : undefined;
-}
-
-async function actOnKeys(
-  services: Services,
-  action: string | undefined,
-  compared: Compared,
-  keys: readonly ListedDifference[],
-): Promise<unknown> {
-  const { request } = compared;
-  const run = vscode.commands.executeCommand;
-  const targetOn = (side: Side, { key, leftKey = key }: ListedDifference) => ({
-    connectionId: request[side].connectionId,
-    key: side === 'left' ? leftKey : key,
-  });
-  const existing = keys.map(each => targetOn(each.right ? 'right' : 'left', each));
-  switch (action) {
-    case 'restore':
-      return restore(services, compared, keys);
-    case 'copyLeft':
-    case 'copyRight': {
-      const [from, to]: readonly [Side, Side] = action === 'copyLeft' ? ['right', 'left'] : ['left', 'right'];
-      return run(commands.copyToConnection, {
-        rows: keys.filter(each => each[from]).map(each => targetOn(from, each)),
-        revision: request[from].revision,
-        to: request[to].connectionId,
-        mapping: mappingFrom(from, request),
-        notes: [unlistedText(compared.unlisted)].filter(note => note !== undefined),
-      } satisfies CopyTarget);
-    }
-    case 'openKey':
-      return run(commands.openKey, existing[0]);
-    case 'keyNames':
-    case 'delete':
-      return run(action === 'delete' ? commands.deleteKeys : commands.copyKey, existing[0], existing);
-    case 'manifests': {
-      const former = keys
-        .filter(({ left }) => left)
-        .map(each => ({ key: each.leftKey ?? each.key, revision: each.leftRevision }));
-      return run(commands.exportManifests, {
-        connectionId: request.left.connectionId,
-        keys: former,
-      } satisfies KeysTarget);
-    }
-    case 'list': {
-      const question = {
-        title: l10n.t('Export What Changed'),
-        name: 'changes',
-        ending: 'jsonl',
-        format: l10n.t('JSON lines'),
-      };
-      return saveText(question, () => differenceLines(keys));
-    }
-    default:
-      return undefined;
-  }
-}
-
-/** A deleted namespace stands for everything in it, as in the tree. */
-function restore(services: Services, compared: Compared, keys: readonly ListedDifference[]): Promise<unknown> {
-  const { listed, etcdPrefixes, request } = compared;
-  const only = keys.length === 1 ? keys[0] : undefined;
-  const namespace = only?.kind === 'deleted' && namespaceOfKey(only.key, etcdPrefixes);
-  const all = namespace ? listed.filter(({ key }) => isInNamespace(key, namespace, etcdPrefixes)) : keys;
-  return only && all.length === 1
-    ? restoreKey(services, request, only, vscode.ViewColumn.Beside)
-    : restoreDifferences(services, compared, all);
+  const chosen = picked?.map(({ difference }) => difference) ?? [];
+  return chosen.length > 0 ? filterOfKeys(l10n.t('Selection'), chosen) : undefined;
 }

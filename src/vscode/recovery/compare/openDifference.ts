@@ -130,11 +130,7 @@ function asBytes(side: SideDocument): SideDocument {
 }
 
 /** Returns the name of a side for titles, such as "kubernetes-a @ 1,460", or "kubernetes-a, current" without a revision. */
-export function sideText(
-  connections: Pick<Connections, 'find'>,
-  connectionId: string,
-  revision: bigint | undefined,
-): string {
+function sideText(connections: Pick<Connections, 'find'>, connectionId: string, revision: bigint | undefined): string {
   const name = nameOf(connections, connectionId);
   return revision === undefined
     ? l10n.t('{0}, current', name)

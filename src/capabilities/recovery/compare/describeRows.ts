@@ -1,0 +1,59 @@
+import { type BatchLimits, batchesOf } from '../../../core/base/collections';
+import { yieldIfDue } from '../../../core/base/yieldIfDue';
+import type { DescribedChange } from '../../../core/kubernetes';
+import { readTogether } from '../../../core/writes/changePlan';
+import { readStates } from '../../../core/writes/restoration/usableStates';
+import type { RunContext } from '../../capability';
+import { describeWrite } from '../../keyContent';
+import type { Source } from '../../source';
+import type { Side } from './comparisonRequest';
+import type { ListedDifference } from './differenceList';
+import type { Differences } from './selectDifferences';
+
+/** The rows whose values are in memory at a time. They are read in one round trip. */
+const describedTogether: BatchLimits<ListedDifference> = { ...readTogether, maxItems: 100 };
+
+/** Returns the changed rows whose values have not been read yet. */
+export function undescribedRows({ rows, writes }: Differences): readonly ListedDifference[] {
+  return rows.items.filter(row => row.kind === 'changed' && !writes.has(row));
+}
+
+/**
+ * Adds the changed fields of the rows. It reads no other keys.
+ * @throws EtcdscopeError what the sources throw, except that a revision is compacted; `cancelled`.
+ */
+export async function describeRows(
+  differences: Differences,
+  { left, right }: Readonly<Record<Side, Source>>,
+  context: RunContext,
+): Promise<Differences> {
+  const { etcdPrefixes } = differences.comparison;
+  const { signal } = context;
+  const writes = new Map(differences.writes);
+  for (const rows of batchesOf(undescribedRows(differences), describedTogether)) {
+    const leftKeys = rows.map(({ key, leftKey = key, leftRevision }) => ({ key: leftKey, revision: leftRevision }));
+    const rightKeys = rows.map(({ key, rightRevision }) => ({ key, revision: rightRevision }));
+    const [leftStates, rightStates] = await Promise.all([
+      readStates(left.wholeReader, leftKeys, { signal }),
+      readStates(right.wholeReader, rightKeys, { signal }),
+    ]);
+    for (const [index, row] of rows.entries()) {
+      await yieldIfDue();
+      const before = leftStates[index];
+      const after = rightStates[index];
+      if (typeof before !== 'object' || typeof after !== 'object') {
+        writes.set(row, undefined);
+        continue;
+      }
+      const options = { namesManagers: true };
+      const write = await describeWrite(row.key, before.value, after.value, etcdPrefixes, context, options);
+      writes.set(row, withoutOrigin(write));
+    }
+  }
+  return { ...differences, writes };
+}
+
+/** The last writer has usually only updated the status. Each field names its own manager instead. */
+function withoutOrigin({ origin: _, ...described }: DescribedChange): DescribedChange {
+  return described;
+}
