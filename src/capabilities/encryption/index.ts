@@ -1,10 +1,10 @@
 /** The capabilities of this subject, and what `src/vscode/encryption` uses of their parts. */
-export { auditCapability, auditFormats } from './audit/auditCapability';
-export { type AuditedCluster, auditDocument, figuresOf } from './audit/auditDocument';
-export { type AuditInputs, type AuditRequest, AuditRun, type AuditState } from './audit/auditRun';
-export { type AuditAction, finishedView, runningView, unfinishedView } from './audit/auditTabView';
+export { type AuditInput, auditCapability, type CheckedAudit } from './audit/auditCapability';
+export { auditDocument, figuresOf } from './audit/auditDocument';
+export { AuditRows } from './audit/auditRows';
+export { type AuditRequest, auditedReader, planAudit } from './audit/auditScope';
+export { type AuditButton, type UnfinishedAudit, unfinishedView } from './audit/auditTabView';
 export type { AuditFigure, SavedVerdict } from './audit/auditView';
-export { viewOfReport } from './audit/viewOfReport';
 export {
   checkSecretName,
   isWrittenByAll,

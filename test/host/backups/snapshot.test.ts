@@ -188,7 +188,7 @@ describe('snapshot files', function () {
     const configuration = { id: connectionId, name: 'Sealed', endpoints: [], encryptionConfigurationFile: file };
     const request = { connectionId, prefixes: secretsPrefixes(), configurationFile: file };
     try {
-      const { detail } = (await runAudit(servicesOver(store, log, configuration), request)).view.verdict;
+      const { detail } = (await runAudit(servicesOver(store, log, configuration), request)).report.verdict;
       assert.match(detail, /^13 of 16 encrypted objects were decrypted\./);
     } finally {
       await store.close();

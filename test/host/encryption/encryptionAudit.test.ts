@@ -4,7 +4,7 @@ import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import * as vscode from 'vscode';
-import type { AuditRequest } from '../../../src/capabilities/encryption/audit/auditRun';
+import type { AuditRequest } from '../../../src/capabilities/encryption/audit/auditScope';
 import { bytesFromText } from '../../../src/core/base/bytes';
 import { secretsPrefixes } from '../../../src/core/encryption/audit/storedResources';
 import { parseEncryptionConfiguration } from '../../../src/core/encryption/configuration/parseEncryptionConfiguration';
@@ -13,6 +13,7 @@ import { commands } from '../../../src/manifest/commands';
 import { extensionId, rolloutScheme } from '../../../src/manifest/ids';
 import { exportAudit } from '../../../src/vscode/encryption/audit/audits';
 import { Log } from '../../../src/vscode/shared/log';
+import { runCommandLine } from '../../support/commandLine';
 import { startDemoEtcd } from '../../support/demo/demoEtcd';
 import type { RunningEtcd } from '../../support/etcd';
 import { assertIncludes, eventually } from '../../support/eventually';
@@ -61,7 +62,7 @@ describe('encryption at rest', function () {
     const services = servicesOver(store, log, { id: connectionId, name: 'Audited', endpoints: etcd.endpoints });
     return runAudit(services, { connectionId, prefixes: secretsPrefixes(), ...request });
   };
-  const judge = async (request?: Partial<AuditRequest>) => (await audited(request)).view.verdict;
+  const judge = async (request?: Partial<AuditRequest>) => (await audited(request)).report.verdict;
 
   it('goes from the command to a panel, which Enter alone answers', async () => {
     await acceptUntilEnd(vscode.commands.executeCommand(commands.auditEncryption, { connectionId }));
@@ -84,6 +85,14 @@ describe('encryption at rest', function () {
     await writeFile(configurationFile, gunzipSync(compressed), { mode: 0o600 });
     const { detail } = await judge({ configurationFile });
     assert.match(detail, /^13 of 16 encrypted objects were decrypted\. 3 need a KMS plugin/);
+  });
+
+  it('has the verdict and the findings of the command line', async () => {
+    const { verdict, sections } = (await audited()).report;
+    const { stdout } = await runCommandLine(['audit', '-o', 'json'], { ETCDCTL_ENDPOINTS: etcd.endpoints.join() });
+    const printed = JSON.parse(stdout);
+    assert.deepEqual(verdict, printed.verdict);
+    assert.equal(sections.flatMap(({ findings = [] }) => findings).length, printed.report.findings.length);
   });
 
   it('leaves as HTML, Markdown, JSON and CSV, each opened where it can be read', async () => {

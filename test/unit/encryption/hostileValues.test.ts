@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { AuditRun } from '../../../src/capabilities/encryption/audit/auditRun';
+import { auditObjects } from '../../../src/capabilities/encryption/audit/auditObjects';
+import { AuditRows } from '../../../src/capabilities/encryption/audit/auditRows';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
 import { bytesFromText, concatBytes } from '../../../src/core/base/bytes';
 import type { EncryptionConfiguration } from '../../../src/core/encryption/configuration/encryptionConfiguration';
@@ -27,12 +28,10 @@ const encrypted = (name: string): KeyChange => [keyOf(name), encryptAtRest(keyOf
 async function audited(values: readonly KeyChange[], given?: EncryptionConfiguration) {
   const reader = new MemoryReader();
   reader.put(...values);
-  const run = new AuditRun(async () => ({ reader, options: {}, ...(given && { configuration: given }) }));
-  const state = await run.run({ connectionId: 'a', prefixes: [keyOf('')] });
-  assert.equal(state.phase, 'done');
-  const { report, isExpected } = state;
+  const objects = new AuditRows();
+  const { report, isExpected } = await auditObjects(reader, objects, { prefixes: [keyOf('')], configuration: given });
   const drawn = viewOfReport(report, { isExpected, hasConfiguration: given !== undefined });
-  const rows = run.rows.page({ from: 0, limit: 500, sort: 'state', descending: false, text: '' });
+  const rows = objects.page({ from: 0, limit: 500, sort: 'state', descending: false, text: '' });
   assertBounded([drawn, rows], { maxCharacters: 4_000, maxItems: 1_000 });
   return { ...drawn, rows: rows.rows };
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
+import { earlierVerdict } from '../../../src/capabilities/encryption/audit/auditTabView';
 import { bytesFromText } from '../../../src/core/base/bytes';
-import { auditOf, earlierVerdict, savedAudit } from '../../../src/vscode/encryption/audit/savedAudit';
+import { auditOf, savedAudit } from '../../../src/vscode/encryption/audit/savedAudit';
 
 const request = {
   connectionId: 'a',

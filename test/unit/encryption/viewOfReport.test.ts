@@ -9,7 +9,8 @@ import {
   type AuditRecord,
   auditDocument,
 } from '../../../src/capabilities/encryption/audit/auditDocument';
-import { AuditRun } from '../../../src/capabilities/encryption/audit/auditRun';
+import { auditObjects } from '../../../src/capabilities/encryption/audit/auditObjects';
+import { AuditRows } from '../../../src/capabilities/encryption/audit/auditRows';
 import type { FindingView } from '../../../src/capabilities/encryption/audit/auditView';
 import { findingView } from '../../../src/capabilities/encryption/audit/findingTexts';
 import { viewOfReport } from '../../../src/capabilities/encryption/audit/viewOfReport';
@@ -79,14 +80,10 @@ describe('the view of an audit', () => {
 
   it('counts the Secrets in plaintext, unless it was about other resources', async () => {
     const counted = async (...names: string[]) => {
-      const run = new AuditRun(async () => ({
-        reader,
-        options: { registries: { found: ['/registry', '/other'], isComplete: true } },
-      }));
+      const registries = { found: ['/registry', '/other'], isComplete: true };
       const prefixes = names.map(name => bytesFromText(`/registry/${name}/`));
-      const state = await run.run({ connectionId: '', prefixes: [...prefixes, bytesFromText('/other/secrets/')] });
-      assert.equal(state.phase, 'done');
-      return state.phase === 'done' ? state.plaintextSecrets : Number.NaN;
+      const options = { registries, prefixes: [...prefixes, bytesFromText('/other/secrets/')] };
+      return (await auditObjects(reader, new AuditRows(), options)).plaintextSecrets;
     };
     assert.equal(await counted('configmaps', 'secrets'), 9);
     assert.equal(await counted('secrets/none'), 0);

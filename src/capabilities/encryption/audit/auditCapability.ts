@@ -1,23 +1,28 @@
-import { posix } from 'node:path';
 import * as l10n from '@vscode/l10n';
-import { EtcdscopeError, throwIfAborted } from '../../../core/base/errors';
 import { isRecord } from '../../../core/base/isRecord';
 import { list, type Shape, type ShapeType, text } from '../../../core/base/shape';
+import type { AuditOptions, AuditProgress } from '../../../core/encryption/audit/auditEncryption';
 import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import { type EncryptionPolicy, policyRuleFor } from '../../../core/encryption/audit/policy';
-import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import { configurationDigest } from '../../../core/encryption/configuration/encryptionConfiguration';
+import { settleAsFact } from '../../../core/health/healthFacts';
+import { collectMembers } from '../../../core/health/members/collectMembers';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
 import { keyText } from '../../../core/keyspace/keyText';
-import type { Registries } from '../../../core/kubernetes/registryPath';
+import { etcdctlCommand } from '../../../report/etcdctlCommand';
 import { csvFromRows } from '../../../report/writers/dataFormats';
 import { authorOfReport } from '../../../report/writers/reportAuthor';
-import { type Capability, type DataFormat, field, inputOf, jsonFormat } from '../../capability';
-import { currentStore } from '../../source';
+import { type Capability, field, inputOf, jsonFormat, type RunContext } from '../../capability';
+import type { Source } from '../../source';
 import { isOfKine } from '../../sourceFacts';
 import { isCorruptedSnapshot } from '../../sourceGaps';
 import { readConfiguration } from '../atRest/readConfiguration';
-import { type AuditedCluster, auditDocument } from './auditDocument';
-import { AuditRun } from './auditRun';
+import { type AuditedCluster, type AuditOutcome, auditDocument } from './auditDocument';
+import { type AuditedObjects, auditObjects } from './auditObjects';
+import { AuditRows } from './auditRows';
+import { type AuditRequest, auditedReader, defaultPolicy, planAudit } from './auditScope';
+import type { AuditButton } from './auditTabView';
+import type { AuditView, SavedVerdict } from './auditView';
 import { viewOfReport } from './viewOfReport';
 
 /** The resources that must be encrypted, each with the permitted providers: `{ "secrets": ["kms v2"] }`. */
@@ -37,92 +42,136 @@ const input = inputOf({
   ),
 });
 
-export const auditFormats: readonly DataFormat<AuditedCluster>[] = [
-  { ending: 'csv', description: l10n.t('one line per listed object'), write: csvOfExport },
-  jsonFormat(l10n.t('the whole report with every listed object'), jsonOfExport),
-];
-
-export interface CheckedAudit extends AuditedCluster {
-  /** `violatedEarlier`: by older revisions, which whoever has the database can read. `unproven`: not everything could be checked. */
-  readonly outcome: 'met' | 'violated' | 'violatedEarlier' | 'unproven';
+/** What only a window can give. */
+interface WindowInput {
+  /** What the user has chosen, instead of what the connection and the policy name. */
+  readonly request?: AuditRequest;
+  /** The snapshot that was saved for `request.includesFiles`. It is read instead of the cluster. */
+  readonly copy?: KeyspaceReader | undefined;
+  /** Calls the KMS plugins that the user has allowed. Without them, values of KMS only have a label. */
+  readonly plugins?: Pick<AuditOptions, 'kmsDecrypt' | 'kmsKeyId'>;
+  /** The result of the last audit of this connection. */
+  readonly previous?: SavedVerdict | undefined;
+  /** The name and the version of the extension. */
+  readonly tool?: string;
+  /** Receives the objects while they are read, so that an audit that is stopped has some. */
+  readonly rows?: AuditRows;
+  readonly onProgress?: (progress: AuditProgress) => void;
 }
 
-/** The tab in VS Code uses `AuditRun` directly: it shows the objects while they are read, and can ask KMS plugins. */
-export const auditCapability: Capability<'keyspace', ShapeType<typeof input>, CheckedAudit> = {
+export type AuditInput = ShapeType<typeof input> & WindowInput;
+
+export type CheckedAudit = AuditedCluster & Pick<AuditedObjects, 'plaintextSecrets'>;
+
+export const auditCapability: Capability<'keyspace', AuditInput, CheckedAudit, AuditButton> = {
   title: l10n.t('Audit Encryption at Rest'),
   description: l10n.t('Checks whether the Kubernetes objects that a policy names are encrypted at rest.'),
   needs: 'keyspace',
   effect: 'reads',
   input,
-  run: async (source, given, { signal, progress }) => {
-    const connection = source.configuration;
-    // Only the cluster itself can search its older revisions.
-    const reader = currentStore(source) ?? source.reader;
-    const { name, endpoints, file, encryptionConfigurationFile: configurationFile } = connection;
-    const { policy = connection.encryptionPolicy ?? { secrets: [] }, etcdPrefixes } = given;
-    const configuration =
-      configurationFile === undefined ? undefined : await readConfiguration(configurationFile, reader);
-    const candidates = etcdPrefixes ? registriesFrom(etcdPrefixes) : await findRegistries(reader);
-    const { prefixes, registries } = await policyPrefixes(reader, policy, candidates);
-    const audit = new AuditRun(async () => ({
-      reader,
-      ...(configuration && { configuration }),
-      options: { policy, registries },
-    }));
-    audit.onDidChange(state => {
-      if (state.phase === 'running' && state.progress) {
-        progress?.(state.progress.done / Math.max(1, state.progress.total));
-      }
-    });
-    throwIfAborted(signal);
-    const stop = () => audit.stop();
-    signal?.addEventListener('abort', stop);
-    const state = await audit.run({ connectionId: '', prefixes, registries });
-    signal?.removeEventListener('abort', stop);
-    if (state.phase !== 'done') {
-      throw state.phase === 'failed' ? state.error : new EtcdscopeError('cancelled');
-    }
-    const { report, isExpected, startedAt, configurationDigest: digest } = state;
-    const view = viewOfReport(report, {
-      isExpected,
-      hasConfiguration: configuration !== undefined,
-      isFile: file !== undefined,
-      isKine: isOfKine(source),
-    });
-    const { rows } = audit;
-    return {
-      record: {
-        connection: name,
-        source: file ? [file.path] : endpoints,
-        isSnapshot: file !== undefined,
-        prefixes,
-        startedAt,
-        endedAt: new Date(),
-        author: authorOfReport(),
-        tool: 'etcdscope',
-        ...(configurationFile !== undefined &&
-          digest !== undefined && { configuration: { path: configurationFile, digest } }),
-      },
-      view,
-      report,
-      rows: rows.all(),
-      omitted: rows.omitted,
-      outcome: outcomeOf(report, policy, isCorruptedSnapshot(source)),
-    };
-  },
-  report: audit => {
-    const view = auditDocument(audit);
-    return { ...view, facts: [...view.facts, outcomeText(audit.outcome)] };
-  },
+  run: audit,
+  report: auditDocument,
   fails: ({ outcome }) => outcome !== 'met',
-  formats: auditFormats,
+  formats: [
+    { ending: 'csv', description: l10n.t('one line per listed object'), write: csvOfExport },
+    jsonFormat(l10n.t('the whole report with every listed object'), jsonOfExport),
+  ],
 };
 
-function outcomeOf(
+async function audit(source: Source, given: AuditInput, context: RunContext): Promise<CheckedAudit> {
+  const { signal, progress } = context;
+  const { name, endpoints, file, encryptionPolicy } = source.configuration;
+  const { copy, previous, tool = 'etcdscope', rows = new AuditRows() } = given;
+  const startedAt = new Date();
+  const reader = auditedReader(source);
+  const request = given.request ?? (await planAudit(source, given.policy, given.etcdPrefixes));
+  const { prefixes, registries, configurationFile: path, logFolder } = request;
+  const configuration = path === undefined ? undefined : await readConfiguration(path, reader);
+  const policy = given.policy ?? encryptionPolicy ?? defaultPolicy(request);
+  const audited = await auditObjects(copy ?? reader, rows, {
+    prefixes,
+    registries,
+    configuration,
+    policy,
+    logFolder,
+    verify: request.decryptsAll ? 'all' : 'sample',
+    isFreshCopy: copy && true,
+    ...given.plugins,
+    signal,
+    onProgress: next => {
+      progress?.(next.audited / Math.max(1, next.total));
+      given.onProgress?.(next);
+    },
+  });
+  const endedAt = new Date();
+  const { report, plaintextSecrets } = audited;
+  const [view, clusterId] = await Promise.all([describeAudit(audited, source, signal), readClusterId(source, signal)]);
+  return {
+    record: {
+      connection: name,
+      source: file ? [file.path] : endpoints,
+      isSnapshot: file !== undefined,
+      isFreshCopy: copy && true,
+      clusterId,
+      prefixes,
+      startedAt,
+      endedAt,
+      author: authorOfReport(),
+      fileSize: source.kind === 'snapshot' ? source.file.fileSize : undefined,
+      tool,
+      configuration: path && configuration ? { path, digest: configurationDigest(configuration) } : undefined,
+      previous,
+    },
+    view,
+    report,
+    rows: rows.all(),
+    omitted: rows.omitted,
+    outcome: policy && judgePolicy(report, policy, isCorruptedSnapshot(source)),
+    plaintextSecrets,
+  };
+}
+
+/** Returns the verdict and the findings, with commands for this source. */
+async function describeAudit(audited: AuditedObjects, source: Source, signal?: AbortSignal): Promise<AuditView> {
+  const { report, isExpected, hasConfiguration } = audited;
+  const { configuration } = source;
+  // Only the commands of this finding name the members.
+  const namesMembers = report.findings.some(({ code }) => code === 'earlierPlaintext');
+  return viewOfReport(report, {
+    isExpected,
+    hasConfiguration,
+    etcdctl: (args, member) => etcdctlCommand(args, configuration, member === undefined ? undefined : [member]),
+    members: namesMembers ? await readMemberAddresses(source, signal) : [],
+    isFile: configuration.file !== undefined,
+    isKine: isOfKine(source),
+  });
+}
+
+/**
+ * Returns an address of each member that can be defragmented, the leader last. A learner refuses it. Empty if no member
+ * answers, and for files.
+ */
+async function readMemberAddresses({ store }: Source, signal?: AbortSignal): Promise<readonly string[]> {
+  if (!store || store.isKine) {
+    return [];
+  }
+  const { members = [], leader } = (await settleAsFact(collectMembers(store, { isBrief: true, signal }))).value ?? {};
+  return members
+    .filter(({ isLearner }) => !isLearner)
+    .toSorted((a, b) => Number(a.id === leader) - Number(b.id === leader))
+    .flatMap(({ endpoint, clientUrls }) => endpoint ?? clientUrls[0] ?? []);
+}
+
+async function readClusterId({ store }: Source, signal?: AbortSignal): Promise<string | undefined> {
+  const status = store && (await settleAsFact(store.status({ signal }))).value;
+  return status?.header.clusterId.toString(16);
+}
+
+function judgePolicy(
   { policy: result, earlier }: AuditReport,
   policy: EncryptionPolicy,
   isCorrupted: boolean,
-): CheckedAudit['outcome'] {
+): AuditOutcome {
   if (result?.isViolated) {
     return 'violated';
   }
@@ -130,22 +179,6 @@ function outcomeOf(
     return 'violatedEarlier';
   }
   return result?.isMet && !earlier?.problem && !isCorrupted ? 'met' : 'unproven';
-}
-
-function outcomeText(outcome: CheckedAudit['outcome']): string {
-  return {
-    met: l10n.t('The policy is met.'),
-    violated: l10n.t('The policy is not met.'),
-    violatedEarlier: l10n.t('The policy is not met: older revisions can still be read in plaintext.'),
-    unproven: l10n.t('No violation was found, but not everything could be checked.'),
-  }[outcome];
-}
-
-/** Cleans the prefixes as API servers do (k8s.io/apiserver, pkg/storage/etcd3/store.go). */
-function registriesFrom(prefixes: readonly string[]): Registries {
-  const found = prefixes.map(prefix => posix.join('/', prefix).replace(/\/$/, ''));
-  // A key belongs to the first prefix that it has, and one prefix can be inside a different one.
-  return { found: found.sort((a, b) => b.length - a.length), isComplete: true };
 }
 
 const csvColumns = ['key', 'resource', 'namespace', 'name', 'state', 'atRest', 'type'] as const;

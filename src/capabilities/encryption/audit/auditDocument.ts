@@ -7,10 +7,21 @@ import type { AuditReport } from '../../../core/encryption/audit/auditReport';
 import { maxPastKeys } from '../../../core/keyspace/history/pastValues';
 import { keyText } from '../../../core/keyspace/keyText';
 import { buildTable } from '../../../report/buildTable';
-import { numberText, numberTexts } from '../../../report/messageText';
+import { numberText, numberTexts, textLanguage } from '../../../report/messageText';
 import type { Prose, ReportFinding, ReportSection, ReportView } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
+import type { Medium } from '../../capability';
 import { atRestText } from './atRestState';
 import type { AuditRow } from './auditRows';
+import {
+  type AuditButton,
+  findingButtons,
+  groupBars,
+  listSections,
+  resourceBars,
+  resultButtons,
+  tabHeader,
+} from './auditTabView';
 import { proofOf } from './auditVerdict';
 import type { AtRestState, AuditFigure, AuditView, FindingView, GroupView, SavedVerdict } from './auditView';
 
@@ -22,7 +33,7 @@ export interface AuditRecord {
   readonly isSnapshot: boolean;
   /** True if a snapshot of the cluster was saved for the audit. */
   readonly isFreshCopy?: boolean;
-  /** In hexadecimal, as etcdctl prints it. Absent for a snapshot, or if no member answers any more. */
+  /** In hexadecimal, as etcdctl prints it. Absent for a file, or if no member has reported it. */
   readonly clusterId?: string;
   /** The prefixes that were read. */
   readonly prefixes: readonly Uint8Array[];
@@ -43,10 +54,16 @@ export interface AuditRecord {
   readonly previous?: SavedVerdict;
 }
 
+/**
+ * `violatedEarlier`: by older revisions, which whoever has the database can read. `unproven`: not everything could be
+ * checked.
+ */
+export type AuditOutcome = 'met' | 'violated' | 'violatedEarlier' | 'unproven';
+
 export interface AuditedCluster {
   readonly record: AuditRecord;
-  /** Short facts about what was read and when. */
-  readonly facts?: readonly string[];
+  /** Absent if no policy applies to the audited resources. */
+  readonly outcome?: AuditOutcome | undefined;
   readonly view: AuditView;
   readonly report: AuditReport;
   readonly rows: readonly AuditRow[];
@@ -59,43 +76,63 @@ const maxNamed = 5_000;
 
 const statesToFix: readonly AtRestState[] = ['unreadable', 'plaintext', 'stale'];
 
-export function auditDocument(audit: AuditedCluster): ReportView {
-  const { view, record, facts = [] } = audit;
-  const { subject, method, result, policy, changes, proof, readers } = auditSections(audit);
-  const findings =
-    view.findings.length === 0 ? [] : [{ title: l10n.t('Findings'), findings: view.findings.map(reportFinding) }];
-  return {
+/** Returns the report of an audit, problems first. A tab also gets bars and the list of all objects. */
+export function auditDocument(audit: AuditedCluster, medium?: Medium): ReportView<AuditButton> {
+  const { view, record } = audit;
+  const judgment = [...policySections(audit), ...findingSections(view)];
+  const details = [
+    resultSection(audit),
+    ...objectSections(audit),
+    ...earlierSections(audit),
+    ...groupSections(view),
+    ...changeSections(audit),
+    subjectSection(audit),
+    methodSection(audit),
+    proofSection(audit),
+    readerSection(audit),
+  ].map(section => ({ ...section, isFolded: true }));
+  const report = {
     title: l10n.t('Encryption at Rest: {name}', { name: record.connection }),
-    facts,
+    facts: auditFacts(audit),
     verdict: view.verdict,
-    sections: [
-      subject,
-      method,
-      result,
-      ...policy,
-      ...changes,
-      ...findings,
-      proof,
-      readers,
-      ...objectSections(audit),
-      ...earlierSections(audit),
-      ...groupSections(view),
-    ],
+    sections: [...judgment, ...details],
     actions: [],
+  };
+  if (medium !== 'tab') {
+    return report;
+  }
+  const list = listSections({ listed: audit.rows.length, omitted: audit.omitted });
+  return {
+    ...report,
+    ...tabHeader(record.connection, report.facts, record.configuration?.path),
+    ...resultButtons(view),
+    takenAt: record.endedAt.getTime(),
+    sections: [...resourceBars(view), ...judgment, ...list, ...groupBars(view), ...details],
   };
 }
 
-/** Returns the sections that the document and the tab share. */
-export function auditSections(audit: AuditedCluster) {
+function auditFacts({ record: { startedAt, endedAt }, report, outcome }: AuditedCluster): readonly string[] {
+  const revision = numberText(report.revision);
+  const milliseconds = endedAt.getTime() - startedAt.getTime();
+  const facts = [
+    report.moves === 0
+      ? l10n.t('revision {0}', revision)
+      : l10n.t('up to revision {0}: earlier ones were compacted during the audit', revision),
+    dateTimeText(endedAt, textLanguage),
+    milliseconds < 1000
+      ? l10n.t('{0} ms', numberText(milliseconds))
+      : l10n.t('{0} s', (milliseconds / 1000).toFixed(1)),
+  ];
+  return outcome ? [...facts, outcomeText(outcome)] : facts;
+}
+
+function outcomeText(outcome: AuditOutcome): string {
   return {
-    subject: subjectSection(audit),
-    method: methodSection(audit),
-    result: resultSection(audit),
-    policy: policySections(audit),
-    changes: changeSections(audit),
-    proof: proofSection(audit),
-    readers: readerSection(audit),
-  };
+    met: l10n.t('The policy is met.'),
+    violated: l10n.t('The policy is not met.'),
+    violatedEarlier: l10n.t('The policy is not met: older revisions can still be read in plaintext.'),
+    unproven: l10n.t('No violation was found, but not everything could be checked.'),
+  }[outcome];
 }
 
 function subjectSection({ record, report }: AuditedCluster): ReportSection {
@@ -271,13 +308,30 @@ export function figuresOf({ resources }: Pick<AuditReport, 'resources'>): readon
   );
 }
 
-export function reportFinding({ level, title, explanation, objects, commands }: FindingView): ReportFinding {
+function findingSections(view: AuditView): readonly ReportSection<AuditButton>[] {
+  const findings = view.findings.map(finding => reportFinding(finding, view));
+  const problems = findings.filter(({ level }) => level !== 'information');
+  const notes = findings.filter(({ level }) => level === 'information');
+  const title = l10n.t('Findings');
+  const main =
+    problems.length > 0
+      ? { title, findings: problems }
+      : { title, text: [l10n.t('Nothing was found that needs attention.')] };
+  return notes.length > 0 ? [main, { title: l10n.t('Notes'), isFolded: true, findings: notes }] : [main];
+}
+
+function reportFinding(finding: FindingView, view: AuditView): ReportFinding<AuditButton> {
+  const { level, title, explanation, objects, commands, state } = finding;
+  const [action, ...nextActions] = findingButtons(finding, view);
   return {
     level,
     title,
     items: objects === undefined ? [] : [[objects]],
     paragraphs: [{ text: [explanation] }],
     commands,
+    action,
+    nextActions,
+    listedState: state,
   };
 }
 

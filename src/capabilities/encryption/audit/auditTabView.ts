@@ -1,28 +1,29 @@
-/** The tab of the audit: the sections of the exported document, with problems first, plus buttons and the list of all objects. */
-
+/** What only the tab of an audit has: buttons, bars, the list of all objects, and the states without a result. */
 import * as l10n from '@vscode/l10n';
-import type { Button } from '../../../report/buttons';
-import { numberText } from '../../../report/messageText';
-import {
-  againAction,
-  exportAction,
-  type ReportAction,
-  type ReportSection,
-  type ReportState,
-  type ReportView,
-} from '../../../report/reportView';
-import { type AuditedCluster, auditSections, reportFinding } from './auditDocument';
+import type { AuditProgress } from '../../../core/encryption/audit/auditEncryption';
+import { numberText, textLanguage } from '../../../report/messageText';
+import type { ReportAction, ReportSection, ReportState, ReportView } from '../../../report/reportView';
+import { dateTimeText } from '../../../report/timeText';
+import type { Verdict } from '../../../report/verdict';
 import type { AuditRows } from './auditRows';
-import { type AtRestState, atRestStates, type FindingAction, type FindingView, type GroupView } from './auditView';
+import {
+  type AtRestState,
+  type AuditView,
+  atRestStates,
+  type FindingAction,
+  type FindingView,
+  type GroupView,
+  type SavedVerdict,
+} from './auditView';
 
-export type AuditAction =
-  | FindingAction
-  | 'stop'
-  | 'chooseResources'
-  | 'openRow'
-  | 'showRawBytes'
-  | typeof againAction
-  | typeof exportAction;
+/** `openObject` and `showRawBytes` are pressed with a row of the list. */
+export interface AuditButton {
+  readonly id: FindingAction | 'stop' | 'chooseResources' | 'openObject' | 'showRawBytes' | 'again' | 'export';
+}
+
+type View = ReportView<AuditButton>;
+type Section = ReportSection<AuditButton>;
+type Action = ReportAction<AuditButton>;
 
 const actionLabels: Readonly<Record<FindingAction, string>> = {
   createConfiguration: l10n.t('Create Configuration…'),
@@ -43,35 +44,107 @@ const states: Readonly<Record<AtRestState, ReportState>> = {
 };
 
 const bySeverity = atRestStates.toReversed();
-const title = l10n.t('Encryption at Rest');
 
-export function runningView(facts: readonly string[], { done, total } = { done: 0, total: 0 }): ReportView<Button> {
-  const sentence = l10n.t('Reading…');
+/** An audit without a result. `restored` is the tab of an earlier window. */
+export type UnfinishedAudit =
+  | { readonly phase: 'restored'; readonly previous: SavedVerdict | undefined }
+  | { readonly phase: 'running'; readonly progress?: AuditProgress }
+  | { readonly phase: 'stopped' }
+  | { readonly phase: 'failed'; readonly reason: string };
+
+export interface AuditSubject {
+  /** That of the connection. */
+  readonly name: string;
+  readonly configurationFile: string | undefined;
+  /** What was read so far. */
+  readonly rows: AuditRows;
+}
+
+export function unfinishedView(audit: UnfinishedAudit, { name, configurationFile, rows }: AuditSubject): View {
+  const view = { ...tabHeader(name, [], configurationFile), verdict: unfinishedVerdict(audit) };
+  if (audit.phase !== 'running') {
+    return { ...view, sections: listSections(rows), actions: topButtons([]) };
+  }
+  const { audited = 0, total = 0 } = audit.progress ?? {};
+  const progress =
+    total === 0
+      ? { text: view.verdict.sentence }
+      : { share: Math.min(1, audited / total), text: l10n.t('{0} of {1}', numberText(audited), numberText(total)) };
+  return { ...view, progress, sections: [], actions: [{ id: 'stop', label: l10n.t('Stop') }] };
+}
+
+function unfinishedVerdict(audit: UnfinishedAudit): Verdict {
+  switch (audit.phase) {
+    case 'restored':
+      return earlierVerdict(audit.previous);
+    case 'running':
+      return { level: 'information', sentence: l10n.t('Reading…'), detail: '' };
+    case 'stopped': {
+      const detail = l10n.t('Partial results are listed below. They are not a verdict.');
+      return { level: 'information', sentence: l10n.t('The audit was stopped.'), detail };
+    }
+    case 'failed':
+      return { level: 'warning', sentence: audit.reason, detail: l10n.t('The audit has no result.') };
+  }
+}
+
+/** Returns the verdict that a restored tab shows until the audit runs again. It can be outdated, so it is never good. */
+export function earlierVerdict(verdict: SavedVerdict | undefined): Verdict {
+  const detail = l10n.t(
+    'The details were not kept when the window reloaded. Run the audit again to see them and the current state.',
+  );
+  if (!verdict) {
+    return { level: 'information', sentence: l10n.t('This audit has no result.'), detail };
+  }
+  const { level, sentence, at } = verdict;
   return {
-    title,
-    facts,
-    progress:
-      total === 0
-        ? { text: sentence }
-        : { share: Math.min(1, done / total), text: l10n.t('{0} of {1}', numberText(done), numberText(total)) },
-    verdict: { level: 'information', sentence, detail: '' },
-    sections: [],
-    actions: [{ id: 'stop', label: l10n.t('Stop') }],
+    level: level === 'good' ? 'information' : level,
+    sentence: l10n.t('Result of {time}: {sentence}', { time: dateTimeText(at, textLanguage), sentence }),
+    detail,
   };
 }
 
-/** Returns the view of an audit that was stopped, has failed, or was made in an earlier window. */
-export function unfinishedView(
+/** A tab shows its first fact beside the title. */
+export function tabHeader(
+  name: string,
   facts: readonly string[],
-  verdict: ReportView['verdict'],
-  rows?: AuditRows,
-): ReportView<Button> {
-  return { title, facts, verdict, sections: rows ? listSections(rows) : [], actions: buttons([]) };
+  configurationFile: string | undefined,
+): Pick<View, 'title' | 'facts'> {
+  const compared = configurationFile === undefined ? [] : [l10n.t('compared with {0}', configurationFile)];
+  return { title: l10n.t('Encryption at Rest'), facts: [name, ...facts, ...compared] };
 }
 
-export function finishedView(facts: readonly string[], audit: AuditedCluster): ReportView<Button> {
-  const { verdict, resources, findings, namespaces, types } = audit.view;
-  const { subject, method, policy, changes, proof, readers } = auditSections(audit);
+export function resultButtons(view: AuditView): Pick<View, 'verdictActions' | 'actions'> {
+  const top = topButtons([{ id: 'export', label: l10n.t('Export…') }]);
+  return {
+    verdictActions: view.verdict.actions?.map(labeledButton),
+    actions: top.filter(({ id }) => !isAtVerdict(id, view)),
+  };
+}
+
+export function findingButtons({ actions }: FindingView, view: AuditView): readonly Action[] {
+  return actions.filter(id => !isAtVerdict(id, view)).map(labeledButton);
+}
+
+/** If the verdict already has the button for the configuration, it is not repeated elsewhere. */
+function isAtVerdict(id: Action['id'], { verdict }: AuditView): boolean {
+  return id === 'chooseConfiguration' && verdict.actions?.includes(id) === true;
+}
+
+function topButtons(more: readonly Action[]): readonly Action[] {
+  return [
+    { id: 'chooseResources', label: l10n.t('Resources…') },
+    { id: 'chooseConfiguration', label: l10n.t('Configuration…') },
+    ...more,
+    { id: 'again', label: l10n.t('Audit Again'), isRefresh: true },
+  ];
+}
+
+function labeledButton(id: FindingAction): Action {
+  return { id, label: actionLabels[id] };
+}
+
+export function resourceBars({ resources }: AuditView): readonly Section[] {
   const shares = resources.map(({ name, segments }) => ({
     name,
     parts: bySeverity
@@ -82,60 +155,11 @@ export function finishedView(facts: readonly string[], audit: AuditedCluster): R
         detail: state === 'plaintext' || state === 'plain' ? '' : label,
       })),
   }));
-  // If the verdict already has the button for the configuration, it is not repeated elsewhere.
-  const isOffered = (id: string) => id === 'chooseConfiguration' && verdict.actions?.includes(id) === true;
-  return {
-    title,
-    facts,
-    verdict,
-    verdictActions: verdict.actions?.map(buttonOf),
-    sections: [
-      ...(shares.length === 0 ? [] : [{ title: l10n.t('Resources'), shares }]),
-      ...policy,
-      ...findingSections(findings.map(each => ({ ...each, actions: each.actions.filter(id => !isOffered(id)) }))),
-      ...listSections({ listed: audit.rows.length, omitted: audit.omitted }),
-      ...groupSections(l10n.t('Namespaces'), namespaces),
-      ...groupSections(l10n.t('Types of Readable Secrets'), types),
-      ...[...changes, subject, method, proof, readers].map(section => ({ ...section, isFolded: true })),
-    ],
-    actions: buttons([{ id: exportAction, label: l10n.t('Export…') }]).filter(({ id }) => !isOffered(id)),
-  };
+  return shares.length === 0 ? [] : [{ title: l10n.t('Resources'), shares }];
 }
 
-function buttons(more: readonly ReportAction<Button>[]): readonly ReportAction<Button>[] {
-  return [
-    { id: 'chooseResources', label: l10n.t('Resources…') },
-    { id: 'chooseConfiguration', label: l10n.t('Configuration…') },
-    ...more,
-    { id: againAction, label: l10n.t('Audit Again'), isRefresh: true },
-  ];
-}
-
-function buttonOf(id: FindingAction): ReportAction<Button> {
-  return { id, label: actionLabels[id] };
-}
-
-function findingSections(views: readonly FindingView[]): readonly ReportSection<Button>[] {
-  const findings = views.map(view => {
-    const [action, ...nextActions] = view.actions.map(buttonOf);
-    return { ...reportFinding(view), action, nextActions, listedState: view.state };
-  });
-  const problems = findings.filter(({ level }) => level !== 'information');
-  const notes = findings.filter(({ level }) => level === 'information');
-  const summary = notes.length === 1 ? l10n.t('1 note') : l10n.t('{0} notes', numberText(notes.length));
-  return [
-    {
-      title: l10n.t('Findings'),
-      ...(problems.length === 0
-        ? { text: [l10n.t('Nothing was found that needs attention.')] }
-        : { findings: problems }),
-    },
-    ...(notes.length === 0 ? [] : [{ title: summary, isFolded: true, findings: notes }]),
-  ];
-}
-
-function listSections({ listed, omitted }: Pick<AuditRows, 'listed' | 'omitted'>): readonly ReportSection<Button>[] {
-  const section: ReportSection<Button> = {
+export function listSections({ listed, omitted }: Pick<AuditRows, 'listed' | 'omitted'>): readonly Section[] {
+  const section: Section = {
     title: l10n.t('Objects'),
     ...(omitted > 0 && {
       text: [l10n.t('{0} further objects are counted above but not listed.', numberText(omitted))],
@@ -152,14 +176,21 @@ function listSections({ listed, omitted }: Pick<AuditRows, 'listed' | 'omitted'>
         { id: 'type', label: l10n.t('Type'), minWidth: 120, weight: 2, from: 900 },
         { id: 'resource', label: l10n.t('Resource'), minWidth: 80, weight: 1, from: 1000 },
       ],
-      openAction: { id: 'openRow' },
+      openAction: { id: 'openObject' },
       rowActions: [{ id: 'showRawBytes', label: l10n.t('Show Raw Bytes at Rest'), icon: 'bytes' }],
     },
   };
   return listed === 0 ? [] : [section];
 }
 
-function groupSections(title: string, groups: readonly GroupView[]): readonly ReportSection<Button>[] {
+export function groupBars({ namespaces, types }: AuditView): readonly Section[] {
+  return [
+    ...groupSections(l10n.t('Namespaces'), namespaces),
+    ...groupSections(l10n.t('Types of Readable Secrets'), types),
+  ];
+}
+
+function groupSections(title: string, groups: readonly GroupView[]): readonly Section[] {
   const shares = groups.map(({ name, counts }) => ({
     name: name || l10n.t('(no namespace)'),
     parts: bySeverity.filter(state => counts[state] > 0).map(state => ({ ...states[state], count: counts[state] })),

@@ -39,7 +39,7 @@ export function verdictText(report: AuditReport, context: VerdictContext): Audit
   const wording = {
     ...headlineOf(report, proof, context),
     detail: [
-      ...(report.policy?.isMet ? [l10n.t('The policy of this connection is met.')] : []),
+      ...(report.policy?.isMet ? [l10n.t('The policy is met.')] : []),
       proofText(report, proof, context),
       ...notCheckedTexts(report),
       ...(report.logged?.isComplete === false ? [l10n.t('A part of the write-ahead log could not be read.')] : []),

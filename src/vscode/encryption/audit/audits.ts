@@ -1,23 +1,17 @@
 import * as l10n from '@vscode/l10n';
 import * as vscode from 'vscode';
-import { listFormats } from '../../../capabilities/answer';
+import { withGaps } from '../../../capabilities/completeness';
 import {
-  type AuditAction,
-  type AuditedCluster,
+  type AuditButton,
   type AuditRequest,
-  AuditRun,
-  type AuditState,
   auditDocument,
-  auditFormats,
   figuresOf,
+  planAudit,
   type SavedVerdict,
 } from '../../../capabilities/encryption';
 import type { Disposable } from '../../../core/base/disposable';
 import { isRecord } from '../../../core/base/isRecord';
-import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
-import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
 import { commands } from '../../../manifest/commands';
-import type { Button } from '../../../report/buttons';
 import type { ConnectionConfiguration } from '../../../report/connectionConfiguration';
 import type { Level } from '../../../report/verdict';
 import type { ClusterStatus, ClusterVerdict } from '../../shared/connections/clusterStatus';
@@ -26,33 +20,33 @@ import { saveReport } from '../../shared/dialogs/saveReport';
 import { ReportTabs } from '../../shared/panels/reportTabs';
 import type { Services } from '../../shared/services';
 import { createConfiguration } from '../keyRollout/createConfiguration';
-import { auditedReader, auditInputs, chooseConfiguration } from './chooseConfiguration';
+import { chooseConfiguration } from './chooseConfiguration';
 import { chooseResources } from './chooseResources';
 import { auditOf, savedAudit } from './savedAudit';
-import { auditedCluster, type TabAudit, viewOfAudit } from './tabAudit';
+import { type AuditAnswer, auditedSource, TabAudit } from './tabAudit';
 import type { VerdictMemory } from './verdictMemory';
 
 /** The audits of this window, one tab per connection. */
 export class Audits implements Disposable {
-  readonly tabs: ReportTabs<TabAudit, Button>;
+  readonly tabs: ReportTabs<TabAudit, AuditButton>;
 
   constructor(
     private readonly services: Services,
     private readonly status: ClusterStatus,
     private readonly verdicts: VerdictMemory,
   ) {
-    this.tabs = new ReportTabs<TabAudit, Button>(services, 'encryptionAudit', {
+    this.tabs = new ReportTabs<TabAudit, AuditButton>(services, 'encryptionAudit', {
       icon: 'shield',
       tabTitle: name => l10n.t('Encryption: {0}', name),
-      view: tab => viewOfAudit(services, tab),
-      rows: (query, { run }) => run?.rows.page(query),
-      act: ({ id }, { content }, _change, row) => this.act(id as AuditAction, content, row),
+      view: ({ name, content }) => content.view(name),
+      rows: (query, { rows }) => rows.page(query),
+      act: (button, { content }, _change, row) => this.act(button, content, row),
       keep: ({ request }) => savedAudit(request),
       restore: (connectionId, kept) => {
         const request = auditOf(kept);
-        return request ? { request, previous: this.lastVerdict(connectionId) } : false;
+        return request ? new TabAudit(request, this.lastVerdict(connectionId)) : false;
       },
-      closed: ({ content }) => content.run?.stop(),
+      closed: ({ content }) => content.stop(),
     });
   }
 
@@ -63,14 +57,7 @@ export class Audits implements Disposable {
     if (!connection) {
       return;
     }
-    const {
-      id: connectionId,
-      encryptionPolicy,
-      encryptionConfigurationFile: configurationFile,
-    } = connection.configuration;
-    const reader = await auditedReader(this.services.connections, connectionId);
-    const scope = await policyPrefixes(reader, { secrets: [], ...encryptionPolicy }, await findRegistries(reader));
-    const request = { connectionId, configurationFile, ...scope };
+    const request = await planAudit(await auditedSource(this.services.connections, connection.configuration.id));
     // That of a key rollout, for example. It is only offered, because any extension can call the command.
     const offered = isRecord(target) && typeof target.configurationFile === 'string' ? target.configurationFile : '';
     this.start(
@@ -101,34 +88,30 @@ export class Audits implements Disposable {
       return;
     }
     const { id } = configuration;
-    const run = new AuditRun(signal => auditInputs(services, request, signal));
-    const audit = { request, run, previous: this.lastVerdict(id) };
-    run.onDidChange(state => {
+    const audit = new TabAudit(request, this.lastVerdict(id));
+    const update = () => {
       if (tabs.contentOf(id) !== audit) {
         return;
       }
       tabs.update(id);
-      if (state.phase === 'failed') {
-        services.log.error(`Auditing ${id}`, state.error);
-      } else if (state.phase === 'done') {
-        this.judged(audit, state);
+      if (audit.answer) {
+        this.judged(id, audit.answer);
       }
-    });
-    tabs.contentOf(id)?.run?.stop();
+    };
+    tabs.contentOf(id)?.stop();
+    void audit.run(services, update).then(update);
     tabs.show(configuration, audit);
-    void run.run(request);
   }
 
-  private async act(action: AuditAction, audit: TabAudit, row: number | undefined): Promise<unknown> {
+  private async act({ id }: AuditButton, audit: TabAudit, row: number | undefined): Promise<unknown> {
     const { services } = this;
-    const { request, run } = audit;
-    const { connectionId } = request;
-    switch (action) {
+    const { request, answer } = audit;
+    switch (id) {
       case 'stop':
-        return run?.stop();
+        return audit.stop();
       case 'again':
         // A restored tab does not know the configuration that was used.
-        return this.start(run ? request : await chooseConfiguration(services, request));
+        return this.start(audit.isRestored ? await chooseConfiguration(services, request) : request);
       case 'chooseResources':
         return this.start(await chooseResources(services, request));
       case 'chooseConfiguration':
@@ -141,25 +124,14 @@ export class Audits implements Disposable {
         return this.start(await withLog(request));
       case 'createConfiguration':
         return createConfiguration(this.services);
-      case 'openRow':
+      case 'openObject':
       case 'showRawBytes': {
-        const key = run?.rows.row(row ?? -1)?.key;
-        return (
-          key &&
-          vscode.commands.executeCommand(action === 'openRow' ? commands.openKey : commands.showRawBytes, {
-            connectionId,
-            key,
-          })
-        );
+        const key = audit.rows.row(row ?? -1)?.key;
+        const command = id === 'openObject' ? commands.openKey : commands.showRawBytes;
+        return key && vscode.commands.executeCommand(command, { connectionId: request.connectionId, key });
       }
-      case 'export': {
-        const result = auditedCluster(services, audit);
-        const store = services.connections.find(connectionId)?.source?.store;
-        // The report can be exported while no member answers.
-        const status = await store?.status().catch(() => undefined);
-        const clusterId = status?.header.clusterId.toString(16);
-        return result && exportAudit({ ...result, record: { ...result.record, clusterId } });
-      }
+      case 'export':
+        return answer && exportAudit(answer);
     }
   }
 
@@ -168,25 +140,19 @@ export class Audits implements Disposable {
     return configuration && this.verdicts.get(configuration);
   }
 
-  private judged(
-    audit: TabAudit,
-    { report, configurationDigest, plaintextSecrets: found }: Extract<AuditState, { phase: 'done' }>,
-  ): void {
-    const { connectionId } = audit.request;
-    const { verdict } = auditedCluster(this.services, audit)?.view ?? {};
-    if (!verdict) {
-      return;
-    }
-    const { level, sentence, summary } = verdict;
+  private judged(connectionId: string, answer: AuditAnswer): void {
+    const { report, record, view, plaintextSecrets: found } = answer.result;
+    // Only the verdict of the answer knows the gaps of the source.
+    const { level, sentence } = answer.report.verdict;
     const { plaintextSecrets } = this.services;
     // An audit of other resources does not change what is known about the Secrets.
     const kept = {
       level,
       sentence,
-      summary,
+      summary: view.verdict.summary,
       at: Date.now(),
       figures: figuresOf(report),
-      configurationDigest,
+      configurationDigest: record.configuration?.digest,
       plaintextSecrets: found ?? plaintextSecrets.get(connectionId),
     };
     if (found !== undefined) {
@@ -207,14 +173,11 @@ export class Audits implements Disposable {
 }
 
 /** Asks for a format and a file, writes the report and opens it. Returns true if it was written. */
-export function exportAudit(audit: AuditedCluster): Promise<boolean> {
+export function exportAudit({ result, gaps, formats }: AuditAnswer): Promise<boolean> {
   const placeHolder = l10n.t('Choose a format: none of them contains secret values');
-  return saveReport(
-    { title: l10n.t('Export the Audit'), name: 'encryption-audit', placeHolder },
-    // An audit of the tab can lack a policy, and so the outcome that the capability reports.
-    () => auditDocument(audit),
-    listFormats({ formats: auditFormats }, audit),
-  );
+  const question = { title: l10n.t('Export the Audit'), name: 'encryption-audit', placeHolder };
+  // A file has no place for the bars and the list of the tab.
+  return saveReport(question, () => withGaps(auditDocument(result), gaps), formats);
 }
 
 async function withLog(request: AuditRequest): Promise<AuditRequest | undefined> {

@@ -1,6 +1,6 @@
 import * as l10n from '@vscode/l10n';
 import type * as vscode from 'vscode';
-import type { AuditRequest } from '../../../capabilities/encryption';
+import { type AuditRequest, auditedReader } from '../../../capabilities/encryption';
 import { equalBytes } from '../../../core/base/bytes';
 import { policyRuleFor } from '../../../core/encryption/audit/policy';
 import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
@@ -11,7 +11,7 @@ import { numberText, shortened } from '../../../report/messageText';
 import { separator } from '../../shared/dialogs/dialogs';
 import { pickSeveral } from '../../shared/dialogs/pickSeveral';
 import type { Services } from '../../shared/services';
-import { auditedReader } from './chooseConfiguration';
+import { auditedSource } from './tabAudit';
 
 interface ResourceItem extends vscode.QuickPickItem {
   readonly prefixes: readonly Uint8Array[];
@@ -29,7 +29,7 @@ export async function chooseResources(
     policyRuleFor(item.label, policy) !== undefined ||
     item.prefixes.some(prefix => request.prefixes.some(wanted => equalBytes(wanted, prefix)));
   const listItems = async () => {
-    const reader = await auditedReader(connections, request.connectionId);
+    const reader = auditedReader(await auditedSource(connections, request.connectionId));
     registries = await findRegistries(reader);
     const items = itemsOf((await findResources(reader, registries)).resources, registries.found);
     ofPolicy = items.filter(isResource).flatMap(({ label }) => (policyRuleFor(label, policy) ? [label] : []));
@@ -43,7 +43,7 @@ export async function chooseResources(
   const names = chosen?.map(({ label }) => label) ?? [];
   const prefixes = chosen?.filter(isResource).flatMap(item => item.prefixes) ?? [];
   if (ofPolicy.length > 0 && ofPolicy.every(name => names.includes(name))) {
-    const reader = await auditedReader(connections, request.connectionId);
+    const reader = auditedReader(await auditedSource(connections, request.connectionId));
     const needed = (await policyPrefixes(reader, policy, registries)).prefixes;
     prefixes.push(...needed.filter(prefix => !prefixes.some(each => equalBytes(each, prefix))));
   }

@@ -1,11 +1,7 @@
-import * as l10n from '@vscode/l10n';
-import type { AuditRequest, SavedVerdict } from '../../../capabilities/encryption';
+import type { AuditRequest } from '../../../capabilities/encryption';
 import { throwUnless } from '../../../core/base/errors';
 import { flag, list, optional, record, type ShapeType, text } from '../../../core/base/shape';
 import { keyFromPath, pathFromKey } from '../../../core/keyspace/keyPath';
-import { textLanguage } from '../../../report/messageText';
-import { dateTimeText } from '../../../report/timeText';
-import type { Verdict } from '../../../report/verdict';
 
 /** Enough for all resources of a large cluster, with API group names of the usual length. */
 const maxPrefixes = 500;
@@ -35,24 +31,4 @@ export function auditOf(kept: unknown): AuditRequest | undefined {
     throwUnless(error, 'key.invalid');
     return undefined;
   }
-}
-
-/**
- * Returns the verdict that a restored tab shows until the audit runs again. It is never shown as good, because it may be
- * outdated.
- */
-export function earlierVerdict(verdict: SavedVerdict | undefined): Verdict {
-  const detail = l10n.t(
-    'The details were not kept when the window reloaded. Run the audit again to see them and the current state.',
-  );
-  if (!verdict) {
-    return { level: 'information', sentence: l10n.t('This audit has no result.'), detail };
-  }
-  const { level, sentence, at } = verdict;
-  const time = dateTimeText(at, textLanguage);
-  return {
-    level: level === 'good' ? 'information' : level,
-    sentence: l10n.t('Result of {time}: {sentence}', { time, sentence }),
-    detail,
-  };
 }

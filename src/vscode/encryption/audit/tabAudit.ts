@@ -1,112 +1,142 @@
-import * as l10n from '@vscode/l10n';
+import { join } from 'node:path';
 import * as vscode from 'vscode';
+import type { Answer } from '../../../capabilities/answer';
 import {
-  type AuditedCluster,
+  type AuditButton,
+  type AuditInput,
   type AuditRequest,
-  type AuditRun,
-  finishedView,
-  runningView,
+  AuditRows,
+  auditCapability,
+  type CheckedAudit,
   type SavedVerdict,
+  type UnfinishedAudit,
   unfinishedView,
-  viewOfReport,
 } from '../../../capabilities/encryption';
-import { isOfKine } from '../../../capabilities/sourceFacts';
+import { runCapability } from '../../../capabilities/runCapability';
+import type { Source } from '../../../capabilities/source';
+import { hasCode } from '../../../core/base/errors';
+import type { AuditProgress } from '../../../core/encryption/audit/auditEncryption';
+import type { EtcdReader } from '../../../core/etcd';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { saveSnapshot } from '../../../core/operations/saveSnapshot';
+import { openSnapshot } from '../../../core/snapshot/openSnapshot';
 import { extensionId } from '../../../manifest/ids';
-import type { Button } from '../../../report/buttons';
 import { errorSentence } from '../../../report/errors/errorSentences';
-import { etcdctlCommand } from '../../../report/etcdctlCommand';
-import { numberText, textLanguage } from '../../../report/messageText';
 import type { ReportView } from '../../../report/reportView';
-import { dateTimeText } from '../../../report/timeText';
-import type { Verdict } from '../../../report/verdict';
-import { authorOfReport } from '../../../report/writers/reportAuthor';
-import type { ReportTab } from '../../shared/panels/reportTabs';
+import { temporaryFolder } from '../../../sources/files/temporaryFolder';
+import { connectedSource, liveStore, shownSource } from '../../shared/connections/connectedSource';
+import type { Connections } from '../../shared/connections/connection';
+import { createWindowHost } from '../../shared/runInWindow';
 import type { Services } from '../../shared/services';
-import { earlierVerdict } from './savedAudit';
 
-/** The audit that a tab shows. */
-export interface TabAudit {
-  readonly request: AuditRequest;
-  /** Absent in a tab that was restored from an earlier window. */
-  readonly run?: AuditRun;
-  /** The result of the previous audit of this connection. */
-  readonly previous?: SavedVerdict | undefined;
+export type AuditAnswer = Answer<AuditInput, CheckedAudit, AuditButton>;
+
+type AuditState = UnfinishedAudit | { readonly phase: 'done'; readonly answer: AuditAnswer };
+
+/** Milliseconds between two progress reports. */
+const progressInterval = 100;
+
+/** The audit that a tab shows. One that never runs is that of an earlier window. */
+export class TabAudit {
+  readonly rows = new AuditRows();
+  private readonly controller = new AbortController();
+  private state: AuditState;
+
+  /** @param previous The result of the last audit of this connection. */
+  constructor(
+    readonly request: AuditRequest,
+    private readonly previous?: SavedVerdict,
+  ) {
+    this.state = { phase: 'restored', previous };
+  }
+
+  get isRestored(): boolean {
+    return this.state.phase === 'restored';
+  }
+
+  /** Undefined until the audit is complete. */
+  get answer(): AuditAnswer | undefined {
+    return this.state.phase === 'done' ? this.state.answer : undefined;
+  }
+
+  /** @param name That of the connection. */
+  view(name: string): ReportView<AuditButton> {
+    const { state, request, rows } = this;
+    if (state.phase === 'done') {
+      return state.answer.report;
+    }
+    return unfinishedView(state, { name, configurationFile: request.configurationFile, rows });
+  }
+
+  stop(): void {
+    this.controller.abort();
+  }
+
+  /**
+   * Runs the audit. Never rejects: the view shows an error.
+   * @param onProgress Called when the view has changed, except at the start and at the end.
+   */
+  async run(services: Services, onProgress: () => void): Promise<void> {
+    let reportedAt = Number.NEGATIVE_INFINITY;
+    this.state = { phase: 'running' };
+    try {
+      const answer = await this.read(services, progress => {
+        if (performance.now() - reportedAt >= progressInterval) {
+          reportedAt = performance.now();
+          this.state = { phase: 'running', progress };
+          onProgress();
+        }
+      });
+      this.state = { phase: 'done', answer };
+    } catch (error) {
+      if (this.controller.signal.aborted || hasCode(error, 'cancelled')) {
+        this.state = { phase: 'stopped' };
+        return;
+      }
+      services.log.error(`Auditing ${this.request.connectionId}`, error);
+      this.state = { phase: 'failed', reason: errorSentence(error, services.connections) };
+    }
+  }
+
+  private async read(services: Services, onProgress: (progress: AuditProgress) => void): Promise<AuditAnswer> {
+    const { request, previous, rows } = this;
+    const { connectionId } = request;
+    const { connections, atRest } = services;
+    const { signal } = this.controller;
+    const tool = `etcdscope ${vscode.extensions.getExtension(extensionId)?.packageJSON.version}`;
+    const source = await auditedSource(connections, connectionId);
+    const plugins = { kmsDecrypt: atRest.kmsDecrypt(connectionId), kmsKeyId: atRest.kmsKeyId(connectionId) };
+    const host = createWindowHost(services, signal);
+    const audit = (copy?: KeyspaceReader) =>
+      runCapability(auditCapability, source, { request, copy, plugins, previous, tool, rows, onProgress }, host);
+    if (request.includesFiles) {
+      return withTemporarySnapshot(await liveStore(connections, connectionId), signal, audit);
+    }
+    return audit();
+  }
 }
 
-export function viewOfAudit(services: Services, { name, content }: ReportTab<TabAudit>): ReportView<Button> {
-  const { request, run, previous } = content;
-  const audit = auditedCluster(services, content);
-  const file = request.configurationFile;
-  const facts = [name, ...(audit?.facts ?? []), ...(file === undefined ? [] : [l10n.t('compared with {0}', file)])];
-  if (audit) {
-    return { ...finishedView(facts, audit), takenAt: audit.record.endedAt.getTime() };
-  }
-  const unfinished = (verdict: Verdict) => unfinishedView(facts, verdict, run?.rows);
-  switch (run?.state.phase) {
-    case undefined:
-      return unfinished(earlierVerdict(previous));
-    case 'running':
-      return runningView(facts, run.state.progress);
-    case 'failed': {
-      const sentence = errorSentence(run.state.error, services.connections);
-      return unfinished({ level: 'warning', sentence, detail: l10n.t('The audit has no result.') });
-    }
-    default: {
-      const detail = l10n.t('Partial results are listed below. They are not a verdict.');
-      return unfinished({ level: 'information', sentence: l10n.t('The audit was stopped.'), detail });
-    }
-  }
+/** Returns the current keys of a cluster, and those of a file at the revision that the tree shows. */
+export function auditedSource(connections: Connections, connectionId: string): Promise<Source> {
+  const isFile = connections.find(connectionId)?.configuration.file !== undefined;
+  return isFile ? shownSource(connections, connectionId) : connectedSource(connections, connectionId);
 }
 
-/** Returns the result of an audit that is complete. */
-export function auditedCluster(
-  { connections }: Services,
-  { request, run, previous }: TabAudit,
-): AuditedCluster | undefined {
-  if (run?.state.phase !== 'done') {
-    return undefined;
+/**
+ * Saves a snapshot of a live cluster in a temporary folder, passes it to `read`, and deletes it.
+ * @throws EtcdscopeError the errors of saving and opening a snapshot; `cancelled`.
+ */
+async function withTemporarySnapshot<T>(
+  store: EtcdReader,
+  signal: AbortSignal,
+  read: (snapshot: KeyspaceReader) => Promise<T>,
+): Promise<T> {
+  const folder = await temporaryFolder();
+  try {
+    const { path } = await saveSnapshot(store, join(folder.path, 'snapshot.db'), { signal });
+    const snapshot = await openSnapshot(path, { signal });
+    return await read(snapshot).finally(() => snapshot.close());
+  } finally {
+    await folder.remove();
   }
-  const { report, isExpected, members, startedAt, seconds, configurationDigest: digest } = run.state;
-  const { connectionId, configurationFile: path, prefixes } = request;
-  const { configuration, source } = connections.find(connectionId) ?? {};
-  const fileSize = source?.kind === 'snapshot' ? source.file.fileSize : undefined;
-  const endedAt = new Date(startedAt.getTime() + seconds * 1000);
-  const etcdctl =
-    configuration &&
-    ((args: readonly string[], member?: string) =>
-      etcdctlCommand(args, configuration, member === undefined ? undefined : [member]));
-  return {
-    record: {
-      connection: configuration?.name ?? connectionId,
-      source: configuration?.file ? [configuration.file.path] : (configuration?.endpoints ?? []),
-      isSnapshot: configuration?.file !== undefined,
-      ...(request.includesFiles && { isFreshCopy: true }),
-      prefixes,
-      startedAt,
-      endedAt,
-      author: authorOfReport(),
-      ...(fileSize !== undefined && { fileSize }),
-      tool: `etcdscope ${vscode.extensions.getExtension(extensionId)?.packageJSON.version}`,
-      ...(path !== undefined && digest !== undefined && { configuration: { path, digest } }),
-      ...(previous && { previous }),
-    },
-    facts: [
-      report.moves === 0
-        ? l10n.t('revision {0}', numberText(report.revision))
-        : l10n.t('up to revision {0}: earlier ones were compacted during the audit', numberText(report.revision)),
-      dateTimeText(endedAt, textLanguage),
-      seconds < 1 ? l10n.t('{0} ms', numberText(Math.round(seconds * 1000))) : l10n.t('{0} s', seconds.toFixed(1)),
-    ],
-    view: viewOfReport(report, {
-      isExpected,
-      hasConfiguration: path !== undefined,
-      etcdctl,
-      members,
-      isFile: configuration?.file !== undefined,
-      isKine: source && isOfKine(source),
-    }),
-    report,
-    rows: run.rows.all(),
-    omitted: run.rows.omitted,
-  };
 }

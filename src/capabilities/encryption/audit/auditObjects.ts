@@ -1,0 +1,71 @@
+import { type AuditOptions, auditEncryption } from '../../../core/encryption/audit/auditEncryption';
+import type { AuditedObject, AuditReport } from '../../../core/encryption/audit/auditReport';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { keyText } from '../../../core/keyspace/keyText';
+import { describeRegistryKey, type EtcdPrefixes } from '../../../core/kubernetes/registryPath';
+import { atRestText, expectationOf, stateOf } from './atRestState';
+import type { AuditRows } from './auditRows';
+import type { VerdictContext } from './auditVerdict';
+
+export interface AuditedObjects extends VerdictContext {
+  readonly report: AuditReport;
+  /** Only those below the usual prefixes, such as `/registry`. Undefined if the audit did not include them. */
+  readonly plaintextSecrets: number | undefined;
+}
+
+/**
+ * Audits the objects below some prefixes.
+ * @param rows Receives each object when it has been read, and so keeps those before an error.
+ * @throws what `auditEncryption` throws.
+ */
+export async function auditObjects(
+  reader: KeyspaceReader,
+  rows: AuditRows,
+  options: Omit<AuditOptions, 'prefixes'> & { readonly prefixes: readonly Uint8Array[] },
+): Promise<AuditedObjects> {
+  const { prefixes, configuration } = options;
+  const context = { isExpected: expectationOf(configuration), hasConfiguration: configuration !== undefined };
+  const includesSecrets = prefixes.some(prefix => isOfSecrets(prefix, reader.etcdPrefixes));
+  let plaintextSecrets = 0;
+  const report = await auditEncryption(reader, {
+    ...options,
+    onObjects: objects => {
+      for (const object of objects) {
+        if (includesSecrets && object.provider === 'plaintext' && isOfSecrets(object.key, reader.etcdPrefixes)) {
+          plaintextSecrets++;
+        }
+        rows.add(rowOf(object, context));
+      }
+    },
+  });
+  rows.markLabelled(unprovenIn(report));
+  return { ...context, report, plaintextSecrets: includesSecrets ? plaintextSecrets : undefined };
+}
+
+/** Returns the KMS providers by resource of which no value could be decrypted, because their plugin did not respond. */
+function unprovenIn({ resources }: AuditReport): ReadonlySet<string> {
+  return new Set(
+    resources.flatMap(({ resource, byProvider }) =>
+      byProvider
+        .filter(({ provider, verified = 0 }) => provider === 'kms' && verified === 0)
+        .map(count => `${resource} ${atRestText(count)}`),
+    ),
+  );
+}
+
+function isOfSecrets(keyOrPrefix: Uint8Array, etcdPrefixes: EtcdPrefixes): boolean {
+  return describeRegistryKey(keyOrPrefix, etcdPrefixes)?.what === 'secret';
+}
+
+function rowOf(object: AuditedObject, context: Parameters<typeof stateOf>[1]): Parameters<AuditRows['add']>[0] {
+  const { key, resource, namespace = '', name, secretType = '' } = object;
+  return {
+    key,
+    resource,
+    namespace,
+    name: name ?? keyText(key),
+    atRest: atRestText(object),
+    state: stateOf(object, context),
+    type: secretType,
+  };
+}

@@ -1,0 +1,63 @@
+/** What an audit reads, and by which policy it is judged. */
+
+import { posix } from 'node:path';
+import { wasReadWhole } from '../../../core/encryption/audit/auditReport';
+import type { EncryptionPolicy } from '../../../core/encryption/audit/policy';
+import { policyPrefixes } from '../../../core/encryption/audit/policyPrefixes';
+import { findRegistries } from '../../../core/health/kubernetes/findRegistries';
+import type { KeyspaceReader } from '../../../core/keyspace/keyspaceReader';
+import { type Registries, registryPrefixes } from '../../../core/kubernetes/registryPath';
+import { currentStore, type Source } from '../../source';
+
+/** The scope of an audit, and the configuration to compare with. */
+export interface AuditRequest {
+  readonly connectionId: string;
+  readonly prefixes: readonly Uint8Array[];
+  /** Where API servers keep their objects. By default, below the usual prefixes. */
+  readonly registries?: Registries;
+  /** Read again for each run and not cached, because it contains keys. */
+  readonly configurationFile?: string;
+  /** If true, every object is decrypted instead of a sample. */
+  readonly decryptsAll?: boolean;
+  /** If true, reads a snapshot that is saved for the audit, which shows free pages too. */
+  readonly includesFiles?: boolean;
+  /** The copy of a write-ahead log. */
+  readonly logFolder?: string;
+}
+
+const secretsPolicy: EncryptionPolicy = { secrets: [] };
+
+/** Returns the store of a live cluster, because only that can search its older revisions. */
+export function auditedReader(source: Source): KeyspaceReader {
+  return currentStore(source) ?? source.reader;
+}
+
+/**
+ * Returns the audit of the resources of a policy; by default, of the Secrets and of the policy of the connection.
+ * @param etcdPrefixes Those of the API servers. Without them, they are searched for.
+ * @throws any error of the source.
+ */
+export async function planAudit(
+  source: Source,
+  policy?: EncryptionPolicy,
+  etcdPrefixes?: readonly string[],
+): Promise<AuditRequest> {
+  const { id, encryptionPolicy, encryptionConfigurationFile } = source.configuration;
+  const reader = auditedReader(source);
+  const candidates = etcdPrefixes ? registriesFrom(etcdPrefixes) : await findRegistries(reader);
+  const scope = await policyPrefixes(reader, policy ?? { ...secretsPolicy, ...encryptionPolicy }, candidates);
+  return { connectionId: id, configurationFile: encryptionConfigurationFile, ...scope };
+}
+
+/** Returns the policy for a connection that has none. It does not apply if the user has chosen other resources. */
+export function defaultPolicy({ prefixes, registries }: AuditRequest): EncryptionPolicy | undefined {
+  const scope = { prefixes, registries: new Set(registries?.found ?? registryPrefixes), isComplete: true };
+  return scope.registries.size === 0 || wasReadWhole('secrets', scope) ? secretsPolicy : undefined;
+}
+
+/** Cleans the prefixes as API servers do (k8s.io/apiserver, pkg/storage/etcd3/store.go). */
+function registriesFrom(prefixes: readonly string[]): Registries {
+  const found = prefixes.map(prefix => posix.join('/', prefix).replace(/\/$/, ''));
+  // A key belongs to the first prefix that it has, and one prefix can be inside a different one.
+  return { found: found.sort((a, b) => b.length - a.length), isComplete: true };
+}
