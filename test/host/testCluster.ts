@@ -16,6 +16,8 @@ export interface TestCluster {
   readonly etcd: RunningEtcd;
   /** Somebody else: writes behind the window's back. */
   readonly store: EtcdStore;
+  /** As they are in the settings. */
+  readonly connections: readonly { readonly id: string }[];
   readonly frozenEndpoints: readonly string[];
   put(key: string | Uint8Array, value: string | Uint8Array): ReturnType<EtcdStore['put']>;
   get(key: string | Uint8Array): ReturnType<EtcdStore['get']>;
@@ -37,17 +39,19 @@ export async function startTestCluster(): Promise<TestCluster> {
   const proxies = await Promise.all([startTcpProxy(portOf(etcd)), startTcpProxy(portOf(etcd))]);
   const [frozen, production] = proxies.map(({ port }) => [`http://127.0.0.1:${port}`]) as [string[], string[]];
   await vscode.extensions.getExtension(extensionId)?.activate();
-  await setConnections([
+  const connections = [
     { id: 'writable', name: 'Writable', endpoints },
     { id: 'frozen', name: 'Frozen', endpoints: frozen, readOnly: true },
     { id: 'production', name: 'Production', endpoints: production, production: true },
-  ]);
+  ];
+  await setConnections(connections);
   for (const connectionId of ['writable', 'frozen', 'production']) {
     await untilConnected(connectionId);
   }
   return {
     etcd,
     store,
+    connections,
     frozenEndpoints: frozen,
     put: (key, value) => store.put(bytesOf(key), bytesOf(value)),
     get: key => store.get(bytesOf(key)),

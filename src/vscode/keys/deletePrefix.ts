@@ -5,7 +5,7 @@ import { throwUnless } from '../../core/base/errors';
 import { prefixRange } from '../../core/base/keyValue';
 import { prefixFromInput, prefixProblem, quoted } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
-import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
+import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox, showWarningMessage } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { isPrefixTarget, type PrefixTarget } from '../shared/targets/keyTarget';
@@ -24,9 +24,9 @@ export async function deletePrefix(services: Services, row: unknown): Promise<vo
   }
 }
 
-async function askTarget({ connections }: Services): Promise<PrefixTarget | undefined> {
+async function askTarget(services: Services): Promise<PrefixTarget | undefined> {
   const title = l10n.t('Delete Prefix');
-  const connection = await pickWritableConnection(connections, title);
+  const connection = await chooseWritableConnection(services, title);
   if (!connection) {
     return undefined;
   }

@@ -4,7 +4,7 @@ import { exportedKeys, importTexts } from '../../capabilities/keys';
 import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
-import { connectionOfRow, pickWritableConnection } from '../shared/dialogs/chooseConnection';
+import { connectionOfRow, chooseWritableConnection } from '../shared/dialogs/chooseConnection';
 import type { Services } from '../shared/services';
 import { offeringRetry } from './tryAgain';
 import { writeKeys } from './writeKeys';
@@ -13,7 +13,7 @@ import { writeKeys } from './writeKeys';
 export async function importKeys(services: Services, row: unknown): Promise<void> {
   const { connections } = services;
   const title = l10n.t('Import Keys');
-  const connection = connectionOfRow(connections, row) ?? (await pickWritableConnection(connections, title));
+  const connection = connectionOfRow(connections, row) ?? (await chooseWritableConnection(services, title));
   if (!connection) {
     return;
   }

@@ -12,7 +12,7 @@ import { registryOfKey, resourceNameOf } from '../../core/kubernetes/registryPat
 import { keyFromInput, shortenedKey } from '../../report/keyInput';
 import { shortened } from '../../report/messageText';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
-import { pickWritableConnection } from '../shared/dialogs/chooseConnection';
+import { chooseWritableConnection } from '../shared/dialogs/chooseConnection';
 import { showInputBox } from '../shared/dialogs/dialogs';
 import type { Services } from '../shared/services';
 import { delimiterOf } from '../shared/settings';
@@ -31,7 +31,7 @@ export async function newKey(services: Services, target: unknown): Promise<void>
   const title = l10n.t('New Key');
   const connection = isConnectionTarget(target)
     ? connections.find(target.connectionId)
-    : await pickWritableConnection(connections, title);
+    : await chooseWritableConnection(services, title);
   if (!connection) {
     return;
   }

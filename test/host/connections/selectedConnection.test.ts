@@ -5,7 +5,7 @@ import { views } from '../../../src/manifest/ids';
 import { eventually } from '../../support/eventually';
 import { treeView } from '../shownParts';
 import { closeEditors, openEditor, startTestCluster, type TestCluster, uriOf } from '../testCluster';
-import { untilConnected } from '../testConnections';
+import { setConnections, untilConnected } from '../testConnections';
 import { acceptUntilEnd, closeUntilEnd, quickPickOf } from './quickInput';
 
 describe('a command of the palette', function () {
@@ -98,6 +98,29 @@ describe('a command of the palette', function () {
       await untilConnected('production');
     }
   });
+
+  for (const command of [commands.newKey, commands.deletePrefix, commands.importKeys]) {
+    it(`asks in ${command} if the selected connection is read-only, although only one allows writes`, async () => {
+      const { showQuickPick } = vscode.window;
+      let offered: readonly string[] = [];
+      const connections = cluster.connections.filter(({ id }) => id !== 'production');
+      try {
+        await setConnections(connections);
+        await select('frozen');
+        Object.assign(vscode.window, {
+          showQuickPick: async (items: readonly vscode.QuickPickItem[]) => {
+            offered = items.map(({ label }) => label);
+          },
+        });
+        await closeUntilEnd(vscode.commands.executeCommand(command));
+        assert.deepEqual(offered, ['Writable']);
+      } finally {
+        Object.assign(vscode.window, { showQuickPick });
+        await setConnections(cluster.connections);
+        await untilConnected('production');
+      }
+    });
+  }
 
   it('searches on the connection that is selected', async function () {
     for (const [connectionId, name] of [

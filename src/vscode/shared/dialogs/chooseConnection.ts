@@ -22,6 +22,11 @@ export interface ConnectionQuestion {
   readonly remedies?: readonly CommandButton[];
 }
 
+interface ListQuestion extends ConnectionQuestion {
+  /** The connection that the user has selected. A different one is not taken without a question. */
+  readonly selected?: Connection | undefined;
+}
+
 /**
  * Returns the connection for a command: that of the tree item it was called on, that of the active tab, the selected one,
  * or the one that the user picks. While a connection is open, a closed one is only offered, and only if it is selected.
@@ -84,7 +89,7 @@ export function connectionOfRow(connections: Pick<Connections, 'find'>, target: 
  */
 export async function pickConnection(
   connections: Pick<Connections, 'all'>,
-  { title, applies = () => true, none, remedies }: ConnectionQuestion,
+  { title, applies = () => true, none, remedies, selected }: ListQuestion,
 ): Promise<Connection | undefined> {
   const candidates = connections.all.filter(applies);
   if (candidates.length === 0) {
@@ -93,8 +98,9 @@ export async function pickConnection(
       none ?? l10n.t('There is no connection to a cluster. Add one first.'),
       ...(remedies ?? (connections.all.some(each => !isFile(each)) ? [] : firstSteps())),
     );
+    return undefined;
   }
-  if (candidates.length <= 1) {
+  if (candidates.length === 1 && (!selected || candidates.includes(selected))) {
     return candidates[0];
   }
   const items = candidates.map(connection => ({
@@ -114,7 +120,7 @@ function firstSteps(): readonly CommandButton[] {
 }
 
 /**
- * Asks the user to pick a connection that allows writes.
+ * Asks the user to pick the connection that keys are copied or restored to.
  * @param except A connection that is not offered.
  */
 export function pickWritableConnection(
@@ -122,12 +128,26 @@ export function pickWritableConnection(
   title: string,
   except?: Connection,
 ): Promise<Connection | undefined> {
-  return pickConnection(connections, {
+  return pickConnection(connections, askForWritable(title, except));
+}
+
+/** Returns the connection for a command of the palette that writes. If a read-only cluster is selected, it always asks. */
+export function chooseWritableConnection(
+  services: Pick<Services, 'connections' | 'selection'>,
+  title: string,
+): Promise<Connection | undefined> {
+  const selectedId = services.selection.targets()[0]?.connectionId;
+  const selected = services.connections.all.find(each => each.configuration.id === selectedId && isCluster(each));
+  return pickConnection(services.connections, { ...askForWritable(title), selected });
+}
+
+function askForWritable(title: string, except?: Connection): ConnectionQuestion {
+  return {
     title,
     applies: ({ configuration, source }) =>
       configuration.readOnly !== true &&
       configuration.id !== except?.configuration.id &&
       (!source || source.store?.isReadOnly === false),
     none: l10n.t('There is no connection that allows writes.'),
-  });
+  };
 }
