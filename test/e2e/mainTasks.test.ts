@@ -83,10 +83,7 @@ describe('the main tasks on a Kubernetes that is busy and far away, from an empt
   it('checks the health from the palette, and shows the members', async () => {
     const { page } = workbench();
     await runCommand(page, 'etcd: Run Health Check');
-    await panel()
-      .locator('.verdict-sentence', { hasText: /^\d critical, \d+ warnings, \d+ passed$/ })
-      .waitFor();
-    await panel().getByText('9 of 25 Secrets are stored in plaintext').waitFor();
+    await panel().locator('.verdict-sentence', { hasText: '9 of 25 Secrets are stored in plaintext' }).waitFor();
     assert.equal(production.proxiedRequests, 0);
     await runCommand(page, 'etcd: Show Members');
     await panel().locator('.member[data-reach="reachable"]', { hasText: 'member1' }).waitFor();

@@ -44,8 +44,8 @@ describe('checking the health of a cluster', () => {
     await haveThirdFollow(etcd);
     await etcd.members[2]?.kill();
     await runCommand(page, 'etcd: Run Health Check');
-    await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).waitFor();
-    assert.match((await report().locator('.verdict').textContent()) ?? '', /^Warning\s*\d warnings, \d+ passed/);
+    await report().getByRole('heading', { name: '1 of 3 members is unhealthy' }).last().waitFor();
+    assert.match((await report().locator('.verdict').first().textContent()) ?? '', /^Warning.*of 3.*\d+ passed/s);
     assert.equal(await page.locator('.tab', { hasText: 'Health: production' }).count(), 1);
     await checkPage('health report');
     await report().locator('.folded > summary').getByText('Members', { exact: true }).click();

@@ -19,7 +19,7 @@ import {
 } from '../../../report/reportView';
 import { sentencesOf, withoutPeriod } from '../../../report/sentences';
 import { dateTimeText } from '../../../report/timeText';
-import { goodIfSeen, type Verdict } from '../../../report/verdict';
+import { unconfirmed, type Verdict } from '../../../report/verdict';
 import { healthHeadlines } from './healthHeadlines';
 import {
   type HealthOutcome,
@@ -28,7 +28,7 @@ import {
   storesKubernetes,
   type Unreached,
 } from './healthOutcome';
-import { clusterText, countsText, linkText, outdatedText } from './healthVerdict';
+import { clusterText, linkText, outdatedText } from './healthVerdict';
 import { type CheckView, checkViews, type MemberView, type Wording } from './healthView';
 import { absentMembers, codes, memberSection } from './memberTable';
 import type { AdviceAction, CheckItem } from './texts/checkText';
@@ -82,28 +82,19 @@ export function healthReport(outcome: HealthOutcome, options: ReportOptions): Re
   };
 }
 
-/** Returns the answer to Run Health Check: how many checks have which result, then the list. The Overview names the worst problem instead. */
+/** Returns the report for a tab, which folds all details and never calls an outdated result good. */
 export function healthPage(outcome: HealthOutcome, options: ReportOptions): ReportView<HealthButton> {
-  const { secondVerdict: _, ...view } = healthReport(outcome, options);
+  const view = healthReport(outcome, options);
   if (outcome.kind === 'unreached') {
     return { ...view, verdictActions: [{ id: 'diagnose', label: l10n.t('Diagnose'), isPrimary: true }] };
   }
-  const { counts, notChecked, verdict } = outcome.report;
-  const names = checkViews(outcome, options.wording).flatMap(({ id, name }) => (notChecked.includes(id) ? [name] : []));
-  const results = countsText({ counts: { ...counts, unknown: 0 } }, ', ');
-  const texts =
-    names.length === 0
-      ? { sentence: results, detail: '' }
-      : {
-          sentence: l10n.t('{0} (incomplete)', results),
-          detail: l10n.t('Not checked: {names}.', { names: names.join(', ') }),
-        };
-  const levels = { critical: 'bad', warning: 'warning', unknown: 'information', ok: 'information' } as const;
+  const judge = (verdict: Verdict) => (options.outdated ? unconfirmed(verdict) : verdict);
   // During an outage, the findings are expanded, so that the remedy is visible without a click.
   const isBrief = !conditionOf(outcome.facts).outage;
   return {
     ...view,
-    verdict: goodIfSeen(verdict === 'ok' && !options.outdated, texts, { ...texts, level: levels[verdict] }),
+    verdict: judge(view.verdict),
+    ...(view.secondVerdict && { secondVerdict: judge(view.secondVerdict) }),
     sections: view.sections.map(section =>
       section.findings && !section.isFolded ? { ...section, isBrief } : { ...section, isFolded: true },
     ),

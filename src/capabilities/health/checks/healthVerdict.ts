@@ -11,7 +11,7 @@ import type { CheckView } from './healthView';
 const maxVersions = 10;
 
 /** Returns the number of checks of each status, the most severe first. */
-export function countsText({ counts }: Pick<HealthReport, 'counts'>, separator = ' · '): string {
+export function countsText({ counts }: Pick<HealthReport, 'counts'>): string {
   const { critical, warning, unknown, ok } = counts;
   return [
     ...(critical > 0 ? [l10n.t('{critical} critical', { critical: numberText(critical) })] : []),
@@ -19,7 +19,7 @@ export function countsText({ counts }: Pick<HealthReport, 'counts'>, separator =
     ...(warning > 1 ? [l10n.t('{warning} warnings', { warning: numberText(warning) })] : []),
     ...(unknown > 0 ? [l10n.t('{unknown} unknown', { unknown: numberText(unknown) })] : []),
     ...(ok > 0 ? [l10n.t('{ok} passed', { ok: numberText(ok) })] : []),
-  ].join(separator);
+  ].join(' · ');
 }
 
 export const statusSymbols: Readonly<Record<CheckStatus, string>> = {
