@@ -11,7 +11,7 @@ const belowVsCode = ['src/core', 'src/report', 'src/capabilities', 'src/sources'
 const forPages = [
   'src/protocol',
   'src/core/base/shape',
-  ...['membersView', 'quantityText', 'reportView', 'sentences', 'timeText', 'verdict'].map(
+  ...['buttons', 'membersView', 'quantityText', 'reportView', 'sentences', 'timeText', 'verdict'].map(
     name => `src/report/${name}`,
   ),
 ];
@@ -75,7 +75,7 @@ const entryFiles: Readonly<Record<string, readonly string[]>> = {
     'atRest/encryptionInUse',
     'atRest/readConfiguration',
   ],
-  health: ['overview/clusterSummary', 'overview/fileOverview', 'overview/overviewTasks', 'overview/savedResults'],
+  health: ['overview/clusterSummary', 'overview/fileOverview', 'overview/savedResults'],
   history: [
     'blame/blameTexts',
     'blame/keyStates',

@@ -14,10 +14,6 @@ export function filesOf({ file }: ConnectionConfiguration): readonly string[] {
   return file.kind === 'log' ? [file.path, ...file.logs, ...file.databases] : [file.path];
 }
 
-export function beforeThisAction(): { readonly id: 'before'; readonly label: string } {
-  return { id: 'before', label: l10n.t('Rebuild as It Was Before This…') };
-}
-
 /**
  * Returns the commands for a terminal, if the source is of etcd.
  * @param files See {@link filesOf}.

@@ -7,7 +7,7 @@ import { userWords } from '../../../report/changeWords';
 import { durationText, keysText, nameText, numberText, shortened } from '../../../report/messageText';
 import { type Prose, prose, type ReportAction, type ReportSection, type ReportView } from '../../../report/reportView';
 import { revisionText } from '../../../report/revisionText';
-import { beforeThisAction, beforeThisSections } from '../../backups/rebuild/earlierMoment';
+import { beforeThisSections } from '../../backups/rebuild/earlierMoment';
 import type { Medium } from '../../capability';
 import { utcSpanText, utcTimeText } from '../../history/timeSpanTexts';
 import { pageText } from '../../listed';
@@ -210,7 +210,7 @@ function buttonSections({ search, selection, rows, routine, copy }: DeletedKeys)
       { id: 'browseBefore', label: l10n.t('Browse as It Was Before This'), [about]: all },
     );
     if (!search.source.isKine) {
-      tasks.push({ id: 'rebuildBefore', label: beforeThisAction().label, [about]: all });
+      tasks.push({ id: 'rebuildBefore', label: l10n.t('Rebuild as It Was Before This…'), [about]: all });
     }
   }
   if (copy) {
