@@ -100,7 +100,12 @@ export function rangesOfInput(input: unknown): readonly KeyRange[] {
 
 /** Returns a report that names what it lacks, and is not good if it lacks anything. */
 export function withGaps<Own extends Button>(report: ReportView<Own>, sentences: readonly string[]): ReportView<Own> {
-  const said = sentences.length > 0 ? JSON.stringify(report) : '';
+  // A sentence in a folded section is easily missed.
+  const visible = {
+    ...report,
+    sections: report.sections.filter(({ isFolded, isOptional }) => !isFolded && !isOptional),
+  };
+  const said = sentences.length > 0 ? JSON.stringify(visible) : '';
   const unsaid = sentences.filter(sentence => !said.includes(JSON.stringify(sentence).slice(1, -1)));
   const notice = [
     ...(report.notice ?? []),

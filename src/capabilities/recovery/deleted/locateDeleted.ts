@@ -92,7 +92,6 @@ export async function locateDeleted(
     relation: known === 'unknown' && !hasDiverged && compared?.shared ? 'same' : known,
     omissions,
     gaps: [...gaps],
-    // A gap that the report has anywhere is not repeated at its top, and the limits are folded.
     limits: describeLimits(source).filter(each => !gaps.has(each)),
     startsLate: source.kind === 'wal' && isIncompleteAt(source.file, 0n),
     history: searched,
