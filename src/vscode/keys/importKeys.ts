@@ -4,7 +4,7 @@ import { exportedKeys, importTexts } from '../../capabilities/keys';
 import { emptyBytes } from '../../core/base/bytes';
 import { prefixRange } from '../../core/base/keyValue';
 import { requireWriteAccess } from '../shared/connections/writePermissions';
-import { connectionOfRow, chooseWritableConnection } from '../shared/dialogs/chooseConnection';
+import { chooseWritableConnection, connectionOfRow } from '../shared/dialogs/chooseConnection';
 import type { Services } from '../shared/services';
 import { offeringRetry } from './tryAgain';
 import { writeKeys } from './writeKeys';
