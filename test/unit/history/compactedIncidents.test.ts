@@ -142,7 +142,7 @@ describe('the cause of a recorded incident, after a compaction,', function () {
       const unlabeled = await readRecording('node-pools-late.db.gz', { namespace: 'pvc' }, context);
       assert.deepEqual(keysOf(unlabeled, 'likely'), []);
       assert.deepEqual(keysOf(unlabeled, 'possible'), [
-        ...('auditLog' in context ? ['minions/worker-1'] : []),
+        ...('findAuditLog' in context ? ['minions/worker-1'] : []),
         'minions/worker-2',
       ]);
       assert.doesNotMatch(textOf(unlabeled), /Trigger: .*env/);
