@@ -93,7 +93,7 @@ const subjects = {
   },
   watch: { quick: 'watch', also: ['core/etcd/watchMessages', 'core/etcd/watchPosition', 'history/watch', 'mainTasks'] },
   // The last three are not subjects of the product. They give each remaining file a place.
-  frontEnds: { quick: 'changeCapabilities', also: ['agents', 'cli', 'manifest', 'sameAnswers'] },
+  frontEnds: { quick: 'changeCapabilities', also: ['agents', 'cli', 'everyCapability', 'manifest', 'sameAnswers'] },
   shared: { also: ['contentOfErrors', 'core/base', 'hostileWork', 'protocol', 'report'] },
   project: {
     also: [

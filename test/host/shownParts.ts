@@ -2,10 +2,11 @@
  * Reads what the extension under development shows in the status bar and in its views. VS Code has no API for that, so the real items are
  * noted when they are created.
  */
+
 import assert from 'node:assert/strict';
 import * as vscode from 'vscode';
 import { commands } from '../../src/manifest/commands';
-import type { AnyReport } from '../../src/report/reportView';
+import type { AnyReport, ListPage, ListRow } from '../../src/report/reportView';
 import { assertSome, eventually } from '../support/eventually';
 import { acceptUntilEnd } from './connections/quickInput';
 
@@ -36,7 +37,10 @@ export function noteShownParts(): void {
   });
 }
 
-const pages = new Map<vscode.WebviewPanel, { view?: AnyReport; send?: (message: unknown) => void }>();
+const pages = new Map<
+  vscode.WebviewPanel,
+  { view?: AnyReport; rows?: readonly ListRow[]; send?: (message: unknown) => void }
+>();
 
 function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
   const { webview } = panel;
@@ -45,7 +49,8 @@ function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
   pages.set(panel, page);
   panel.onDidDispose(() => pages.delete(panel));
   Object.assign(webview, {
-    postMessage: (message: { readonly name?: string; readonly data: AnyReport }) => {
+    postMessage: (message: { readonly name?: string; readonly data: AnyReport; readonly result?: ListPage }) => {
+      page.rows = message.result?.rows ?? page.rows;
       page.view = message.name === 'view' ? message.data : page.view;
       return post(message);
     },
@@ -60,6 +65,15 @@ function notePage(panel: vscode.WebviewPanel): vscode.WebviewPanel {
 /** Returns the report that was last sent to a visible tab. */
 export function shownReport(): AnyReport | undefined {
   return [...pages].findLast(([panel]) => panel.visible)?.[1].view;
+}
+
+/** Asks for the first rows of the list in the visible report, as its page does. */
+export async function shownListRows(): Promise<readonly ListRow[]> {
+  const [, page] = [...pages].findLast(([panel]) => panel.visible) ?? assert.fail('No tab is visible.');
+  const params = { from: 0, limit: 500, sort: '', descending: false, text: '' };
+  page.rows = undefined;
+  page.send?.({ type: 'request', id: 'test', name: 'rows', params });
+  return eventually('the rows', () => page.rows ?? assert.fail('The tab has not answered.'));
 }
 
 /** Presses a button of the visible report, as its page does. Returns its page, and the report at that moment. */

@@ -1,0 +1,384 @@
+/** Asks every reading capability the same question in each front end that offers it, and compares the answers. */
+import assert from 'node:assert/strict';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
+import * as vscode from 'vscode';
+import { maxBytes, tools } from '../../src/agents/toolList';
+import { type CapabilityName, capabilities, capabilityNames } from '../../src/capabilities';
+import type { AnyCapability, Sources } from '../../src/capabilities/capability';
+import { optionName } from '../../src/capabilities/commandText';
+import { bytesFromText, emptyBytes } from '../../src/core/base/bytes';
+import { prefixRange } from '../../src/core/base/keyValue';
+import { openSnapshot } from '../../src/core/snapshot/openSnapshot';
+import { commandList } from '../../src/manifest/commandList';
+import { type CommandName, commands } from '../../src/manifest/commands';
+import type { AnyReport } from '../../src/report/reportView';
+import { textOfReport } from '../../src/report/writers/reportText';
+import { snapshotEntry } from '../../src/vscode/backups/snapshotEntry';
+import { runCommandLine } from '../support/commandLine';
+import { assertIncludes, eventually } from '../support/eventually';
+import { repositoryRoot } from '../support/repositoryRoot';
+import { shownListRows, shownReport } from './shownParts';
+import { closeEditors, startTestCluster, type TestCluster } from './testCluster';
+import { setConnections, untilConnected } from './testConnections';
+
+interface Question {
+  readonly input?: Readonly<Record<string, string | number>>;
+  /** The command of VS Code. By default, the one with the title of the capability. */
+  readonly command?: CommandName;
+  /** What the command is called on, besides the connection. */
+  readonly target?: object;
+  /** The labels or descriptions that are chosen in its lists. */
+  readonly picks?: readonly string[];
+  /** What is entered in its input box. */
+  readonly typed?: string;
+  /**
+   * What differs between two answers about a live cluster: the `numbers` that it measures, or also its `rows`. Those of
+   * a history depend on the times of writes, which only a window has observed.
+   */
+  readonly varies?: 'numbers' | 'rows' | undefined;
+  /** The title of a section that only the tab adds. */
+  readonly extraSection?: string;
+}
+
+const deployment = '/registry/deployments/analytics/collector';
+const deployments = '/registry/deployments/';
+
+/** A capability that is not listed is asked without input. */
+const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in CapabilityName]?: Question } => ({
+  health: { varies: 'numbers' },
+  members: { varies: 'numbers' },
+  load: { varies: 'rows' },
+  get: { input: { key: 'deployments -A' }, command: 'openAsTable', target: { prefix: bytesFromText(deployments) } },
+  list: { input: { prefix: deployments } },
+  search: { input: { text: 'collector' } },
+  changes: { target: { hasAllHistory: true }, varies: 'rows' },
+  why: { input: { key: deployment }, target: { key: bytesFromText(deployment) }, varies: 'rows' },
+  history: { input: { key: deployment }, varies: 'rows' },
+  blame: { input: { key: deployment }, varies: 'rows' },
+  diff: {
+    input: { since: earlierRevision },
+    command: 'compareWith',
+    target: { prefix: emptyBytes },
+    picks: ['its own history'],
+    typed: earlierRevision,
+  },
+  audit: { extraSection: 'Objects' },
+  watch: { input: { seconds: 1 } },
+  'upgrade-check kubernetes': { input: { release: '1.37' }, picks: ['1.37'] },
+  'upgrade-check etcd': { input: { release: '3.6' }, picks: ['3.6'] },
+  'snapshot status': { command: 'showSnapshotStatus' },
+  'snapshot restore-plan': {
+    input: { system: 'kubeadm' },
+    command: 'planRestore',
+    picks: ['kubeadm', 'No Member Is Reachable'],
+  },
+  'snapshot schedule': { input: { system: 'cron' } },
+});
+
+/** What VS Code shows in a view of its own, in an editor or in a file, instead of a report. */
+const withoutReport: readonly CapabilityName[] = [
+  'members',
+  'list',
+  'locks',
+  'search',
+  'history',
+  'blame',
+  'wal',
+  'watch',
+  'export',
+  'manifests',
+  'snapshot schedule',
+  'lease list',
+];
+
+/** One source, as each front end names it. */
+interface Subject {
+  readonly connectionId: string;
+  readonly options: readonly string[];
+  /** The argument of a command of VS Code, if that is not the connection. */
+  readonly target?: vscode.Uri;
+  /** A revision that is not compacted. */
+  readonly earlierRevision?: string;
+  readonly isLive?: boolean;
+  readonly isCorrupted?: boolean;
+  /** The path of a truncated audit log that belongs to it. */
+  readonly auditLog?: string;
+}
+
+const subjectsByNeed = {
+  keyspace: ['a cluster', 'a snapshot with a truncated audit log', 'a corrupted snapshot'],
+  cluster: ['a cluster'],
+  file: ['a snapshot with a truncated audit log', 'a corrupted snapshot'],
+  snapshot: ['a snapshot with a truncated audit log', 'a corrupted snapshot'],
+  backups: ['the backups of a cluster'],
+  diagnostics: ['a log'],
+  survivingFiles: [],
+  nodes: [],
+} as const satisfies Record<keyof Sources, readonly string[]>;
+
+type SubjectName = (typeof subjectsByNeed)[keyof Sources][number];
+
+const fixture = (path: string) => join(repositoryRoot, 'test/fixtures', path);
+
+describe('every reading capability', function () {
+  this.timeout(120_000);
+  const { showInformationMessage, showInputBox, showOpenDialog, showQuickPick, showWarningMessage } = vscode.window;
+  let cluster: TestCluster;
+  let folder: string;
+
+  async function openFile(name: string, content: Uint8Array): Promise<Subject> {
+    const path = join(folder, name);
+    await writeFile(path, content);
+    await vscode.commands.executeCommand(commands.openSnapshot, vscode.Uri.file(path));
+    return { connectionId: snapshotEntry(path, []).id, options: ['--snapshot', path], earlierRevision: '4730' };
+  }
+
+  async function startCluster(snapshotPath: string): Promise<void> {
+    cluster = await startTestCluster();
+    const snapshot = await openSnapshot(snapshotPath);
+    const { keyValues } = await snapshot.range(prefixRange(bytesFromText('/registry/')));
+    await snapshot.close();
+    for (const { key, value } of keyValues) {
+      await cluster.put(key, value);
+    }
+    await cluster.store.deletePrefix(bytesFromText('/registry/configmaps/tools/'));
+  }
+
+  async function connect(more: object): Promise<Subject> {
+    const connections = [{ id: 'writable', name: 'Writable', endpoints: cluster.etcd.endpoints, ...more }];
+    const settings = join(folder, 'settings.json');
+    await writeFile(settings, JSON.stringify({ 'etcdscope.connections': connections }));
+    await setConnections(connections);
+    await untilConnected('writable');
+    const options = ['--settings', settings, '--connection', 'writable'];
+    return { connectionId: 'writable', options, earlierRevision: '550', isLive: true };
+  }
+
+  before(async () => {
+    folder = await mkdtemp(join(tmpdir(), 'etcdscope-every-capability-'));
+    const ignore = async () => undefined;
+    Object.assign(vscode.window, { showInformationMessage: ignore, showWarningMessage: ignore });
+    const database = gunzipSync(await readFile(fixture('incidents/quota-late.db.gz')));
+    await writeFile(join(folder, 'seed.db'), database);
+    await startCluster(join(folder, 'seed.db'));
+  });
+  afterEach(async () => {
+    Object.assign(vscode.window, { showInputBox, showOpenDialog, showQuickPick });
+    await closeEditors();
+  });
+  after(async () => {
+    Object.assign(vscode.window, { showInformationMessage, showWarningMessage });
+    await cluster?.stop();
+    await rm(folder, { recursive: true, force: true });
+  });
+
+  /** Each is opened only for its own tests, because a window also searches the open files for what a cluster has lost. */
+  const openers: Readonly<Record<SubjectName, () => Promise<Subject>>> = {
+    'a cluster': () => connect({}),
+    'the backups of a cluster': async () => {
+      const backups = join(folder, 'backups');
+      await mkdir(backups);
+      await cluster.etcd.etcdctl(['snapshot', 'save', join(backups, 'last.db')]);
+      return connect({ backups });
+    },
+    'a snapshot with a truncated audit log': async () => {
+      const subject = await openFile('audited.db', await readFile(join(folder, 'seed.db')));
+      const whole = await readFile(fixture('incidents/quota-late.audit.log.gz'));
+      const log = join(folder, 'audit.log.gz');
+      await writeFile(log, whole.subarray(0, whole.length >> 1));
+      Object.assign(vscode.window, { showOpenDialog: async () => [vscode.Uri.file(log)] });
+      await vscode.commands.executeCommand(commands.openAuditLog, { connectionId: subject.connectionId });
+      return { ...subject, auditLog: log };
+    },
+    'a corrupted snapshot': async () => {
+      const database = await readFile(join(folder, 'seed.db'));
+      // The last bytes of a snapshot are its digest.
+      database.writeUInt8(database.readUInt8(database.length - 1) ^ 1, database.length - 1);
+      return { ...(await openFile('corrupted.db', database)), isCorrupted: true };
+    },
+    'a log': async () => {
+      const path = join(folder, 'etcd.log');
+      const line = {
+        level: 'fatal',
+        ts: '2026-12-27T12:00:00.000Z',
+        msg: 'discovery failed',
+        error: 'no space left on device',
+      };
+      await writeFile(path, `${JSON.stringify(line)}\n`);
+      return { connectionId: '', options: [path], target: vscode.Uri.file(path) };
+    },
+  };
+
+  for (const [subjectName, open] of Object.entries(openers)) {
+    describe(`about ${subjectName}`, () => {
+      let subject: Subject;
+      before(async () => {
+        subject = await open();
+      });
+      after(async () => {
+        await setConnections([]);
+        if (subject?.connectionId.startsWith('snapshot-')) {
+          await vscode.commands.executeCommand(commands.closeSnapshot, { connectionId: subject.connectionId });
+        }
+      });
+
+      it('gives the same verdict, rows and gaps in a tab, in a terminal and to an agent', async () => {
+        const failures: string[] = [];
+        for (const name of capabilityNames) {
+          const capability = await capabilities[name]();
+          if (capability.effect === 'reads' && subjectsByNeed[capability.needs].some(each => each === subjectName)) {
+            await compareFrontEnds(name, capability, subject).catch(error =>
+              failures.push(`${name}: ${error.message}`),
+            );
+            await closeEditors();
+          }
+        }
+        assert.ok(failures.length === 0, failures.join('\n'));
+      });
+    });
+  }
+});
+
+async function compareFrontEnds(name: CapabilityName, capability: AnyCapability, subject: Subject): Promise<void> {
+  const question = listQuestions(subject)[name] ?? {};
+  const compared = subject.isLive ? question : { ...question, varies: undefined };
+  const { text, gaps } = await askTerminal(name, capability, question, subject);
+  if (subject.isCorrupted) {
+    assert.match(gaps.join(), /The snapshot is corrupted/);
+  }
+  if (subject.auditLog && capability.usesAuditLog) {
+    assert.match(gaps.join(), /Users can be missing/);
+  }
+  const others = {
+    agent: await askAgent(name, question, subject),
+    tab: await askWindow(name, capability, question, subject),
+  };
+  for (const [frontEnd, answer] of Object.entries(others)) {
+    if (answer !== undefined) {
+      assertSameLines(frontEnd, listLines(answer, compared), listLines(text, compared));
+      for (const gap of gaps) {
+        assertIncludes(answer, gap);
+      }
+    }
+  }
+}
+
+function assertSameLines(frontEnd: string, lines: readonly string[], inTerminal: readonly string[]): void {
+  const onlyIn = (place: string, own: readonly string[], others: readonly string[]) =>
+    own.filter(line => !others.includes(line)).map(line => `\n  only in the ${place}: ${line}`);
+  const differences = [...onlyIn(frontEnd, lines, inTerminal), ...onlyIn('terminal', inTerminal, lines)];
+  assert.deepEqual(lines, inTerminal, differences.slice(0, 20).join('') || `The ${frontEnd} has a different order.`);
+}
+
+async function askTerminal(
+  name: CapabilityName,
+  { input: { fields }, usesAuditLog }: AnyCapability,
+  { input = {} }: Question,
+  { options, auditLog }: Subject,
+): Promise<{ readonly text: string; readonly gaps: readonly string[] }> {
+  const words = Object.entries(input).map(([field, value]) =>
+    fields[field]?.isArgument ? String(value) : `${optionName(field)}=${value}`,
+  );
+  const args = [
+    ...name.split(' '),
+    ...words,
+    ...options,
+    ...(usesAuditLog && auditLog ? ['--audit-log', auditLog] : []),
+  ];
+  // With a file for its output, a command prints the gaps on the error stream, one in each line.
+  const out = join(await mkdtemp(join(tmpdir(), 'etcdscope-answer-')), 'answer.txt');
+  const { code, stderr } = await runCommandLine([...args, '-o', 'table', '--out', out]);
+  assert.notEqual(code, 2, stderr);
+  const text = await readFile(out, 'utf8');
+  await rm(join(out, '..'), { recursive: true });
+  return { text, gaps: stderr.split('\n').filter(line => line !== '' && text.includes(line)) };
+}
+
+/** Returns undefined if agents cannot ask it. */
+async function askAgent(
+  name: CapabilityName,
+  { input }: Question,
+  { connectionId }: Subject,
+): Promise<string | undefined> {
+  const tool = Object.keys(tools).find(each => tools[each]?.choices.includes(name));
+  if (tool === undefined || connectionId === '') {
+    return undefined;
+  }
+  const { content } = await vscode.lm.invokeTool(tool, {
+    input: { ...input, connection: connectionId, what: name, maxBytes },
+    toolInvocationToken: undefined,
+  });
+  const answer = content.map(part => (part as vscode.LanguageModelTextPart).value).join('');
+  return /\n<data-\w+>\n(.*)\n<\/data-/s.exec(answer)?.[1] ?? assert.fail(answer);
+}
+
+/** Returns the text of the tab; undefined if VS Code has no report for it. */
+async function askWindow(
+  name: CapabilityName,
+  { title }: AnyCapability,
+  { command = findCommand(title), target, picks = [], typed }: Question,
+  subject: Subject,
+): Promise<string | undefined> {
+  if (withoutReport.includes(name)) {
+    return undefined;
+  }
+  Object.assign(vscode.window, {
+    showQuickPick: async (items: readonly vscode.QuickPickItem[]) =>
+      items.find(({ label, description = '' }) => picks.includes(label) || picks.includes(description)) ??
+      assert.fail(items.map(({ label }) => label).join(', ')),
+    showInputBox: async () => typed,
+  });
+  const id = commands[command ?? assert.fail(`No command has the title ${title}.`)];
+  await vscode.commands.executeCommand(id, subject.target ?? { connectionId: subject.connectionId, ...target });
+  const view = await eventually(`the tab of ${name}`, () => {
+    const shown = shownReport() ?? assert.fail('No report is shown.');
+    assert.equal(shown.progress, undefined);
+    return shown;
+  });
+  return textOfReport(await withListAsTable(view));
+}
+
+function findCommand(title: string): CommandName | undefined {
+  const names = Object.keys(commandList) as (keyof typeof commandList)[];
+  return names.find(name => commandList[name].title.replace(/…$/, '') === title);
+}
+
+/** A page asks for the rows of a list that are on the screen. */
+async function withListAsTable(view: AnyReport): Promise<AnyReport> {
+  const { list } = view.sections.find(section => section.list) ?? {};
+  if (!list) {
+    return view;
+  }
+  const rows = (await shownListRows()).map(row => list.columns.map(({ id }) => [String(row[id])]));
+  const table = { head: list.columns.map(({ label }) => [label]), rows };
+  return { ...view, sections: view.sections.map(section => (section.list ? { ...section, table } : section)) };
+}
+
+/** The next steps are commands in a terminal, and buttons in a tab. */
+const nextStepSections = ['As It Was Before This', 'More', 'Copy the Write-Ahead Log'];
+const nextSteps = /\n +Key: .*| To list more, add .*/g;
+/** Only a tab holds deleted values, and names the version of the extension. */
+const onlyInTab = /\n +The values stay available until .*|(?<=etcdscope) \d+\.\d+\.\d+/g;
+/** A tab shows local times. The revision that a restore starts with is calculated from the current time. */
+const time = /(\d{4}-\d\d-\d\d[ T]|\w{3} \d+, \d{4}, )?\d\d:\d\d:\d\d( UTC|\.\d+Z)?|\b\d{12,13}\b/g;
+
+/** Returns the verdict, the notice, and the lines below the titles of the sections. */
+function listLines(text: string, { varies, extraSection }: Question): readonly string[] {
+  const [_header, verdict = '', ...sections] = text
+    .replaceAll(nextSteps, '')
+    .replaceAll(onlyInTab, '')
+    .replaceAll(/\/\S*etcdscope-every-capability-\w+\//g, '')
+    .split(/\n\n+(?=\S)/);
+  const rows = sections.flatMap(section => {
+    const [title = '', ...lines] = section.split('\n');
+    return title === extraSection || nextStepSections.includes(title) ? [] : lines;
+  });
+  const [headline = '', ...details] = verdict.split('\n');
+  return (varies === 'rows' ? [headline] : [headline, ...details, ...rows])
+    .map(line => line.replaceAll(time, 'TIME').replaceAll(/ +/g, ' ').trim())
+    .map(line => (varies ? line.replaceAll(/\d[\d.,]*/g, '#') : line))
+    .filter(line => line !== '');
+}
