@@ -115,7 +115,7 @@ describe('the check before an upgrade of Kubernetes in words', () => {
       '/registry/podgroups/shop/a': ['scheduling.k8s.io/v1alpha2', 'PodGroup'],
     });
     assert.deepEqual(
-      findings.map(({ level, items, action }) => [level, items.length, objects[Number(action?.id)]?.count]),
+      findings.map(({ level, items }, index) => [level, items.length, objects[index]?.count]),
       [
         ['bad', 1, 1],
         ['information', 3, 3],
