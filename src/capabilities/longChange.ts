@@ -9,7 +9,7 @@ import type { ApplyContext, ChangeOutcome, ClusterChange } from './clusterChange
 /** `run` asks the question of a change and then carries it out. `stop` ends a run after its current step. */
 export type ChangeButton = PlainButton<'run' | 'stop'>;
 
-/** The report of a long change. Its sections have no buttons of their own, so they also serve as its consequences. */
+/** The report of a long change. Its sections have only the buttons of tasks, so they also serve as its consequences. */
 export interface ChangeView<Own extends Button = never> extends ReportView<ChangeButton | Own> {
   readonly sections: readonly ReportSection[];
 }

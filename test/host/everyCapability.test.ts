@@ -78,7 +78,7 @@ const listQuestions = ({ earlierRevision = '' }: Subject): { readonly [Name in C
   'snapshot schedule': { input: { system: 'cron' } },
 });
 
-/** What VS Code shows in a view of its own, in an editor or in a file, instead of a report. */
+/** What VS Code shows in a separate view, in an editor or in a file, instead of a report. */
 const withoutReport: readonly CapabilityName[] = [
   'members',
   'list',

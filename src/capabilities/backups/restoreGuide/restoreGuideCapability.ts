@@ -84,7 +84,7 @@ export const restoreGuideCapability: Capability<
  * Returns the plan for restoring a cluster, completed with the name, the format and the content of a snapshot or a data directory.
  * @throws EtcdscopeError `input.wrongSource` for incremental backups; the errors of `describeSnapshot` and `rebuildSnapshot`.
  */
-export async function prepareRestoreGuide(
+async function prepareRestoreGuide(
   source: FileSource,
   known: Pick<ClusterRestoreGuide, 'system' | 'dataDirectory' | 'gone' | 'cluster'>,
   options: JobOptions,
